@@ -229,9 +229,9 @@ if(TARGET peerkit_sim_tests)
     endif()
 endif()
 
-# Two releases in one simulated cluster: this one, and the commit that docs/wire.md names, whose headers come from the history.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/wire.md")
-file(STRINGS "${PROJECT_SOURCE_DIR}/docs/wire.md" first_release REGEX "first commit of version 2 is `")
+# Two releases in one simulated cluster: this one, and the commit that docs/internals/wire.md names, whose headers come from the history.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/internals/wire.md")
+file(STRINGS "${PROJECT_SOURCE_DIR}/docs/internals/wire.md" first_release REGEX "first commit of version 2 is `")
 string(REGEX REPLACE "^.*is `([0-9a-f]+)`.*$" "\\1" first_release "${first_release}")
 set(first_headers "${generated}/release_${first_release}")
 if(NOT EXISTS "${first_headers}/include/peerkit/detail/config.hpp")

@@ -199,7 +199,7 @@ public:
         fill(packet);
         keep(crypto::seal_paired(sealing, by.pair, next_head(by), room, packet.size()), by);
     }
-    /// The first datagram of `by` to a node that does not know it yet (docs/wire.md, "Call").
+    /// The first datagram of `by` to a node that does not know it yet (docs/internals/wire.md, "Call").
     template <typename Sealing>
     void add_call(Sealing const& sealing, peer& by, node_id const& to) {
         std::array<std::byte, limits::datagram> room;

@@ -10,7 +10,17 @@ function anchor(page, heading) {
     return "manual_" page (heading == "" ? "" : "_" heading)
 }
 
+# from_root("../use.md") on a page of docs/internals: "docs/use.md"
+function from_root(target,    above) {
+    above = folder
+    while (sub(/^\.\.\//, "", target)) sub(/[^\/]*\/$/, "", above)
+    return above target
+}
+
 FNR == 1 {
+    folder = FILENAME ~ /\/(internals|reference)\/[^\/]*$/ ? FILENAME : ""
+    sub(/[^\/]*$/, "", folder)
+    folder = "docs/" substr(folder, match(folder, /[^\/]*\/$/))
     page = FILENAME
     sub(/^.*\//, "", page)
     sub(/\.md$/, "", page)
@@ -40,16 +50,17 @@ code { print; next }
         rest = substr(rest, RSTART + RLENGTH - 1)
         if (target ~ /^#/) {
             target = "#" anchor(page, substr(target, 2))
-        } else if (target ~ /^[a-z_]+\.md/) {
+        } else if (from_root(target) ~ /^docs\/[a-z_\/]+\.md/) {
             other = target
             sub(/\.md.*$/, "", other)
+            sub(/^.*\//, "", other)
             sub(/^[^#]*#?/, "", target)
             target = "#" anchor(other, target)
-        } else if (target ~ /^\.\.\/README\.md/) {
+        } else if (from_root(target) ~ /^README\.md/) {
             target = "#index"
         } else if (target !~ /^https?:/ && line !~ /!\[[^]]*\]\($/) {
             # A file of the source tree, seen from build/reference. Doxygen looks for *.md among its own pages.
-            target = (target ~ /^\.\.\// ? "../" : "../../docs/") target
+            target = "../../" from_root(target)
             sub(/\.md$/, ".md?plain=1", target)
         }
         line = line target

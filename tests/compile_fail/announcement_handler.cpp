@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_announcement_handler names the requirement a type does not meet, and the page that explains it.
-// expect: handler must be nothrow move constructible; see docs/extend\.md
-// expect: handler needs `bool admits\(node_id const&\) const noexcept`; see docs/extend\.md
+// expect: handler must be nothrow move constructible; see docs/internals/extend\.md
+// expect: handler needs `bool admits\(node_id const&\) const noexcept`; see docs/internals/extend\.md
 // expect: handler needs `verdict on_announcement\(wire::record_view const&, announcement_context const&\) noexcept`
 #include <peerkit/gossip/announcement_handler.hpp>
 

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_clock names the requirement of SteadyClock a type does not meet, and the page that explains it.
-// expect: peerkit: a SteadyClock needs `now\(\)`; see docs/extend\.md
-// expect: `now\(\)` to return peerkit::time_point, not another clock's time; see docs/extend\.md
+// expect: peerkit: a SteadyClock needs `now\(\)`; see docs/internals/extend\.md
+// expect: `now\(\)` to return peerkit::time_point, not another clock's time; see docs/internals/extend\.md
 #include <peerkit/core/clock.hpp>
 
 #include <chrono>

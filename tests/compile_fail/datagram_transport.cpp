@@ -1,10 +1,10 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_datagram_transport names the member of DatagramTransport a type does not have, and the page that explains it.
-// expect: peerkit: a DatagramTransport must be movable without throwing; see docs/extend\.md
-// expect: peerkit: a DatagramTransport needs `start\(datagram_taker\)`; see docs/extend\.md
-// expect: a DatagramTransport needs `send\(ip_endpoint const&, byte_view\)`; see docs/extend\.md
-// expect: peerkit: a DatagramTransport needs `flush\(\)`; see docs/extend\.md
-// expect: peerkit: a DatagramTransport needs `stop\(\)`; see docs/extend\.md
+// expect: peerkit: a DatagramTransport must be movable without throwing; see docs/internals/extend\.md
+// expect: peerkit: a DatagramTransport needs `start\(datagram_taker\)`; see docs/internals/extend\.md
+// expect: a DatagramTransport needs `send\(ip_endpoint const&, byte_view\)`; see docs/internals/extend\.md
+// expect: peerkit: a DatagramTransport needs `flush\(\)`; see docs/internals/extend\.md
+// expect: peerkit: a DatagramTransport needs `stop\(\)`; see docs/internals/extend\.md
 #include <peerkit/net/datagram_transport.hpp>
 
 using namespace peerkit;

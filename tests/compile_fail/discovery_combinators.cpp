@@ -2,9 +2,9 @@
 // Every combinator says which of its strategies lacks what.
 // expect: all_of<[^>]*forgets_name
 // expect: check_strategy(<| ?\(\) \[with S = )(\w+::)?forgets_name
-// expect: peerkit: a discovery strategy needs `std::string_view name\(\) const noexcept`; see docs/extend
+// expect: peerkit: a discovery strategy needs `std::string_view name\(\) const noexcept`; see docs/internals/extend
 // expect: with_retry<(\w+::)?forgets_begin
-// expect: peerkit: a discovery strategy needs `discovery::step begin\(time_point now\)`; see docs/extend
+// expect: peerkit: a discovery strategy needs `discovery::step begin\(time_point now\)`; see docs/internals/extend
 // expect: with_timeout<(\w+::)?forgets_ticket
 // expect: needs `discovery::step resume\(discovery::ticket which, discovery::outcome got, time_point now\)`; see docs
 // expect: keep_last_good<(\w+::)?throws_when_moved
@@ -12,7 +12,7 @@
 // expect: filtered<(\w+::)?forgets_everything
 // expect: check_strategy(<| ?\(\) \[with S = )(\w+::)?forgets_everything
 // expect: peerkit: filtered needs a function `bool\(discovery::candidate&\)`, movable without throwing; see docs
-// expect: peerkit: an Rng needs `operator\(\)\(\)` to return std::uint64_t; see docs/extend\.md
+// expect: peerkit: an Rng needs `operator\(\)\(\)` to return std::uint64_t; see docs/internals/extend\.md
 #include <peerkit/discovery/all_of.hpp>
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/discovery/filtered.hpp>

@@ -2,7 +2,7 @@
 // first_of says which of its strategies lacks what, not only that one of them does.
 // expect: first_of<[^>]*forgets_const
 // expect: check_strategy(<| ?\(\) \[with S = )(\w+::)?forgets_const
-// expect: peerkit: a discovery strategy needs `std::string_view name\(\) const noexcept`; see docs/extend
+// expect: peerkit: a discovery strategy needs `std::string_view name\(\) const noexcept`; see docs/internals/extend
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/discovery/first_of.hpp>
 

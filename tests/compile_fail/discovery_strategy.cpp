@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_strategy names each member a strategy lacks, and the page that explains it.
-// expect: peerkit: a discovery strategy must be movable without throwing; see docs/extend\.md
+// expect: peerkit: a discovery strategy must be movable without throwing; see docs/internals/extend\.md
 // expect: peerkit: a discovery strategy needs `std::string_view name\(\) const noexcept`
 // expect: peerkit: a discovery strategy needs `discovery::step begin\(time_point now\)`
 // expect: `discovery::step resume\(discovery::ticket which, discovery::outcome got, time_point now\)`; see docs

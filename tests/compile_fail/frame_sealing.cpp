@@ -1,10 +1,10 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_frame_sealing names what a type lacks to be FrameSealing, and the page that explains it.
-// expect: FrameSealing needs `static constexpr std::uint8_t suite` below 16; see docs/extend\.md
-// expect: FrameSealing needs `std::uint32_t key_id\(\) const noexcept` and `bool knows.*docs/extend\.md
-// expect: a FrameSealing needs `void seal\(.*\) const noexcept`; see docs/extend\.md
-// expect: a FrameSealing needs `bool open\(.*\) const noexcept`; see docs/extend\.md
-// expect: StreamSealing needs `result<std::unique_ptr<stream_keys>> key_stream\(.*docs/extend\.md
+// expect: FrameSealing needs `static constexpr std::uint8_t suite` below 16; see docs/internals/extend\.md
+// expect: FrameSealing needs `std::uint32_t key_id\(\) const noexcept` and `bool knows.*docs/internals/extend\.md
+// expect: a FrameSealing needs `void seal\(.*\) const noexcept`; see docs/internals/extend\.md
+// expect: a FrameSealing needs `bool open\(.*\) const noexcept`; see docs/internals/extend\.md
+// expect: StreamSealing needs `result<std::unique_ptr<stream_keys>> key_stream\(.*docs/internals/extend\.md
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/sealing.hpp>
 

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_resolver names the member of Resolver a type does not have, and the page that explains it.
-// expect: peerkit: a Resolver must be movable without throwing; see docs/extend\.md
-// expect: `asio::awaitable<result<discovery::resolved>> resolve\(.*, discovery::resolve_name\)`; see docs/extend
+// expect: peerkit: a Resolver must be movable without throwing; see docs/internals/extend\.md
+// expect: `asio::awaitable<result<discovery::resolved>> resolve\(.*, discovery::resolve_name\)`; see docs/internals
 // expect: `asio::awaitable<result<discovery::service_records>> resolve\(.*, discovery::resolve_service\)`; see docs
 // expect: `asio::awaitable<result<discovery::text_records>> resolve\(.*, discovery::resolve_text\)`; see docs
 // expect: `asio::awaitable<result<discovery::named>> resolve\(.*, discovery::resolve_address\)`; see docs

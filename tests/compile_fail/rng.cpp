@@ -1,9 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_rng names the requirement of Rng a type does not meet, and the page that explains it.
-// expect: peerkit: an Rng needs `operator\(\)\(\)`; see docs/extend\.md
-// expect: peerkit: an Rng needs `operator\(\)\(\)` to return std::uint64_t; see docs/extend\.md
-// expect: peerkit: an Rng needs `operator\(\)\(\)` to be noexcept; see docs/extend\.md
-// expect: needs `min\(\)` and `max\(\)`, if it has them, to span all 64 bits; see docs/extend\.md
+// expect: peerkit: an Rng needs `operator\(\)\(\)`; see docs/internals/extend\.md
+// expect: peerkit: an Rng needs `operator\(\)\(\)` to return std::uint64_t; see docs/internals/extend\.md
+// expect: peerkit: an Rng needs `operator\(\)\(\)` to be noexcept; see docs/internals/extend\.md
+// expect: needs `min\(\)` and `max\(\)`, if it has them, to span all 64 bits; see docs/internals/extend\.md
 #include <peerkit/core/rng.hpp>
 
 #include <cstdint>

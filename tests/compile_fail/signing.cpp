@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_signing names the requirement of Signing a type does not meet, and the page that explains it.
-// expect: peerkit: a Signing needs `node_id id\(\) const noexcept`; see docs/extend\.md
-// expect: Signing needs `signature sign\(byte_view message\) const noexcept`; see docs/extend\.md
-// expect: peerkit: a Signing needs `static bool verify\(.*\) noexcept`; see docs/extend\.md
+// expect: peerkit: a Signing needs `node_id id\(\) const noexcept`; see docs/internals/extend\.md
+// expect: Signing needs `signature sign\(byte_view message\) const noexcept`; see docs/internals/extend\.md
+// expect: peerkit: a Signing needs `static bool verify\(.*\) noexcept`; see docs/internals/extend\.md
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/signing.hpp>
 

@@ -1,10 +1,10 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // check_store names the member of Store a type does not have, and the page that explains it.
-// expect: peerkit: a Store must be movable without throwing; see docs/extend\.md
-// expect: peerkit: a Store needs `std::string_view name\(\) const noexcept`; see docs/extend\.md
-// expect: peerkit: a Store needs `result<void> claim\(\)`; see docs/extend\.md
-// expect: peerkit: a Store needs `result<loaded_state> load\(\)`; see docs/extend\.md
-// expect: peerkit: a Store needs `result<void> save\(stored_state const&\)`; see docs/extend\.md
+// expect: peerkit: a Store must be movable without throwing; see docs/internals/extend\.md
+// expect: peerkit: a Store needs `std::string_view name\(\) const noexcept`; see docs/internals/extend\.md
+// expect: peerkit: a Store needs `result<void> claim\(\)`; see docs/internals/extend\.md
+// expect: peerkit: a Store needs `result<loaded_state> load\(\)`; see docs/internals/extend\.md
+// expect: peerkit: a Store needs `result<void> save\(stored_state const&\)`; see docs/internals/extend\.md
 #include <peerkit/store/any_store.hpp>
 #include <peerkit/store/store.hpp>
 

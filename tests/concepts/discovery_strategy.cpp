@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Archetype, example and combination of DiscoveryStrategy; docs/extend.md describes it.
+// Archetype, example and combination of DiscoveryStrategy; docs/internals/extend.md describes it.
 #include <peerkit/discovery/strategy.hpp>
 
 #include <peerkit/core/endpoint.hpp>

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Archetype and example of RegistryProtocol; docs/extend.md describes it.
+// Archetype and example of RegistryProtocol; docs/internals/extend.md describes it.
 #include <peerkit/registry/protocol.hpp>
 
 #include "support/registry_life.hpp"

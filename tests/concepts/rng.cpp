@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Archetype and example of Rng; docs/extend.md describes it.
+// Archetype and example of Rng; docs/internals/extend.md describes it.
 #include <peerkit/core/rng.hpp>
 
 #include <doctest/doctest.h>

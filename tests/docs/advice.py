@@ -1,5 +1,5 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# What users can do about an error, for the tables of docs/errors.md. Errors that explain themselves are not here.
+# What users can do about an error, for the tables of docs/reference/errors.md. Errors that explain themselves are not here.
 ADVICE = {
     "net.bind_failed": "use an address of this machine, and a port above 1023 unless you are root",
     "net.port_in_use": "choose another port, or stop the other program",

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Runs the commands of README.md and docs/*.md as a reader would, and compares what they print.
+# Runs the commands of README.md and the pages in docs/ as a reader would, and compares what they print.
 """usage: commands.py [PAGE[:LINE]...]
 
 Runs every ```sh block, or those of these pages or of the sections with these lines. How to write them:
@@ -158,7 +158,7 @@ def main() -> int:
         return 1 if os.environ.get("CI") == "true" and (PROGRAMS / "peerkit-node").exists() else 77
     problems = list(check_elsewhere())
     sections: "list[Section]" = []
-    for path in [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]:
+    for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
         page = path.relative_to(ROOT).as_posix()
         if sys.argv[1:] and not any(one.partition(":")[0] == page for one in sys.argv[1:]):
             continue

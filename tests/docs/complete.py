@@ -19,15 +19,15 @@ FOLDER = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/ex
 PROGRAMS = [FOLDER / name for name in ("peerkit-node", "peerkit-registry", "peerkit-discover")]
 TABLE = re.compile(r"(<!-- table: ([\w -]+) -->\n)(.*?)(<!-- end of table -->)", re.DOTALL)
 
-# The page and the columns of each table, and what gives its lines.
+# The page in docs/reference/ and the columns of each table, and what gives its lines.
 TABLES: "dict[str, tuple[str, tuple[str, ...], Callable[[], list[str]]]]" = {
-    "events": ("use", ("Event", "Printed as", "When"), facts.events),
+    "events": ("events", ("Event", "Printed as", "When"), facts.events),
     "errors": ("errors", (), facts.errors),
-    "tunables": ("configure", ("Field", "Meaning", "`lan`", "`wan`", "`local`"), facts.tunables),
-    "node_config": ("configure", ("Field", "Meaning"), facts.node_config),
-    "strategies": ("find_peers", ("Strategy", "Key", "Meaning"), lambda: facts.strategies(FOLDER / "peerkit-discover")),
-    "metrics": ("operate", ("Metric", "Meaning"), facts.metrics),
-    "registry routes": ("registry", ("Request", "Use"), facts.registry_routes),
+    "tunables": ("tunables", ("Field", "Meaning", "`lan`", "`wan`", "`local`"), facts.tunables),
+    "node_config": ("tunables", ("Field", "Meaning"), facts.node_config),
+    "strategies": ("strategies", ("Strategy", "Key", "Meaning"), lambda: facts.strategies(FOLDER / "peerkit-discover")),
+    "metrics": ("metrics", ("Metric", "Meaning"), facts.metrics),
+    "registry routes": ("http", ("Request", "Use"), facts.registry_routes),
     **{
         program.name: ("flags", ("Flag", "Variable", "Meaning"), functools.partial(facts.flags, program)) for program in PROGRAMS
     },
@@ -35,7 +35,7 @@ TABLES: "dict[str, tuple[str, tuple[str, ...], Callable[[], list[str]]]]" = {
 
 
 def page_text(name: str) -> str:
-    return (ROOT / f"docs/{name}.md").read_text()
+    return (ROOT / f"docs/reference/{name}.md").read_text()
 
 
 def table(name: str) -> str:
@@ -48,13 +48,13 @@ def check_tables() -> "Iterator[str]":
     for name, (page, _, _) in TABLES.items():
         found = [one[3] for one in TABLE.finditer(page_text(page)) if one[2] == name]
         if found != [table(name)]:
-            yield f"docs/{page}.md: the table '{name}' is not what the code says; run tests/docs/complete.py --fix"
+            yield f"docs/reference/{page}.md: the table '{name}' is not what the code says; run tests/docs/complete.py --fix"
 
 
 def fix_tables() -> None:
     for page in sorted({page for page, _, _ in TABLES.values()}):
         text = TABLE.sub(lambda one: one[1] + (table(one[2]) if one[2] in TABLES else one[3]) + one[4], page_text(page))
-        (ROOT / f"docs/{page}.md").write_text(text)
+        (ROOT / f"docs/reference/{page}.md").write_text(text)
 
 
 def check_routes(page: str) -> "Iterator[str]":
@@ -69,21 +69,21 @@ def check_routes(page: str) -> "Iterator[str]":
             else:
                 methods.append(word)
     for route in sorted(written ^ set(facts.routes())):
-        yield f"docs/operate.md: {route} " + ("is not answered by a node" if route in written else "is missing")
+        yield f"docs/reference/http.md: {route} " + ("is not answered by a node" if route in written else "is missing")
 
 
 def check_names() -> "Iterator[str]":
     """Flags and metrics that the text names exist, and the text on the registry names all its metrics."""
     known = facts.flag_names(PROGRAMS)
     metrics = "".join(facts.metrics())
-    for path in [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]:
+    for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
         text = path.read_text()
         named = {*re.findall(r"`(--[a-z][a-z-]*)", text)} - known
         named |= {metric for metric in re.findall(r"`(peerkit_node_\w+)", text) if metric not in metrics}
         yield from (f"{path.relative_to(ROOT)}: {name} does not exist" for name in sorted(named))
     for name in sorted(facts.registry_metrics()):
-        if not re.search(rf"`{name}(_total)?[`{{]", page_text("registry")):
-            yield f"docs/registry.md: the metric {name} is missing"
+        if not re.search(rf"`{name}(_total)?[`{{]", page_text("metrics")):
+            yield f"docs/reference/metrics.md: the metric {name} is missing"
 
 
 def main() -> int:
@@ -92,7 +92,7 @@ def main() -> int:
         return 77
     if sys.argv[1:] == ["--fix"]:
         fix_tables()
-    problems = [*check_tables(), *check_routes(page_text("operate")), *check_names()]
+    problems = [*check_tables(), *check_routes(page_text("http")), *check_names()]
     print(*problems, sep="\n", end="\n" if problems else "")
     return 1 if problems else 0
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Compiles every C++ example of the documentation.
-"""Compiles the ```cpp blocks of README.md and docs/*.md, and the @code blocks of public headers.
+"""Compiles the ```cpp blocks of README.md and the pages in docs/, and the @code blocks of public headers.
 
 How to write an example:
 - A block with `int main` is a whole program. It is compiled alone, exactly as it is.

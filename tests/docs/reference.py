@@ -82,8 +82,9 @@ def run(headers: dict[str, str]) -> tuple[int, str]:
         project = Path(folder)
         shutil.copytree(ROOT / "docs/reference", project / "docs/reference")
         shutil.copy(ROOT / "docs/reference.sh", project / "docs")
-        for page in (ROOT / "docs").glob("*.md"):
-            (project / "docs" / page.name).write_text(f"# {page.stem}\n", encoding="utf-8")
+        for page in (ROOT / "docs").rglob("*.md"):
+            (project / page.parent.relative_to(ROOT)).mkdir(exist_ok=True)
+            (project / page.relative_to(ROOT)).write_text(f"# {page.stem}\n", encoding="utf-8")
         for text in ("main.dox", "layers.dox"):
             (project / "docs/reference" / text).unlink()
         names = " ".join(f"core/{name}" for name in headers if name != "without_topic")

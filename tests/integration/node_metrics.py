@@ -10,7 +10,7 @@ import urllib.request
 from harness.node_case import NodeCase
 from replaced_nodes import main
 
-PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/operate.md"
+PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/metrics.md"
 
 
 class NodeMetrics(NodeCase):

@@ -39,7 +39,7 @@ concept ClockTellsTimePoint = requires(T& clock) {
     { clock.now() } -> std::same_as<time_point>;
 };
 
-/// A clock that never goes back and does not follow changes of the system time. See docs/extend.md.
+/// A clock that never goes back and does not follow changes of the system time. See docs/internals/extend.md.
 template <typename T>
 concept SteadyClock = ClockHasNow<T> && ClockTellsTimePoint<T>;
 
@@ -52,10 +52,10 @@ concept SteadyClock = ClockHasNow<T> && ClockTellsTimePoint<T>;
 /// @endcode
 template <typename T>
 [[nodiscard]] consteval bool check_clock() noexcept {
-    static_assert(ClockHasNow<T>, "peerkit: a SteadyClock needs `now()`; see docs/extend.md");
+    static_assert(ClockHasNow<T>, "peerkit: a SteadyClock needs `now()`; see docs/internals/extend.md");
     if constexpr (ClockHasNow<T>) {
         static_assert(ClockTellsTimePoint<T>, "peerkit: a SteadyClock needs `now()` to return peerkit::time_point, "
-                                              "not another clock's time; see docs/extend.md");
+                                              "not another clock's time; see docs/internals/extend.md");
     }
     return SteadyClock<T>;
 }

@@ -38,7 +38,7 @@ concept RngFillsWords = !requires {
     T::max();
 } || requires { requires T::min() == 0 && T::max() == ~std::uint64_t{0}; };
 
-/// A source of uniformly distributed 64-bit numbers. See docs/extend.md.
+/// A source of uniformly distributed 64-bit numbers. See docs/internals/extend.md.
 ///
 /// A node in production needs unpredictable numbers (`crypto::secure_rng`). Simulations use `seeded_rng`, which returns
 /// the same sequence on every platform.
@@ -53,14 +53,15 @@ concept Rng = RngDraws<T> && RngDrawsWords<T> && RngIsNoexcept<T> && RngFillsWor
 /// @endcode
 template <typename T>
 [[nodiscard]] consteval bool check_rng() noexcept {
-    static_assert(RngDraws<T>, "peerkit: an Rng needs `operator()()`; see docs/extend.md");
+    static_assert(RngDraws<T>, "peerkit: an Rng needs `operator()()`; see docs/internals/extend.md");
     if constexpr (RngDraws<T>) {
         static_assert(RngDrawsWords<T>,
-                      "peerkit: an Rng needs `operator()()` to return std::uint64_t; see docs/extend.md");
-        static_assert(RngIsNoexcept<T>, "peerkit: an Rng needs `operator()()` to be noexcept; see docs/extend.md");
+                      "peerkit: an Rng needs `operator()()` to return std::uint64_t; see docs/internals/extend.md");
+        static_assert(RngIsNoexcept<T>,
+                      "peerkit: an Rng needs `operator()()` to be noexcept; see docs/internals/extend.md");
         static_assert(RngFillsWords<T>,
                       "peerkit: an Rng needs `min()` and `max()`, if it has them, to span all 64 bits; "
-                      "see docs/extend.md");
+                      "see docs/internals/extend.md");
     }
     return Rng<T>;
 }

@@ -48,7 +48,7 @@ concept SealingOpens =
     };
 
 /// How packets are encrypted. Models: `xchacha_sealing` (crypto/key_ring.hpp), `open_sealing`
-/// (crypto/open_network.hpp), and for simulations `fake_sealing` (crypto/fake.hpp). See docs/extend.md.
+/// (crypto/open_network.hpp), and for simulations `fake_sealing` (crypto/fake.hpp). See docs/internals/extend.md.
 template <typename T>
 concept FrameSealing = SealingHasSuite<T> && SealingHasKeys<T> && SealingSeals<T> && SealingOpens<T>;
 
@@ -63,15 +63,15 @@ template <typename T>
 consteval bool check_frame_sealing() {
     static_assert(SealingHasSuite<T>,
                   "peerkit: a FrameSealing needs `static constexpr std::uint8_t suite` below 16; see "
-                  "docs/extend.md");
+                  "docs/internals/extend.md");
     static_assert(SealingHasKeys<T>, "peerkit: a FrameSealing needs `std::uint32_t key_id() const noexcept` and `bool "
-                                     "knows(std::uint32_t) const noexcept`; see docs/extend.md");
+                                     "knows(std::uint32_t) const noexcept`; see docs/internals/extend.md");
     static_assert(SealingSeals<T>,
                   "peerkit: a FrameSealing needs `void seal(nonce_view, byte_view ad, byte_span text_then_tag) "
-                  "const noexcept`; see docs/extend.md");
+                  "const noexcept`; see docs/internals/extend.md");
     static_assert(SealingOpens<T>,
                   "peerkit: a FrameSealing needs `bool open(std::uint32_t key_id, nonce_view, byte_view ad, "
-                  "byte_span text_then_tag) const noexcept`; see docs/extend.md");
+                  "byte_span text_then_tag) const noexcept`; see docs/internals/extend.md");
     return FrameSealing<T>;
 }
 
@@ -101,7 +101,7 @@ consteval bool check_stream_sealing() {
     static_assert(SealingKeysStreams<T>,
                   "peerkit: a StreamSealing needs `result<std::unique_ptr<stream_keys>> key_stream(stream_side, "
                   "std::uint32_t key_id, byte_view prologue)` and `std::uint32_t other_key_id() const noexcept`; see "
-                  "docs/extend.md");
+                  "docs/internals/extend.md");
     return check_frame_sealing<T>() && StreamSealing<T>;
 }
 

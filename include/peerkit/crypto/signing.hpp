@@ -37,7 +37,7 @@ concept SigningVerifies = requires(node_id const& id, byte_view bytes) {
 };
 
 /// The identity of a node. Models: `ed25519_identity` (crypto/identity.hpp), and for simulations `fake_identity`
-/// (crypto/fake.hpp). See docs/extend.md.
+/// (crypto/fake.hpp). See docs/internals/extend.md.
 template <typename T>
 concept Signing = SigningHasId<T> && SigningSigns<T> && SigningVerifies<T>;
 
@@ -49,12 +49,13 @@ concept Signing = SigningHasId<T> && SigningSigns<T> && SigningVerifies<T>;
 /// @endcode
 template <typename T>
 consteval bool check_signing() {
-    static_assert(SigningHasId<T>, "peerkit: a Signing needs `node_id id() const noexcept`; see docs/extend.md");
+    static_assert(SigningHasId<T>,
+                  "peerkit: a Signing needs `node_id id() const noexcept`; see docs/internals/extend.md");
     static_assert(SigningSigns<T>, "peerkit: a Signing needs `signature sign(byte_view message) const noexcept`; see "
-                                   "docs/extend.md");
+                                   "docs/internals/extend.md");
     static_assert(SigningVerifies<T>,
                   "peerkit: a Signing needs `static bool verify(node_id const&, byte_view message, byte_view "
-                  "signature) noexcept`; see docs/extend.md");
+                  "signature) noexcept`; see docs/internals/extend.md");
     return Signing<T>;
 }
 

@@ -82,7 +82,7 @@ template <typename Strategy, typename Keep>
 class filtered {
     static_assert(check_strategy<Strategy>());
     static_assert(CandidateFilter<Keep>, "peerkit: filtered needs a function `bool(discovery::candidate&)`, movable "
-                                         "without throwing; see docs/extend.md");
+                                         "without throwing; see docs/internals/extend.md");
 
 public:
     /// Takes over the strategy and the filter.

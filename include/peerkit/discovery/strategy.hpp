@@ -211,20 +211,20 @@ template <DiscoveryStrategy S>
 template <typename S>
 consteval bool check_strategy() {
     static_assert(HasStrategyMove<S>, "peerkit: a discovery strategy must be movable without throwing; "
-                                      "see docs/extend.md");
+                                      "see docs/internals/extend.md");
     static_assert(HasStrategyName<S>, "peerkit: a discovery strategy needs `std::string_view name() const noexcept`; "
-                                      "see docs/extend.md");
+                                      "see docs/internals/extend.md");
     static_assert(HasStrategyBegin<S>, "peerkit: a discovery strategy needs `discovery::step begin(time_point now)`; "
-                                       "see docs/extend.md");
+                                       "see docs/internals/extend.md");
     static_assert(HasStrategyResume<S>,
                   "peerkit: a discovery strategy needs "
                   "`discovery::step resume(discovery::ticket which, discovery::outcome got, time_point now)`; "
-                  "see docs/extend.md");
+                  "see docs/internals/extend.md");
     // It may be missing, but not be misspelt.
     if constexpr (requires { &S::farewell; }) {
         static_assert(HasStrategyFarewell<S>, "peerkit: the farewell of a discovery strategy is "
                                               "`discovery::step farewell(time_point now)`; "
-                                              "see docs/extend.md");
+                                              "see docs/internals/extend.md");
     }
     return DiscoveryStrategy<S>;
 }

@@ -85,12 +85,12 @@ template <typename T>
 template <typename T>
 consteval bool check_announcement_handler() {
     static_assert(std::is_nothrow_move_constructible_v<T>, "peerkit: an announcement handler must be nothrow move "
-                                                           "constructible; see docs/extend.md");
+                                                           "constructible; see docs/internals/extend.md");
     static_assert(HasAdmits<T>, "peerkit: an announcement handler needs `bool admits(node_id const&) const noexcept`; "
-                                "see docs/extend.md");
+                                "see docs/internals/extend.md");
     static_assert(HasOnAnnouncement<T>,
                   "peerkit: an announcement handler needs `verdict on_announcement(wire::record_view const&, "
-                  "announcement_context const&) noexcept`; see docs/extend.md");
+                  "announcement_context const&) noexcept`; see docs/internals/extend.md");
     return true;
 }
 

@@ -175,18 +175,18 @@ consteval bool check_failure_detector() {
     static_assert(HasDetectorTraits<T>,
                   "peerkit: a failure detector needs `static constexpr gossip::detector_traits traits`, and with "
                   "`watching::heartbeats` `static constexpr unsigned silence`; "
-                  "see docs/extend.md");
+                  "see docs/internals/extend.md");
     static_assert(HasProbePlan<T>, "peerkit: a failure detector needs `probe_plan plan(tunables const&) const "
                                    "noexcept` and `duration period(tunables const&) const noexcept`; "
-                                   "see docs/extend.md");
+                                   "see docs/internals/extend.md");
     static_assert(HasSuspicionTime<T>,
                   "peerkit: a failure detector needs `membership::suspicion_time suspicion(tunables const&, "
-                  "std::size_t members) const noexcept`; see docs/extend.md");
+                  "std::size_t members) const noexcept`; see docs/internals/extend.md");
     static_assert(
         HasSelfHealth<T>,
         "peerkit: a failure detector needs `void answered(short_id, bool) noexcept`, `bool "
         "failed(failed_probe const&) noexcept`, `void refuted() noexcept`, `void confirmed(short_id) noexcept` and "
-        "`bool sound() const noexcept`; see docs/extend.md");
+        "`bool sound() const noexcept`; see docs/internals/extend.md");
     return true;
 }
 

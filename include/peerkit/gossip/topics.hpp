@@ -93,10 +93,10 @@ concept MessageHandler = TakesIncoming<H> && AnswersOrNothing<H>;
 template <typename H>
 [[nodiscard]] consteval bool check_message_handler() noexcept {
     static_assert(TakesIncoming<H>, "peerkit: a message handler is called with `gossip::incoming const&`; see "
-                                    "docs/extend.md");
+                                    "docs/internals/extend.md");
     static_assert(!TakesIncoming<H> || AnswersOrNothing<H>,
                   "peerkit: a message handler returns void, text or bytes as an answer, an error, or a `result` of "
-                  "these; see docs/extend.md");
+                  "these; see docs/internals/extend.md");
     return MessageHandler<H>;
 }
 

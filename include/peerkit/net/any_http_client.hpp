@@ -33,7 +33,7 @@ concept HasHttpRequest = requires(C& client, std::shared_ptr<stop_state> stop, d
     { client.request(std::move(stop), std::move(request)) } -> std::same_as<http_answer>;
 };
 
-/// An HTTP client that does not block. `http_client` is one. docs/extend.md has an example.
+/// An HTTP client that does not block. `http_client` is one. docs/internals/extend.md has an example.
 ///
 /// The contract of `request`:
 /// - It ends within the timeout of the request, with `discovery_error::timed_out` (position: the timeout in
@@ -57,10 +57,11 @@ concept HttpClient = HasHttpClientMove<C> && HasHttpRequest<C>;
 /// @endcode
 template <typename C>
 consteval bool check_http_client() {
-    static_assert(HasHttpClientMove<C>, "peerkit: an HttpClient must be movable without throwing; see docs/extend.md");
+    static_assert(HasHttpClientMove<C>,
+                  "peerkit: an HttpClient must be movable without throwing; see docs/internals/extend.md");
     static_assert(HasHttpRequest<C>,
                   "peerkit: an HttpClient needs `asio::awaitable<result<discovery::http_reply>> "
-                  "request(std::shared_ptr<stop_state>, discovery::http_request)`; see docs/extend.md");
+                  "request(std::shared_ptr<stop_state>, discovery::http_request)`; see docs/internals/extend.md");
     return HttpClient<C>;
 }
 

@@ -56,7 +56,7 @@ template <typename T>
 concept ReportsUnreachable = requires(T& t, unreachable_taker take) { t.report_unreachable(std::move(take)); };
 
 /// A transport sends and receives datagrams of at most `limits::datagram` bytes. Like UDP, it may lose, repeat and
-/// reorder them. Nodes use `udp_transport` by default. docs/extend.md has an example.
+/// reorder them. Nodes use `udp_transport` by default. docs/internals/extend.md has an example.
 ///
 /// The contract:
 /// - The node calls `start` at most once, when it begins to listen.
@@ -78,15 +78,15 @@ concept DatagramTransport =
 template <typename T>
 consteval bool check_datagram_transport() {
     static_assert(HasTransportMove<T>, "peerkit: a DatagramTransport must be movable without throwing; "
-                                       "see docs/extend.md");
+                                       "see docs/internals/extend.md");
     static_assert(HasTransportStart<T>, "peerkit: a DatagramTransport needs `start(datagram_taker)`; "
-                                        "see docs/extend.md");
+                                        "see docs/internals/extend.md");
     static_assert(HasTransportSend<T>, "peerkit: a DatagramTransport needs `send(ip_endpoint const&, byte_view)`; "
-                                       "see docs/extend.md");
+                                       "see docs/internals/extend.md");
     static_assert(HasTransportFlush<T>, "peerkit: a DatagramTransport needs `flush()`; "
-                                        "see docs/extend.md");
+                                        "see docs/internals/extend.md");
     static_assert(HasTransportStop<T>, "peerkit: a DatagramTransport needs `stop()`; "
-                                       "see docs/extend.md");
+                                       "see docs/internals/extend.md");
     return DatagramTransport<T>;
 }
 

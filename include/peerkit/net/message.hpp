@@ -99,16 +99,16 @@ template <typename H>
         constexpr bool coroutine =
             requires { typename detail::awaited<std::invoke_result_t<H&, gossip::incoming const&>>::type; };
         static_assert(!coroutine, "peerkit: a coroutine that handles messages takes `net::message` by value, because a "
-                                  "`gossip::incoming` ends with the call; see docs/extend.md");
+                                  "`gossip::incoming` ends with the call; see docs/internals/extend.md");
         static_assert(coroutine, "peerkit: a message handler returns void, text or bytes as an answer, an error, or a "
-                                 "`result` of these; see docs/extend.md");
+                                 "`result` of these; see docs/internals/extend.md");
         return false;
     } else {
         constexpr bool called = std::invocable<H&, message>;
         static_assert(called, "peerkit: a message handler is called with `gossip::incoming const&`, or with "
-                              "`net::message` if it is a coroutine; see docs/extend.md");
+                              "`net::message` if it is a coroutine; see docs/internals/extend.md");
         static_assert(!called, "peerkit: a message handler that takes `net::message` returns an `asio::awaitable` of "
-                               "void, text, bytes, an error or a `result`; see docs/extend.md");
+                               "void, text, bytes, an error or a `result`; see docs/internals/extend.md");
         return false;
     }
 }

@@ -53,8 +53,8 @@ struct api_answer {
     std::string document{}; ///< JSON
 };
 
-/// The HTTP API of one node. It serves a page that shows the cluster at `/`, and the routes that docs/operate.md lists,
-/// such as `/members`, `/health` and `/metrics`.
+/// The HTTP API of one node. It serves a page that shows the cluster at `/`, and the routes that docs/reference/http.md
+/// lists, such as `/members`, `/health` and `/metrics`.
 ///
 /// All clients that reach the port may read the state of the cluster. Entries, messages and log lines are for clients
 /// on this machine and for those with the token, unless `api_options::readers` says otherwise. Changes are accepted

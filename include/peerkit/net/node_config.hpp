@@ -113,8 +113,8 @@ struct node_config {
     std::size_t remembered_peers = 1024; ///< how many peers the store keeps, 300 to 1,400 bytes each
 
     std::size_t send_queue = 512; ///< datagrams that may wait while the socket is full, 1.3 KiB each
-    /// Records the run of this node, so that the simulator can replay it (docs/simulator.md). Must outlive the node.
-    /// Call its `dump()` on the node's executor, or after the node has ended. Null: nothing is recorded.
+    /// Records the run of this node, so that the simulator can replay it (docs/internals/simulator.md). Must outlive
+    /// the node. Call its `dump()` on the node's executor, or after the node has ended. Null: nothing is recorded.
     gossip::flight_recorder* recorder = nullptr;
 };
 

@@ -14,8 +14,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Returns all metrics of a node, as `GET /metrics` of its API does. docs/operate.md lists them. Call it on the node's
-/// executor.
+/// Returns all metrics of a node, as `GET /metrics` of its API does. docs/reference/metrics.md lists them. Call it on
+/// the node's executor.
 /// @par Example
 /// @code
 /// send(content_type(metrics_format::prometheus), net::metrics_text(node));

@@ -87,8 +87,8 @@ concept HasResolveText = HasResolve<R, discovery::resolve_text>;
 template <typename R>
 concept HasResolveAddress = HasResolve<R, discovery::resolve_address>;
 
-/// A resolver that does not block. `system_resolver` uses getaddrinfo, `cares_resolver` uses c-ares. docs/extend.md has
-/// an example.
+/// A resolver that does not block. `system_resolver` uses getaddrinfo, `cares_resolver` uses c-ares.
+/// docs/internals/extend.md has an example.
 ///
 /// The contract of `resolve`:
 /// - It ends within `tries` times `timeout` of the request, with `discovery_error::timed_out` (position: this time in
@@ -111,19 +111,20 @@ concept Resolver =
 /// @endcode
 template <typename R>
 consteval bool check_resolver() {
-    static_assert(HasResolverMove<R>, "peerkit: a Resolver must be movable without throwing; see docs/extend.md");
+    static_assert(HasResolverMove<R>,
+                  "peerkit: a Resolver must be movable without throwing; see docs/internals/extend.md");
     static_assert(HasResolveName<R>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::resolved>> "
-                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_name)`; see docs/extend.md");
+                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_name)`; see docs/internals/extend.md");
     static_assert(HasResolveService<R>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::service_records>> "
-                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_service)`; see docs/extend.md");
+                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_service)`; see docs/internals/extend.md");
     static_assert(HasResolveText<R>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::text_records>> "
-                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_text)`; see docs/extend.md");
+                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_text)`; see docs/internals/extend.md");
     static_assert(HasResolveAddress<R>,
                   "peerkit: a Resolver needs `asio::awaitable<result<discovery::named>> "
-                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_address)`; see docs/extend.md");
+                  "resolve(std::shared_ptr<stop_state>, discovery::resolve_address)`; see docs/internals/extend.md");
     return Resolver<R>;
 }
 

@@ -261,20 +261,20 @@ concept RegistryProtocol = HasProtocolMove<P> && HasProtocolName<P> && HasProtoc
 template <typename P>
 consteval bool check_protocol() {
     static_assert(HasProtocolMove<P>, "peerkit: a registry protocol must be movable without throwing; "
-                                      "see docs/extend.md");
+                                      "see docs/internals/extend.md");
     static_assert(HasProtocolName<P>, "peerkit: a registry protocol needs `std::string_view name() const noexcept`; "
-                                      "see docs/extend.md");
+                                      "see docs/internals/extend.md");
     static_assert(HasProtocolPort<P>, "peerkit: a registry protocol needs `std::uint16_t default_port() const "
-                                      "noexcept`; see docs/extend.md");
+                                      "noexcept`; see docs/internals/extend.md");
     static_assert(HasProtocolRequest<P>,
                   "peerkit: a registry protocol needs "
                   "`std::optional<discovery::http_request> request(registry::client_task, registry::registrant "
-                  "const&)`; see docs/extend.md");
+                  "const&)`; see docs/internals/extend.md");
     static_assert(HasProtocolAnswer<P>,
                   "peerkit: a registry protocol needs `registry::client_answer answer(registry::client_task, "
-                  "discovery::http_reply, registry::registrant const&)`; see docs/extend.md");
+                  "discovery::http_reply, registry::registrant const&)`; see docs/internals/extend.md");
     static_assert(HasProtocolForget<P>, "peerkit: a registry protocol needs `void forget()`; "
-                                        "see docs/extend.md");
+                                        "see docs/internals/extend.md");
     return RegistryProtocol<P>;
 }
 

@@ -140,21 +140,21 @@ concept SimulatedNode = NodeStarts<N> && NodeTakesDatagrams<N> && NodeTakesStrea
 template <typename N>
 [[nodiscard]] consteval bool check_simulated_node() noexcept {
     static_assert(NodeStarts<N>, "peerkit: a simulated node needs `result<void> start(time_point, gossip::outbox&)`; "
-                                 "see docs/simulator.md");
+                                 "see docs/internals/simulator.md");
     static_assert(
         NodeTakesDatagrams<N>,
         "peerkit: a simulated node needs `on_datagram(byte_span, ip_endpoint const&, time_point, gossip::outbox&)`; "
-        "see docs/simulator.md");
+        "see docs/internals/simulator.md");
     static_assert(NodeTakesStreams<N>, "peerkit: a simulated node needs `on_stream_accepted`, `on_stream_opened`, "
-                                       "`on_stream_frame` and `on_stream_closed`; see docs/simulator.md");
+                                       "`on_stream_frame` and `on_stream_closed`; see docs/internals/simulator.md");
     static_assert(NodeTakesCandidates<N>, "peerkit: a simulated node needs `on_candidates` and `on_discovery_failed`; "
-                                          "see docs/simulator.md");
+                                          "see docs/internals/simulator.md");
     static_assert(NodeHasTimer<N>, "peerkit: a simulated node needs `time_point next_deadline() const noexcept` and "
-                                   "`on_tick(time_point, gossip::outbox&)`; see docs/simulator.md");
+                                   "`on_tick(time_point, gossip::outbox&)`; see docs/internals/simulator.md");
     static_assert(NodeLeaves<N>, "peerkit: a simulated node needs `leave(time_point, gossip::outbox&)`; "
-                                 "see docs/simulator.md");
+                                 "see docs/internals/simulator.md");
     static_assert(NodeShowsMembers<N>, "peerkit: a simulated node needs `running`, `id`, `incarnation`, "
-                                       "`for_each_member` and `find`; see docs/simulator.md");
+                                       "`for_each_member` and `find`; see docs/internals/simulator.md");
     return SimulatedNode<N>;
 }
 

@@ -43,7 +43,7 @@ concept HasStoreSave = requires(T& held, stored_state const& state) {
 };
 
 /// Keeps the state of a node across restarts. Models: `file_store`, `sqlite_store`, `memory_store`, `any_store`. See
-/// docs/extend.md.
+/// docs/internals/extend.md.
 ///
 /// The functions may block. A node calls them one at a time, on threads other than its own.
 ///
@@ -63,13 +63,14 @@ concept Store = HasStoreMove<T> && HasStoreName<T> && HasStoreClaim<T> && HasSto
 /// @endcode
 template <typename T>
 consteval bool check_store() {
-    static_assert(HasStoreMove<T>, "peerkit: a Store must be movable without throwing; see docs/extend.md");
+    static_assert(HasStoreMove<T>, "peerkit: a Store must be movable without throwing; see docs/internals/extend.md");
     static_assert(HasStoreName<T>, "peerkit: a Store needs `std::string_view name() const noexcept`; "
-                                   "see docs/extend.md");
-    static_assert(HasStoreClaim<T>, "peerkit: a Store needs `result<void> claim()`; see docs/extend.md");
-    static_assert(HasStoreLoad<T>, "peerkit: a Store needs `result<loaded_state> load()`; see docs/extend.md");
+                                   "see docs/internals/extend.md");
+    static_assert(HasStoreClaim<T>, "peerkit: a Store needs `result<void> claim()`; see docs/internals/extend.md");
+    static_assert(HasStoreLoad<T>,
+                  "peerkit: a Store needs `result<loaded_state> load()`; see docs/internals/extend.md");
     static_assert(HasStoreSave<T>,
-                  "peerkit: a Store needs `result<void> save(stored_state const&)`; see docs/extend.md");
+                  "peerkit: a Store needs `result<void> save(stored_state const&)`; see docs/internals/extend.md");
     return Store<T>;
 }
 

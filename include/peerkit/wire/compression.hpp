@@ -40,7 +40,7 @@ concept HasExpand = requires(T const& compression, byte_view from, byte_span to)
     { compression.expand(from, to) } noexcept -> std::same_as<bool>;
 };
 
-/// A policy that compresses packets before they are encrypted. docs/extend.md explains it.
+/// A policy that compresses packets before they are encrypted. docs/internals/extend.md explains it.
 template <typename T>
 concept Compression = HasCompressionAlgorithm<T> && HasCompress<T> && HasExpand<T>;
 
@@ -54,13 +54,13 @@ template <typename T>
 consteval bool check_compression() {
     static_assert(HasCompressionAlgorithm<T>,
                   "peerkit: a compression policy needs `static constexpr std::uint8_t algorithm`; "
-                  "see docs/extend.md");
+                  "see docs/internals/extend.md");
     static_assert(HasCompress<T>, "peerkit: a compression policy needs "
                                   "`std::size_t compress(byte_view from, byte_span to) noexcept`; "
-                                  "see docs/extend.md");
+                                  "see docs/internals/extend.md");
     static_assert(HasExpand<T>, "peerkit: a compression policy needs "
                                 "`bool expand(byte_view from, byte_span to) const noexcept`; "
-                                "see docs/extend.md");
+                                "see docs/internals/extend.md");
     return true;
 }
 

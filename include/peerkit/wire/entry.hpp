@@ -27,8 +27,8 @@ namespace wire {
     return check_name(key, limits::entry_key, "entry key");
 }
 
-/// One entry of a member: a key and its value, signed by the member. docs/wire.md has the layout. A view: the bytes
-/// must outlive it.
+/// One entry of a member: a key and its value, signed by the member. docs/internals/wire.md has the layout. A view: the
+/// bytes must outlive it.
 ///
 /// @par Example
 /// @code

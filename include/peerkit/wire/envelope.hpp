@@ -30,7 +30,7 @@ inline constexpr std::uint8_t xchacha20poly1305 = 1; ///< network key, XChaCha20
 /// The 24 bytes of a nonce as they are in the head of a frame: session, counter and random number.
 using nonce_view = std::span<std::byte const, 24>;
 
-/// The head of a frame. It is not encrypted, but the seal protects it. docs/wire.md has the layout.
+/// The head of a frame. It is not encrypted, but the seal protects it. docs/internals/wire.md has the layout.
 ///
 /// @par Example
 /// @code
@@ -122,7 +122,7 @@ static_assert(envelope::before_nonce + 24 == envelope::head);
 [[nodiscard]] inline byte_view paired_data_of(byte_view frame) noexcept { return frame.first(envelope::before_nonce); }
 
 /// Binds a frame to its stream, its position and its direction, so that frames cannot be moved, removed, repeated or
-/// sent back unnoticed. `net::node` binds the frames of its streams in another way; see docs/wire.md.
+/// sent back unnoticed. `net::node` binds the frames of its streams in another way; see docs/internals/wire.md.
 ///
 /// @par Example
 /// @code

@@ -34,7 +34,7 @@ struct record_key {
 };
 
 /// A view of a record, which is the signed announcement of a node: its description, id and incarnation. The bytes must
-/// outlive the view. docs/wire.md has the layout.
+/// outlive the view. docs/internals/wire.md has the layout.
 ///
 /// `parse` checks all but the signature; `crypto::verify_record` checks that. Only `to_description` allocates memory.
 /// Several threads may read one view.

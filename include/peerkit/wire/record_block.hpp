@@ -16,7 +16,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace wire {
 
-/// The layout of a record: offsets of its fields, and sizes in bytes. docs/wire.md explains it.
+/// The layout of a record: offsets of its fields, and sizes in bytes. docs/internals/wire.md explains it.
 struct record_layout {
     static constexpr std::uint8_t format_version = 1;     ///< of a record with a description alone
     static constexpr std::uint8_t format_with_blocks = 2; ///< of one with blocks behind the description

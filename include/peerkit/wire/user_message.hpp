@@ -64,8 +64,8 @@ inline constexpr std::size_t hop_size = life_size + 4;
 
 /// A view of a broadcast as its origin has signed it. Members store and forward these bytes unchanged. They are the
 /// body of a `broadcast` message without the first `hop_size` bytes: origin, session, sequence, topic, payload,
-/// signature. Origin, session and sequence together identify a broadcast. The bytes must outlive the view. docs/wire.md
-/// has the layout.
+/// signature. Origin, session and sequence together identify a broadcast. The bytes must outlive the view.
+/// docs/internals/wire.md has the layout.
 /// @par Example
 /// @code
 /// auto const received = wire::broadcast_view::parse(body.subspan(wire::hop_size));

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Makes the golden vectors from docs/wire.md alone: a second implementation that shares no code with the library.
+# Makes the golden vectors from docs/internals/wire.md alone: a second implementation that shares no code with the library.
 """usage: make.py          writes the vectors beside this file
-       make.py --check  compares them with what is there, and the dumps in docs/wire.md; exit status 1 if they differ
+       make.py --check  compares them with what is there, and the dumps in docs/internals/wire.md; exit status 1 if they differ
 
 Ed25519 (RFC 8032), ChaCha20-Poly1305 (RFC 8439) and XChaCha20 are written out here, slowly and plainly; BLAKE2b is the
 standard library's. Nothing is secret: every key is fixed."""
@@ -545,8 +545,8 @@ def main():
         else:
             (here / name).write_text(text)
     made = {key: value for _, _, values in everything for key, value in values}
-    if "--check" in sys.argv[1:] and dumps(here.parents[2] / "docs/wire.md") != [made["full"]]:
-        print("docs/wire.md: an annotated dump is not the vector it names")
+    if "--check" in sys.argv[1:] and dumps(here.parents[2] / "docs/internals/wire.md") != [made["full"]]:
+        print("docs/internals/wire.md: an annotated dump is not the vector it names")
         wrong = 1
     return wrong
 

@@ -12,7 +12,7 @@ namespace limits = peerkit::limits;
 
 namespace {
 
-// The wire formats in bytes, as docs/wire.md states them; this floor knows nothing of the headers that
+// The wire formats in bytes, as docs/internals/wire.md states them; this floor knows nothing of the headers that
 // implement them.
 constexpr std::size_t message_head = 1 + 2;                     // type, length
 constexpr std::size_t ping = message_head + 8 + 8;              // nonce, incarnation

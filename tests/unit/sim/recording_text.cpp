@@ -59,7 +59,7 @@ TEST_CASE("a packet is told message by message, with whom it is about") {
           "a compressed packet of 2 bytes");
 }
 
-TEST_CASE("every message has the name that docs/wire.md gives it") {
+TEST_CASE("every message has the name that docs/internals/wire.md gives it") {
     std::set<std::string_view> names;
     for (int type = 0; type < 256; ++type) names.insert(sim::name_of(static_cast<wire::message_type>(type)));
     CHECK(names.size() == 32 + 1);

@@ -44,7 +44,7 @@ struct policy_traits {
 };
 
 /// The policies of one engine. `engine` implements these functions with the classes of its `gossip::policies`; the
-/// contracts are those of the concepts in docs/extend.md.
+/// contracts are those of the concepts in docs/internals/extend.md.
 class policy_calls {
 public:
     /// `Rng`.

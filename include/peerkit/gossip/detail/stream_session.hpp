@@ -36,7 +36,7 @@ struct stream_owner {
 };
 
 /// The side that dials writes the first message of the handshake and the third, the other side the second. The second
-/// and the third prove which node wrote them, and that it did so now. docs/wire.md describes every byte.
+/// and the third prove which node wrote them, and that it did so now. docs/internals/wire.md describes every byte.
 ///
 /// Where the sealing policy has no keys for single streams, frames are sealed as datagrams are, and bound to random
 /// numbers of both sides. After an error the stream ends.

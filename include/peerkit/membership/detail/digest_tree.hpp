@@ -34,15 +34,15 @@ namespace detail {
 /// whatever its signer does, so it stands for what was signed.
 ///
 /// Sums are kept up to date with salt 0. A signer who searches for hours finds two records that agree under a salt that
-/// it knows; they differ under a salt that is drawn after both were signed. See docs/wire.md.
+/// it knows; they differ under a salt that is drawn after both were signed. See docs/internals/wire.md.
 [[nodiscard]] constexpr std::uint64_t signature_mark(byte_view signature, std::uint64_t salt = 0) noexcept {
     crypto::siphash hash{{salt, 0}};
     hash.bytes(signature);
     return hash.value();
 }
 
-/// 64 bits that stand for one version of one member's record; part of the protocol (docs/wire.md). `mark` is the
-/// `signature_mark` of the record, so that two records with one incarnation differ, too.
+/// 64 bits that stand for one version of one member's record; part of the protocol (docs/internals/wire.md). `mark` is
+/// the `signature_mark` of the record, so that two records with one incarnation differ, too.
 [[nodiscard]] constexpr std::uint64_t fingerprint(short_id key, std::uint64_t incarnation,
                                                   std::uint64_t mark) noexcept {
     return detail::mixed(detail::mixed(detail::mixed(static_cast<std::uint64_t>(key)) ^ incarnation) ^ mark);

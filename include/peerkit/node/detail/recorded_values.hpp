@@ -111,8 +111,8 @@ void for_each_number(maybe_const<discovery_schedule> auto& s, auto&& f) {
 /// The longest time in a recording: a hundred years, which a `duration` can add to any time of a node.
 inline constexpr duration most_time = std::chrono::hours{24 * 365 * 100};
 
-/// Writes values as a recording has them; see docs/simulator.md. Integers of one, two and four bytes take as many
-/// bytes, unsigned ones of eight bytes are a `varint`.
+/// Writes values as a recording has them; see docs/internals/simulator.md. Integers of one, two and four bytes take as
+/// many bytes, unsigned ones of eight bytes are a `varint`.
 class value_writer {
 public:
     explicit value_writer(byte_sink& to) noexcept : to_{to} {}

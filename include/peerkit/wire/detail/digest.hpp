@@ -46,8 +46,8 @@ inline constexpr unsigned range_span_most = 8;
 } // namespace detail
 
 /// Body of `sums`: for each of some ranges of short ids the sums of its `2^span` parts, each part as wide as the ids
-/// that share their first `bits` bits. The low 32 bits of a sum are sent. Layout in docs/wire.md. A view: the bytes
-/// must outlive it.
+/// that share their first `bits` bits. The low 32 bits of a sum are sent. Layout in docs/internals/wire.md. A view: the
+/// bytes must outlive it.
 class sums_view {
 public:
     static constexpr std::size_t head = 2;

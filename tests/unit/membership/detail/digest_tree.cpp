@@ -24,7 +24,7 @@ TEST_CASE("a fingerprint depends on the member, its incarnation and its record")
         }
     }
     CHECK(seen.size() == 27);
-    // The value is part of the protocol: docs/wire.md.
+    // The value is part of the protocol: docs/internals/wire.md.
     static_assert(fingerprint(short_id{0x03a107bff3ce10be}, 1700000000000000, 0x0f67c6ac944413ef) ==
                   0xfd403e6a0266381f);
     // One bit of input changes about half of the output.
