@@ -7,11 +7,12 @@ root directory of the project.
 Each public class, enum, concept, function and macro needs a contract. A class needs an example, unless it has public data or
 its functions only read it; so does a header that has only free functions. An example is in the comments of the class or of
 its functions, or names the class in another comment of its header. Each public header belongs to one topic. Ends with status 1
-if anything is missing, or if Doxygen found a broken command.
+if anything is missing, or if Doxygen found a broken command or misread a code span.
 """
 
 from __future__ import annotations
 
+import html
 import re
 import sys
 import xml.etree.ElementTree as tree
@@ -135,6 +136,20 @@ def misplaced_headers() -> list[str]:
     return [f"include/peerkit/{name}.hpp:1: {TOPICS} has to name each public header once, and no other" for name in wrong]
 
 
+def garbled_spans(folder: Path) -> list[str]:
+    """Code spans that Doxygen has misread, without a warning: they leave a backtick or an opening quote in the text."""
+    found: dict[str, str] = {}
+    for file in sorted(folder.glob("*.xml")):
+        xml = re.sub(r"<(programlisting|verbatim)\b.*?</\1>", "", file.read_text(encoding="utf-8"), flags=re.DOTALL)
+        for mark in re.finditer(r"`|<lsquo/>", xml):
+            place = re.compile(r'<location file="([^"]*)"(?: line="(\d+)")?').search(xml, mark.end())
+            name, line = (place[1], place[2] or "1") if place else (file.name, "1")
+            name = "include/" + name if name.endswith(".hpp") else name
+            words = html.unescape(re.sub(r"<[^>]*>", "", xml[mark.end() :].partition("\n")[0]))
+            found.setdefault(f"{name}:{line}", words[:40].strip())
+    return [f"{place}: Doxygen misreads a code span at: {words}" for place, words in found.items()]
+
+
 def is_fault(warning: str) -> bool:
     """Text such as ::ffff:0:0 looks like a link to Doxygen."""
     return bool(warning.strip()) and "explicit link request" not in warning
@@ -147,7 +162,7 @@ def main() -> int:
         print(f"{folder} has no declaration: Doxygen has read no header")
         return 1
     missing = without_contract(entities) + without_example(entities)
-    lines = misplaced_headers()
+    lines = misplaced_headers() + garbled_spans(folder)
     lines += [f"{e.file}:{e.line}: {e.kind} {e.name} {what}" for e, what in missing]
     lines += [line.replace(f"{Path.cwd()}/", "") for line in warnings.read_text(encoding="utf-8").splitlines() if is_fault(line)]
     for line in sorted(set(lines)):

@@ -17,6 +17,32 @@ function from_root(target,    above) {
     return above target
 }
 
+# Doxygen 1.9 ends a code span at an apostrophe, and sees none in the text of a link: these become <code>.
+function spans(rest,    line, before, span) {
+    line = ""
+    while (match(rest, /`[^`]+`/)) {
+        before = substr(rest, 1, RSTART - 1)
+        span = substr(rest, RSTART, RLENGTH)
+        rest = substr(rest, RSTART + RLENGTH)
+        if (span ~ /'/ || (before ~ /\[$/ && rest ~ /^\]\(/)) {
+            span = substr(span, 2, length(span) - 2)
+            gsub(/&/, "\\&amp;", span)
+            gsub(/</, "\\&lt;", span)
+            gsub(/"/, "\\&quot;", span)
+            gsub(/--/, "\\\\&", span)
+            span = "<code>" span "</code>"
+        }
+        line = line text(before) span
+    }
+    return line text(rest)
+}
+
+# After a single quotation mark, Doxygen 1.9 sees no code spans up to the next one.
+function text(words) {
+    gsub(/'"'/, "'\\&quot;'", words)
+    return words
+}
+
 FNR == 1 {
     folder = FILENAME ~ /\/(internals|reference)\/[^\/]*$/ ? FILENAME : ""
     sub(/[^\/]*$/, "", folder)
@@ -42,7 +68,7 @@ code { print; next }
     gsub(/`\\"`/, "<code>\\&#92;\\&quot;</code>")
 }
 {
-    rest = $0
+    rest = spans($0)
     line = ""
     while (match(rest, /\]\([^)]*\)/)) {
         line = line substr(rest, 1, RSTART + 1)

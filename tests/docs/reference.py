@@ -60,6 +60,14 @@ namespace detail {
 int hidden();
 }"""
 
+# What Doxygen misreads unless manual.awk rewrites it.
+SPANS = """Write `--filter 'a,b'` or [`--name`](https://example.org).
+
+| Opened with '"' | `code` |
+|---|---|
+| a | `b` |
+"""
+
 # Headers with one fault each, and how it is reported. Their text begins in line 7.
 FAULTS = {
     "bare_class": ("class k {};", "7: class peerkit::k has no contract"),
@@ -72,6 +80,7 @@ FAULTS = {
     "class_alone": ("/// A.\nstruct a {\n    /// B.\n    int b();\n};", "8: struct peerkit::a has functions but no example"),
     "function_alone": ("/// L.\nint l();", "8: function peerkit::l is in a header without an example"),
     "command": ("/// N.\n/// @nonsense\nstruct n {};", "8: warning: Found unknown command"),
+    "code_span": ("/// Takes `a 'b' c` too.\nstruct q {};", "8: Doxygen misreads a code span"),
     "without_topic": ("/// W.\nstruct w {};", "1: docs/reference/topics.dox has to name each public header once"),
 }
 
@@ -84,7 +93,7 @@ def run(headers: dict[str, str]) -> tuple[int, str]:
         shutil.copy(ROOT / "docs/reference.sh", project / "docs")
         for page in (ROOT / "docs").rglob("*.md"):
             (project / page.parent.relative_to(ROOT)).mkdir(exist_ok=True)
-            (project / page.relative_to(ROOT)).write_text(f"# {page.stem}\n", encoding="utf-8")
+            (project / page.relative_to(ROOT)).write_text(f"# {page.stem}\n\n{SPANS}", encoding="utf-8")
         for text in ("main.dox", "layers.dox"):
             (project / "docs/reference" / text).unlink()
         names = " ".join(f"core/{name}" for name in headers if name != "without_topic")
