@@ -1,8 +1,8 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The documentation: examples compile, links lead somewhere, words are those of the field, commands run, and tables are what
-# the code says.
+# The documentation: examples compile, links lead somewhere, words are those of the field, the guides are short, commands
+# run, and tables are what the code says.
 
-foreach(lint IN ITEMS links words)
+foreach(lint IN ITEMS length links words)
     add_test(NAME docs.${lint}
         COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${lint}.py" "${PROJECT_SOURCE_DIR}")
     add_test(NAME docs.${lint}.selftest
