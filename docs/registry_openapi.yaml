@@ -1,5 +1,6 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The registry's HTTP interface; docs/registry.md explains it. tests/lint/openapi.py compares it with registry/api.hpp.
+# The registry's HTTP interface; docs/reference/registry_protocol.md explains it.
+# tests/lint/openapi.py compares it with registry/api.hpp.
 openapi: 3.1.0
 info:
   title: peerkit registry
@@ -573,7 +574,7 @@ components:
         proof:
           type: string
           pattern: '^[0-9a-fA-F]{128}$'
-          description: Signature over the challenge and what this request says; docs/registry.md has the bytes.
+          description: Signature over the challenge and what this request says; docs/reference/registry_protocol.md has the bytes.
         found_by: {type: string, maxLength: 63}
         lease: {$ref: "#/components/schemas/Lease16"}
         source: {type: string, description: 'Of replicas: the address of the client that asked them.'}

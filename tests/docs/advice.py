@@ -58,7 +58,7 @@ ADVICE = {
     "store.not_ours": "choose another directory",
     "registry.wrong_registry": "start the registry with `--public-name`",
     "registry.unauthorized": "set the token",
-    "registry.name_taken": "see [A machine that was rebuilt](registry.md#a-machine-that-was-rebuilt)",
+    "registry.name_taken": "see [A machine that was rebuilt](../registry.md#a-machine-that-was-rebuilt)",
     "registry.rate_limited": "wait for as long as the answer says",
     "registry.table_full": "raise `--nodes`",
     "registry.too_many": "raise `--nodes-per-source`",

@@ -25,7 +25,7 @@ namespace store {
 ///
 /// Each `save` writes a new file and then renames it, so that a crash leaves a complete file. The file before it stays
 /// as `gossip_state.previous.json`. Damaged files are renamed to `*.quarantined-1` and reported in `loaded_state`; the
-/// last four are kept. docs/configure.md describes the format.
+/// last four are kept. docs/reference/storage.md describes the format.
 ///
 /// The functions block on the disk. Only one thread at a time may use an object.
 ///

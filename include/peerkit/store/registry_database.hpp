@@ -30,8 +30,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace store {
 
 /// The SQLite database of a registry. Only one process can use it; it locks the file `<database>.lock`. Other programs
-/// may read the database while the registry runs, and have the view `node_list` for that. docs/registry.md describes
-/// it.
+/// may read the database while the registry runs, and have the view `node_list` for that. docs/reference/storage.md
+/// describes it.
 ///
 /// The functions block on the disk. Only one thread at a time may use an object, except for `write_snapshot`.
 ///

@@ -80,7 +80,7 @@ inline constexpr crc_tables crc_table = make_crc_tables();
 
 } // namespace detail
 
-/// Returns a state as one JSON object with a checksum. docs/configure.md describes the format.
+/// Returns a state as one JSON object with a checksum. docs/reference/storage.md describes the format.
 /// @param state the state
 /// @param generation the number of this save
 /// @param added the fields of later versions: `loaded_state::added` of the state that was read before

@@ -56,7 +56,7 @@ inline constexpr sqlite_schema node_schema{0x70656572, detail::node_schema_steps
 ///
 /// Each `save` is one transaction that writes only what has changed. A damaged database is renamed to `*.quarantined-1`
 /// and reported in `loaded_state`; the last four are kept. Other programs may read the database while the node runs.
-/// docs/configure.md describes the tables.
+/// docs/reference/storage.md describes the tables.
 ///
 /// The functions block on the disk, and wait up to two seconds for other programs. Only one thread at a time may use an
 /// object.

@@ -404,7 +404,7 @@ TEST_CASE("a watch asks for no more than that something changed") {
     CHECK(asked.timeout > 55s);
 }
 
-TEST_CASE("answers mean what docs/registry.md says") {
+TEST_CASE("answers mean what docs/reference/registry_protocol.md says") {
     peerkit_http protocol;
     registry::registrant who;
     auto const record = record_of(1);

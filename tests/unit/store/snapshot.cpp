@@ -72,7 +72,7 @@ TEST_CASE("a state is read as it was written") {
     CHECK(found->generation == std::numeric_limits<std::uint64_t>::max());
 }
 
-TEST_CASE("the text of a snapshot is the one that docs/configure.md shows") {
+TEST_CASE("the text of a snapshot is the one that docs/reference/storage.md shows") {
     stored_state state;
     state.owner.bytes[31] = std::byte{0xab};
     state.incarnation = 5;

@@ -54,7 +54,7 @@ TEST_CASE("a store in SQLite does what every store does") {
     CHECK((status.st_mode & 07777U) == 0600);
 }
 
-TEST_CASE("the tables are those that docs/configure.md shows, and readable while the store has them") {
+TEST_CASE("the tables are those that docs/reference/storage.md shows, and readable while the store has them") {
     scratch_directory const scratch;
     sqlite_store one{scratch.path("state")};
     CHECK(one.name() == "sqlite");
