@@ -327,6 +327,7 @@ set(peerkit_net_headers
     peerkit/net/child_input.hpp
     peerkit/net/command.hpp
     peerkit/net/convert.hpp
+    peerkit/net/coroutine_strategy.hpp
     peerkit/net/datagram_transport.hpp
     peerkit/net/detail/child_process.hpp
     peerkit/net/detail/completion.hpp

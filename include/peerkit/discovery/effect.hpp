@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,10 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
+
+namespace net {
+class strategy_task;
+} // namespace net
 
 namespace discovery {
 
@@ -135,6 +140,8 @@ struct announcement_changed {};
 struct wait_until {
     using outcome_type = elapsed;
     time_point at = never;
+    /// Set by `net::coroutine_strategy`: the driver of a node runs this task, and the wait also ends when the task does.
+    std::shared_ptr<net::strategy_task> task{};
     [[nodiscard]] friend bool operator==(wait_until const&, wait_until const&) = default;
 };
 

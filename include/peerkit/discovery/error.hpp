@@ -58,6 +58,7 @@ enum class discovery_error : std::uint16_t {
     stale_answer,      ///< The source reports that its answer is old; position: its age in seconds.
     not_permitted,     ///< The source refuses the request: the credentials do not allow it.
     other_document,    ///< The document is well-formed but not the expected one; field: what it lacks.
+    coroutine_threw,   ///< The coroutine of a `net::coroutine_strategy` threw an exception.
 };
 
 } // namespace discovery
@@ -106,6 +107,7 @@ struct domain_of<discovery::discovery_error> {
         {stale_answer, "the source says that its answer is old", age},
         {not_permitted, "the source refuses access with this token or user"},
         {other_document, "the document is valid, but of another kind"},
+        {coroutine_threw, "the coroutine of the strategy threw an exception"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("discovery");
     static constexpr error_domain const& get() noexcept { return domain; }
