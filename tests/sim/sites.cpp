@@ -45,6 +45,24 @@ TEST_CASE("within minutes the members nearest to a node are those of its site") 
     PEERKIT_CHECK_WORLD(world);
 }
 
+TEST_CASE("ten seconds after it has joined, a node knows how far each of 64 members is") {
+    far_cluster world{71};
+    REQUIRE(world.joined);
+    auto const comer = world.spawn();
+    peerkit::sim::spread_over_sites(world, far_cluster::sites, 2ms, 300ms);
+    REQUIRE(world.run_until([&] { return world.node(comer).alive_count() == far_cluster::count + 1; }, 1min));
+    world.run_for(10s);
+    std::size_t near = 0, unknown = 0;
+    world.node(comer).for_each_nearest(5, {}, [&](peerkit::gossip::member_view const& m) {
+        near += world.index_of(m.id()) % far_cluster::sites == comer % far_cluster::sites ? 1U : 0U;
+    });
+    world.node(comer).for_each_member(
+        [&](peerkit::gossip::member_view const& m) { unknown += m.is_self() || m.round_trip() ? 0U : 1U; });
+    CHECK(near == 5);
+    CHECK(unknown == 0);
+    PEERKIT_CHECK_WORLD(world);
+}
+
 TEST_CASE("a cluster over distant sites asks for each answer once, also with the numbers of a local network") {
     default_nodes nodes;
     SUBCASE("lan") {}

@@ -201,6 +201,13 @@ public:
     /// `not_running`, `unknown_subject`, `contact_error::is_this_node`
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, outbox& out);
 
+    /// Pings a member to learn its round trip time, which `member_view::round_trip` returns after the answer. Nothing
+    /// follows if there is none.
+    /// @par Errors
+    /// `not_running`, `unknown_subject`, `contact_error::is_this_node`; `not_reachable` if it is dead or has left;
+    /// `too_many_requests`: 64 members are being measured already
+    [[nodiscard]] PEERKIT_DECL result<void> measure(node_id const& id, time_point now, outbox& out);
+
     // User messages. What arrives, and the results of requests, appear as actions `deliver`. A topic has 1 to 63
     // characters: letters, digits and `-_./:`.
 
@@ -334,7 +341,7 @@ public:
     }
     /// Calls `f(member_view)` for the `count` members that match and have the shortest round trip time, nearest first.
     /// Leaves out this node. Members that are alive come before suspected ones, and members without a measured round
-    /// trip time come last: a new node needs some minutes to measure many members.
+    /// trip time come last; see `measure`.
     /// @param count more than `nearest_members::most` counts as that
     template <typename F>
     void for_each_nearest(std::size_t count, member_query const& which, F&& f) const {

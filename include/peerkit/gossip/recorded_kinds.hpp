@@ -52,6 +52,7 @@ enum class input_kind : std::uint8_t {
     force_leave = 32,
     unreachable = 33,
     report_failure = 34,
+    measure = 35,
 };
 
 /// Returns the kind in words, such as "discovery failed".
@@ -91,6 +92,7 @@ enum class input_kind : std::uint8_t {
     case input_kind::force_leave: return "force leave";
     case input_kind::unreachable: return "unreachable";
     case input_kind::report_failure: return "report failure";
+    case input_kind::measure: return "measure";
     }
     return "unknown";
 }

@@ -201,6 +201,9 @@ public:
     /// Declares a member dead that does not run any more.
     /// @see gossip::engine_core::force_leave
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, gossip::outbox& out);
+    /// Pings a member to learn its round trip time.
+    /// @see gossip::engine_core::measure
+    [[nodiscard]] PEERKIT_DECL result<void> measure(node_id const& id, time_point now, gossip::outbox& out);
     /// Returns the access lists.
     [[nodiscard]] gossip::access_lists const& access() const noexcept { return engine().access(); }
 
@@ -471,6 +474,9 @@ private:
     /// A member is new or has changed: it is a candidate as well.
     PEERKIT_DECL void learn(gossip::event const& e, bool came, time_point now, gossip::outbox& out);
 
+    /// In a small cluster a node soon knows all round trip times, so that the application can choose near members. In a
+    /// large one it measures those that the application asks for.
+    PEERKIT_DECL void measure_members(time_point now, gossip::outbox& out);
     /// Called after most inputs. Begins discovery when it is due, which is immediately when this node has become
     /// isolated.
     PEERKIT_DECL void after(std::size_t told, time_point now, gossip::outbox& out);
@@ -490,6 +496,8 @@ private:
     std::size_t joins_ = 0; ///< begun while alone, and not over
     time_point awaiting_until_{};
     host_name_queue names_;
+    time_point measures_at_ = never;
+    std::size_t measures_left_ = 0;  ///< pings that `measure_members` may still send
     gossip::contact_notes failures_; ///< of this node's own attempts
 };
 

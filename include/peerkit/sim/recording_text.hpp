@@ -35,7 +35,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
-/// Returns the name of a message type as in docs/wire.md, such as "indirect_ping".
+/// Returns the name of a message type as in docs/internals/wire.md, such as "indirect_ping".
 [[nodiscard]] constexpr std::string_view name_of(wire::message_type type) noexcept {
     switch (type) {
     case wire::message_type::ping: return "ping";
@@ -203,6 +203,7 @@ namespace detail {
     case respond: return text.append(" " + std::to_string(in.number()));
     case ban:
     case unban:
+    case measure:
     case force_leave: return text.append(" " + to_string(in.get<node_id>().short_id()));
     case put:
     case erase: return text.append(" '" + detail::shortened(in.text()) + "'");

@@ -227,6 +227,7 @@ private:
         case unban: return call(&to::unban, in);
         case force_leave: return call(&to::force_leave, in);
         case report_failure: return call(&to::report_failure, in);
+        case measure: return call(&to::measure, in);
         }
         return 0;
     }

@@ -30,10 +30,11 @@ class engine_context;
 
 /// Why this node probes a member.
 enum class probe_reason : std::uint8_t {
-    turn,  ///< it is the member of this period
-    doubt, ///< it, or the member that watches it, may have failed, or it may be at another address
-    relay, ///< another member gets no answer from it (`indirect_ping`)
-    check, ///< another member is about to accuse it (`check`)
+    turn,    ///< it is the member of this period
+    doubt,   ///< it, or the member that watches it, may have failed, or it may be at another address
+    relay,   ///< another member gets no answer from it (`indirect_ping`)
+    check,   ///< another member is about to accuse it (`check`)
+    measure, ///< its round trip time is not known; nothing follows if it does not answer
 };
 
 /// The timetable of a probe out of turn: in a hurry, with three tries and two waves of two helpers.
@@ -65,6 +66,7 @@ public:
     static constexpr std::size_t most_per_asker = 16; ///< of these
     /// What this node probes in one period beyond the member whose turn it is.
     static constexpr std::size_t most_doubts = 8;
+    static constexpr std::size_t most_measured = 64; ///< at a time
 
     /// Room for as many as a settled cluster needs is taken at once.
     PEERKIT_DECL explicit probe_list(std::size_t most_relays);
@@ -130,6 +132,8 @@ public:
     [[nodiscard]] bool can_doubt() const noexcept { return running_.room_for(probe_reason::doubt); }
     /// Probes a member out of turn.
     PEERKIT_DECL void doubt(engine_context& node, slot at);
+    /// Pings a member to learn its round trip time. False if too many others are being measured.
+    [[nodiscard]] PEERKIT_DECL bool measure(engine_context& node, slot at);
 
     /// The network reports that no program listens at `where`, which is the address of the member in row `at` if there
     /// is one. Anybody can forge such a report, so it only makes the node probe the member now.

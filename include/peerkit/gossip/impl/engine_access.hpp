@@ -56,6 +56,17 @@ PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point
     return {};
 }
 
+PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now, outbox& out) {
+    if (!active()) return fail(gossip_error::not_running, 0, "measure");
+    if (id == id_) return fail(contact_error::is_this_node, 0, "measure");
+    slot const at = table_.find(id.short_id());
+    if (at == no_slot || table_[at].record().id() != id) return fail(gossip_error::unknown_subject, 0, "measure");
+    if (table_[at].state > member_state::suspect) return fail(gossip_error::not_reachable, 0, "measure");
+    enter(now, &out);
+    if (!probing_.measure(*this, at)) return fail(gossip_error::too_many_requests, 0, "measure");
+    return {};
+}
+
 // ---- Members that are not admitted any more ------------------------------------------------------------------------
 
 PEERKIT_DECL void engine_core::drop_refused(bool ask_about_records) {

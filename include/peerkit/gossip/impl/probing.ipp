@@ -25,6 +25,7 @@ PEERKIT_DECL bool probe_list::room_for(probe_reason why, short_id asker) const n
     case probe_reason::doubt: return all < most_doubts;
     case probe_reason::relay: return all < most_relays_;
     case probe_reason::check: return all < most_checks && same < most_per_asker;
+    case probe_reason::measure: return all < most_measured;
     }
     return false;
 }
@@ -231,6 +232,20 @@ PEERKIT_DECL void probing::doubt(engine_context& node, slot at) {
     running_.add(made);
 }
 
+PEERKIT_DECL bool probing::measure(engine_context& node, slot at) {
+    if (!running_.room_for(probe_reason::measure)) return false;
+    probe_plan plan{};
+    plan.waves = 0;
+    plan.verdict_after = node.numbers().verdict_after;
+    running_probe made;
+    made.why = probe_reason::measure;
+    auto where = node.ways_to(at);
+    where.size = std::min<std::uint8_t>(where.size, 1);
+    made.probe.begin(at, node.table()[at].key, node.draw() | 1U, where, plan, node.now());
+    running_.add(made);
+    return true;
+}
+
 PEERKIT_DECL void probing::on_unreachable(engine_context& node, slot at, ip_endpoint const& where) {
     if (at != no_slot) {
         member const& row = node.table()[at];
@@ -240,7 +255,8 @@ PEERKIT_DECL void probing::on_unreachable(engine_context& node, slot at, ip_endp
     }
     for (std::size_t i = 0; i < running_.size(); ++i) {
         // The member that asked for a ping tries a stream itself.
-        if (running_[i].why != probe_reason::relay) running_[i].probe.on_unreachable(where, node.now());
+        if (running_[i].why != probe_reason::relay && running_[i].why != probe_reason::measure)
+            running_[i].probe.on_unreachable(where, node.now());
     }
     running_.refresh();
 }
@@ -339,6 +355,7 @@ PEERKIT_DECL bool probing::on_ack(engine_context& node, std::uint64_t nonce, ori
 /// Handles a probe that got no answer in time.
 PEERKIT_DECL void probing::conclude(engine_context& node, running_probe const& over) {
     if (over.asker != short_id{}) return report_outcome(node, over, false, {});
+    if (over.why == probe_reason::measure) return;
     bool const turn = over.why == probe_reason::turn;
     if (turn) ++node.counted().probes_failed;
     slot const at = subject(node, over.probe);

@@ -159,7 +159,7 @@ PEERKIT_DECL time_point node_core::next_deadline() const noexcept {
     time_point const at = engine().next_deadline();
     if (!active()) return at;
     time_point const call = may_call() ? decider_.next() : order_.deadline();
-    return std::min({at, call, clock_.next(), names_.next()});
+    return std::min({at, call, clock_.next(), names_.next(), measures_at_});
 }
 
 PEERKIT_DECL void node_core::on_candidates(std::span<discovery::candidate const> found, time_point now,
@@ -267,6 +267,10 @@ PEERKIT_DECL result<void> node_core::unban(node_id const& id, time_point now, go
 
 PEERKIT_DECL result<void> node_core::force_leave(node_id const& id, time_point now, gossip::outbox& out) {
     return handle(input::force_leave, now, out, std::tie(id), [&] { return engine().force_leave(id, now, out); });
+}
+
+PEERKIT_DECL result<void> node_core::measure(node_id const& id, time_point now, gossip::outbox& out) {
+    return handle(input::measure, now, out, std::tie(id), [&] { return engine().measure(id, now, out); });
 }
 
 PEERKIT_DECL bool node_core::is_refused(known_candidate const& entry) const noexcept {
@@ -529,7 +533,11 @@ PEERKIT_DECL void node_core::take_events(std::size_t told, time_point now, gossi
     for (std::size_t i = told, end = out.events().size(); i < end; ++i) {
         gossip::event const e = out.events()[i]; // a copy: the list may grow meanwhile
         switch (e.kind) {
-        case gossip::event_kind::member_up: learn(e, true, now, out); break;
+        case gossip::event_kind::member_up:
+            learn(e, true, now, out);
+            measures_left_ += 2; // one ping may get lost
+            measures_at_ = std::min(measures_at_, now + std::chrono::seconds{1});
+            break;
         case gossip::event_kind::member_updated: learn(e, false, now, out); break;
         case gossip::event_kind::member_left: book_.said_goodbye(e.subject); break;
         case gossip::event_kind::member_removed:
@@ -597,6 +605,21 @@ PEERKIT_DECL void node_core::learn(gossip::event const& e, bool came, time_point
     out.notify(found);
 }
 
+PEERKIT_DECL void node_core::measure_members(time_point now, gossip::outbox& out) {
+    constexpr std::size_t small_cluster = 65, in_a_second = 8;
+    measures_at_ = never;
+    if (engine().alive_count() > small_cluster) measures_left_ = 0;
+    if (measures_left_ == 0) return;
+    std::size_t const most = std::min(in_a_second, measures_left_);
+    std::size_t pings = 0;
+    engine().for_each_member([&](gossip::member_view const& m) {
+        bool const wanted = !m.is_self() && m.state() == membership::member_state::alive && !m.round_trip();
+        if (wanted && pings < most && engine().measure(m.id(), now, out)) ++pings;
+    });
+    measures_left_ = pings == 0 ? 0 : measures_left_ - pings;
+    if (measures_left_ != 0) measures_at_ = now + std::chrono::seconds{1};
+}
+
 PEERKIT_DECL void node_core::after(std::size_t told, time_point now, gossip::outbox& out) {
     if (told != out.events().size()) take_events(told, now, out);
     if (rule_ != nullptr && rule_->take_news()) engine().reconsider_addresses();
@@ -611,6 +634,7 @@ PEERKIT_DECL void node_core::after(std::size_t told, time_point now, gossip::out
     if (joined && !was_joined_) clock_.reset();
     was_joined_ = joined;
     while (auto const address = names_.ask(now)) out.resolve_address(*address);
+    if (measures_at_ <= now) measure_members(now, out);
     if (!clock_.begin(now)) return;
     gossip::event e;
     e.kind = gossip::event_kind::discovery_started;

@@ -919,3 +919,32 @@ TEST_CASE("the dead are called at each of their addresses in turn") {
     CHECK(hellos[second_of(p)] >= 2);
     CHECK(hellos[third_of(p)] >= 2);
 }
+
+TEST_CASE("a member that is measured is pinged once, and nothing follows if it does not answer") {
+    stage s{quiet()};
+    puppet &near = s.add_member(1), &silent = s.add_member(2);
+    s.forget();
+    auto const measure = [&](node_id const& id) {
+        return s.call([&](auto& engine, time_point now, auto& out) { return engine.measure(id, now, out); });
+    };
+    REQUIRE(measure(near.id()));
+    REQUIRE(measure(silent.id()));
+    auto const pings = [&](puppet const& to) {
+        std::vector<std::uint64_t> nonces;
+        for (auto const& d : s.sent_to(to)) {
+            if (auto const* ping = d.find(message_type::ping)) nonces.push_back(ping->nonce);
+        }
+        return nonces;
+    };
+    s.tick();
+    REQUIRE(pings(near).size() == 1);
+    s.sleep(20ms);
+    s.deliver(near, [&](auto& packet) { packet.ack(pings(near)[0], 1); });
+    s.advance(1min);
+    CHECK(s->find(near.id())->round_trip()->smoothed > 19ms);
+    CHECK_FALSE(s->find(silent.id())->round_trip());
+    CHECK(s.state_of(silent) == member_state::alive);
+    CHECK(pings(silent).size() == 1);
+    CHECK(measure(s->id()).error() == gossip::contact_error::is_this_node);
+    CHECK(measure(puppet{7}.id()).error() == gossip::gossip_error::unknown_subject);
+}
