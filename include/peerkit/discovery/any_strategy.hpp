@@ -84,6 +84,15 @@ public:
           held_{std::in_place, static_cast<S*>(owner_.get())} {
         static_assert(check_strategy<S>());
     }
+    /// @cond
+    // A type that is nearly a strategy gets a sentence from the compiler, instead of a list of overloads.
+    template <typename S>
+        requires(!std::same_as<S, any_strategy> &&
+                 int{HasStrategyName<S>} + int{HasStrategyBegin<S>} + int{HasStrategyResume<S>} == 2)
+    any_strategy(S const&) { // NOLINT: converts on purpose
+        (void)check_strategy<S>();
+    }
+    /// @endcond
 
     /// Returns true if there is a strategy.
     [[nodiscard]] explicit operator bool() const noexcept { return owner_ != nullptr; }

@@ -1,8 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Queries that select members by name, role, capability, service and labels.
+// Queries that select members by name, role, capability, service, labels, entries or a function.
 #ifndef PEERKIT_GOSSIP_MEMBER_QUERY_HPP
 #define PEERKIT_GOSSIP_MEMBER_QUERY_HPP
 
+#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/label_filter.hpp>
@@ -16,11 +17,58 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <functional>
 #include <iterator>
+#include <memory>
 #include <string>
+#include <string_view>
+#include <type_traits>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
+
+/// The type of a function that selects members. It must not change the node.
+using member_predicate = std::function<bool(member_view const&)>;
+
+namespace detail {
+
+struct no_such_field;
+template <typename Value>
+struct refuse_field {
+    static_assert(std::is_same_v<Value, no_such_field>,
+                  "peerkit: a member_query has no such field; it has, in this order: name, role, "
+                  "capability, service, passing, labels, others, departed, unsuspected, entry, where");
+    using type = void;
+};
+
+/// The type of fields that users write by mistake. g++ would only say that it cannot convert the braces.
+struct no_such_field {
+    no_such_field() = default;
+    template <typename Value>
+    no_such_field(Value const&, typename refuse_field<Value>::type* = nullptr); // NOLINT: converts on purpose
+};
+
+/// Refers to a value from which a `T` can be made.
+template <typename T>
+class source_of {
+public:
+    source_of() = default;
+    template <typename Value>
+        requires(std::is_object_v<Value> && std::is_convertible_v<Value const&, T>)
+    source_of(Value const& value) noexcept // NOLINT: converts on purpose
+        : value_{std::addressof(value)}, make_{[](void const* from) -> T { return *static_cast<Value const*>(from); }} {
+    }
+
+    [[nodiscard]] T copy() const { return make_ == nullptr ? T{} : make_(value_); }
+
+private:
+    void const* value_ = nullptr;
+    T (*make_)(void const*) = nullptr;
+};
+
+} // namespace detail
+
+struct query_argument;
 
 /// Selects members. A member matches if it fits every field that is not empty. A default `member_query` matches all
 /// members that are alive or suspected, this node included. Queries can be kept and used again; a search allocates no
@@ -33,6 +81,10 @@ namespace gossip {
 /// gossip::member_query databases{.service = "sql", .passing = true, .others = true};
 /// databases.labels = label_filter::parse("zone=a").value();
 /// for (net::member_info const& m : node.members(databases)) log(m.about.name);
+/// auto const ready = node.ids({.entry = "shard/7=ready"});
+/// auto const close = node.ids({.where = [](gossip::member_view const& m) {
+///     return m.round_trip() && m.round_trip()->smoothed < 5ms;
+/// }});
 /// @endcode
 struct member_query {
     std::string name{}; ///< several members may have one name
@@ -44,13 +96,68 @@ struct member_query {
     bool others = false;      ///< leave out this node
     bool departed = false;    ///< include members that died or left and are still remembered
     bool unsuspected = false; ///< leave out suspected members
+    std::string entry{};      ///< `KEY`: the member has an entry with this key; `KEY=VALUE`: and with this value
+    member_predicate where{}; ///< called for the members that fit all other fields
+
+    /// @cond
+    detail::no_such_field names{}, roles{}, capabilities{}, services{}, entries{}, label{}, tag{}, tags{}, state{};
+    /// @endcond
 
     /// Returns true if the member matches.
-    [[nodiscard]] bool matches(member_view const& m) const noexcept;
+    [[nodiscard]] bool matches(member_view const& m) const;
+
+    /// Passes this query to a function that the caller awaits.
+    [[nodiscard]] operator query_argument() const& noexcept; // NOLINT: converts on purpose
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
+    /// @cond
+    [[deprecated("g++ 12 destroys a temporary member_query twice within co_await; write only the braces, or keep the "
+                 "query in a variable")]] operator query_argument() const&& noexcept;
+    /// @endcond
+#endif
 
 private:
     [[nodiscard]] bool offers(wire::record_view const& record) const noexcept;
+    [[nodiscard]] bool has_entry(member_view const& m) const noexcept;
 };
+
+/// The query parameter of functions that the caller awaits. Pass a `member_query`, or write its fields in braces. It
+/// only refers to its values, so do not keep it in a variable.
+///
+/// It exists because g++ 12 destroys an aggregate twice if it is made within a `co_await` expression. This one owns
+/// nothing, so that does no harm.
+/// @par Example
+/// @code
+/// auto const answers = co_await node.request_all({.role = "worker", .others = true}, "load", "", 1s);
+/// @endcode
+struct query_argument {
+    /// The fields of `member_query`.
+    /// @{
+    std::string_view name{};
+    std::string_view role{};
+    std::string_view capability{};
+    std::string_view service{};
+    bool passing = false;
+    detail::source_of<label_filter> labels{};
+    bool others = false;
+    bool departed = false;
+    bool unsuspected = false;
+    std::string_view entry{};
+    detail::source_of<member_predicate> where{};
+    /// @}
+
+    /// @cond
+    detail::no_such_field names{}, roles{}, capabilities{}, services{}, entries{}, label{}, tag{}, tags{}, state{};
+    /// @endcond
+
+    /// Returns a query that owns its values.
+    [[nodiscard]] member_query copy() const;
+};
+
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
+/// @cond
+inline member_query::operator query_argument() const&& noexcept { return *this; }
+/// @endcond
+#endif
 
 /// Finds the nearest of many members. Programs call `engine_core::for_each_nearest` or `net::node::nearest` instead.
 ///
@@ -96,7 +203,17 @@ private:
 };
 
 #ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool member_query::matches(member_view const& m) const noexcept {
+PEERKIT_INLINE member_query::operator query_argument() const& noexcept {
+    return {name, role, capability, service, passing, labels, others, departed, unsuspected, entry, where};
+}
+
+PEERKIT_INLINE member_query query_argument::copy() const {
+    using text = std::string;
+    return {text{name}, text{role}, text{capability}, text{service}, passing,     labels.copy(),
+            others,     departed,   unsuspected,      text{entry},   where.copy()};
+}
+
+PEERKIT_INLINE bool member_query::matches(member_view const& m) const {
     if ((others && m.is_self()) || (!departed && !m.reachable())) return false;
     if (unsuspected && m.state() == membership::member_state::suspect) return false;
     wire::record_view const record = m.record();
@@ -104,7 +221,14 @@ PEERKIT_INLINE bool member_query::matches(member_view const& m) const noexcept {
     if (!role.empty() && !has_one_of(role, record.roles())) return false;
     if (!capability.empty() && !has_one_of(capability, record.capabilities())) return false;
     if ((!service.empty() || passing) && !offers(record)) return false;
-    return labels.matches(record);
+    return labels.matches(record) && (entry.empty() || has_entry(m)) && (!where || where(m));
+}
+
+PEERKIT_INLINE bool member_query::has_entry(member_view const& m) const noexcept {
+    std::string_view const wanted = entry;
+    std::size_t const equals = wanted.find('=');
+    auto const value = m.entry(wanted.substr(0, equals));
+    return value && (equals == std::string_view::npos || as_text(*value) == wanted.substr(equals + 1));
 }
 
 PEERKIT_INLINE bool member_query::offers(wire::record_view const& record) const noexcept {

@@ -3,12 +3,14 @@
 #ifndef PEERKIT_GOSSIP_MEMBER_VIEW_HPP
 #define PEERKIT_GOSSIP_MEMBER_VIEW_HPP
 
+#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/contact_log.hpp>
+#include <peerkit/membership/detail/entry_store.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/membership/round_trip.hpp>
@@ -16,6 +18,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -32,11 +35,12 @@ namespace gossip {
 /// @endcode
 class member_view {
 public:
-    /// Made by the engine from a row of its member table. Without `log` the view knows no times, and without `paths` no
-    /// addresses but those that the member announces.
+    /// Made by the engine from a row of its member table. Without `log` the view knows no times, without `paths` no
+    /// addresses but those that the member announces, and without `entries` no entries.
     member_view(membership::member const& row, bool is_self, membership::contact_log const* log = nullptr,
-                membership::slot at = membership::no_slot, membership::return_paths const* paths = nullptr) noexcept
-        : row_{&row}, log_{log}, paths_{paths}, at_{at}, is_self_{is_self} {}
+                membership::slot at = membership::no_slot, membership::return_paths const* paths = nullptr,
+                membership::entry_store const* entries = nullptr) noexcept
+        : row_{&row}, log_{log}, paths_{paths}, entries_{entries}, at_{at}, is_self_{is_self} {}
 
     /// Returns the public key of the member.
     [[nodiscard]] node_id id() const noexcept { return row_->record().id(); }
@@ -64,11 +68,14 @@ public:
     /// Returns the signed announcement of the member, with its name, addresses, labels and services. To keep it, copy
     /// it with `record().to_description()`.
     [[nodiscard]] wire::record_view record() const noexcept { return row_->record(); }
+    /// Returns the value of an entry of the member; nothing if it has no entry with this key.
+    [[nodiscard]] std::optional<byte_view> entry(std::string_view key) const noexcept;
 
 private:
     membership::member const* row_;
     membership::contact_log const* log_;
     membership::return_paths const* paths_;
+    membership::entry_store const* entries_;
     membership::slot at_;
     bool is_self_;
 };
@@ -89,6 +96,12 @@ PEERKIT_INLINE std::optional<membership::round_trip> member_view::round_trip() c
 
 PEERKIT_INLINE std::optional<time_point> member_view::last_heard(time_point now) const noexcept {
     return log_ == nullptr ? std::nullopt : log_->heard.find(at_, reachable() ? now : row_->since);
+}
+
+PEERKIT_INLINE std::optional<byte_view> member_view::entry(std::string_view key) const noexcept {
+    auto const held = entries_ == nullptr ? membership::entry_store::none : entries_->find(at_, key);
+    if (held == membership::entry_store::none || (*entries_)[held].erased()) return std::nullopt;
+    return (*entries_)[held].value();
 }
 #endif
 

@@ -65,7 +65,8 @@ private:
 /// All members agree on the owners of a key as soon as they know the same members. While members come and go, two of
 /// them may name different owners for a moment, so the owner of a key has no lock on it.
 ///
-/// Call all functions on the node's executor. The node must outlive this object and stay at its place in memory.
+/// Call all functions on the node's executor. The node must stay at its place in memory. After the node is
+/// destroyed, this object may only be destroyed.
 /// @par Example
 /// @code
 /// net::key_owners owners{node, {.role = "cache"}};
@@ -76,10 +77,12 @@ public:
     /// The type of the function that is called when keys have moved.
     using moved_handler = std::function<void(moved_keys const&)>;
 
-    /// Divides all keys among the members that match a query.
+    /// Divides all keys among the members that match a query. Its function `where`, if any, must decide by what
+    /// members announce and by their entries, so that all members decide alike.
     explicit key_owners(node_base& of, gossip::member_query among = {})
         : members_{std::make_shared<followed>(of, std::move(among))},
-          events_{of.add_event_handler([to = members_.get()](gossip::event const& e) { to->on_event(e); })} {}
+          events_{of.add_event_handler([to = members_.get()](gossip::event const& e) { to->on_event(e); })},
+          own_changes_{of.follow_self(*events_)} {}
     key_owners(key_owners const&) = delete;
     key_owners& operator=(key_owners const&) = delete;
     ~key_owners() = default;
@@ -148,11 +151,13 @@ private:
         followed(node_base& of, gossip::member_query which) : node{of}, which_{std::move(which)} {}
 
         void on_event(gossip::event const& e) {
-            if (e.kind == gossip::event_kind::entry_changed || e.kind == gossip::event_kind::entry_erased) return;
+            bool const entry =
+                e.kind == gossip::event_kind::entry_changed || e.kind == gossip::event_kind::entry_erased;
+            if (entry && which_.entry.empty() && !which_.where) return;
             stale_ = true;
             if (!on_moved_ || std::exchange(reports_soon_, true)) return;
-            asio::post(node.executor(), [weak = weak_from_this()] {
-                if (auto const self = weak.lock()) self->report();
+            asio::post(node.executor(), [weak = weak_from_this(), stop = node.stopping()] {
+                if (auto const self = weak.lock(); self && !stop->stopped()) self->report();
             });
         }
         void report_to(moved_handler handler) {
@@ -201,7 +206,7 @@ private:
     };
 
     std::shared_ptr<followed> members_;
-    event_listener events_;
+    event_listener events_, own_changes_;
 };
 
 } // namespace net

@@ -77,7 +77,9 @@ namespace net {
 
 class health_checks;
 class key_changer;
+class key_owners;
 class node_runtime;
+class shared_map;
 
 /// Returns the name that a node gets if its configuration has none: the host's name up to the first dot, with '-' in
 /// place of each character that is not allowed; "node" if the host has no name.
@@ -220,19 +222,31 @@ public:
     /// those of `normalize`
     [[nodiscard]] PEERKIT_NODE_DECL result<void> update(description changed);
     /// Changes a part of this node's description and announces it: calls `change(description&)` with a copy of
-    /// `self()`, and passes the result to `update`. If `change` returns an error or throws, nothing is announced.
+    /// `self()`, and passes the result to `update`. `change` returns nothing or a `result<void>`. If it returns an
+    /// error or throws, nothing is announced.
     /// @par Example
     /// @code
     /// auto done = node.edit([](description& self) { return set_label(self, "zone", "b"); });
+    /// done = node.edit([](description& self) { self.roles = {"worker"}; });
     /// @endcode
     /// @par Errors
     /// those of `change` and `update`
     template <typename Change>
-        requires std::same_as<std::invoke_result_t<Change&, description&>, result<void>>
     [[nodiscard]] result<void> edit(Change&& change) {
         if (auto const ready = check_running(); !ready) return ready;
         description changed = self();
-        if (auto const done = change(changed); !done) return done;
+        if constexpr (requires {
+                          { change(changed) } -> std::same_as<result<void>>;
+                      }) {
+            if (auto const done = change(changed); !done) return done;
+        } else if constexpr (requires {
+                                 { change(changed) } -> std::same_as<void>;
+                             }) {
+            change(changed);
+        } else {
+            static_assert(sizeof(Change) == 0, "peerkit: the function of edit takes a `description&`, "
+                                               "changes it, and returns nothing or a `result<void>`");
+        }
         return update(std::move(changed));
     }
     /// Announces the health of one of this node's services. `health_checks` does this for you.
@@ -372,18 +386,19 @@ public:
     /// @par Errors
     /// `net_error::not_started`, `net_error::stopped`, `net_error::cancelled`
     [[nodiscard]] PEERKIT_NODE_DECL asio::awaitable<result<std::vector<member_answer>>> request_all(
-        gossip::member_query which, std::string_view topic, payload_view payload, duration timeout);
+        gossip::query_argument which, std::string_view topic, payload_view payload, duration timeout);
     /// Does the same, and calls `take(member_answer)` on the node's executor for each answer as it arrives. If `take`
     /// returns false, the wait ends at once. A member that was asked may still handle the request.
     /// @par Example
     /// @code
-    /// std::string fastest; auto const done = co_await node.request_each({.role = "cache"}, "get", "user:17", 1s,
-    /// [&](net::member_answer a) {
-    ///     fastest = a.text();
-    ///     return fastest.empty(); // until one has it
-    /// });
+    /// std::string value;
+    /// auto const until_found = [&](net::member_answer const& a) {
+    ///     value = a.text();
+    ///     return value.empty();
+    /// };
+    /// auto const done = co_await node.request_each({.role = "cache"}, "get", "user:17", 1s, until_found);
     /// @endcode
-    [[nodiscard]] PEERKIT_NODE_DECL asio::awaitable<result<void>> request_each(gossip::member_query which,
+    [[nodiscard]] PEERKIT_NODE_DECL asio::awaitable<result<void>> request_each(gossip::query_argument which,
                                                                                std::string_view topic,
                                                                                payload_view payload, duration timeout,
                                                                                answer_handler take);
@@ -493,6 +508,18 @@ public:
     /// @endcode
     [[nodiscard]] PEERKIT_NODE_DECL std::vector<member_info> nearest(std::size_t count,
                                                                      gossip::member_query const& which = {}) const;
+    /// Pings the members that match a query and whose distance is not known yet, and waits for the answers. After that
+    /// `nearest` sorts them correctly. In a cluster of up to 65 members a node does so by itself within ten seconds.
+    /// @returns how many of them have not answered yet
+    /// @par Example
+    /// @code
+    /// (void)co_await node.measure({.role = "worker"}, 500ms);
+    /// for (auto const& m : node.nearest(3, {.role = "worker"})) log(m.name);
+    /// @endcode
+    /// @par Errors
+    /// `net_error::not_started`, `net_error::stopped`, `net_error::cancelled`
+    [[nodiscard]] PEERKIT_NODE_DECL asio::awaitable<result<std::size_t>> measure(gossip::query_argument which,
+                                                                                 duration timeout);
     /// Returns a copy of one member; none if it is not known.
     [[nodiscard]] PEERKIT_NODE_DECL std::optional<member_info> find(node_id const& id) const;
     /// Returns a copy of the value of an entry; none if the member has no entry with this key. `owner` may be this
@@ -595,6 +622,8 @@ private:
     friend class basic_node_thread;
     friend class health_checks;
     friend class key_changer;
+    friend class key_owners;
+    friend class shared_map;
     using runtime_pointer = std::shared_ptr<node_runtime>;
 
     PEERKIT_NODE_DECL static void begin(runtime_pointer const& on, outgoing_request what,
@@ -613,6 +642,8 @@ private:
     }
 
     PEERKIT_NODE_DECL void end() noexcept;
+    /// As `add_event_handler`, for what no event reports: changes of this node's description and entries.
+    [[nodiscard]] PEERKIT_NODE_DECL event_listener follow_self(event_handler handler);
     PEERKIT_NODE_DECL void handle(std::string_view topic, message_handler handler);
     PEERKIT_NODE_DECL void handle(topics_handler handler);
     [[nodiscard]] PEERKIT_NODE_DECL result<void> check_running() const noexcept;

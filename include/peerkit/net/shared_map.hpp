@@ -11,6 +11,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
 
@@ -21,6 +22,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,8 +43,8 @@ namespace net {
 /// A value has up to `most_value` bytes, and a key up to 62 characters less those of the name. Each member has room for
 /// `limits::own_entries` keys in all its maps, erased ones included for a day.
 ///
-/// Call all functions on the node's executor, after `start`. The node must outlive this object and stay at its place in
-/// memory.
+/// Call all functions on the node's executor; `set` and `erase` after `start`. The node must stay at its place in memory.
+/// After the node is destroyed, this object may only be destroyed.
 /// @par Example
 /// @code
 /// net::shared_map settings{node, "settings"};
@@ -60,13 +62,18 @@ public:
 
     /// Joins the map with this name: letters, digits and `-_.:`.
     explicit shared_map(node_base& of, std::string_view name)
-        : node_{of}, name_{name}, events_{of.add_event_handler([this](gossip::event const& e) { on_event(e); })} {
-        (void)node_.put(name_, {}); // says that this node takes part
+        : node_{of}, name_{name}, stop_{of.stopping()},
+          events_{of.add_event_handler([this](gossip::event const& e) { on_event(e); })} {
+        take_part();
         for (entry_info const& e : node_.entries_with(name_ + '/')) take(e.owner, e.key);
     }
     shared_map(shared_map const&) = delete;
     shared_map& operator=(shared_map const&) = delete;
-    ~shared_map() = default;
+    /// Leaves the map. Values that this node has set stay in it.
+    ~shared_map() {
+        events_.reset();
+        if (takes_part_ && !stop_->stopped()) (void)node_.erase(name_);
+    }
 
     /// Sets a key. All members have the value soon.
     /// @par Errors
@@ -148,8 +155,14 @@ private:
         return found;
     }
 
+    /// Shows the others that this node can take over values. Before the node has started, that has to wait.
+    void take_part() {
+        if (std::exchange(takes_part_, true)) return;
+        takes_part_ = node_.put(name_, {}).has_value();
+    }
     void on_event(gossip::event const& e) {
         using enum gossip::event_kind;
+        take_part();
         std::string const entry{e.key.view()};
         if (e.kind == member_dead || e.kind == member_left) {
             for (auto const& [key, held] : std::map{all_}) (void)adopt(key, held);
@@ -195,6 +208,8 @@ private:
 
     node_base& node_;
     std::string name_;
+    std::shared_ptr<stop_state> stop_; ///< of the node, which may be destroyed first
+    bool takes_part_ = false;
     std::map<std::string, held_value, std::less<>> all_;
     handler tell_;
     event_listener events_;

@@ -139,3 +139,21 @@ TEST_CASE("a suspected member comes after all members that are alive, however ne
     kept.for_each([&](slot at) { found.push_back(at); });
     CHECK(found == std::vector{slots[1], slots[2], slots[0]});
 }
+
+TEST_CASE("the function of a query decides about members that fit its other fields") {
+    one_member const m;
+    CHECK(m.fits({.where = [](member_view const& one) { return one.record().name() == "db1"; }}));
+    CHECK_FALSE(m.fits({.where = [](member_view const&) { return false; }}));
+    CHECK_FALSE(m.fits({.role = "web", .where = [](member_view const&) { return true; }}));
+}
+
+TEST_CASE("a query that is passed to an awaited function keeps all its fields") {
+    member_query const all{
+        "n", "r", "c", "s", true, label_filter::parse("zone=b").value(), true, true, true, "e", [](member_view const&) {
+            return false;
+        }};
+    member_query const copy = static_cast<gossip::query_argument>(all).copy();
+    CHECK(copy.name + copy.role + copy.capability + copy.service + copy.entry == "nrcse");
+    CHECK((copy.passing && copy.others && copy.departed && copy.unsuspected && copy.where));
+    CHECK_FALSE(one_member{}.fits({.labels = copy.labels}));
+}

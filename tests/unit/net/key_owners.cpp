@@ -148,3 +148,25 @@ TEST_CASE("a key without owners is an error at once") {
     REQUIRE(eventually(loop, [&] { return got.has_value(); }, 1s));
     CHECK(got->error() == gossip_error::unknown_subject);
 }
+
+TEST_CASE("a node that gives up its role owns no key any more, and learns that its keys have moved") {
+    cluster s;
+    bool moved = false;
+    s.owners[0]->on_moved([&](peerkit::net::moved_keys const&) { moved = true; });
+    REQUIRE(s.owners[0]->has("key", 3));
+    REQUIRE(s.nodes[0].edit([](peerkit::description& self) { self.roles.clear(); }));
+    CHECK_FALSE(s.owners[0]->has("key", 3));
+    CHECK(eventually(s.loop, [&] { return moved; }));
+}
+
+TEST_CASE("owners that are selected by an entry follow the entries, those of their own node as well") {
+    cluster s;
+    key_owners const ready{s.nodes[0], {.entry = "ready"}};
+    REQUIRE(ready.of("key").empty());
+    REQUIRE(s.nodes[0].put("ready", ""));
+    CHECK(ready.has("key"));
+    REQUIRE(s.nodes[1].put("ready", ""));
+    CHECK(eventually(s.loop, [&] { return ready.of("key", 3).size() == 2; }));
+    REQUIRE(s.nodes[0].erase("ready"));
+    CHECK(ready.of("key", 3) == std::vector{s.nodes[1].id()});
+}

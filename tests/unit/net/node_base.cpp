@@ -128,3 +128,21 @@ TEST_CASE("every function that was added for events is called, until its listene
     REQUIRE(eventually(s.loop, [&] { return !order.empty(); }));
     CHECK(order.substr(0, 2) == "23");
 }
+
+TEST_CASE("the function of edit need not return anything") {
+    three_nodes s;
+    REQUIRE(s.b.edit([](peerkit::description& self) { self.roles = {"worker"}; }));
+    CHECK(eventually(s.loop, [&] { return s.a.ids({.role = "worker"}) == std::vector{s.b.id()}; }));
+}
+
+TEST_CASE("a query selects members by the key or the value of an entry") {
+    three_nodes s;
+    REQUIRE(s.a.put("shard/7", "a=b"));
+    REQUIRE(s.b.put("shard/7", ""));
+    REQUIRE(eventually(s.loop, [&] { return s.c.ids({.entry = "shard/7"}).size() == 2; }));
+    CHECK(s.c.ids({.entry = "shard/7=a=b"}) == std::vector{s.a.id()});
+    CHECK(s.c.ids({.entry = "shard/7="}) == std::vector{s.b.id()});
+    CHECK(s.c.ids({.entry = "shard/"}).empty());
+    REQUIRE(s.a.erase("shard/7"));
+    CHECK(s.a.ids({.entry = "shard/7=a=b"}).empty());
+}

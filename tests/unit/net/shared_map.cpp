@@ -97,3 +97,16 @@ TEST_CASE("two maps of other names are apart, and a value or key that is too lon
     CHECK(other.values().size() == 1);
     CHECK(other.erase("unknown"));
 }
+
+TEST_CASE("a map that was made before its node started takes over values, and one that is destroyed does not") {
+    three_maps s;
+    node d = make(s.loop.get_executor(), quick("d", {s.b.local()}));
+    shared_map const of_d{d, "settings"};
+    REQUIRE(d.start());
+    for (char const* key : {"1", "2", "3", "4", "5", "6"}) REQUIRE(s.of_a->set(key, "x"));
+    s.of_b.reset();
+    s.of_c.reset();
+    REQUIRE(eventually(s.loop, [&] { return of_d.values().size() == 6 && d.ids({.entry = "settings"}).size() == 2; }));
+    s.a.stop();
+    CHECK(eventually(s.loop, [&] { return d.entries(d.id()).size() == 7; }));
+}

@@ -416,7 +416,7 @@ protected:
     }
     PEERKIT_DECL void charge_forgery(origin const& from) noexcept;
     [[nodiscard]] member_view view(slot at, member const& row) const noexcept {
-        return {row, at == self_, &contacts_, at, &paths_};
+        return {row, at == self_, &contacts_, at, &paths_, &entries_.held()};
     }
     /// There is news of members or entries to be sent.
     [[nodiscard]] bool has_news() const noexcept { return !updates_.empty() || entries_.held().queued() != 0; }

@@ -154,6 +154,21 @@ public:
         if (made) listeners_.push_back(made);
         return made;
     }
+    /// The handler is called just before the change, so it may only take note.
+    [[nodiscard]] event_listener follow_self(event_handler handler) {
+        std::erase_if(self_listeners_, [](auto const& one) { return one.expired(); });
+        auto const made = shared_handler(std::move(handler));
+        self_listeners_.push_back(made);
+        return made;
+    }
+    /// The application is about to change this node's description or entries.
+    void self_changes(gossip::event_kind how) {
+        gossip::event what;
+        what.kind = how;
+        for (auto const& one : self_listeners_) {
+            if (auto const handler = one.lock()) (*handler)(what);
+        }
+    }
     PEERKIT_DECL void on_changes(changes_handler handler, gossip::member_changes::options const& chosen);
     [[nodiscard]] PEERKIT_DECL event_subscription subscribe(std::size_t most);
     void on_notice(discovery::notice_handler handler) { on_notice_ = shared_handler(std::move(handler)); }
@@ -472,7 +487,7 @@ private:
     std::vector<std::byte> payload_; ///< what is being handed to the host
 
     std::array<std::uint64_t, gossip::event_kind_count> events_{};
-    std::vector<std::weak_ptr<event_handler const>> listeners_;
+    std::vector<std::weak_ptr<event_handler const>> listeners_, self_listeners_;
     std::shared_ptr<event_handler const> on_event_;
     entry_watch watch_;
     std::vector<std::weak_ptr<event_channel>> channels_;

@@ -148,6 +148,10 @@ PEERKIT_NODE_DECL event_listener node_base::add_event_handler(event_handler hand
     return runtime_->add_event_handler(std::move(handler));
 }
 
+PEERKIT_NODE_DECL event_listener node_base::follow_self(event_handler handler) {
+    return runtime_->follow_self(std::move(handler));
+}
+
 PEERKIT_NODE_DECL event_subscription node_base::events(std::size_t most) { return runtime_->subscribe(most); }
 
 PEERKIT_NODE_DECL void node_base::on_changes(changes_handler handler, gossip::member_changes::options const& chosen) {
@@ -164,6 +168,7 @@ PEERKIT_NODE_DECL void node_base::on_entry(std::string_view prefix, entry_handle
 
 PEERKIT_NODE_DECL result<void> node_base::update(description changed) {
     detail::complete(changed, gossip_port_, runtime_->advertised());
+    runtime_->self_changes(gossip::event_kind::member_updated);
     return runtime_->ask_running(
         [&](auto& logic, auto now, auto& out) { return logic.update(std::move(changed), now, out); });
 }
@@ -195,18 +200,15 @@ PEERKIT_NODE_DECL asio::awaitable<result<std::vector<std::byte>>> node_base::req
                                                asio::use_awaitable);
 }
 
-PEERKIT_NODE_DECL asio::awaitable<result<std::vector<member_answer>>> node_base::request_all(gossip::member_query which,
-                                                                                             std::string_view topic,
-                                                                                             payload_view payload,
-                                                                                             duration timeout) {
-    return group_request::collect(runtime_, std::move(which), request_to({}, topic, payload, timeout, false));
+PEERKIT_NODE_DECL asio::awaitable<result<std::vector<member_answer>>> node_base::request_all(
+    gossip::query_argument which, std::string_view topic, payload_view payload, duration timeout) {
+    return group_request::collect(runtime_, which.copy(), request_to({}, topic, payload, timeout, false));
 }
 
-PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::request_each(gossip::member_query which,
+PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::request_each(gossip::query_argument which,
                                                                         std::string_view topic, payload_view payload,
                                                                         duration timeout, answer_handler take) {
-    return group_request::run(runtime_, std::move(which), request_to({}, topic, payload, timeout, false),
-                              std::move(take));
+    return group_request::run(runtime_, which.copy(), request_to({}, topic, payload, timeout, false), std::move(take));
 }
 
 PEERKIT_NODE_DECL result<void> node_base::respond(gossip::request_id to, payload_view answer) {
@@ -218,10 +220,12 @@ PEERKIT_NODE_DECL result<void> node_base::decline(gossip::request_id which) {
 }
 
 PEERKIT_NODE_DECL result<void> node_base::put(std::string_view key, payload_view value) {
+    runtime_->self_changes(gossip::event_kind::entry_changed);
     return runtime_->ask_running([&](auto& logic, auto now, auto&) { return logic.put(key, value, now); });
 }
 
 PEERKIT_NODE_DECL result<void> node_base::erase(std::string_view key) {
+    runtime_->self_changes(gossip::event_kind::entry_erased);
     return runtime_->ask_running([&](auto& logic, auto now, auto&) { return logic.erase(key, now); });
 }
 
@@ -294,6 +298,11 @@ PEERKIT_NODE_DECL std::vector<member_info> node_base::nearest(std::size_t count,
     runtime_->logic().for_each_nearest(
         count, which, [&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, now)); });
     return copies;
+}
+
+PEERKIT_NODE_DECL asio::awaitable<result<std::size_t>> node_base::measure(gossip::query_argument which,
+                                                                          duration timeout) {
+    return measure_members(runtime_, which.copy(), timeout);
 }
 
 PEERKIT_NODE_DECL std::optional<member_info> node_base::find(node_id const& id) const {

@@ -81,3 +81,51 @@ TEST_CASE("a request to many members ends when its node stops") {
     REQUIRE(eventually(s.loop, [&] { return got.has_value(); }));
     CHECK(got->error() == peerkit::net::net_error::stopped);
 }
+
+// g++ 12 destroys an aggregate twice if it is made within co_await.
+TEST_CASE("a coroutine can write the query of a request in braces") {
+    three_nodes s;
+    REQUIRE(s.b.put("shard/with-a-key-that-is-long", "ready"));
+    REQUIRE(eventually(s.loop, [&] { return s.a.get(s.b.id(), "shard/with-a-key-that-is-long").has_value(); }));
+    auto const asks = [](node& a) -> asio::awaitable<std::vector<std::size_t>> {
+        peerkit::label_filter const no_zone = peerkit::label_filter::parse("!zone").value();
+        peerkit::gossip::member_query const kept{.others = true};
+        std::string_view const name = "c";
+        auto const by_name = co_await a.request_all({.name = "b,c", .labels = no_zone}, "any", "", 2s);
+        auto const by_entry = co_await a.request_all({.entry = "shard/with-a-key-that-is-long"}, "any", "", 2s);
+        auto const by_function = co_await a.request_all(
+            {.where = [name](auto const& m) { return m.record().name() != name; }}, "any", "", 2s);
+        auto const by_variable = co_await a.request_all(kept, "any", "", 2s);
+        auto const all = co_await a.request_all({}, "any", "", 2s);
+        co_return std::vector{by_name->size(), by_entry->size(), by_function->size(), by_variable->size(), all->size()};
+    };
+    CHECK(ask_all(s.loop, asks(s.a)) == std::vector<std::size_t>{2, 1, 2, 2, 3});
+}
+
+TEST_CASE("after measuring, a node knows the round trip time of every member") {
+    three_nodes s;
+    node d = make(s.loop.get_executor(), quick("d", {s.a.local()}));
+    REQUIRE(d.start());
+    REQUIRE(eventually(s.loop, [&] { return d.alive_count() == 4; }));
+    CHECK(*ask_all(s.loop, d.measure({}, 20s)) == 0);
+    for (auto const& member : d.nearest(3)) CHECK(member.round_trip);
+}
+
+TEST_CASE("measuring ends at its time limit with the number of members that have not answered") {
+    asio::io_context loop, paused;
+    auto const tolerant = [](std::string name, std::vector<ip_endpoint> seeds) {
+        node_config config = quick(std::move(name), std::move(seeds));
+        config.tunables = peerkit::gossip::wan();
+        return config;
+    };
+    node a = make(loop.get_executor(), tolerant("a", {}));
+    node silent = make(paused.get_executor(), tolerant("silent", {a.local()}));
+    node b = make(loop.get_executor(), tolerant("b", {a.local()}));
+    CHECK(ask_all(loop, b.measure({}, 1s)).error() == peerkit::net::net_error::not_started);
+    REQUIRE(a.start());
+    REQUIRE(silent.start());
+    REQUIRE(eventually(loop, [&] { return paused.poll(), a.alive_count() == 2; }));
+    REQUIRE(b.start());
+    REQUIRE(eventually(loop, [&] { return b.alive_count() == 3; }));
+    CHECK(*ask_all(loop, b.measure({.name = "silent"}, 50ms)) == 1);
+}
