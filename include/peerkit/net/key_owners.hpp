@@ -12,6 +12,8 @@
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/member_query.hpp>
+#include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
 
@@ -40,6 +42,7 @@ enum class handled : std::uint8_t {
 /// The keys that have other owners because members came or went.
 class moved_keys {
 public:
+    /// Compares the owners before a change with those after it.
     moved_keys(rendezvous before, rendezvous now) : before_{std::move(before)}, now_{std::move(now)} {}
 
     /// Returns the members that are among the first `count` owners of a key now, and were not before.
@@ -119,21 +122,30 @@ public:
     [[nodiscard]] asio::awaitable<result<std::vector<std::byte>>> request(std::string_view key, std::string_view topic,
                                                                           payload_view payload, duration timeout,
                                                                           handled often = handled::at_most_once) {
-        return ask(members_->node, of(key, 3), std::string{topic}, {payload.begin(), payload.end()}, timeout, often);
+        return ask(members_, std::string{key}, std::string{topic}, {payload.begin(), payload.end()}, timeout, often);
     }
 
 private:
-    [[nodiscard]] static asio::awaitable<result<std::vector<std::byte>>> ask(node_base& on, std::vector<node_id> owners,
-                                                                             std::string topic,
+    class followed;
+
+    [[nodiscard]] static asio::awaitable<result<std::vector<std::byte>>> ask(std::shared_ptr<followed> members,
+                                                                             std::string key, std::string topic,
                                                                              std::vector<std::byte> payload,
                                                                              duration timeout, handled often) {
+        constexpr std::size_t most_owners = 3;
         system_steady_clock const clock;
         time_point const end = saturating_add(clock.now(), timeout);
         result<std::vector<std::byte>> answer = fail(gossip::gossip_error::unknown_subject, 0, "key");
-        for (std::size_t left = owners.size(); left > 0; --left) {
+        for (std::vector<node_id> asked; asked.size() < most_owners;) {
+            if (members->stop->stopped()) co_return fail(net_error::stopped); // the node may be destroyed
+            auto owners = members->ranked().of(key, most_owners); // anew, because members may have come meanwhile
+            std::erase_if(owners, [&](node_id const& id) { return std::ranges::find(asked, id) != asked.end(); });
+            if (owners.empty()) break;
             duration time = end - clock.now();
-            if (often == handled::at_least_once) time /= static_cast<int>(left);
-            answer = co_await on.request(owners[owners.size() - left], topic, payload, time);
+            if (often == handled::at_least_once)
+                time /= static_cast<int>(std::min(owners.size(), most_owners - asked.size()));
+            asked.push_back(owners.front());
+            answer = co_await members->node.request(asked.back(), topic, payload, time);
             if (answer || !may_go_on(answer.error(), often) || clock.now() >= end) break;
         }
         co_return answer;
@@ -148,7 +160,7 @@ private:
     /// The members among which the keys are divided. They are read again only after events that may have changed them.
     class followed : public std::enable_shared_from_this<followed> {
     public:
-        followed(node_base& of, gossip::member_query which) : node{of}, which_{std::move(which)} {}
+        followed(node_base& of, gossip::member_query which) : node{of}, stop{of.stopping()}, which_{std::move(which)} {}
 
         void on_event(gossip::event const& e) {
             bool const entry =
@@ -156,8 +168,8 @@ private:
             if (entry && which_.entry.empty() && !which_.where) return;
             stale_ = true;
             if (!on_moved_ || std::exchange(reports_soon_, true)) return;
-            asio::post(node.executor(), [weak = weak_from_this(), stop = node.stopping()] {
-                if (auto const self = weak.lock(); self && !stop->stopped()) self->report();
+            asio::post(node.executor(), [weak = weak_from_this()] {
+                if (auto const self = weak.lock(); self && !self->stop->stopped()) self->report();
             });
         }
         void report_to(moved_handler handler) {
@@ -172,6 +184,7 @@ private:
         }
 
         node_base& node;
+        std::shared_ptr<stop_state> stop; ///< of the node
 
     private:
         void look() {

@@ -170,3 +170,22 @@ TEST_CASE("owners that are selected by an entry follow the entries, those of the
     REQUIRE(s.nodes[0].erase("ready"));
     CHECK(ready.of("key", 3) == std::vector{s.nodes[1].id()});
 }
+
+TEST_CASE("a request goes on to an owner that came while the first one had it") {
+    cluster s;
+    key_owners ready{s.nodes[3], {.entry = "ready"}};
+    std::optional<peerkit::gossip::request_id> waiting;
+    REQUIRE(s.nodes[0].on_message("who", [&](incoming const& m) { waiting = m.what.request; }));
+    REQUIRE(s.nodes[1].on_message("who", [](incoming const&) { return "second"; }));
+    REQUIRE(s.nodes[0].put("ready", ""));
+    REQUIRE(eventually(s.loop, [&] { return !ready.of("key").empty(); }));
+    std::optional<answer> got;
+    asio::co_spawn(s.loop, ready.request("key", "who", "", 60s), [&](std::exception_ptr, answer a) { got = a; });
+    REQUIRE(eventually(s.loop, [&] { return waiting.has_value(); }));
+    REQUIRE(s.nodes[1].put("ready", ""));
+    REQUIRE(eventually(s.loop, [&] { return ready.of("key", 2).size() == 2; }));
+    REQUIRE(s.nodes[0].decline(*waiting));
+    REQUIRE(eventually(s.loop, [&] { return got.has_value(); }));
+    REQUIRE(*got);
+    CHECK(peerkit::as_text(**got) == "second");
+}
