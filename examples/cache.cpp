@@ -17,7 +17,7 @@ using peerkit::gossip::incoming;
 
 int main(int argc, char** argv) {
     auto const fail = [](peerkit::error const& why) { return std::cerr << why.message() << '\n', EXIT_FAILURE; };
-    if (argc != 4) return std::cerr << "usage: cache <network key, 64 hex digits> <port> <peers>\n", 2;
+    if (argc != 4) return std::cerr << "usage: cache <key file> <port> <peers>\n", 2;
     auto config = peerkit::net::read_config(argv[1], argv[2], argv[3]);
     if (!config) return fail(config.error());
 
@@ -37,7 +37,8 @@ int main(int argc, char** argv) {
         (void)me.on_message("inherit", [&](incoming const& m) { lines.try_emplace(key_of(m.text()), m.text()); });
         (void)me.on_message("get", [&](incoming const& m) {
             auto const found = lines.find(key_of(m.text()));
-            return found == lines.end() ? "" : found->second.substr(found->first.size() + 1);
+            if (found == lines.end() || found->second == found->first) return std::string{};
+            return found->second.substr(found->first.size() + 1);
         });
         owners->on_moved([&](peerkit::net::moved_keys const& moved) {
             for (auto const& [key, line] : lines) {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Counts primes on many machines. Workers run "job_queue KEY PORT PEERS work"; without "work", type one limit a line.
+// Counts primes on many machines. Start workers with "work" as the last argument; without it, type one limit a line.
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/read_config.hpp>
@@ -27,7 +27,7 @@ std::string count_primes_below(long limit) {
 int main(int argc, char** argv) {
     auto const fail = [](peerkit::error const& why) { return std::cerr << why.message() << '\n', EXIT_FAILURE; };
     bool const works = argc == 5 && std::string{argv[4]} == "work";
-    if (argc != 4 && !works) return std::cerr << "usage: job_queue <network key> <port> <peers> [work]\n", 2;
+    if (argc != 4 && !works) return std::cerr << "usage: job_queue <key file> <port> <peers> [work]\n", 2;
     auto config = peerkit::net::read_config(argv[1], argv[2], argv[3]);
     if (!config) return fail(config.error());
     if (works) config->self.roles = {"worker"};

@@ -14,7 +14,7 @@
 
 int main(int argc, char** argv) {
     auto const fail = [](peerkit::error const& why) { return std::cerr << why.message() << '\n', EXIT_FAILURE; };
-    if (argc != 5) return std::cerr << "usage: lobby <network key, 64 hex digits> <port> <peers> <your name>\n", 2;
+    if (argc != 5) return std::cerr << "usage: lobby <key file> <port> <peers> <your name>\n", 2;
     auto config = peerkit::net::read_config(argv[1], argv[2], argv[3]);
     if (!config) return fail(config.error());
     config->self.name = argv[4];

@@ -39,10 +39,10 @@ asio::awaitable<void> serve(tcp::socket client, key_owners& owners) try {
     for (std::string text, key; true; text.erase(0, text.find("\r\n\r\n") + 4)) {
         co_await asio::async_read_until(client, asio::dynamic_buffer(text, 8192), "\r\n\r\n", asio::use_awaitable);
         key = text.substr(0, text.find(" HTTP/")).substr(std::min(text.size(), std::size_t{14})); // "GET /take?key="
-        auto const left = co_await owners.request(key, "take", key, 300ms, peerkit::net::handled::at_least_once);
-        bool const allowed = !left || !left->empty(); // if nobody counts, too
-        std::string const answer = (allowed ? "HTTP/1.1 200 OK" : "HTTP/1.1 429 Too Many Requests") +
-                                   std::string{"\r\nContent-Length: 0\r\n\r\n"};
+        auto const status = co_await owners.request(key, "take", key, 300ms, peerkit::net::handled::at_least_once);
+        std::string answer = "HTTP/1.1 ";
+        answer += status ? peerkit::as_text(*status) : "503 Service Unavailable"; // none of three owners has answered
+        answer += "\r\nContent-Length: 0\r\n\r\n";
         co_await asio::async_write(client, asio::buffer(answer), asio::use_awaitable);
     }
 } catch (std::exception const&) {} // the client has gone
@@ -56,7 +56,7 @@ asio::awaitable<void> listen(tcp::acceptor front, key_owners& owners) {
 
 int main(int argc, char** argv) {
     auto const fail = [](peerkit::error const& why) { return std::cerr << why.message() << '\n', EXIT_FAILURE; };
-    if (argc != 5) return std::cerr << "usage: rate_limiter <network key> <port> <peers> <http port>\n", 2;
+    if (argc != 5) return std::cerr << "usage: rate_limiter <key file> <port> <peers> <http port>\n", 2;
     auto config = peerkit::net::read_config(argv[1], argv[2], argv[3]);
     if (!config) return fail(config.error());
     auto const http_port = peerkit::parse_port(argv[4]);
@@ -75,7 +75,7 @@ int main(int argc, char** argv) {
         std::string const key{m.text()};
         bool const allowed = buckets[key].take();
         copy(key, buckets[key], owners.of(key, 2));
-        return allowed ? "yes" : "";
+        return allowed ? "200 OK" : "429 Too Many Requests";
     });
     (void)node->on_message("copy", [&](incoming const& m) {
         std::string const text{m.text()};

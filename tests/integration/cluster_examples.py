@@ -8,6 +8,7 @@ import secrets
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 
@@ -24,7 +25,9 @@ def free_ports(count: int) -> list[int]:
 
 class ClusterExamples(unittest.TestCase):
     def setUp(self) -> None:
-        self.key = secrets.token_hex(32)
+        key_file = self.enterContext(tempfile.NamedTemporaryFile("w"))
+        print(secrets.token_hex(32), file=key_file, flush=True)
+        self.key = key_file.name
         self.ports = free_ports(3)
         self.peers = ",".join(f"127.0.0.1:{port}" for port in self.ports)
 
@@ -59,6 +62,8 @@ class ClusterExamples(unittest.TestCase):
         for number in range(30):
             self.assertEqual(self.ask(nodes[2], f"get key{number}"), f"value {number}")
         self.assertEqual(self.ask(nodes[2], "get other"), "")
+        self.assertEqual(self.ask(nodes[2], "set empty"), "ok")
+        self.assertEqual(self.ask(nodes[2], "get empty"), "")
 
     def test_jobs_of_a_worker_that_is_killed_are_done_by_another(self) -> None:
         workers = [self.start("job_queue", number, "work") for number in range(2)]

@@ -5,7 +5,6 @@
 
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/crypto/network_key.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/static_list.hpp>
 #include <peerkit/net/node_config.hpp>
@@ -16,28 +15,27 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Returns the configuration of a node with this network key, port and list of peers. Everything else can be set
+/// Returns the configuration of a node with this key file, port and list of peers. Everything else can be set
 /// afterwards.
-/// @param key   64 hexadecimal digits, the same for all nodes
-/// @param port  1 to 65535; 0 for any free port
-/// @param peers as `discovery::static_list::parse` reads them, such as `10.0.0.1, db2:9100`; may be empty
+/// @param key_file becomes `node_config::key_file`. Not the key itself, because all users of a machine can read the
+///                 arguments of a program.
+/// @param port     1 to 65535; 0 for any free port
+/// @param peers    as `discovery::static_list::parse` reads them, such as `10.0.0.1, db2:9100`; may be empty
 /// @par Example
 /// @code
 /// auto config = net::read_config(argv[1], argv[2], argv[3]);
 /// if (!config) return log(config.error().message());
 /// @endcode
 /// @par Errors
-/// those of `crypto::network_key::parse`, `parse_port` and `discovery::static_list::parse`
-[[nodiscard]] inline result<node_config> read_config(std::string_view key, std::string_view port,
+/// those of `parse_port` and `discovery::static_list::parse`. The key file is read when the node is made.
+[[nodiscard]] inline result<node_config> read_config(std::string_view key_file, std::string_view port,
                                                      std::string_view peers) {
-    auto parsed_key = crypto::network_key::parse(key);
-    if (!parsed_key) return fail(parsed_key.error());
     auto const parsed_port = parse_port(port);
     if (!parsed_port) return fail(parsed_port.error());
     auto parsed_peers = discovery::static_list::parse(peers);
     if (!parsed_peers) return fail(parsed_peers.error());
     node_config config;
-    config.key = std::move(*parsed_key);
+    config.key_file = key_file;
     config.listen.port = *parsed_port;
     config.discovery = std::move(*parsed_peers);
     return config;

@@ -15,7 +15,7 @@ import (
 
 func main() {
 	if len(os.Args) != 4 {
-		fmt.Fprintln(os.Stderr, "usage: cache <network key, 64 hex digits> <port> <peers>")
+		fmt.Fprintln(os.Stderr, "usage: cache <key file> <port> <peers>")
 		os.Exit(2)
 	}
 	values := map[string]string{}

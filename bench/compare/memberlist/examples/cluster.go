@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Starts a memberlist node from the command line: network key, port and peers.
+// Starts a memberlist node from the command line: key file, port and peers.
 
 //go:build cache || job_queue || lobby || rate_limiter
 
@@ -30,7 +30,11 @@ func (noDelegate) MergeRemoteState([]byte, bool)   {}
 
 // start sets list and joins the peers, or ends the program. The node's name is label, "@" and a random text.
 func start(label string, delegate memberlist.Delegate, events memberlist.EventDelegate) {
-	key, err := hex.DecodeString(os.Args[1])
+	text, err := os.ReadFile(os.Args[1])
+	if err != nil {
+		log.Fatal(err)
+	}
+	key, err := hex.DecodeString(strings.TrimSpace(string(text)))
 	if err != nil || len(key) != 32 {
 		log.Fatal("network key: write 64 hexadecimal digits")
 	}

@@ -40,7 +40,7 @@ func main() {
 		select {}
 	}
 	if len(os.Args) != 4 {
-		fmt.Fprintln(os.Stderr, "usage: job_queue <network key> <port> <peers> [work]")
+		fmt.Fprintln(os.Stderr, "usage: job_queue <key file> <port> <peers> [work]")
 		os.Exit(2)
 	}
 	serve("client")

@@ -49,7 +49,7 @@ func show(events <-chan memberlist.NodeEvent) {
 
 func main() {
 	if len(os.Args) != 5 {
-		fmt.Fprintln(os.Stderr, "usage: lobby <network key, 64 hex digits> <port> <peers> <your name>")
+		fmt.Fprintln(os.Stderr, "usage: lobby <key file> <port> <peers> <your name>")
 		os.Exit(2)
 	}
 	me, events := &player{}, make(chan memberlist.NodeEvent)

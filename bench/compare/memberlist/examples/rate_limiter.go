@@ -25,7 +25,7 @@ type bucket struct {
 
 func main() {
 	if len(os.Args) != 5 {
-		fmt.Fprintln(os.Stderr, "usage: rate_limiter <network key> <port> <peers> <http port>")
+		fmt.Fprintln(os.Stderr, "usage: rate_limiter <key file> <port> <peers> <http port>")
 		os.Exit(2)
 	}
 	buckets := map[string]bucket{}
@@ -50,8 +50,9 @@ func main() {
 
 	http.HandleFunc("GET /take", func(w http.ResponseWriter, r *http.Request) {
 		key := r.FormValue("key")
-		// The request is also allowed if no owner answers.
-		if answer, err := request(key, "take", key, 300*time.Millisecond); err == nil && answer == "" {
+		if answer, err := request(key, "take", key, 300*time.Millisecond); err != nil {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		} else if answer == "" {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
 	})
