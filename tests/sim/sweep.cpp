@@ -103,7 +103,11 @@ std::optional<catch_> caught(bug which) {
     for (std::uint64_t seed = 1; seed <= 30; ++seed) {
         auto const p =
             sim::plan::draw(seed, {.nodes_most = 20, .faults_most = 4min, .hosts = false, .handovers = false});
-        if (auto v = live(p); !v.fine()) return catch_{p, std::move(v)};
+        auto v = live(p);
+        if (v.fine()) continue;
+        has = bug::none;
+        CHECK(live(p).what == ""); // so the bug is the cause
+        return catch_{p, std::move(v)};
     }
     return std::nullopt;
 }
@@ -153,8 +157,8 @@ TEST_CASE("a bug in any policy of a real node is caught within thirty seeds, and
     CHECK(fits(caught(bug::repairs_nothing), {property::convergence}));
     CHECK(fits(caught(bug::never_accuses), {property::completeness, property::quiescence}));
     CHECK(fits(caught(bug::never_buries), {property::completeness}));
-    CHECK(fits(caught(bug::accuses_at_once),
-               {property::accuracy, property::quiescence, property::bounded_traffic, property::completeness}));
+    CHECK(fits(caught(bug::accuses_at_once), {property::accuracy, property::quiescence, property::bounded_traffic,
+                                              property::bounded_bytes, property::completeness}));
 }
 
 TEST_CASE("a bug around a real engine is caught within thirty seeds, and named") {
