@@ -38,11 +38,13 @@ using byte_span = std::span<std::byte>;
 /// `std::string_view` converts from.
 /// @par Example
 /// @code
-/// auto const sent = node.broadcast("chat", "good morning");
+/// payload_view const greeting = "good morning"; // 12 bytes
 /// @endcode
 class payload_view : public byte_view {
 public:
+    /// Makes an empty view.
     constexpr payload_view() noexcept = default;
+    /// Views bytes or text, which must outlive the view.
     template <typename T>
         requires std::convertible_to<T const&, byte_view> || std::convertible_to<T const&, std::string_view>
     constexpr payload_view(T const& from) noexcept : byte_view{view(from)} {}

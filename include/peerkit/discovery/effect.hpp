@@ -24,9 +24,9 @@
 
 PEERKIT_BEGIN_NAMESPACE
 
-namespace net {
+namespace net::detail {
 class strategy_task;
-} // namespace net
+} // namespace net::detail
 
 namespace discovery {
 
@@ -140,8 +140,8 @@ struct announcement_changed {};
 struct wait_until {
     using outcome_type = elapsed;
     time_point at = never;
-    /// Set by `net::coroutine_strategy`: the driver of a node runs this task, and the wait also ends when the task does.
-    std::shared_ptr<net::strategy_task> task{};
+    /// Set by `net::coroutine_strategy`: a node's driver runs this task, and the wait also ends with it.
+    std::shared_ptr<net::detail::strategy_task> task{};
     [[nodiscard]] friend bool operator==(wait_until const&, wait_until const&) = default;
 };
 

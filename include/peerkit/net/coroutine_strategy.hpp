@@ -143,13 +143,13 @@ struct coroutine_strategy_options {
 /// Finds peers with a coroutine of the application, for any source that has an Asio client: a database, a message
 /// broker, the API of a cloud. It is a `discovery::DiscoveryStrategy`, so it combines with all others.
 ///
-/// The coroutine takes no arguments and runs on the node's executor, once in each run of discovery. It returns a list of
-/// peers as `discovery::parse_peers` reads it, or a `std::vector<discovery::candidate>`, or a `result` with one of them.
-/// The node looks up host names in the list. If the source announces changes, call `node_base::look_for_peers`.
+/// The coroutine takes no arguments and runs on the node's executor, once in each run of discovery. It returns a list
+/// of peers as `discovery::parse_peers` reads it, a `std::vector<discovery::candidate>`, or a `result` of either. The
+/// node looks up host names in the list. If the source announces changes, call `node_base::look_for_peers`.
 ///
-/// If the coroutine returns an error or throws, the run fails, the peers of the run before stay in use, and the node goes
-/// on. When its time is over or the node stops, the coroutine is cancelled as Asio does it: its next `co_await` throws.
-/// The next call begins only after that call has ended. The simulator has no Asio, so there each run times out.
+/// If the coroutine returns an error or throws, the run fails, the peers of the run before stay in use, and the node
+/// goes on. When its time is over or the node stops, the coroutine is cancelled as Asio does it: its next `co_await`
+/// throws. The next call begins only after that call has ended. The simulator has no Asio, so there each run times out.
 /// @par Example
 /// @code
 /// config.discovery = net::coroutine_strategy{"inventory", []() -> asio::awaitable<std::string> {

@@ -58,14 +58,15 @@ struct discovery_end {
 using service_browser = std::function<asio::awaitable<result<discovery::service_instances>>(
     std::shared_ptr<stop_state>, discovery::browse_services)>;
 
+namespace detail {
 /// Work that a strategy does with Asio itself, on the executor of the driver. See `coroutine_strategy`.
 class strategy_task {
 public:
-    /// Destroys the task.
     virtual ~strategy_task() = default;
     /// Does the work. Ends at the latest at `end`, or when `stop` is stopped.
     [[nodiscard]] virtual asio::awaitable<void> run(std::shared_ptr<stop_state> stop, time_point end) = 0;
 };
+} // namespace detail
 
 /// Runs discovery strategies: carries out the effects that they return, such as looking up a name or reading a file,
 /// and resumes them with the outcomes. Most programs use `discovery_driver`.

@@ -43,8 +43,8 @@ namespace net {
 /// A value has up to `most_value` bytes, and a key up to 62 characters less those of the name. Each member has room for
 /// `limits::own_entries` keys in all its maps, erased ones included for a day.
 ///
-/// Call all functions on the node's executor; `set` and `erase` after `start`. The node must stay at its place in memory.
-/// After the node is destroyed, this object may only be destroyed.
+/// Call all functions on the node's executor; `set` and `erase` after `start`. The node must stay at its place in
+/// memory. After the node is destroyed, this object may only be destroyed.
 /// @par Example
 /// @code
 /// net::shared_map settings{node, "settings"};

@@ -12,6 +12,7 @@
 #include <peerkit/net/cares_resolver.hpp>
 #include <peerkit/net/command.hpp>
 #include <peerkit/net/convert.hpp>
+#include <peerkit/net/coroutine_strategy.hpp>
 #include <peerkit/net/discovery_driver.hpp>
 #include <peerkit/net/event_writer.hpp>
 #include <peerkit/net/health_checks.hpp>
@@ -38,6 +39,7 @@
 #include <asio/co_spawn.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/ip/udp.hpp>
+#include <asio/read_until.hpp>
 #include <asio/steady_timer.hpp>
 #include <asio/thread_pool.hpp>
 

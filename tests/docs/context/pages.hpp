@@ -7,11 +7,13 @@
 #include <peerkit/discovery/make_strategy.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/lifeguard.hpp>
+#include <peerkit/net/coroutine_strategy.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/node_api.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/recorded_node.hpp>
+#include <peerkit/net/shared_map.hpp>
 #include <peerkit/peerkit.hpp>
 #include <peerkit/registry/make_strategy.hpp>
 #include <peerkit/sim/default_world.hpp>
@@ -37,7 +39,7 @@ extern any_function const write_file;
 extern std::uint64_t const seed;
 extern node_id const db1, db2, db3, stolen, suspect;
 
-std::string clock_text();
+asio::awaitable<std::string> ask_my_database(std::string query);
 struct shout {
     std::string operator()(gossip::incoming const&) const;
 };
