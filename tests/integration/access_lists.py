@@ -79,7 +79,7 @@ class AccessLists(ThreeNodes):
         self.until(lambda: self.sees({0, 1, 2}, {0, 1, 2}, {0, 1, 2}), "all see all")
         self.replace("deny", self.ids[2])
         self.until(lambda: self.nodes[0].alive() == {self.ids[0], self.ids[1]}, "node 0 drops node 2")
-        self.assertIn("(not admitted", self.nodes[0].log.read_text())
+        self.until(lambda: "(not admitted" in self.nodes[0].log.read_text(), "the line is logged")
         self.assertIn(self.ids[2], self.nodes[1].alive())
 
     def test_a_list_that_cannot_be_used_ends_the_program_with_a_sentence(self):

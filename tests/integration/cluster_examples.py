@@ -54,7 +54,7 @@ class ClusterExamples(unittest.TestCase):
         nodes = [self.start("cache", number) for number in range(3)]
         # All know each other once a value that one has set is found by the others, whoever owns its key.
         for number, node in enumerate(nodes):
-            self.until(lambda: self.ask(node, f"set probe{number} there") == "ok", "no owner answers")
+            self.until(lambda n=node, i=number: self.ask(n, f"set probe{i} x") == "ok", "no owner answers")
         time.sleep(2)
         for number in range(30):
             self.assertEqual(self.ask(nodes[0], f"set key{number} value {number}"), "ok")

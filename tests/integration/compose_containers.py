@@ -27,6 +27,7 @@ ENGINE = """
 [containers]
 default_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]
 [engine]
+runtime = "runc"  # crun refuses machines that mount both versions of cgroups
 cgroup_manager = "cgroupfs"
 events_logger = "file"
 [network]

@@ -59,7 +59,8 @@ class EventHandlers(NodeCase):
             self.until(lambda wanted=changes: node.log.read_text().count("entry-changed ") == wanted)
         go_on.touch()
         self.until(lambda: len(self.events()) == 257)
-        self.assertIn("is too slow: the oldest 43 events that waited for it were dropped", node.log.read_text())
+        line = "is too slow: the oldest 43 events that waited for it were dropped"
+        self.until(lambda: line in node.log.read_text(), "the line is logged")
         printed = re.findall(r"entry-changed .*?(key\d+)", node.log.read_text())
         self.assertEqual([e["key"] for e in self.events()], [printed[0], *printed[-256:]])
 
@@ -70,7 +71,8 @@ class EventHandlers(NodeCase):
         self.until(lambda: len(node.alive()) == 2)
         self.put_entries(other, 2, b"x")
         self.until(lambda: len(self.events()) == 2)
-        self.assertIn("was killed, because it did not end within 1 s", node.log.read_text())
+        line = "was killed, because it did not end within 1 s"
+        self.until(lambda: line in node.log.read_text(), "the line is logged")
 
     def test_what_a_failing_program_wrote_on_standard_error_is_in_the_log(self):
         program = self.script("echo no mail server >&2; exit 3")
@@ -96,7 +98,7 @@ class EventHandlers(NodeCase):
         self.command(node, "event", "deploy", "v1" * 1000)
         self.until(lambda: len(self.events()) == 1, "the node runs it for its own message")
         self.assertEqual([self.events()[0][key] for key in ("from", "payload")], ["n0", "v1" * 1000])
-        self.assertIn("deploy from n0", node.log.read_text())
+        self.until(lambda: "deploy from n0" in node.log.read_text(), "the line is logged")
         self.seen.write_text("")
         self.command(other, "event", "deploy", "v2")
         self.until(lambda: len(self.events()) == 1)
@@ -116,7 +118,7 @@ class EventHandlers(NodeCase):
             self.assertTrue(printed.endswith(f"\n{who} other members have answered\n"), printed)
         self.assertIn("\n0 of 1 other members have answered", self.command(other, "query", "load", "fail"))
         self.assertIn("\n0 of 1 other members have answered", self.command(other, "query", "unknown"))
-        self.assertIn(f"--on-query: {program} ended with status 1", node.log.read_text())
+        self.until(lambda: f"--on-query: {program} ended with status 1" in node.log.read_text(), "the line is logged")
 
     def test_a_wrong_program_or_event_is_refused_with_what_is_accepted(self):
         for text, phrase in (

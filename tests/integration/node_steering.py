@@ -57,13 +57,14 @@ class Steering(NodeCase):
         (self.scratch / "node.conf").write_text("label = zone=d\nnetwork = other\n")
         self.nodes[0].process.send_signal(signal.SIGHUP)
         self.until(lambda: self.labels() == {"zone": "d"}, "the new label is known")
-        self.assertIn("--network has changed: restart this node to use it", self.nodes[0].log.read_text())
+        line = "--network has changed: restart this node to use it"
+        self.until(lambda: line in self.nodes[0].log.read_text(), "the line is logged")
 
     def test_settings_with_a_fault_change_nothing(self):
         (self.scratch / "node.conf").write_text("label = zone=d\nrecord-size = many\n")
         self.assertIn("record-size", self.call("reload", status=1))
         self.assertEqual(self.labels(), {"zone": "a"})
-        self.assertIn("the settings stay as they were", self.nodes[0].log.read_text())
+        self.until(lambda: "the settings stay as they were" in self.nodes[0].log.read_text(), "the line is logged")
 
     def test_new_peers_of_the_settings_are_contacted(self):
         late = Node(self.scratch, 5)

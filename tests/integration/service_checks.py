@@ -53,7 +53,7 @@ class ServiceChecks(NodeCase):
         for status, health in ((200, "passing"), (503, "critical"), (200, "passing")):
             web.status = status
             self.until(lambda wanted=health: self.health_at(witness, "n1").get("web") == wanted, checked)
-        self.assertIn("service web is critical, was passing: ", checked.log.read_text())
+        self.until(lambda: "service web is critical, was passing: " in checked.log.read_text(), "the line is logged")
         with urllib.request.urlopen(f"http://127.0.0.1:{checked.api}/metrics", timeout=10) as got:
             self.assertRegex(got.read().decode(), r'peerkit_node_service_health\{.*service="web".*health="passing".*\} 1')
 
@@ -69,7 +69,7 @@ class ServiceChecks(NodeCase):
         node = self.start(0, *flags)
         expected = {"sql": "passing", "job": "warning", "db": "passing"}
         self.until(lambda: self.health_at(node, "n0") == expected)
-        self.assertIn('nearly full', node.log.read_text())
+        self.until(lambda: 'nearly full' in node.log.read_text(), "the line is logged")
 
     def test_a_wrong_check_is_refused_with_what_is_accepted(self):
         for text, phrase in (
