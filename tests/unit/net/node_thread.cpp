@@ -113,6 +113,12 @@ TEST_CASE("the exception of a handler on the node's thread reaches the thread th
     CHECK_THROWS_WITH(eventually({&one}, [] { return false; }), "no disk");
 }
 
+TEST_CASE("the exception of a called function reaches its caller, also if the function returns an awaitable") {
+    node_thread one = start(quick("one"));
+    CHECK_THROWS_WITH(one.call([](node&) -> int { throw std::runtime_error{"no disk"}; }), "no disk");
+    CHECK_THROWS_WITH(one.call([](node&) -> asio::awaitable<void> { throw std::runtime_error{"no disk"}; }), "no disk");
+}
+
 TEST_CASE("a node that cannot be made or started is an error, and leaves no thread") {
     auto config = quick("one");
     config.key.reset();
