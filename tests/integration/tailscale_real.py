@@ -292,7 +292,7 @@ class Tailnet(unittest.TestCase):
         self.control.says("^ok$")
         until(lambda: len(machine.status()["Peer"]) == 3 + 16, "the daemon knows", machine.daemon)
         node = self.start(machine, "--port", "0")
-        node.says("of 19 peers: sharee 2, shared 1, exit node 1, console 1, expired 2, offline 2$")
+        node.says("of 19 peers: sharee 2, shared 1, exit node 1, console 1, expired 2, offline 2: .*: 9$")
 
     def test_5_a_daemon_that_was_stopped_says_so_and_one_that_is_gone_is_missed(self):
         self.log_all_in()
@@ -301,7 +301,7 @@ class Tailnet(unittest.TestCase):
         self.start(machine, "--port", "0").says("BackendState Stopped, try 1 of 30")
         machine.daemon.close()
         node = self.start(machine, "--port", "0", "--tailscale-command", PROGRAMS / "tailscale")
-        node.says("the program ended with an error: exit status 1: .*failed to connect to local tailscaled")
+        node.says("failed to connect to local tailscaled.*the program ended with an error: exit status 1")
 
 
 if __name__ == "__main__":

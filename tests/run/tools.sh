@@ -13,7 +13,8 @@ install_tools() {
         packages+=(dnsmasq-base knot avahi-daemon avahi-utils dbus etcd-server prometheus chromium-driver)
     fi
     if [ "$mode" = full ]; then
-        packages+=(libbenchmark-dev nlohmann-json3-dev libcpp-httplib-dev mmdebstrap podman runc netavark aardvark-dns iptables curl)
+        packages+=(libbenchmark-dev nlohmann-json3-dev mmdebstrap podman runc netavark aardvark-dns iptables curl)
+        packages+=(libcli11-dev libcpp-httplib-dev) # the programs of earlier releases need them
     fi
     if [ "$format" = yes ]; then
         packages+=(clang-format-19 clang-tidy-19)
