@@ -4,6 +4,7 @@
 #define PEERKIT_DISCOVERY_ALL_OF_HPP
 
 #include <peerkit/detail/config.hpp>
+#include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/nested.hpp>
 #include <peerkit/discovery/strategy.hpp>
 

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/peer_entry.hpp>
 
 #include <string>

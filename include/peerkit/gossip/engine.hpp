@@ -9,6 +9,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/crypto/challenge.hpp>
 #include <peerkit/crypto/error.hpp>
 #include <peerkit/crypto/frame.hpp>
 #include <peerkit/crypto/pairing.hpp>

@@ -9,6 +9,7 @@
 #include <peerkit/net/impl/node.hpp>
 #include <peerkit/net/node.hpp>
 #include <peerkit/net/node_config.hpp>
+#include <peerkit/node/recorded_logic.hpp>
 
 #include <asio/any_io_executor.hpp>
 
