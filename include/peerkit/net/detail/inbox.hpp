@@ -31,40 +31,39 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// A value that one thread replaces and others read. Readers do not wait for the thread that makes the next value.
+/// A value that one thread replaces, and that others read without a lock. `std::atomic<std::shared_ptr>` has a lock
+/// inside, and in libstdc++ 12 also a data race.
 template <typename T>
 class published {
 public:
     [[nodiscard]] std::shared_ptr<T const> load() const noexcept {
-#ifdef __cpp_lib_atomic_shared_ptr
-        return value_.load();
-#else
-        std::lock_guard const locked{mutex_};
-        return value_;
-#endif
+        for (;;) {
+            std::size_t const at = current_;
+            ++readers_[at];
+            auto copy = current_ == at ? values_[at] : nullptr; // else the writer may be replacing it
+            --readers_[at];
+            if (copy) return copy;
+        }
     }
+    /// @param next not null
     void store(std::shared_ptr<T const> next) noexcept {
-#ifdef __cpp_lib_atomic_shared_ptr
-        value_.store(std::move(next));
-#else
-        std::lock_guard const locked{mutex_};
-        value_.swap(next);
-#endif
+        std::size_t const spare = 1 - current_;
+        while (readers_[spare] != 0) std::this_thread::yield(); // only readers that began before the last store
+        values_[spare] = std::move(next);
+        current_ = spare;
     }
 
 private:
-#ifdef __cpp_lib_atomic_shared_ptr
-    std::atomic<std::shared_ptr<T const>> value_{std::make_shared<T const>()};
-#else
-    mutable std::mutex mutex_;
-    std::shared_ptr<T const> value_ = std::make_shared<T const>();
-#endif
+    std::array<std::shared_ptr<T const>, 2> values_{std::make_shared<T const>(), nullptr};
+    mutable std::array<std::atomic<unsigned>, 2> readers_{};
+    std::atomic<std::size_t> current_{0};
 };
 
 /// Events and messages of a node that wait until the program takes them. All functions may be called on any thread.

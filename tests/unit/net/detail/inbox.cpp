@@ -7,6 +7,8 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <thread>
+#include <utility>
 #include <vector>
 
 using namespace std::chrono_literals;
@@ -45,4 +47,18 @@ TEST_CASE("a reader keeps the value that it has read") {
     value.store(std::make_shared<int const>(7));
     CHECK(*before == 0);
     CHECK(*value.load() == 7);
+}
+
+TEST_CASE("a reader on another thread gets the values in the order in which they were stored") {
+    constexpr int last = 20'000;
+    published<int> value;
+    std::jthread const writer{[&] {
+        for (int next = 1; next <= last; ++next) value.store(std::make_shared<int const>(next));
+    }};
+    bool in_order = true;
+    for (int seen = 0; seen != last;) {
+        int const now = *value.load();
+        if (now < std::exchange(seen, now)) in_order = false;
+    }
+    CHECK(in_order);
 }
