@@ -163,8 +163,16 @@ macro(_peerkit_find_simdjson)
     # simdjson guesses these from each source file's flags (-O, -pthread), and its parser has another layout with each
     # answer. A program and the library must agree.
     if(TARGET peerkit::dep_simdjson)
+        set(_peerkit_checks SIMDJSON_DEVELOPMENT_CHECKS=0)
+        if(TARGET simdjson::simdjson)
+            # Newer releases switch the checks on for all files of a debug build, which agree then.
+            get_target_property(_peerkit_theirs simdjson::simdjson INTERFACE_COMPILE_DEFINITIONS)
+            if(_peerkit_theirs MATCHES "DEBUG>:SIMDJSON_DEVELOPMENT_CHECKS")
+                set(_peerkit_checks "$<$<NOT:$<CONFIG:DEBUG>>:${_peerkit_checks}>")
+            endif()
+        endif()
         set_property(TARGET peerkit::dep_simdjson PROPERTY INTERFACE_COMPILE_DEFINITIONS
-            SIMDJSON_DEVELOPMENT_CHECKS=0 SIMDJSON_THREADS_ENABLED=1)
+            "${_peerkit_checks}" SIMDJSON_THREADS_ENABLED=1)
     endif()
 endmacro()
 
