@@ -72,9 +72,12 @@ PEERKIT_DECL std::string error_json(error const& what, state_mark const& mark, b
     auto const known = as_registry_error(what);
     json_writer out;
     out.open('{').key("error").open('{').field("code", code_of(known.value_or(registry_error::malformed)));
-    out.field("message", !message.empty() ? std::string{message}
-                         : known          ? std::string{what.sentence()}
-                                          : what.message());
+    std::string const text = !message.empty() ? std::string{message}
+                             : known          ? std::string{what.sentence()}
+                                              : what.message();
+    std::size_t size = std::min<std::size_t>(text.size(), 511); // clients refuse an answer with a longer message
+    while (size != 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80U) --size; // not within a character
+    out.field("message", std::string_view{text}.substr(0, size));
     if (!what.field().empty()) out.field("field", what.field());
     if (known && has_wait(*known)) out.field("retry_after", what.position());
     out.close('}');
