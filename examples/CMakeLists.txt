@@ -16,7 +16,7 @@ foreach(source IN LISTS sources)
         set(example_${name}_components node)
     endif()
     peerkit_add_program(example_${name} COMPONENTS ${example_${name}_components} SOURCES "${source}")
-    set_target_properties(example_${name} PROPERTIES OUTPUT_NAME ${name})
+    set_target_properties(example_${name} PROPERTIES OUTPUT_NAME ${name} UNITY_BUILD OFF)
 endforeach()
 
 if(TARGET peerkit::lz4)

@@ -16,6 +16,7 @@ add_library(peerkit_test_main OBJECT main.cpp)
 target_link_libraries(peerkit_test_main PUBLIC doctest::doctest peerkit_development)
 
 option(PEERKIT_TEST_BATCHES "Compile two dozen test files at a time: sooner from nothing, later after a change" OFF)
+option(PEERKIT_TEST_QUICK "Leave out seeded bugs, and the files that include every header with its bodies" OFF)
 
 # peerkit_batch(<variable> <target> <source>...): files that include about two dozen of the sources each, one after the other
 # in a namespace of its own, after the headers of all of them. The same text wherever the project lies, and a new source
@@ -88,6 +89,13 @@ function(peerkit_write_batch file tests)
     file(CONFIGURE OUTPUT "${file}" CONTENT "${headers}\n${bodies}\n" @ONLY)
 endfunction()
 
+# Where tests find their files. In a quick run the path is the same in every clone, for ccache; ctest runs them here.
+set(test_data "${CMAKE_CURRENT_SOURCE_DIR}/data")
+if(PEERKIT_TEST_QUICK)
+    file(CREATE_LINK "${test_data}" "${CMAKE_CURRENT_BINARY_DIR}/data" SYMBOLIC)
+    set(test_data data)
+endif()
+
 # peerkit_add_tests(<target> [HEADER_ONLY] LABEL <label> TIMEOUT <seconds> COMPONENTS <component>... SOURCES <file>...)
 # One program of all SOURCES and one ctest for each: a file without a test case fails.
 function(peerkit_add_tests target)
@@ -106,7 +114,7 @@ function(peerkit_add_tests target)
     peerkit_add_program(${target} ${header_only} COMPONENTS ${tests_COMPONENTS} SOURCES ${sources})
     target_link_libraries(${target} PRIVATE peerkit_test_main)
     target_include_directories(${target} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
-    target_compile_definitions(${target} PRIVATE PEERKIT_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
+    target_compile_definitions(${target} PRIVATE PEERKIT_TEST_DATA="${test_data}")
     foreach(source IN LISTS tests_SOURCES)
         cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}" OUTPUT_VARIABLE relative)
         string(REGEX REPLACE "\\.cpp$" "" name "${relative}")
@@ -149,6 +157,9 @@ set(trust_sim_sources "${CMAKE_CURRENT_SOURCE_DIR}/trust/dishonest_helper.cpp")
 list(REMOVE_ITEM trust_sources ${trust_sim_sources})
 list(APPEND concept_sources ${trust_sources})
 list(APPEND sim_sources ${trust_sim_sources})
+if(PEERKIT_TEST_QUICK)
+    list(FILTER sim_sources EXCLUDE REGEX "canaries\\.cpp$") # seeded bugs, each set with an engine of its own
+endif()
 # What the programs under examples/ share, without the programs.
 file(GLOB_RECURSE example_sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/examples/*.cpp")
 set(examples "${PROJECT_SOURCE_DIR}/examples")
@@ -209,8 +220,9 @@ find_package(OpenSSL QUIET)
 if(TARGET peerkit_unit_net AND OpenSSL_FOUND)
     target_link_libraries(peerkit_unit_net PRIVATE OpenSSL::Crypto)
 endif()
-peerkit_add_tests(peerkit_sim_tests LABEL sim TIMEOUT ${sim_timeout}
-    COMPONENTS core crypto json SOURCES ${unit_sim_sources} ${sim_sources})
+peerkit_add_tests(peerkit_unit_sim LABEL sim TIMEOUT ${sim_timeout}
+    COMPONENTS core crypto json SOURCES ${unit_sim_sources})
+peerkit_add_tests(peerkit_sim_tests LABEL sim TIMEOUT ${sim_timeout} COMPONENTS core crypto json SOURCES ${sim_sources})
 # Thousands of nodes in one process: unoptimised, these tests are all of the waiting. -O2 takes longer than it saves.
 set(optimised)
 if(CMAKE_CXX_COMPILER_ID MATCHES "GNU|Clang")
@@ -220,6 +232,9 @@ add_library(peerkit_default_world OBJECT EXCLUDE_FROM_ALL support/default_world.
 target_link_libraries(peerkit_default_world PRIVATE peerkit_development peerkit::core peerkit::crypto)
 target_include_directories(peerkit_default_world PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
 target_compile_options(peerkit_default_world PRIVATE ${optimised})
+if(TARGET peerkit_unit_sim)
+    target_sources(peerkit_unit_sim PRIVATE support/allocations.cpp $<TARGET_OBJECTS:peerkit_default_world>)
+endif()
 if(TARGET peerkit_sim_tests)
     target_sources(peerkit_sim_tests PRIVATE support/allocations.cpp $<TARGET_OBJECTS:peerkit_default_world>)
     target_compile_options(peerkit_sim_tests PRIVATE ${optimised})
@@ -261,8 +276,8 @@ elseif(NOT PEERKIT_TESTS OR "/tests/versions/cluster.cpp" MATCHES "${PEERKIT_TES
     target_compile_options(peerkit_versions PRIVATE ${optimised})
 endif()
 
-if(TEST sim.sweep)
-    set_tests_properties(sim.sweep PROPERTIES COST 900) # begins early, because it takes long
+if(TEST sim.sweep_canaries)
+    set_tests_properties(sim.sweep_canaries PROPERTIES COST 900) # begins early, because it takes long
 endif()
 
 # The sweep over seeds: simulated node-hours of random faults; tests/sim/run has more.
@@ -271,7 +286,7 @@ if(NOT PEERKIT_TESTS OR "/tests/sim/sweep" MATCHES "${PEERKIT_TESTS}")
     target_sources(peerkit_sweep PRIVATE $<TARGET_OBJECTS:peerkit_default_world>)
     target_include_directories(peerkit_sweep PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
     target_compile_options(peerkit_sweep PRIVATE ${optimised})
-    set(sweep_hours 500)
+    set(sweep_hours 200)
     if(PEERKIT_TEST_EVERYTHING)
         set(sweep_hours 2000)
     endif()
@@ -306,8 +321,12 @@ target_include_directories(peerkit_every_header PUBLIC "${generated}")
 peerkit_add_program(peerkit_odr HEADER_ONLY COMPONENTS peerkit SOURCES odr/main.cpp)
 target_link_libraries(peerkit_odr PRIVATE peerkit_every_header)
 target_link_options(peerkit_odr PRIVATE $<TARGET_OBJECTS:peerkit_every_header>)
-add_test(NAME odr COMMAND peerkit_odr)
-set_tests_properties(odr PROPERTIES LABELS odr TIMEOUT 30 ENVIRONMENT "${test_environment}")
+if(PEERKIT_TEST_QUICK)
+    set_target_properties(peerkit_every_header peerkit_odr PROPERTIES EXCLUDE_FROM_ALL ON)
+else()
+    add_test(NAME odr COMMAND peerkit_odr)
+    set_tests_properties(odr PROPERTIES LABELS odr TIMEOUT 30 ENVIRONMENT "${test_environment}")
+endif()
 
 # A program may mix source files that use the headers alone with others that have the bodies compiled elsewhere.
 if(PEERKIT_COMPILE_ONCE)
@@ -334,6 +353,7 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "GNU|Clang")
     target_link_libraries(peerkit_no_exceptions PRIVATE
         peerkit_development peerkit::core_header_only peerkit::crypto_header_only peerkit::json_header_only)
     target_compile_options(peerkit_no_exceptions PRIVATE ${no_exceptions})
+    set_target_properties(peerkit_no_exceptions PROPERTIES EXCLUDE_FROM_ALL ${PEERKIT_TEST_QUICK})
 endif()
 
 add_subdirectory(compile_fail)

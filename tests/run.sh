@@ -65,6 +65,8 @@ rm -f "$build_root"/results/*.xml
 export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$root} CCACHE_NOHASHDIR=${CCACHE_NOHASHDIR:-1}
 # What is compiled anew is not preprocessed before.
 export CCACHE_DEPEND=${CCACHE_DEPEND:-1}
+# ccache hashes the content of this file, so its path need not count.
+export CCACHE_IGNOREOPTIONS=${CCACHE_IGNOREOPTIONS:--fsanitize-blacklist=*}
 
 . tests/run/report.sh
 . tests/run/changes.sh

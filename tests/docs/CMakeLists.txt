@@ -12,7 +12,8 @@ endforeach()
 
 # More than a minute of one core, so it begins early.
 add_test(NAME docs.examples
-    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/examples.py" --jobs 1 --compiler "${CMAKE_CXX_COMPILER}")
+    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/examples.py" --jobs 1 --compiler "${CMAKE_CXX_COMPILER}"
+        "--launcher=${CMAKE_CXX_COMPILER_LAUNCHER}" --folder "${CMAKE_CURRENT_BINARY_DIR}/examples")
 add_test(NAME docs.examples.selftest
     COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/examples_selftest.py" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(docs.examples docs.examples.selftest PROPERTIES LABELS lint TIMEOUT 600 COST 400)

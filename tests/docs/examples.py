@@ -187,7 +187,7 @@ def sources(examples: Iterable[tuple[str, Example]]) -> list[Source]:
     return list(found.values())
 
 
-def failures(source: Source, compiler: str, folder: pathlib.Path) -> tuple[list[Example], str]:
+def failures(source: Source, compiler: str, folder: pathlib.Path, launcher: str = "") -> tuple[list[Example], str]:
     """The examples that do not compile, and what the compiler writes about them."""
     broken, sound, output = [], [], ""
     for example in source.examples:
@@ -199,7 +199,10 @@ def failures(source: Source, compiler: str, folder: pathlib.Path) -> tuple[list[
             output += f"{example.path}:{example.line}: error: {error}\n"
     file = folder / f"{source.name}.cpp"
     file.write_text(source_text(source._replace(examples=sound)), encoding="utf-8")
-    done = subprocess.run([compiler, *FLAGS, str(file)], cwd=ROOT, stderr=subprocess.PIPE, text=True, check=False)
+    command = [compiler, *FLAGS, str(file)]
+    if launcher:
+        command = [launcher, *command, "-c", "-MD", "-MF", str(file.with_suffix(".d"))]
+    done = subprocess.run(command, cwd=ROOT, stderr=subprocess.PIPE, text=True, check=False)
     output += done.stderr
     # A note may name other examples, such as the one that declares a similar name.
     named = {(path, int(line)) for path, line in re.findall(r"([\w./-]+):(\d+)(?![:\d]* note:)", done.stderr)}
@@ -214,11 +217,15 @@ def main() -> int:
     parser.add_argument("--only", nargs="+", default=[], metavar="WORD", help="layers, headers or pages: net topics.hpp use.md")
     parser.add_argument("--compiler", default=os.environ.get("CXX", "g++"))
     parser.add_argument("--jobs", type=int, default=2, help="compilers at a time (2)")
+    parser.add_argument("--launcher", default="", help="runs the compiler, such as ccache")
+    parser.add_argument("--folder", type=pathlib.Path, help="for the sources; a launcher needs the same one each time")
     given = parser.parse_args()
     found = sources(chosen(given.only))
     broken: list[Example] = []
     with tempfile.TemporaryDirectory() as scratch, concurrent.futures.ThreadPoolExecutor(given.jobs) as pool:
-        for examples, output in pool.map(lambda s: failures(s, given.compiler, pathlib.Path(scratch)), found):
+        folder = given.folder or pathlib.Path(scratch)
+        folder.mkdir(parents=True, exist_ok=True)
+        for examples, output in pool.map(lambda s: failures(s, given.compiler, folder, given.launcher), found):
             broken += examples
             print(output, end="")
     count = sum(len(source.examples) for source in found)

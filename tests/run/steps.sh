@@ -6,8 +6,9 @@ configure() {
     local preset=$1
     shift
     # Line numbers are all a failing test needs; full debug information costs a tenth of the build.
-    local extra=()
-    case $preset in gcc-debug | clang-debug) extra=(-DCMAKE_CXX_FLAGS_DEBUG=-g1) ;; esac
+    local extra=(-DPEERKIT_TEST_QUICK=OFF)
+    [ "$mode" = quick ] && extra=(-DPEERKIT_TEST_QUICK=ON)
+    case $preset in gcc-debug | clang-debug) extra+=(-DCMAKE_CXX_FLAGS_DEBUG=-g1) ;; esac
     # Many files at a time take half as long.
     step "$preset: configure" cmake --preset "$preset" -B "$build_root/$preset" -DPEERKIT_TEST_BATCHES=ON \
         -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=12 "${extra[@]}" "$@"
