@@ -129,9 +129,11 @@ void ask_dnsmasq(client& ask) {
     bool all = services && services->records.size() == 3;
     for (auto const& [port, target] :
          {std::pair{7001, "node01.pk.test"}, {7002, "node02.pk.test"}, {7007, "node07.pk.test"}}) {
-        all = all && std::count_if(services->records.begin(), services->records.end(), [&](auto const& one) {
-                         return one.port == port && one.target == target && one.priority == (port == 7007 ? 20 : 10);
-                     }) == 1;
+        all = all && std::count_if(services->records.begin(), services->records.end(),
+                                   [&, port = port, target = target](auto const& one) {
+                                       return one.port == port && one.target == target &&
+                                              one.priority == (port == 7007 ? 20 : 10);
+                                   }) == 1;
     }
     expect(all, "dnsmasq: service records");
     auto const texts = ask(discovery::resolve_text{.name = "_peerkit._tcp.pk.test"});
