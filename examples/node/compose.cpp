@@ -4,7 +4,11 @@
 
 #include "node_folder.hpp"
 #include "settings.hpp"
+#include "values.hpp"
 
+#include <peerkit/core/command_words.hpp>
+
+#include <settings/command_line.hpp>
 #include <settings/file.hpp>
 #include <settings/text.hpp>
 
@@ -42,15 +46,44 @@ void check_compose_file(std::string const& path) {
                " is not from `peerkit-node compose`; name another directory");
 }
 
+peerkit::service service_in_file(std::string const& text) { return read_service({text, ""}); }
+
+std::string checked_service_in_file(std::string const& text) {
+    using namespace program_settings;
+    constexpr std::string_view command = "command:";
+    std::size_t const equals = text.find('=');
+    std::string const check = equals == text.npos ? "" : unquoted(trimmed(text.substr(equals + 1)), "");
+    if (!lower(check).starts_with(command)) return read_service_check({text, ""}).first;
+    // The reader of the flag would look for the program on this machine, but the program is in the image.
+    auto const words = peerkit::command_words(check.substr(command.size()));
+    if (!words) refuse(shown(text) + ": a quote is not closed");
+    if (words->empty() || words->front().empty()) refuse(shown(text) + ": names no program");
+    return std::string{trimmed(text.substr(0, equals))};
+}
+
+/// A node without an address announces that of its container, which only its own machine reaches.
+std::vector<std::string> address_warnings(network_file const& network, std::string const& file) {
+    std::vector<std::string> without;
+    for (network_node const& node : network.nodes) {
+        if (!node.address) without.push_back(node.name);
+    }
+    if (without.empty() || without.size() == network.nodes.size()) return {};
+    return {file + ": other machines cannot reach " + program_settings::joined(without, ", ", " and ") +
+            "; give every node the \"address\" of its machine"};
+}
+
 } // namespace
 
 int make_network(compose_settings const& settings) {
     std::string const text = program_settings::read_file(settings.file, "compose");
-    auto const network = read_network(program_settings::as_utf8(text, settings.file));
+    auto const network =
+        read_network(program_settings::as_utf8(text, settings.file), {service_in_file, checked_service_in_file});
     if (!network) refuse_file(settings.file, network.error());
     std::string const folder = settings.folder.empty() ? project_name(*network, settings.mode) : settings.folder;
     std::string const file = folder + "/" + name_of_compose_file;
     check_compose_file(file);
+
+    program_settings::print_warnings(address_warnings(*network, settings.file));
 
     file_owner const owner = file_owner::of_containers();
     std::error_code ec;

@@ -68,10 +68,13 @@ std::uint16_t inner_api_port(network_node const& node) { return node.address ? n
 /// How programs in the container reach the API.
 std::string inner_api(network_node const& node) { return "127.0.0.1:" + std::to_string(inner_api_port(node)); }
 
-/// The API has no password, so only the machine itself reaches its port.
-void ports(json_writer& out, network_node const& node) {
+/// The API has no password, so by default only the machine itself reaches its port.
+void ports(json_writer& out, network_node const& node, bool publish_api = false) {
     out.key("ports").open('[');
     out.value("127.0.0.1:" + std::to_string(node.api_port) + ":" + std::to_string(inner_api_port(node)));
+    ip_endpoint const outer{node.address, node.api_port};
+    if (publish_api && outer.to_string() != inner_api(node)) // a port can be published only once at an address
+        out.value(outer.to_string() + ":" + std::to_string(inner_api_port(node)));
     if (node.gossip_port != 0) {
         std::string const pair = std::to_string(node.gossip_port) + ":" + std::to_string(inner_gossip_port(node));
         out.value(pair + "/udp").value(pair + "/tcp");
@@ -148,7 +151,7 @@ void write_service(json_writer& out, network_file const& network, network_node c
         out.key(sidecar_of(node)).open('{').field("condition", "service_started").close('}').close('}');
     } else {
         out.field("hostname", node.name);
-        ports(out, node);
+        ports(out, node, network.publish_api);
     }
     if (network.discovery == network_discovery::dns_pattern) {
         out.key("networks").open('{').key("default").open('{');
@@ -175,17 +178,6 @@ int highest_number(network_file const& network) {
     for (network_node const& node : network.nodes)
         highest = std::max(highest, std::stoi(node.name.substr(network.prefix.size())));
     return highest;
-}
-
-/// A value in quotes, as settings files have it. `read_network` refuses those that cannot be written so.
-std::string quoted(std::string const& text) {
-    if (text.find('\'') == text.npos) return "'" + text + "'";
-    std::string made = "\"";
-    for (char const c : text) {
-        if (c == '"') made += '\\';
-        made += c;
-    }
-    return made + "\"";
 }
 
 } // namespace
@@ -229,7 +221,10 @@ std::string settings_file(network_file const& network, network_node const& node,
     line("network-key-file", "network.key");
     line("identity-file", "identity.key");
     if (mode == compose_mode::production) line("state-dir", "state");
-    for (label const& one : node.labels) line("label", quoted(one.key + "=" + one.value));
+    for (label const& one : node.labels) line("label", setting_value(one.key + "=" + one.value));
+    for (std::string const& one : node.roles) line("role", one);
+    for (std::string const& one : node.services) line("service", setting_value(one));
+    for (std::string const& one : node.checks) line("check-service", setting_value(one));
     switch (network.discovery) {
     case network_discovery::tailscale:
         line("discover", "tailscale");

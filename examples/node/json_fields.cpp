@@ -75,11 +75,7 @@ std::string json_fields::path_of(std::string_view key) const {
 
 std::optional<std::string> json_fields::text(std::string_view key) const {
     json_value const* const value = find(key);
-    std::string_view found;
-    if (value == nullptr) return std::nullopt;
-    if (value->get(found) == simdjson::SUCCESS) return std::string{found};
-    report(fault_kind::wrong_type, key, is_but(*value, "a text in quotes"));
-    return std::nullopt;
+    return value == nullptr ? std::nullopt : read_text(*value, path_of(key), faults_);
 }
 
 std::optional<std::uint16_t> json_fields::port(std::string_view key) const {
@@ -87,9 +83,13 @@ std::optional<std::uint16_t> json_fields::port(std::string_view key) const {
     return value == nullptr ? std::nullopt : read_port(*value, path_of(key), faults_);
 }
 
-void json_fields::yes_no(std::string_view key) const {
+std::optional<bool> json_fields::yes_no(std::string_view key) const {
     json_value const* const value = find(key);
-    if (value != nullptr && !value->is_bool()) report(fault_kind::wrong_type, key, is_but(*value, "true or false"));
+    bool found = false;
+    if (value == nullptr) return std::nullopt;
+    if (value->get(found) == simdjson::SUCCESS) return found;
+    report(fault_kind::wrong_type, key, is_but(*value, "true or false"));
+    return std::nullopt;
 }
 
 void json_fields::each(std::string_view key, std::size_t most,
@@ -115,6 +115,14 @@ void json_fields::require(std::string_view key) const {
 
 void json_fields::report(fault_kind kind, std::string_view key, std::string sentence) const {
     faults_.push_back({kind, path_of(key), std::move(sentence)});
+}
+
+std::optional<std::string> read_text(json_value const& value, std::string const& path,
+                                     std::vector<network_fault>& faults) {
+    std::string_view found;
+    if (value.get(found) == simdjson::SUCCESS) return std::string{found};
+    faults.push_back({fault_kind::wrong_type, path, is_but(value, "a text in quotes")});
+    return std::nullopt;
 }
 
 std::optional<std::uint16_t> read_port(json_value const& value, std::string const& path,

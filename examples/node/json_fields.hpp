@@ -32,7 +32,7 @@ public:
     // Each of these returns nothing if the key is missing or was reported.
     [[nodiscard]] std::optional<std::string> text(std::string_view key) const;
     [[nodiscard]] std::optional<std::uint16_t> port(std::string_view key) const;
-    void yes_no(std::string_view key) const;
+    [[nodiscard]] std::optional<bool> yes_no(std::string_view key) const;
     /// Calls `use(element, path)` for each element.
     void each(std::string_view key, std::size_t most,
               std::function<void(json_value const&, std::string const&)> const& use) const;
@@ -45,6 +45,10 @@ private:
     std::vector<std::pair<std::string, json_value>> fields_;
     std::vector<network_fault>& faults_;
 };
+
+/// The text, or nothing if it was reported.
+std::optional<std::string> read_text(json_value const& value, std::string const& path,
+                                     std::vector<network_fault>& faults);
 
 /// The port, or nothing if it was reported.
 std::optional<std::uint16_t> read_port(json_value const& value, std::string const& path,

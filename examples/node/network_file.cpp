@@ -10,11 +10,14 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/wire/record.hpp>
 
+#include <settings/list.hpp>
 #include <settings/text.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <functional>
+#include <limits>
 #include <map>
 #include <utility>
 
@@ -22,6 +25,7 @@ namespace node_program {
 namespace {
 
 using namespace peerkit;
+using program_settings::refuse;
 using program_settings::shown;
 
 constexpr std::size_t longest_prefix = 61; ///< with two digits, a label of DNS
@@ -52,12 +56,22 @@ std::string label_fault(std::string const& value) {
     return {};
 }
 
-/// Whether the announcement of the node has room for its labels, beside all that the node itself puts there.
-bool can_be_announced(network_node const& node) {
+/// @param what "role" @throws refusal
+void check_announced_name(std::string const& name, std::size_t most, std::string const& what) {
+    if (!check_name(name, most, ""))
+        refuse(shown(name) + " is not the name of a " + what + "; write 1 to " + std::to_string(most) +
+               " letters, digits and the signs -_./:");
+}
+
+/// Whether the announcement of the node has room for its labels, roles and services, and for all that the node adds.
+bool can_be_announced(network_node const& node, std::vector<service> services = {}) {
     description self;
     self.name = node.name;
     self.version.assign(limits::version_text, 'x');
     self.labels = node.labels;
+    self.roles = node.roles;
+    self.services = std::move(services);
+    for (service& one : self.services) one.version = std::numeric_limits<std::uint32_t>::max();
     std::array<std::byte, 16> address{std::byte{0x20}, std::byte{0x01}};
     for (std::size_t i = 0; i < limits::addresses; ++i) {
         address.back() = static_cast<std::byte>(i + 1);
@@ -70,13 +84,14 @@ bool can_be_announced(network_node const& node) {
 
 class network_reader {
 public:
-    explicit network_reader(std::vector<network_fault>& faults) : faults_{faults} {}
+    network_reader(flag_readers flags, std::vector<network_fault>& faults) : flags_{flags}, faults_{faults} {}
 
     network_file read(json_value const& document) {
-        json_fields const all{document,
-                              {},
-                              {"$schema", "name", "image", "prefix", "discovery", "domain", "nodes", "extensions"},
-                              faults_};
+        json_fields const all{
+            document,
+            {},
+            {"$schema", "name", "image", "prefix", "discovery", "domain", "publish_api", "nodes", "extensions"},
+            faults_};
         static_cast<void>(all.text("$schema"));
         all.require("name");
         all.require("discovery");
@@ -91,6 +106,9 @@ public:
                            shown(*image) + " is not the name of an image; write one such as registry.example/node:1.0");
         }
         read_discovery(all);
+        made_.publish_api = all.yes_no("publish_api").value_or(false);
+        if (made_.publish_api && made_.discovery == network_discovery::tailscale)
+            all.report(fault_kind::bad_value, "publish_api", "is of use with discovery static and dns_pattern only");
         all.each("nodes", most_nodes, [&](json_value const& one, std::string const& path) { read_node(one, path); });
         if (all.find("nodes") != nullptr && all.find("nodes")->is_array() && made_.nodes.empty())
             all.report(fault_kind::bad_value, "nodes", "is empty; write {} for each node");
@@ -135,7 +153,10 @@ private:
     }
 
     void read_node(json_value const& value, std::string const& path) {
-        json_fields const all{value, path, {"name", "address", "gossip_port", "api_port", "labels"}, faults_};
+        json_fields const all{value,
+                              path,
+                              {"name", "address", "gossip_port", "api_port", "labels", "roles", "services", "checks"},
+                              faults_};
         std::size_t const number = made_.nodes.size() + 1;
         network_node one;
         one.name = numbered_name(made_.prefix, number);
@@ -149,7 +170,15 @@ private:
             all.report(fault_kind::twice, "name", shown(one.name) + " is also the name of " + first->second);
         read_address(all, one);
         read_ports(all, one, number);
+        std::size_t const earlier_faults = faults_.size();
         read_labels(all, one);
+        read_roles(all, one);
+        std::vector<service> const services = read_services(all, one);
+        bool const has_more = !one.roles.empty() || !services.empty();
+        if (has_more && faults_.size() == earlier_faults && !can_be_announced(one, services))
+            all.report(fault_kind::too_many, services.empty() ? "roles" : "services",
+                       "labels, roles and services do not fit into an announcement of " +
+                           std::to_string(limits::described) + " bytes; shorten or remove some");
         made_.nodes.push_back(std::move(one));
     }
 
@@ -162,6 +191,8 @@ private:
 
     void read_address(json_fields const& all, network_node& one) {
         auto const text = all.text("address");
+        if (made_.publish_api && made_.discovery != network_discovery::tailscale && all.find("address") == nullptr)
+            all.report(fault_kind::missing, "address", "is missing; publish_api needs the address of each machine");
         if (!text) return;
         if (made_.discovery == network_discovery::tailscale)
             return all.report(fault_kind::bad_value, "address", "is of use with discovery static and dns_pattern only");
@@ -226,6 +257,66 @@ private:
             all.report(fault_kind::too_many, "labels", "have too many bytes together; shorten or remove some");
     }
 
+    /// Calls `use` with each text of the list. Reports what `use` refuses.
+    void each_text(json_fields const& all, std::string_view key, std::size_t most,
+                   std::function<void(std::string const&)> const& use) {
+        all.each(key, most, [&](json_value const& value, std::string const& path) {
+            auto const text = read_text(value, path, faults_);
+            if (!text) return;
+            try {
+                if (program_settings::has_unseen(*text))
+                    refuse(shown(*text) + " has a line end, a tab or another invisible character; remove it");
+                use(*text);
+            } catch (program_settings::refusal const& why) {
+                faults_.push_back({fault_kind::bad_value, path, std::string{program_settings::trimmed(why.what())}});
+            }
+        });
+    }
+
+    void read_roles(json_fields const& all, network_node& one) {
+        each_text(all, "roles", limits::roles, [&](std::string const& text) {
+            check_announced_name(text, limits::role, "role");
+            if (std::count(one.roles.begin(), one.roles.end(), text) != 0) refuse(shown(text) + " is there twice");
+            one.roles.push_back(text);
+        });
+    }
+
+    /// Reads the services and their checks.
+    std::vector<service> read_services(json_fields const& all, network_node& one) {
+        std::vector<service> found;
+        auto const has = [&found](std::string const& name) {
+            return std::any_of(found.begin(), found.end(), [&](service const& other) { return other.name == name; });
+        };
+        std::size_t const earlier_faults = faults_.size();
+        each_text(all, "services", limits::services, [&](std::string const& text) {
+            // A settings file takes a bare number as the port of the service before it.
+            if (text.find_first_not_of("0123456789") == text.npos)
+                refuse(shown(text) + " names no service; write NAME, NAME=PORT or NAME=PORT=INFO");
+            using program_settings::list_of;
+            service made =
+                flags_.service(program_settings::read_list(setting_value(text), list_of::services, "").at(0));
+            check_announced_name(made.name, limits::service_name, "service");
+            if (!check_text(made.info, limits::service_info, ""))
+                refuse("INFO has " + std::to_string(made.info.size()) + " bytes; the limit is " +
+                       std::to_string(limits::service_info));
+            if (has(made.name)) refuse("the service " + shown(made.name) + " is there twice");
+            found.push_back(std::move(made));
+            one.services.push_back(text);
+        });
+        bool const knows_all = faults_.size() == earlier_faults;
+        std::vector<std::string> checked;
+        each_text(all, "checks", limits::services, [&](std::string const& text) {
+            std::string name = flags_.checked_service(text);
+            if (knows_all && !has(name))
+                refuse("this node has no service " + shown(name) + "; add it to " + all.path_of("services"));
+            if (std::count(checked.begin(), checked.end(), name) != 0)
+                refuse("the service " + shown(name) + " already has a check; a command can check several things");
+            checked.push_back(std::move(name));
+            one.checks.push_back(text);
+        });
+        return found;
+    }
+
     void check_extension(json_value const& value, std::string const& path) {
         json_fields const all{
             value, path, {"id", "name", "docker_image", "ports", "bridge_endpoint", "enabled"}, faults_};
@@ -238,12 +329,13 @@ private:
             if (auto const [first, is_new] = extensions_.emplace(*text, path); !is_new)
                 all.report(fault_kind::twice, key, shown(*text) + " is also the id of " + first->second);
         }
-        all.yes_no("enabled");
+        static_cast<void>(all.yes_no("enabled"));
         all.each("ports", most_extension_ports, [&](json_value const& one, std::string const& where) {
             if (auto const port = read_port(one, where, faults_)) use_port({}, *port, where);
         });
     }
 
+    flag_readers flags_;
     std::vector<network_fault>& faults_;
     network_file made_;
     std::map<std::string, std::string> names_, extensions_;             ///< to the path of the first
@@ -256,7 +348,17 @@ std::string numbered_name(std::string_view prefix, std::size_t number) {
     return std::string{prefix} + (number < 10 ? "0" : "") + std::to_string(number);
 }
 
-tl::expected<network_file, std::vector<network_fault>> read_network(std::string_view json) {
+std::string setting_value(std::string const& text) {
+    if (text.find('\'') == text.npos) return "'" + text + "'";
+    std::string made = "\"";
+    for (char const c : text) {
+        if (c == '"' || c == '\\') made += '\\';
+        made += c;
+    }
+    return made + "\"";
+}
+
+tl::expected<network_file, std::vector<network_fault>> read_network(std::string_view json, flag_readers flags) {
     std::vector<network_fault> faults;
     simdjson::dom::parser parser;
     simdjson::dom::element document;
@@ -268,7 +370,7 @@ tl::expected<network_file, std::vector<network_fault>> read_network(std::string_
                               simdjson::error_message(code)});
         return tl::unexpected{std::move(faults)};
     }
-    network_file made = network_reader{faults}.read(document);
+    network_file made = network_reader{flags, faults}.read(document);
     if (!faults.empty()) return tl::unexpected{std::move(faults)};
     return made;
 }

@@ -29,6 +29,9 @@ struct network_node {
     std::uint16_t gossip_port = 0; ///< published on the machine; 0 with `tailscale`
     std::uint16_t api_port = 0;    ///< published on the machine
     std::vector<peerkit::label> labels;
+    std::vector<std::string> roles;    ///< each a value of --role
+    std::vector<std::string> services; ///< each a value of --service
+    std::vector<std::string> checks;   ///< each a value of --check-service
 };
 
 struct network_file {
@@ -37,6 +40,7 @@ struct network_file {
     std::string prefix; ///< names of nodes are this and two digits, unless the file gives others
     std::string domain; ///< with `dns_pattern`
     network_discovery discovery = network_discovery::static_peers;
+    bool publish_api = false; ///< each API is also published at the `address` of its node
     std::vector<network_node> nodes;
 };
 
@@ -57,8 +61,18 @@ struct network_fault {
     std::string sentence; ///< the value, and what is accepted
 };
 
+/// Read the values of --service and --check-service. The caller supplies them, because those of the node need Asio.
+/// Both throw `program_settings::refusal`.
+struct flag_readers {
+    peerkit::service (*service)(std::string const& text);
+    std::string (*checked_service)(std::string const& text); ///< returns the name of the service
+};
+
 /// The network, or everything that is wrong with the file.
-tl::expected<network_file, std::vector<network_fault>> read_network(std::string_view json);
+tl::expected<network_file, std::vector<network_fault>> read_network(std::string_view json, flag_readers flags);
+
+/// The text in quotes, so that a settings file reads it as one value. The text must not contain line ends.
+std::string setting_value(std::string const& text);
 
 } // namespace node_program
 

@@ -226,6 +226,38 @@ class ReadyNetwork(Case):
                 self.assertIn(b"peerkit_node_info", answer.read())
 
 
+class SeveralMachines(Case):
+    """Each address stands for a machine. Containers reach each other through the published ports only."""
+
+    def test_the_nodes_find_each_other_and_every_address_for_prometheus_answers(self):
+        addresses = ["192.0.2.1", "192.0.2.2"]
+        nodes = [{"address": one, "gossip_port": 9100 + i} for i, one in enumerate(addresses)]
+        file = self.write("network.json", json.dumps({"name": "lab", "discovery": "static", "publish_api": True, "nodes": nodes}))
+        run(PROGRAM, "compose", file, "--mode", "test", "--out", self.scratch / "lab")
+        for number, address in enumerate(addresses, 1):
+            run("ip", "address", "add", f"{address}/32", "dev", "lo")
+            self.addCleanup(run, "ip", "address", "delete", f"{address}/32", "dev", "lo")
+            compose = [os.environ["PEERKIT_COMPOSE"], "--project-name", f"machine{number}"]
+            self.addCleanup(run, *compose, "down", cwd=self.scratch / "lab")
+            run(*compose, "up", "--detach", f"lab0{number}", cwd=self.scratch / "lab")
+
+        def targets(api_port: int) -> "list[str]":
+            try:
+                with urllib.request.urlopen(f"http://127.0.0.1:{api_port}/sd", timeout=10) as answer:
+                    return sorted(target for one in json.load(answer) for target in one["targets"])
+            except (urllib.error.URLError, ConnectionError):
+                return []
+
+        expected = ["192.0.2.1:8001", "192.0.2.2:8002"]
+        try:
+            self.until(lambda: targets(8001) == targets(8002) == expected, f"both nodes name {expected}")
+        except AssertionError as failed:
+            raise AssertionError(f"the nodes name {targets(8001)} and {targets(8002)}") from failed
+        for target in expected:
+            with urllib.request.urlopen(f"http://{target}/metrics", timeout=10) as answer:
+                self.assertIn(b"peerkit_node_info", answer.read())
+
+
 def missing() -> "str | None":
     if not PROGRAM.exists():
         return f"{PROGRAM} was not built"

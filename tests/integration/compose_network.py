@@ -90,6 +90,39 @@ class Nodes(Case):
                 self.assertEqual((read.returncode, read.stderr), (0, ""))
                 self.assertEqual(read.stdout.count("label = "), 3)
 
+    def test_a_node_announces_its_roles_and_the_health_of_its_services(self):
+        gossip, api, closed = free_ports(3)
+        checks = [f"web=http://127.0.0.1:{api}/metrics", f"sql=tcp:127.0.0.1:{closed}", "job=command:sh -c 'exit 1 # \"a\"'"]
+        node = {"address": "127.0.0.1", "gossip_port": gossip, "api_port": api, "roles": ["db", "edge"],
+                "services": ["web:80", "sql=5432=it's a, b", "job"], "checks": checks}  # fmt: skip
+        self.assertMade({"name": "lab", "discovery": "static", "nodes": [node]})
+        words = ["--config", "node.conf", "--bind", "127.0.0.1", "--check-interval", "1", "--check-failures", "1"]
+        process = subprocess.Popen([PROGRAM, *words], cwd=self.out / "lab01", env=CLEAN,
+                                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)  # fmt: skip
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        expected = {"web": (80, "", "passing"), "sql": (5432, "it's a, b", "critical"), "job": (0, "", "warning")}
+        deadline, seen = time.monotonic() + PATIENCE, {}
+        while seen != expected:
+            self.assertLess(time.monotonic(), deadline, seen)
+            time.sleep(0.1)
+            if targets(api):
+                with urllib.request.urlopen(f"http://127.0.0.1:{api}/members", timeout=10) as answer:
+                    member = json.load(answer)["members"][0]
+                seen = {one["name"]: (one.get("port", 0), one.get("info", ""), one.get("health")) for one in member["services"]}
+        self.assertEqual(member["roles"], ["db", "edge"])
+
+    def test_the_program_of_a_check_need_not_be_on_the_machine_that_writes_the_files(self):
+        node = {"services": ["sql"], "checks": ["sql=command:/only/in/the/image --quiet"]}
+        self.assertMade({"name": "lab", "discovery": "static", "nodes": [node]})
+
+    def test_a_warning_names_the_nodes_that_other_machines_cannot_reach(self):
+        far = {"address": "192.0.2.1"}
+        for nodes, warning in (([far, {}], "cannot reach lab02;"), ([far], "^$"), ([{}, {}], "^$")):
+            ended = self.compose({"name": "lab", "discovery": "static", "nodes": nodes})
+            self.assertEqual(ended.returncode, 0)
+            self.assertRegex(ended.stderr, warning)
+
 
 class Documentation(Case):
     def test_the_network_of_the_documentation_is_accepted(self):
@@ -144,6 +177,18 @@ class Refusals(Case):
         self.assertRefused(ended)
         paths = re.findall(r"^(?:peerkit-node: )?network\.json: ([^:]+): ", ended.stderr, re.M)
         self.assertEqual(paths, ["name", "nodes[1].colour", "nodes[1].api_port"])
+
+    def test_wrong_services_and_checks_are_refused_with_the_advice_of_their_flags(self):
+        checks = ["a=tcp:127.0.0.1", "a=ping:db1", "a=command:", "a=command:sh -c 'true"]
+        ended = self.compose({"name": "lab", "discovery": "static", "nodes": [{"services": ["a=x"], "checks": checks}]})
+        self.assertRefused(
+            ended,
+            "network.json: nodes[0].services[0]: 'a=x': 'x' is not a port; write NAME=PORT\n",
+            "nodes[0].checks[0]: 'a=tcp:127.0.0.1': names no port",
+            "nodes[0].checks[1]: 'a=ping:db1': write NAME=tcp:HOST:PORT",
+            "nodes[0].checks[2]: 'a=command:': names no program",
+            "a quote is not closed",
+        )
 
     def test_a_file_with_thousands_of_faults_gets_a_short_answer(self):
         ended = self.compose({"name": "lab", "discovery": "static", "nodes": [{}], **{f"k{i}": 0 for i in range(5000)}})

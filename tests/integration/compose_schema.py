@@ -28,10 +28,13 @@ EXTENSION = {
     "id": "bridge", "name": "Bridge", "docker_image": "example/bridge:1", "ports": [7000],
     "bridge_endpoint": "http://bridge:7000", "enabled": True,
 }  # fmt: skip
-NODE = {"name": "lab07", "address": "192.0.2.7", "gossip_port": 9000, "api_port": 8100, "labels": {"zone": "a, b"}}
+NODE = {
+    "name": "lab07", "address": "192.0.2.7", "gossip_port": 9000, "api_port": 8100, "labels": {"zone": "a, b"},
+    "roles": ["db"], "services": ["sql=5432=primary"], "checks": ["sql=tcp:127.0.0.1:5432"],
+}  # fmt: skip
 COMMON = {
     "$schema": "network.schema.json", "name": "lab", "prefix": "lab", "image": "registry.example:5000/node:1",
-    "extensions": [EXTENSION],
+    "extensions": [EXTENSION], "publish_api": False,
 }  # fmt: skip
 NETWORKS = {
     "static": {**COMMON, "discovery": "static", "nodes": [{}, NODE, {}]},
@@ -108,6 +111,14 @@ class Schemas(unittest.TestCase):
             (changed(static, ("nodes", 1, "labels"), {"a b": ""}), False),
             (changed(static, ("nodes", 1, "labels"), {"a": "x" * 128}), False),
             (changed(static, ("nodes", 1, "labels"), {str(i): "" for i in range(17)}), False),
+            (changed(static, ("nodes", 1, "roles"), ["a b"]), False),
+            (changed(static, ("nodes", 1, "roles"), ["db", "db"]), False),
+            (changed(static, ("nodes", 1, "roles"), list("abcdefghi")), False),
+            (changed(static, ("nodes", 1, "services"), ["sql", "web:80", "dns==no port"]), True),
+            (changed(static, ("nodes", 1, "services"), ["sql=five"]), False),
+            (changed(static, ("nodes", 1, "checks"), ["sql"]), False),
+            (changed(static, ("nodes", 1, "checks"), [{"sql": "pid:sql.pid"}]), False),
+            ({**static, "publish_api": True, "nodes": [NODE]}, True),
             *((changed(static, (key,), None), False) for key in ("name", "discovery", "nodes")),
         ]
         for document, fine in known:
@@ -120,7 +131,8 @@ class Schemas(unittest.TestCase):
         for path in paths:
             for value in (7.5, True, "", [], {}, 0, "a b", "-"):
                 with self.subTest(path=path, value=value):
-                    document = changed(static, path, value)
+                    # The schema does not know that a check needs its service.
+                    document = changed(changed(static, ("nodes", 1, "checks"), []), path, value)
                     ended = self.generate(document)
                     self.assertEqual(ended.returncode, 0 if fits(document) else 2, ended.stderr)
 

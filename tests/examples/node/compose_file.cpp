@@ -1,5 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // What is written for the containers of a network.
+#include "plain_flags.hpp"
+
 #include <node/compose_file.hpp>
 #include <settings/file.hpp>
 #include <settings/list.hpp>
@@ -17,7 +19,7 @@ using namespace node_program;
 namespace {
 
 network_file network(std::string_view rest) {
-    return read_network(std::string{R"({"name": "lab", )"}.append(rest) + "}").value();
+    return read_network(std::string{R"({"name": "lab", )"}.append(rest) + "}", plain_flags).value();
 }
 
 network_file in_tailnet() { return network(R"("discovery": "tailscale", "nodes": [{}])"); }
@@ -133,4 +135,21 @@ TEST_CASE("the settings file keeps a label as the network file has it") {
         auto const one = network(R"("discovery": "static", "nodes": [{"labels": {"note": ")" + value + "\"}}]");
         CHECK(setting(one, "label") == texts{"note=" + one.nodes.front().labels.front().value});
     }
+}
+
+TEST_CASE("publish_api publishes the API at the address that the node announces") {
+    compose_document const made{network(R"("discovery": "static", "publish_api": true,
+        "nodes": [{"address": "192.0.2.1"}, {"address": "2001:db8::7"}, {"address": "127.0.0.1"}])")};
+    CHECK(made.at("/services/lab01/ports/0") == R"("127.0.0.1:8001:8001")");
+    CHECK(made.at("/services/lab01/ports/1") == R"("192.0.2.1:8001:8001")");
+    CHECK(made.at("/services/lab02/ports/1") == R"("[2001:db8::7]:8002:8002")");
+    CHECK(made.at("/services/lab03/ports/1") == R"("9000:9000/udp")");
+}
+
+TEST_CASE("the settings file keeps roles, services and checks as the network file has them") {
+    network_file const one = network(R"json("discovery": "static", "nodes": [{"roles": ["db", "edge"],
+        "services": ["sql=5432=a, b #1", "web"], "checks": ["sql=command:sh -c 'test \"a\\\\b\" # x'"]}])json");
+    CHECK(setting(one, "role") == texts{"db", "edge"});
+    CHECK(setting(one, "service") == texts{"sql=5432=a, b #1", "web"});
+    CHECK(setting(one, "check-service") == texts{R"(sql=command:sh -c 'test "a\\b" # x')"});
 }

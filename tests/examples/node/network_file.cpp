@@ -1,5 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Reading the file that describes a network of containers.
+#include "plain_flags.hpp"
+
 #include <node/network_file.hpp>
 
 #include <doctest/doctest.h>
@@ -14,13 +16,13 @@ using namespace node_program;
 namespace {
 
 network_file good(std::string_view json) {
-    auto made = read_network(json);
+    auto made = read_network(json, plain_flags);
     REQUIRE(made.has_value());
     return std::move(*made);
 }
 
 std::vector<network_fault> faults_of(std::string_view json) {
-    auto made = read_network(json);
+    auto made = read_network(json, plain_flags);
     REQUIRE_FALSE(made.has_value());
     return std::move(made.error());
 }
@@ -159,4 +161,49 @@ TEST_CASE("a complete extension is accepted") {
         "name": "Bridge", "docker_image": "example/bridge:1", "ports": [7000], "bridge_endpoint": "http://bridge:7000",
         "enabled": false}])");
     CHECK(good(json).discovery == network_discovery::tailscale);
+}
+
+TEST_CASE("a wrong role, service or check is reported once, with its path and the reason") {
+    struct {
+        std::string fields, path, phrase;
+    } const wrong[] = {
+        {R"("roles": "db")", "roles", "write a list"},
+        {R"("roles": [7])", "roles[0]", "write a text"},
+        {R"("roles": ["db,web"])", "roles[0]", "'db,web' is not the name of a role"},
+        {R"("roles": ["db", "db"])", "roles[1]", "twice"},
+        {R"("roles": ["a", "b", "c", "d", "e", "f", "g", "h", "i"])", "roles", "has 9 entries; the limit is 8"},
+        {R"("services": [""])", "services[0]", "names no service"},
+        {R"("services": ["web", "80"])", "services[1]", "'80' names no service"},
+        {R"("services": ["web=80", "web:81"])", "services[1]", "'web' is there twice"},
+        {R"("services": ["my web=80"], "checks": ["my web=pid:x"])", "services[0]", "not the name of a service"},
+        {R"("services": ["web=80=)" + std::string(128, 'x') + "\"]", "services[0]", "128 bytes; the limit is 127"},
+        {R"("services": ["web"], "checks": ["sql=pid:x"])", "checks[0]", "add it to nodes[0].services"},
+        {R"("services": ["web"], "checks": ["web=pid:x", "web=pid:y"])", "checks[1]", "already has a check"},
+        {R"("services": ["web"], "checks": ["web=pid:x\nport = 1"])", "checks[0]", "line end"},
+    };
+    for (auto const& one : wrong) {
+        CAPTURE(one.fields);
+        network_fault const fault = fault_of(network("[{" + one.fields + "}]"));
+        CAPTURE(fault.sentence);
+        CHECK(fault.path == "nodes[0]." + one.path);
+        CHECK(fault.sentence.find(one.phrase) != std::string::npos);
+    }
+}
+
+TEST_CASE("services that do not fit into an announcement are refused") {
+    auto const with = [](int count) {
+        std::string services;
+        for (int i = 0; i < count; ++i)
+            services += (i == 0 ? "\"s" : ", \"s") + std::to_string(i) + "=80=" + std::string(127, 'x') + "\"";
+        return network("[{\"services\": [" + services + "]}]");
+    };
+    CHECK(good(with(4)).nodes.front().services.size() == 4);
+    CHECK(fault_of(with(8)).path == "nodes[0].services");
+}
+
+TEST_CASE("publish_api needs the address of each node") {
+    CHECK(fault_of(network(R"([{"address": "192.0.2.1"}, {}])", R"("static", "publish_api": true)")).path ==
+          "nodes[1].address");
+    CHECK(fault_of(network("[{}]", R"("tailscale", "publish_api": true)")).path == "publish_api");
+    CHECK_FALSE(good(network("[{}]", R"("static", "publish_api": false)")).publish_api);
 }
