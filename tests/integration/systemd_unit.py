@@ -146,6 +146,16 @@ class Unit(unittest.TestCase):
         os.kill(node, signal.SIGKILL)
         self.assertEqual(self.until_well(first["uptime_s"] + 1)["id"], first["id"])
 
+    def test_systemctl_waits_until_the_node_listens_and_reports_a_start_that_fails(self):
+        self.start()
+        systemd = self.systemd()
+        systemctl = [*self.inside(systemd), "systemctl"]
+        self.run_well(*systemctl, "restart", "peerkit-node")
+        self.assertIsNotNone(self.health())
+        self.assertNotEqual(self.run_well(*systemctl, "show", "--value", "--property=StatusText", "peerkit-node"), "")
+        pathlib.Path(f"/proc/{systemd}/root/etc/peerkit/node.conf").write_text("port = none\n")
+        self.assertNotEqual(subprocess.run([*systemctl, "restart", "peerkit-node"], capture_output=True).returncode, 0)
+
     def test_checks_can_do_what_an_ordinary_user_can(self):
         lines = "".join(f"service = {name}\ncheck-service = {name}=command:{line}\n" for name, line in CHECKS.items())
         self.start(f"check-interval = 1\ncheck-failures = 1\n{lines}")
