@@ -47,3 +47,7 @@ list(REMOVE_DUPLICATES subdirectories)
 foreach(name IN LISTS subdirectories)
     add_subdirectory(${name})
 endforeach()
+
+if(PROJECT_IS_TOP_LEVEL AND TARGET peerkit_node)
+    include("${PROJECT_SOURCE_DIR}/cmake/packaging/debian/package.cmake")
+endif()
