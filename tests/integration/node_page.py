@@ -1,98 +1,424 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The page of a node in a real browser: it sees members die and return, and outlives its node.
+# The page of a node in a real browser, in each of its states: with real nodes, and with scripted API answers.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it, and chromedriver; exits with 77 without them. With
+PEERKIT_FULL=1 it fetches axe-core with npm into PEERKIT_BUILD_DIR and checks accessibility. With
 PEERKIT_SCREENSHOTS=docs/images it also makes the pictures of the documentation anew."""
+import functools
 import os
 import pathlib
+import re
+import shlex
+import shutil
+import signal
+import subprocess
 import sys
+import tarfile
 import time
+import unittest
+import urllib.request
 
 from harness.browser import DRIVER, Browser
 from harness.node_case import NodeCase
-from replaced_nodes import main
+from harness.scripted_api import ScriptedApi, member, sample, service
+from replaced_nodes import INSIDE, PROGRAM, Node, main
 
-ENTER, ESCAPE, DOWN = "\ue007", "\ue00c", "\ue015"
-NAMES = ["api1", "api2", "cache1", "cache2", "db1", "db2", "queue1", "web1", "web2", "web3"]
+TAB, ENTER, ESCAPE, END, DOWN = "\ue004", "\ue007", "\ue00c", "\ue010", "\ue015"
+FULL = os.environ.get("PEERKIT_FULL") == "1"
+AXE_VERSION = "4.14.1"
+AXE = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build")).resolve() / f"axe-core-{AXE_VERSION}.tgz"
+WIDE, PHONE = (1440, 1160), (390, 800)
 
 
-class NodePage(NodeCase):
+@functools.cache
+def the_browser():
+    """All tests share one browser, because starting it takes longer than most of them."""
+    browser = Browser(*WIDE)
+    unittest.addModuleCleanup(browser.close)
+    return browser
+
+
+class PageCase(NodeCase):
     def setUp(self):
         super().setUp()
-        self.browser = None
-        for number, name in enumerate(NAMES):
-            # An identity of its own, so that a node that starts again is the same member.
-            flags = ["--network", "shop", "--service", "http=80", "--identity-file", self.scratch / f"{name}.key"]
-            self.start(number, "--label", f"zone={'abc'[number % 3]}", *flags, name=name)
-        self.browser = Browser()
-        self.addCleanup(self.browser.close)
-        self.browser.open(f"http://127.0.0.1:{self.nodes[0].api}/")
-        self.sees("alive", len(NAMES))
+        self.browser = the_browser()
+
+    def tearDown(self):
+        self.assertEqual(self.browser.script_errors(), [])
+
+    def restore_window_later(self):
+        self.addCleanup(self.browser.resize, *WIDE)
+        self.addCleanup(self.browser.prefer_dark, False)
 
     def explain(self):
-        return self.browser.execute("return document.body.innerText") if self.browser else ""
+        return self.browser.execute("return document.body.innerText")
 
     def shown(self, selector):
-        return self.browser.execute(f"return [...document.querySelectorAll('{selector}')].map(e => e.textContent)")
+        """The texts of the visible elements."""
+        script = "return [...document.querySelectorAll(arguments[0])].filter(e => e.checkVisibility())"
+        return self.browser.execute(script + ".map(e => (e.innerText ?? e.textContent).replace(/\\s+/g, ' '))", selector)
 
-    def sees(self, state, count):
-        self.until(lambda: self.shown(f"[data-state={state}] b") == [str(count)], f"{count} members are {state}")
+    def sees(self, selector, *patterns):
+        """Waits until the visible elements match the patterns, one by one."""
 
-    def row(self, name):
-        return [row for row in self.shown("#members tr") if row.startswith(name)][0]
+        def matches():
+            texts = self.shown(selector)
+            return len(texts) == len(patterns) and all(re.fullmatch(p, t.strip()) for p, t in zip(patterns, texts, strict=True))
+
+        self.until(matches, f"{selector} shows {patterns}")
+
+    def says(self, pattern):
+        self.sees("#sentence", pattern)
+
+    def click(self, selector):
+        self.browser.execute("document.querySelector(arguments[0]).click()", selector)
+
+    def is_coloured(self):
+        """Whether the states in the table have another colour than the remarks beside them."""
+        colour = "getComputedStyle(document.querySelector('#members {}')).color"
+        return self.browser.execute(f"return {colour.format('.state')} !== {colour.format('small')}")
+
+
+class RealNodes(PageCase):
+    def add(self, name, *flags):
+        # An identity of its own, so that a node that starts again is the same member.
+        own = ["--network", "shop", "--identity-file", self.scratch / f"{name}.key"]
+        return self.start(len(self.nodes), *own, *flags, name=name)
+
+    def look_at(self, node, host="127.0.0.1"):
+        self.browser.open(f"http://{host}:{node.api}/")
 
     def test_a_death_and_a_return_appear_without_a_reload(self):
-        self.nodes[5].kill()
-        self.sees("dead", 1)
-        self.assertIn("dead", self.row("db2"))
-        self.assertTrue(any("dead" in line and "db2" in line for line in self.shown("#log li")))
-        self.nodes[5].start()
-        self.sees("alive", len(NAMES))
-        self.assertIn("alive", self.row("db2"))
+        first, _, last = [self.add(name) for name in ("api1", "db1", "db2")]
+        self.look_at(first)
+        self.says(r"All is well: 3 members are alive\.")
+        last.kill()
+        self.says(r"db2 has been dead for \d+ s\.")
+        self.sees("#members tr", r"db2 dead \d+ s peerkit-node \d.*", "api1 this node alive .*", "db1 alive .*")
+        self.assertTrue(any(" dead db2 " in line for line in self.shown("#log li")))
+        self.click("#members button")
+        self.sees("#why", r"db2 \(.*")
+        last.start()
+        self.says("All is well: 3 .*")
+        self.sees("#who-state", "alive")
 
-    def test_the_page_connects_again_after_its_node_was_restarted(self):
-        self.nodes[0].kill()
-        self.until(lambda: self.shown("#link") == ["reconnecting"], "the page says that it has no connection")
-        self.nodes[0].start()
-        self.until(lambda: self.shown("#link") == ["live"], "it has one again")
-        self.sees("alive", len(NAMES))
+    def test_the_page_marks_its_figures_as_old_while_its_node_hangs_or_is_down(self):
+        node = self.add("api1")
+        self.look_at(node)
+        self.sees("#members .state", "alive")
+        stop, resume = (functools.partial(node.process.send_signal, s) for s in (signal.SIGSTOP, signal.SIGCONT))
+        for fail, recover in ((stop, resume), (node.kill, node.start)):
+            fail()
+            self.says(r"No connection to api1 for \d+ s\.")
+            self.sees("#details li", r"Everything below is from .*\d\d:\d\d:\d\d .*")
+            self.sees("#link, #members .state", "not connected", "was alive")
+            self.assertFalse(self.is_coloured())
+            self.assertIn("No connection", self.browser.execute("return document.title"))
+            recover()
+            self.sees("#link, #members .state", "live", "alive")
+            self.assertTrue(self.is_coloured())
 
-    def test_the_keyboard_finds_a_member_and_shows_why_it_is_alive(self):
-        self.browser.press("/")
-        for letter in "zone=a web":
-            self.browser.press(letter)
-        self.until(lambda: len(self.shown("#members tr")) == 1, "one member matches")
-        self.browser.press(DOWN)
-        self.browser.press(ENTER)
-        self.until(lambda: "web3 (" in self.shown("#why")[0], "the reasons are shown")
-        self.assertIn("Probed by", self.shown("#facts dt"))
-        self.browser.press(ESCAPE)
-        self.assertTrue(self.browser.execute("return document.getElementById('detail').hidden"))
+    def test_a_lone_node_shows_a_command_that_starts_a_second_member(self):
+        first, second = Node(self.scratch, 0, "api1"), Node(self.scratch, 1)
+        first.command[first.command.index("--peers") :] = ["--network", "shop"]
+        first.start()
+        self.addCleanup(first.kill)
+        self.until(first.alive, "the first node runs")
+        self.look_at(first)
+        self.says(r"api1 runs and is the only member\.")
+        words = shlex.split(self.shown("#command")[0])
+        second.command = [{"peerkit-node": PROGRAM, "KEY_FILE": self.scratch / "net.psk"}.get(w, w) for w in words]
+        second.start()
+        self.addCleanup(second.kill)
+        self.says("All is well: 2 .*")
+        self.sees("#command")
+
+    def test_a_node_with_a_wrong_key_says_that_it_cannot_join_and_why(self):
+        self.add("api1")
+        (self.scratch / "net.psk").write_text(os.urandom(32).hex())
+        self.look_at(self.add("db1"))
+        self.says(r"db1 has been unable to join for \d+ s\.")
+        self.until(lambda: "--network-key-file" in self.shown("#details")[0], "the page names the flag")
+        self.sees("#command")
+
+    def test_a_service_that_fails_its_check_is_named_with_the_reason(self):
+        first = self.add("api1")
+        self.add("db1", "--service", "sql=5432", "--check-service", f"sql=http://127.0.0.1:{first.api}/missing",
+                 "--check-failures", "1")  # fmt: skip
+        self.look_at(first)
+        self.says(r"sql on db1 has been critical for \d+ s\.")
+        self.sees("#members .service", "sql:5432 critical: .*404.*")
 
     def test_a_reader_that_may_not_see_messages_sees_the_members_and_what_is_hidden(self):
-        self.assertTrue(self.browser.execute("return document.getElementById('hidden').hidden"))
-        self.browser.open(f"http://node.test:{self.nodes[0].api}/")
-        self.sees("alive", len(NAMES))
-        self.until(lambda: "write localhost" in self.shown("#hidden")[0], "the page says how to see everything")
-        self.assertFalse(self.browser.execute("return document.getElementById('hidden').hidden"))
+        node = self.add("api1")
+        self.look_at(node)
+        self.sees("#members .state, #hidden", "alive")
+        self.look_at(node, "node.test")
+        self.sees("#members .state, #hidden", "alive", ".*write localhost.*")
 
     if "PEERKIT_SCREENSHOTS" in os.environ:
 
         def test_pictures_for_the_documentation(self):
+            self.restore_window_later()
             to = pathlib.Path(os.environ["PEERKIT_SCREENSHOTS"])
-            time.sleep(90)  # the charts need something to show
+            ports = {"api": 8080, "cache": 6379, "db": 5432, "web": 443}
+            for number, name in enumerate(["api1", "api2", "cache1", "cache2", "db1", "db2", "web1", "web2", "web3"]):
+                kind = name[:-1]
+                check = f"http://127.0.0.1:{self.nodes[0].api}/missing" if name == "web2" else "command:true"
+                flags = ["--service", f"{kind}={ports[kind]}", "--check-service", f"{kind}={check}", "--check-failures", "1"]
+                self.add(name, "--label", f"zone={'abc'[number % 3]}", *flags)
+            time.sleep(110)  # the charts need something to show
             self.nodes[5].kill()
-            self.sees("dead", 1)
-            time.sleep(12)
+            time.sleep(25)
+            self.look_at(self.nodes[0])
+            self.says("db2 has been dead .*")
+            time.sleep(1)
             self.browser.screenshot(to / "page.png")
             self.browser.prefer_dark(True)
-            self.browser.resize(390, 800)
-            time.sleep(2)
+            self.browser.resize(*PHONE)
+            time.sleep(1)
             self.browser.screenshot(to / "page-phone.png")
+
+
+def cluster(size, **changes):
+    """`changes` has the fields that differ, by the name of the member."""
+    return [m | changes.get(m["name"], {}) for m in map(member, range(1, size + 1))]
+
+
+def troubled():
+    return cluster(
+        20,
+        lab03={"state": "left"},
+        lab04={"services": [service("web", 8080, "critical", "status 500", 130), service("logs", 514, "unknown")]},
+        lab05={"services": [service("web", 8080, "warning", "slow")]},
+        lab07={"state": "dead", "in_state_s": 190},
+        lab09={"state": "suspect", "in_state_s": 1},
+    )
+
+
+def split(size):
+    return [m | {"state": "dead", "in_state_s": 130} if m["labels"]["zone"] == "c" else m for m in cluster(size)]
+
+
+class ScriptedAnswers(PageCase):
+    api = None
+
+    def setUp(self):
+        super().setUp()
+        if self.api is None:
+            node = self.start(0)
+            with urllib.request.urlopen(f"http://127.0.0.1:{node.api}/", timeout=60) as page:
+                type(self).api = ScriptedApi(page.read(), page.headers["Content-Security-Policy"])
+            self.addClassCleanup(self.api.close)
+
+    def show(self, members, samples=(), statuses=(), **health):
+        self.api.reset(members, **health)
+        self.api.samples, self.api.statuses = list(samples), dict(statuses)
+        self.browser.open(self.api.url)
+
+    def change(self, members, **health):
+        """Changes the answers under an open page."""
+        self.api.members, self.api.health = members, health
+        self.api.event("updated", "lab01", changes=[])
+
+    def test_problems_come_first_in_the_sentence_and_in_the_table(self):
+        self.show(troubled())
+        self.says(r"lab07 has been dead for 3 min; web on lab04 has been critical for 2 min\.")
+        self.sees("#details li", "web on lab04: status 500")
+        self.sees(
+            "#members tr:is(:nth-child(-n+5), :last-child)",
+            "lab07 dead 3 min web:8080 critical shop 2.4.1 .*",
+            "lab09 suspect .*",
+            "lab04 alive 2 h web:8080 critical: status 500 logs:514 no check shop 2.4.1 .*",
+            "lab05 alive 2 h web:8080 warning: slow .*",
+            "lab01 this node alive 2 h web:8080 passing .*",
+            "lab03 left 2 h shop .*",
+        )
+        self.sees("#services button", "web 17 of 19 usable", "logs 1 of 1 usable")
+        self.click("[data-service=logs]")
+        self.sees("#members button", "lab04")
+        self.click("[data-state=dead]")
+        self.sees("#members button, #no-match", r"No member matches\.")
+
+    def test_the_sentence_names_each_kind_of_problem(self):
+        dead, slow = {"state": "dead", "in_state_s": 130}, {"services": [service("db", 1, "warning")]}
+        self.show(cluster(3))
+        self.says(r"All is well: 3 members are alive and no service is critical\.")
+        for members, health, sentence in (
+            (cluster(3, lab02={"state": "suspect", "in_state_s": 70}), {}, "lab02 has been suspect for 1 min"),
+            (cluster(3, lab02=slow), {}, "db on lab02 has been in a warning state for 10 min"),
+            (cluster(4, lab02={"state": "dead"}, lab03=dead), {}, "lab03 and lab02 have been dead for 2 min to 2 h"),
+            (cluster(3, lab02=dead, lab03=dead), {}, "lab01 has reached no other member for 2 min"),
+            (cluster(3), {"troubles": ["192.0.2.9:9000 uses another network key"]}, "lab01 reports 1 problem"),
+            (cluster(3), {"status": "leaving"}, "lab01 is leaving the cluster"),
+        ):
+            self.change(members, **health)
+            self.says(sentence + r"\.")
+
+    def test_the_page_works_without_the_list_of_services(self):
+        self.show(troubled(), statuses={"services": 404})
+        self.says(r"lab07 has been dead for 3 min; web on lab04 is critical\.")
+
+    def test_the_page_shows_no_figures_if_only_a_proxy_answers(self):
+        self.show(troubled(), statuses=dict.fromkeys(["health", "services", "probes", "history", "events"], 503))
+        self.says(r"No connection to the node\.")
+        self.sees("#cluster")
+
+    def test_a_repeated_old_event_does_not_change_the_state_of_a_member(self):
+        self.show(cluster(3))
+        self.says("All is well: 3 .*")
+        self.api.event("dead", "lab02", id=member(2)["id"], member=member(2, state="dead"))
+        self.sees("#log li", ".* dead lab02")
+        self.sees("#members .state", "alive", "alive", "alive")
+
+    def test_the_ring_is_grouped_by_a_label_from_30_members_on(self):
+        self.show(cluster(29))
+        self.sees("#ring text", *(f"lab{n:02}" for n in range(1, 30)))
+        self.change(cluster(30))
+        self.sees("#ring .strong", "zone=a", "zone=b", "zone=c")
+        self.browser.execute("document.getElementById('group').focus()")
+        self.browser.press(DOWN)
+        self.sees("#ring .strong", *(f"rack=r{n}" for n in range(5)))
+
+    def test_a_split_of_300_members_names_the_zone_that_is_dead(self):
+        self.show(split(300))
+        self.says(r"lab02, lab05, lab08 and 97 more members have been dead for 2 min\.")
+        self.sees("#details li", "All members with zone=c are dead.*")
+        self.sees("#ring text", "zone=a", "100 of 100", "zone=b", "100 of 100", "zone=c", "0 of 100", "200 of 300", "alive")
+
+    def lines(self, shade):
+        """The points of each connected part of a line in the charts."""
+        path = self.browser.execute(f"return document.querySelector('.line.{shade}').getAttribute('d')")
+        return [[tuple(map(float, p.split())) for p in re.findall(r"[\d.]+ [\d.]+", run)] for run in path.split("M")[1:]]
+
+    def test_a_sample_that_comes_before_the_history_makes_no_false_point(self):
+        self.api.reset(cluster(3))
+        self.api.samples = [sample(n, 3) for n in range(61)]
+        self.api.history_may_answer.clear()
+        self.api.send("sample", self.api.samples[-1])
+        self.api.event("up", "lab02")
+        self.browser.open(self.api.url)
+        self.sees("#log li", ".* up lab02")  # so the sample has arrived as well
+        self.api.history_may_answer.set()
+        self.sees(".legend b", "3", "0", "0", "1 kB/s", "800 B/s", "400 \u00b5s")
+        for shade, count in (("alive", 61), ("sent", 60)):
+            [points] = self.lines(shade)
+            self.assertEqual((len(points), len({y for _, y in points})), (count, 1))
+            self.assertEqual(points, sorted(points))
+        self.sees(".chart:first-child .time", *[r"\d\d:\d\d"] * 5)
+
+    def test_a_chart_has_a_gap_where_the_node_took_no_samples(self):
+        self.show(cluster(3), samples=[sample(n, 3) for n in (*range(10), *range(30, 40))])
+        self.sees("#h-charts", "The last 3 min")
+        self.assertEqual([len(run) for run in self.lines("alive")], [10, 10])
+
+    def test_events_leave_out_routine_and_fold_repetitions(self):
+        self.show(cluster(9))
+        for number in range(2, 10):
+            self.api.event("up", f"lab{number:02}")
+        for _ in range(3):
+            for kind in ("discovery-started", "discovery-found", "peer-found", "peer-named"):
+                self.api.event(kind, "lab01")
+            self.api.event("discovery-failed", "lab01", error="dns: no such name")
+            self.api.event("entry-changed", "lab02", "peerkit/health/web", key="peerkit/health/web")
+        self.api.event("entry-changed", "lab02", "colour", key="colour")
+        self.api.event("updated", "lab02", changes=["web on lab02 is critical, was passing: status 500"])
+        lines = (
+            ".* updated web on lab02 is critical, was passing: status 500",
+            ".* entry-changed lab02 colour",
+            r".* discovery-failed no such name \(3 times since .*\)",
+            ".* up lab02, lab03, lab04 and 5 more members",
+        )
+        self.sees("#log li", *lines)
+        self.browser.execute("follow()")  # the node sends all events again to a new stream
+        self.api.event("left", "lab09", "(left gracefully)")
+        self.sees("#log li", r".* left lab09 \(left gracefully\)", *lines)
+
+    def test_the_text_of_members_stays_text(self):
+        text = "<img id=injected>"
+        fields = {"name": text, "version": text, "labels": {text: text}, "services": [service(text, 1, "critical", text)]}
+        self.show(cluster(1, lab01=fields), name=text, network="it's; ls", troubles=[text])
+        self.api.event("updated", text, changes=[text])
+        self.sees("#log span, #members button", text, text)
+        self.click("#members button")
+        self.sees("#who", text)
+        self.says(f"{text} on {text} has been critical .*")
+        self.assertIsNone(self.browser.execute("return document.getElementById('injected')"))
+        self.assertIn("it's; ls", shlex.split(self.shown("#command")[0]))
+
+    def test_the_keyboard_finds_a_member_and_opens_and_closes_its_details(self):
+        self.show(cluster(9))
+        self.says("All is well.*")
+        for key in "/=c":
+            self.browser.press(key)
+        self.sees("#members button", "lab02", "lab05", "lab08")
+        for key in (DOWN, DOWN, ENTER):
+            self.browser.press(key)
+        self.sees("#who, #why", "lab05", "the explanation")
+        self.assertIn("Probed by", self.shown("#facts dt"))
+        for key in (END, TAB):
+            self.browser.press(key)
+        self.sees("#who, #close:focus", "lab08", ".")
+        self.browser.press(ESCAPE)
+        self.sees("#who, button:focus", "lab08")
+
+    def test_the_page_fits_a_phone(self):
+        self.restore_window_later()
+        self.browser.resize(*PHONE)
+        self.show(troubled())
+        self.sees("th", "Name", "State", "Services")
+        overflow = "[document.documentElement, document.getElementById('table')].map(e => e.scrollWidth - e.clientWidth)"
+        self.assertEqual(self.browser.execute("return " + overflow), [0, 0])
+
+    def assert_accessible(self, axe, state):
+        self.browser.execute(axe)
+        script = "return axe.run().then(r => r.violations.flatMap(v => v.nodes.map(n => `${v.id}: ${n.html}`)))"
+        for dark in (False, True):
+            self.browser.prefer_dark(dark)
+            with self.subTest(state=state, dark=dark):
+                self.assertEqual(self.browser.execute(script), [])
+
+    @unittest.skipUnless(FULL, "set PEERKIT_FULL=1")
+    def test_axe_finds_no_violation_in_light_and_dark(self):
+        if not AXE.exists():
+            self.skipTest(f"npm could not fetch {AXE}")
+        self.restore_window_later()
+        with tarfile.open(AXE) as package:
+            axe = package.extractfile("package/axe.min.js").read().decode()
+        refused = {"name": "db9", "sources": "static", "addresses": ["192.0.2.99:9000"], "last": "refused", "why": "timed out"}
+        for state, size, members in (
+            ("lone", WIDE, cluster(1)),
+            ("well", WIDE, cluster(30)),
+            ("suspect", WIDE, cluster(3, lab02={"state": "suspect"})),
+            ("phone", PHONE, troubled()),
+            ("troubled", WIDE, troubled()),
+        ):
+            self.browser.resize(*size)
+            self.show(members, samples=[sample(n, 18, 1) for n in range(60)], candidates=[refused])
+            for kind in ("up", "suspected", "dead", "left"):
+                self.api.event(kind, "lab02")
+            self.sees("#log b, #h-charts", "The last .*", "left", "dead", "suspected", "up")
+            self.assert_accessible(axe, state)
+        self.click("#members button")
+        self.sees("#why", "the explanation")
+        self.assert_accessible(axe, "details")
+        self.click("#close")
+        self.api.statuses = {"probes": 502}
+        self.sees("#members tr:first-child .state", "was dead")
+        self.assert_accessible(axe, "lost")
+
+
+def fetch_axe():
+    if shutil.which("npm") and not AXE.exists():
+        AXE.parent.mkdir(parents=True, exist_ok=True)
+        command = ["npm", "pack", "--silent", "--fetch-retries=0", f"axe-core@{AXE_VERSION}"]
+        subprocess.run(command, cwd=AXE.parent, check=False, timeout=300)
 
 
 if __name__ == "__main__":
     if DRIVER is None:
         print("there is no chromedriver (Debian: chromium-driver)")
         sys.exit(77)
+    if FULL and INSIDE not in os.environ:  # the tests themselves run without a network
+        fetch_axe()
     main()

@@ -10,9 +10,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Returns the page as one HTML document. It needs no other files. It reads `health`, `members`, `probes`, `history`
-/// and `events`, relative to its own address. `node_api` serves all of them; with a web server of your own, forward
-/// these requests to the node's API.
+/// Returns the page as one HTML document. It needs no other files. It reads `health`, `services`, `members`, `probes`,
+/// `history` and `events`, relative to its own address. `node_api` serves all of them; with a web server of your own,
+/// forward these requests to the node's API. Without `services`, the page does not show why a service is critical or
+/// since when. If the node does not answer for a few seconds, the page marks everything that it shows as out of date.
 /// @par Example
 /// @code
 /// send("text/html; charset=utf-8", net::node_page());

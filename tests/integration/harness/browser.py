@@ -29,6 +29,8 @@ class Browser:
             "args": [
                 "--headless=new", "--no-sandbox", "--hide-scrollbars", f"--window-size={width},{height}",
                 "--host-resolver-rules=MAP *.test 127.0.0.1",
+                # These save processor time: no emulated GPU, and no new process for each page.
+                "--disable-gpu", "--disable-site-isolation-trials", "--disable-features=BackForwardCache,RenderDocument",
             ]
         }  # fmt: skip
         self.session = ""
@@ -59,8 +61,14 @@ class Browser:
     def open(self, url: str) -> None:
         self._call("/url", {"url": url})
 
-    def execute(self, script: str) -> Any:
-        return self._call("/execute/sync", {"script": script, "args": []})
+    def execute(self, script: str, *arguments: Any) -> Any:
+        """The script finds its `arguments` under that name. If it returns a promise, this waits for the result."""
+        return self._call("/execute/sync", {"script": script, "args": arguments})
+
+    def script_errors(self) -> list[str]:
+        """The uncaught exceptions and the violations of the Content-Security-Policy since the last call."""
+        lines = self._call("/se/log", {"type": "browser"})
+        return [line["message"] for line in lines if line["level"] == "SEVERE" and line["source"] != "network"]
 
     def press(self, key: str) -> None:
         """A key where the focus is. Special keys have the codes of the WebDriver standard."""

@@ -15,3 +15,11 @@ TEST_CASE("the page is one whole document that loads nothing from elsewhere") {
         CHECK(page.find(loads) == std::string::npos);
     }
 }
+
+TEST_CASE("the script of the page uses no function that reads text as markup or as code") {
+    std::string const page = peerkit::net::node_page();
+    for (std::string const parses : {"innerHTML", "outerHTML", "insertAdjacentHTML", "document.write", "eval("}) {
+        CAPTURE(parses);
+        CHECK(page.find(parses) == std::string::npos);
+    }
+}

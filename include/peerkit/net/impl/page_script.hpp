@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What the page that shows a cluster does: it follows the events of a node and draws them.
+// The script of the page that shows a cluster. It has several parts, because compilers limit the size of a literal.
 #ifndef PEERKIT_NET_IMPL_PAGE_SCRIPT_HPP
 #define PEERKIT_NET_IMPL_PAGE_SCRIPT_HPP
 
@@ -10,574 +10,827 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::page {
 
-inline constexpr std::string_view script = R"page('use strict';
+/// Reads the state of the node, and notices when the node does not answer.
+inline constexpr std::string_view script_connection = R"page('use strict';
 const $ = id => document.getElementById(id);
-const clock = { hour12: false };
+// Members choose their names, labels and reasons, so the script writes only text, never markup.
 const make = (tag, text = '', name = '') =>
   Object.assign(document.createElement(tag), { textContent: text, className: name });
-const states = ['alive', 'suspect', 'dead', 'left'];
-const members = new Map(),
-  rows = new Map(),
-  events = [],
-  samples = [];
-let found = new Map(),
-  order = [],
-  self = '',
-  chosen = '',
-  sort = { by: 'state', down: false },
-  only = '',
-  live = false;
-
+/** Writes only if the text differs, so that a selection survives and a screen reader does not repeat it. */
+const write = (element, text) => {
+  if (element.textContent !== text) element.textContent = text;
+};
+/** Replaces the children of `element` only if `data` has changed. */
+const fill = (element, data, children) => {
+  const shown = JSON.stringify(data);
+  if (element.shown !== shown) element.replaceChildren(...children(data));
+  element.shown = shown;
+};
 const span = ms => {
   const s = Math.max(0, Math.floor(ms / 1000));
-  return s < 60
-    ? s + ' s'
-    : s < 3600
-      ? Math.floor(s / 60) + ' min'
-      : s < 86400
-        ? Math.floor(s / 3600) + ' h'
-        : Math.floor(s / 86400) + ' d';
+  const [size, unit] = s < 60 ? [1, 's'] : s < 3600 ? [60, 'min'] : s < 172800 ? [3600, 'h'] : [86400, 'days'];
+  return Math.floor(s / size) + ' ' + unit;
 };
-const trip = us =>
-  us === undefined ? '\u2013' : us < 1000 ? us + ' \u00b5s' : (us / 1000).toFixed(us < 10000 ? 1 : 0) + ' ms';
-const bytes = n =>
-  n < 1000 ? Math.round(n) + ' B/s' : n < 1e6 ? (n / 1000).toFixed(1) + ' kB/s' : (n / 1e6).toFixed(1) + ' MB/s';
-const get = async path => {
-  const answer = await fetch(path, { cache: 'no-store' });
-  if (!answer.ok && answer.status !== 503) throw new Error(answer.statusText);
-  return answer.json();
+const timeFormat = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+const dayFormat = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
+const clock = ms => timeFormat.format(ms);
+const moment = ms => (dayFormat.format(ms) === dayFormat.format(Date.now()) ? '' : dayFormat.format(ms) + ' ') +
+  clock(ms);
+const scaled = (n, units) => {
+  const power = n < 1000 ? 0 : n < 1e6 ? 1 : 2, value = n / 1000 ** power;
+  return +value.toFixed(power && value < 10 ? 1 : 0) + ' ' + units[power];
 };
-const sources = candidate => candidate.sources.replaceAll('+', ', ');
-/** Runs `draw` once for all calls that come together, and leaves most of the time to others if it takes long. */
+const trip = us => (us === undefined ? '\u2013' : scaled(us, ['\u00b5s', 'ms', 's']));
+const bytes = n => scaled(n, ['B/s', 'kB/s', 'MB/s']);
+const count = (n, noun) => n + ' ' + noun + (n === 1 ? '' : 's');
+/** "a", "a and b", or "a, b, c and 7 more". */
+const listed = (names, more = 'more') => {
+  const all = names.length > 4 ? [...names.slice(0, 3), names.length - 3 + ' ' + more] : names;
+  return all.length < 2 ? all.join('') : all.slice(0, -1).join(', ') + ' and ' + all.at(-1);
+};
+const collator = new Intl.Collator(undefined, { numeric: true });
+const compare = (a, b) => (typeof a === 'string' ? collator.compare(a, b) : a < b ? -1 : a > b ? 1 : 0);
+const groupBy = (list, keyOf) => {
+  const groups = new Map();
+  for (const one of list) (groups.get(keyOf(one)) || groups.set(keyOf(one), []).get(keyOf(one))).push(one);
+  return groups;
+};
+/** Runs `draw` once for all calls that come together, and less often if it takes long. */
 const soon = draw => {
-  let due = 0;
-  let wait = 60;
+  let due = 0, wait = 30;
   return () => {
     due ||= setTimeout(() => {
       const begin = performance.now();
       due = 0;
       draw();
-      wait = Math.max(60, 4 * (performance.now() - begin));
+      wait = Math.max(30, Math.min(2000, 4 * (performance.now() - begin)));
     }, wait);
   };
 };
 
-// ---- What the node tells ----
-function take(m) {
-  m.since = Date.now() - m.in_state_s * 1000;
-  members.set(m.id, m);
+// ---- State ----
+const states = ['alive', 'suspect', 'dead', 'left'];
+let node = null; // the last answer of `health`
+let members = new Map(); // by id, in the order of their names
+let order = [], samples = [], chosen = '';
+const link = {
+  lost: false,
+  changed: true, // an event has made the members out of date
+  history: false, // the node has sent its past samples
+  asked: 0, // when the running read began; 0 if there is none
+  ended: 0, // when the last read ended
+  pause: 0, // the least time between two reads, in milliseconds
+  answered: 0, // when a read last succeeded
+  read: 0, // when a read of the members last succeeded
+  streamed: 0, // when the event stream was opened or last sent something
+};
+const inState = (...wanted) => [...members.values()].filter(m => wanted.includes(m.state));
+const labelOf = (m, key) => (Object.hasOwn(m.labels, key) ? m.labels[key] : undefined);
+/** Durations stop growing when the connection is lost: the page does not know what has happened since. */
+const age = since => span((link.lost ? link.answered : Date.now()) - since);
+
+async function get(path) {
+  const answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(20000) });
+  // `health` answers 503 while the node leaves.
+  if (!answer.ok && !(answer.status === 503 && path === 'health'))
+    throw Object.assign(new Error(), { status: answer.status });
+  return answer.json();
 }
-async function load() {
-  const now = await get('health');
-  members.clear();
-  now.members.forEach(take);
-  self = now.id;
-  found = new Map();
-  for (const c of now.candidates) for (const where of [c.id, ...c.addresses]) found.set(where, sources(c));
-  $('title').textContent = now.network || 'peerkit';
-  $('about').textContent = 'seen by ' + now.name + (now.open ? ', open network' : '');
-  $('troubles').hidden = now.troubles.length === 0;
-  $('troubles').replaceChildren(...now.troubles.map(t => make('p', t)));
-  showFound(now.candidates);
-  showMembers();
+/** The node counts in whole seconds; keeping the earlier result stops the shown time from jumping. */
+const began = (seconds, before) => {
+  const since = Date.now() - seconds * 1000;
+  return Math.abs(since - before) < 2000 ? Math.min(since, before) : since;
+};
+function take(health, services) {
+  const details = new Map(services.map(s => [s.id + s.name, s]));
+  for (const m of health.members) {
+    const before = members.get(m.id);
+    m.since = began(m.in_state_s, before?.since);
+    m.services = (m.state === 'left' ? [] : m.services).map(s => {
+      const health = m.state === 'dead' ? 'critical' : s.health, more = details.get(m.id + s.name);
+      const known = m.state !== 'dead' && more?.health === health, reason = known ? more.reason : '';
+      const since = known ? began(more.since_s, before?.services.find(b => b.name === s.name)?.since) : 0;
+      return { ...s, member: m, health, since, reason, usable: more?.usable ?? health !== 'critical' };
+    });
+  }
+  health.started = began(health.uptime_s, node?.started);
+  members = new Map(health.members.sort((a, b) => compare(a.name, b.name)).map(m => [m.id, m]));
+  node = health;
 }
-async function loadOrder() {
-  order = (await get('probes')).order;
-  drawRing();
-  if (chosen) showFacts();
+async function readHistory() {
+  const past = (await get('history')).samples;
+  // Samples of the event stream can arrive before this answer, which then contains them as well.
+  samples = [...past, ...samples.filter(s => s.time_ms > (past.at(-1)?.time_ms ?? 0))];
+  link.history = true;
+  drawCharts();
 }
+/** Events only cause a new read. Their own copy of a member can be old, because the node repeats past events. */
+async function read() {
+  link.asked = Date.now();
+  const whole = link.changed || link.lost || Math.abs(link.asked - link.read) > 5000 + 10 * members.size;
+  link.changed = false;
+  try {
+    const optional = error => (error.status ? { services: [] } : Promise.reject(error));
+    const [probes, health, offered] = await Promise.all(
+      whole ? [get('probes'), get('health'), get('services').catch(optional)] : [get('probes')]);
+    order = probes.order;
+    if (whole) take(health, offered.services ?? []);
+    link.pause = 250 + members.size;
+    // Only new members end a lost connection.
+    if (whole || !link.lost) {
+      link.answered = Date.now();
+      if (whole) link.read = link.answered;
+      // A stream that hung can stay open for ever without another event.
+      if (link.lost || link.answered - link.streamed > 15000) follow();
+      link.lost = false;
+      if (whole) showAll();
+      else drawRing();
+    }
+  } catch {
+    link.pause = 1000;
+    lose();
+  }
+  link.ended = Date.now();
+  link.asked = 0;
+}
+function lose() {
+  if (link.lost) return;
+  link.lost = true;
+  showAll();
+}
+/** A node that hangs closes no connection, so the page asks it regularly and limits the time for the answer. */
+function watch() {
+  const now = Date.now(), idle = Math.abs(now - link.ended);
+  // The second condition is true after the computer has slept.
+  if ((link.asked && now - link.asked > 3000 + members.size) || (node && now - link.answered > 12000 + 3 * link.pause))
+    lose();
+  if (!link.asked && idle >= link.pause + (link.changed || link.lost ? 0 : 1500)) read();
+}
+let source = null, lastEvent = [];
 function follow() {
-  const source = new EventSource('events');
+  source?.close();
+  source = new EventSource('events');
+  link.streamed = Date.now();
+  readHistory().catch(() => {});
   source.onopen = () => {
-    connected(true);
     $('hidden').hidden = true;
-    refresh();
   };
   source.onerror = () => {
-    connected(false);
-    if (source.readyState === EventSource.CLOSED) setTimeout(follow, 3000);
+    if (source.readyState === EventSource.CLOSED) hint('The node does not send events now. The page tries again.');
+    link.changed = true;
   };
-  source.addEventListener('event', e => {
-    const what = JSON.parse(e.data);
-    if (what.event === 'removed') members.delete(what.id);
-    else if (what.member) take(what.member);
-    note(what.time, what.event, what.text.replace(/^\S+\s*/, '').replace(/ \[[0-9a-f]{16}\]/, ''));
-    showMembers();
-    if (what.id === chosen) explain();
+  const on = (name, handle) =>
+    source.addEventListener(name, e => {
+      link.streamed = Date.now();
+      if (name !== 'sample' && name !== 'hidden') {
+        const [run, number] = e.lastEventId.split('-');
+        if (run === lastEvent[0] && +number <= lastEvent[1]) return;
+        lastEvent = [run, +number];
+      }
+      handle(JSON.parse(e.data));
+      watch(); // the timers of a tab in the background run only once a minute
+    });
+  on('event', what => {
+    if (noteEvent(what) || what.event === 'updated' || what.key?.startsWith('peerkit/health/')) link.changed = true;
   });
-  source.addEventListener('message', e => {
-    const what = JSON.parse(e.data);
-    note(what.time, what.topic, what.from + ': ' + what.payload);
-  });
-  source.addEventListener('log', e => {
-    const what = JSON.parse(e.data);
-    note(what.time, what.level, what.message);
-  });
-  source.addEventListener('hidden', e => {
-    $('hidden').textContent = JSON.parse(e.data).text;
-    $('hidden').hidden = false;
-  });
-  source.addEventListener('sample', e => {
-    samples.push(JSON.parse(e.data));
-    samples.splice(0, samples.length - 720);
+  on('message', m => note({ time: m.time, kind: 'message', text: `${m.topic} from ${m.from}: ${m.payload}` }));
+  on('log', what => note({ time: what.time, kind: what.level, text: what.message, folds: true }));
+  on('hidden', what => hint(what.text));
+  on('sample', sample => {
+    // The clock of the node can go back.
+    samples = [...samples.filter(s => s.time_ms < sample.time_ms), sample].slice(-720);
     drawCharts();
   });
 }
-function connected(yes) {
-  live = yes;
-  $('link').textContent = yes ? 'live' : 'reconnecting';
-  $('link').classList.toggle('live', yes);
+function hint(text) {
+  $('hidden').textContent = text;
+  $('hidden').hidden = false;
 }
-async function refresh() {
-  try {
-    await load();
-    await loadOrder();
-  } catch {
-    /* the next connection loads again */
-  }
-}
+)page";
 
+/// The sentence on top, and the command for a second node.
+inline constexpr std::string_view script_summary = R"page(
+/** "a has been dead for 3 min", in two parts. The second one is empty if the node reports no time. */
+function clause(all, nameOf, more, what) {
+  const one = all.length === 1, names = list => listed(list.map(nameOf), more);
+  if (!all.every(item => item.since)) return [`${names(all)} ${one ? 'is' : 'are'} ${what}`, ''];
+  // The newest come first, so that old problems do not hide a new one.
+  const newest = [...all].sort((a, b) => b.since - a.since), times = [newest[0].since, newest.at(-1).since];
+  const together = times[0] - times[1] < 30000;
+  return [
+    `${names(together ? all : newest)} ${one ? 'has' : 'have'} been ${what}`,
+    ' for ' + [...new Set(times.slice(together ? 1 : 0).map(age))].join(' to '),
+  ];
+}
+/** For how long this node has been without other members. The history shows only the last hour. */
+function timeAlone() {
+  const others = [...members.values()].filter(m => !m.self).map(m => m.since);
+  const last = Math.max(0, ...others, samples.findLast(s => s.alive > 1)?.time_ms ?? 0);
+  return !last && node.uptime_s > 3600 ? 'more than 1 h' : age(Math.max(last, node.started));
+}
+/** A label whose members are all dead, and which most of the dead members have. */
+function deadLabel(dead) {
+  const present = groupBy(inState('alive', 'suspect', 'dead').flatMap(m => Object.entries(m.labels).map(l => [l, m])),
+    ([label]) => label.join('='));
+  return [...present].find(([, all]) => all.length > Math.max(2, dead.length / 2) &&
+    all.every(([, m]) => m.state === 'dead'))?.[0];
+}
+function assess() {
+  if (link.lost) {
+    if (!node) return { level: 'lost', clauses: [['No connection to the node', '']], details: [] };
+    return {
+      level: 'lost',
+      clauses: [['No connection to ' + node.name, ' for ' + span(Date.now() - link.answered)]],
+      details: [`Everything below is from ${moment(link.answered)} and can be wrong now. The page keeps trying.`],
+    };
+  }
+  const [alive, suspect, dead] = states.map(s => inState(s)), clauses = [], details = [];
+  const name = m => m.name, place = s => `${s.name} on ${s.member.name}`;
+  const services = [...members.values()].flatMap(m => m.services);
+  const [critical, warning] = ['critical', 'warning'].map(health =>
+    services.filter(s => s.health === health && s.member.state !== 'dead'));
+  const alone = ![...alive, ...suspect].some(m => !m.self);
+  const failed = alone && node.troubles.length > 0 &&
+    node.candidates.some(c => c.last === 'refused' || c.last === 'called');
+  if (node.status !== 'ok') clauses.push([node.name + ' is leaving the cluster', '']);
+  else if (alone && dead.length > 1) {
+    clauses.push([node.name + ' has reached no other member', ' for ' + timeAlone()]);
+    details.push(`It has declared ${listed(dead.map(name))} dead. Check the network of ${node.name} first.`);
+  } else if (failed && !dead.length) clauses.push([node.name + ' has been unable to join', ' for ' + timeAlone()]);
+  if (dead.length && !(alone && dead.length > 1)) {
+    clauses.push(clause(dead, name, 'more members', 'dead'));
+    const label = deadLabel(dead);
+    if (label) details.push(`All members with ${label} are dead. The network may be split.`);
+  }
+  if (critical.length) clauses.push(clause(critical, place, 'more services', 'critical'));
+  const severe = clauses.length > 0;
+  if (suspect.length && clauses.length < 2) clauses.push(clause(suspect, name, 'more members', 'suspect'));
+  if (warning.length && !severe) clauses.push(clause(warning, place, 'more services', 'in a warning state'));
+  const gone = [...groupBy(services, name)].filter(([, all]) => !all.some(s => s.usable)).map(([key]) => key);
+  if (gone.length) details.push(`${listed(gone)} ${gone.length > 1 ? 'have' : 'has'} no usable instance.`);
+  const explained = (severe ? critical : warning).filter(s => s.reason);
+  details.push(...explained.slice(0, 3).map(s => `${place(s)}: ${s.reason}`));
+  const troubles = [...node.troubles, ...(node.memory?.trouble ? [node.memory.trouble] : [])];
+  details.push(...troubles.slice(0, 3));
+  if (troubles.length > 3) details.push(`"peerkit-node status" lists ${count(troubles.length - 3, 'more problem')}.`);
+  if (!clauses.length && troubles.length) clauses.push([`${node.name} reports ${count(troubles.length, 'problem')}`]);
+  const lone = alone && !dead.length && !failed && node.status === 'ok';
+  if (clauses.length) return { level: severe ? 'bad' : 'warn', clauses, details, lone };
+  if (lone) return { level: 'lone', clauses: [[node.name + ' runs and is the only member']], details, lone };
+  const served = services.length ? ' and no service is critical' : '';
+  return { level: 'well', clauses: [[`All is well: ${alive.length} members are alive${served}`]], details };
+}
+const quoted = word => (/^[\w.:=,/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+function secondNode() {
+  const here = members.get(node.id)?.endpoint ?? '', port = +here.split(':').at(-1);
+  const words = ['peerkit-node', '--name', node.name === 'second' ? 'third' : 'second'];
+  words.push('--port', String(port > 0 && port < 65535 ? port + 1 : 0), '--peers', port ? here : 'HOST:PORT');
+  if (node.network && node.network !== 'peerkit') words.push('--network', node.network);
+  return [...words, ...(node.open ? ['--open-network'] : ['--network-key-file', 'KEY_FILE'])].map(quoted).join(' ');
+}
+const icon = document.querySelector('link[rel=icon]'), plainIcon = icon.href;
+function showSummary() {
+  if (!node && !link.lost) return;
+  const { level, clauses, details, lone } = assess(), timeless = clauses.map(c => c[0]).join('; ');
+  document.body.classList.toggle('lost', link.lost);
+  $('summary').className = 'summary is-' + level;
+  write($('sentence'), clauses.map(c => c.join('')).join('; ') + '.');
+  write($('spoken'), timeless);
+  fill($('details'), details, all => all.map(text => make('li', text)));
+  write($('link'), link.lost ? 'not connected' : 'live');
+  $('link').className = 'state ' + (link.lost ? 'dead' : 'alive');
+  const title = `${level === 'well' ? inState('alive').length + ' alive' : timeless} \u00b7 ${$('title').textContent}`;
+  if (document.title !== title) document.title = title;
+  const tinted = plainIcon.replaceAll('0d9488', { lost: '888888', bad: 'dc2626', warn: 'd97706' }[level] ?? '0d9488');
+  if (icon.href !== tinted) icon.href = tinted;
+  $('lone').hidden = !lone;
+  if (!lone) return;
+  write($('command'), secondNode());
+  $('key-file').hidden = node.open;
+}
+function showAll() {
+  if (node) {
+    write($('title'), node.network || 'peerkit');
+    write($('about'), 'seen by ' + node.name + (node.open ? ', open network' : ''));
+    $('cluster').hidden = false;
+    showMembers();
+    showFound();
+    explain();
+  }
+  showSummary();
+}
+)page";
+
+/// The table of members, one member, the events, and what discovery has found.
+inline constexpr std::string_view script_lists = R"page(
 // ---- Members ----
-const foundBy = m => found.get(m.id) || found.get(m.endpoint);
-const text = m =>
-  [
-    m.name,
-    m.id,
-    m.endpoint,
-    m.state,
-    ...Object.entries(m.labels).map(l => l.join('=')),
-    ...m.services.map(s => s.name),
-    ...m.roles,
-  ]
-    .join(' ')
-    .toLowerCase();
-const key = {
+const mostRows = 500, rows = new Map();
+let sort = { by: 'state', down: false }, only = '', onlyService = '';
+const stateWord = m => (link.lost && m.state !== 'left' ? 'was ' : '') + m.state;
+const healthWord = s => (s.health === 'unknown' ? 'no check' : s.health);
+const serviceName = s => s.name + (s.port ? ':' + s.port : '');
+const labelsOf = m => Object.entries(m.labels).map(label => label.join('='));
+const searched = m =>
+  [m.name, m.id, m.endpoint, m.state, m.version, ...labelsOf(m), ...m.roles,
+    ...m.services.map(s => serviceName(s) + ' ' + healthWord(s))].join(' ').toLowerCase();
+const has = (m, health) => m.services.some(s => s.health === health);
+const urgency = m =>
+  [m.state === 'dead', m.state === 'suspect', has(m, 'critical'), has(m, 'warning'), m.state === 'alive', true]
+    .indexOf(true);
+const sortKey = {
   name: m => m.name,
-  state: m => ['suspect', 'dead', 'alive', 'left'].indexOf(m.state),
+  state: urgency,
   since: m => -m.since,
-  trip: m => m.round_trip_us ?? Infinity,
+  version: m => m.version,
   endpoint: m => m.endpoint,
-  found: m => foundBy(m) || '',
+  trip: m => m.round_trip_us ?? Infinity,
 };
-const compare = (a, b) => (typeof a === 'string' ? a.localeCompare(b, undefined, { numeric: true }) : a - b);
-const tags = (cell, list) => cell.replaceChildren(...list.map(([t, c]) => make('span', t, 'tag ' + c)));
+const serviceTags = all =>
+  all.flatMap(([name, health, word, reason]) => {
+    const tag = make('span', name + ' ', 'service');
+    tag.append(make('span', word + (reason ? ': ' + reason : ''), health));
+    return [tag, ' '];
+  });
 function rowOf(m) {
-  let row = rows.get(m.id);
-  if (!row) {
-    row = make('tr');
-    row.tabIndex = -1;
+  if (!rows.has(m.id)) {
+    const row = make('tr');
     row.dataset.id = m.id;
-    for (const name of [
-      '',
-      '',
-      'number optional',
-      'number',
-      'number optional',
-      'wide optional',
-      'wide optional',
-      'optional',
-    ])
-      row.append(make('td', '', name));
-    row.children[1].append(make('span'));
+    row.append(...['name', '', 'wider', 'wraps', 'wider version', 'wraps widest', 'wider', 'widest right']
+      .map(name => make('td', '', name)));
+    row.cells[0].append(Object.assign(make('button'), { tabIndex: -1 }), make('small'));
+    row.cells[1].append(make('span'));
     rows.set(m.id, row);
   }
-  const cells = row.children,
-    shown = JSON.stringify([m, foundBy(m)]);
-  if (row.shown !== shown) {
-    row.shown = shown;
-    cells[0].textContent = m.name + (m.self ? ' (this node)' : '');
-    if (cells[1].firstChild.textContent !== m.state) {
-      cells[1].firstChild.textContent = m.state;
-      cells[1].firstChild.className = 'state ' + m.state;
-      row.classList.remove('fresh');
-      void row.offsetWidth;
-      row.classList.add('fresh');
-    }
-    cells[3].textContent = trip(m.round_trip_us);
-    cells[4].textContent = m.endpoint;
-    tags(
-      cells[5],
-      Object.entries(m.labels).map(([k, v]) => [k + '=' + v, '']),
-    );
-    tags(
-      cells[6],
-      m.services.map(s => [s.name + (s.port ? ':' + s.port : ''), s.health]),
-    );
-    cells[7].textContent = m.self ? '' : foundBy(m) || 'gossip';
-  }
-  cells[2].textContent = span(Date.now() - m.since);
-  row.setAttribute('aria-selected', m.id === chosen);
+  const row = rows.get(m.id), [name, state, since, services, version, labels, address, roundTrip] = row.cells;
+  row.className = ['is-bad', 'is-warn', 'is-bad', 'is-warn', '', ''][urgency(m)] + (m.id === chosen ? ' chosen' : '');
+  write(name.firstChild, m.name);
+  write(name.lastChild, m.self ? ' this node' : '');
+  write(state.firstChild, stateWord(m));
+  state.firstChild.className = 'state ' + m.state;
+  write(since, age(m.since));
+  fill(services, m.services.map(s => [serviceName(s), s.health, healthWord(s), s.reason]), serviceTags);
+  write(version, m.version);
+  fill(labels, labelsOf(m), all => all.flatMap(label => [make('span', label, 'tag'), ' ']));
+  write(address, m.endpoint);
+  write(roundTrip, trip(m.state === 'dead' || m.state === 'left' ? undefined : m.round_trip_us));
   return row;
 }
-const showMembers = soon(() => {
-  const all = [...members.values()],
-    words = $('search').value.toLowerCase().split(/\s+/);
-  for (const tile of document.querySelectorAll('button.tile')) {
-    const state = tile.dataset.state,
-      count = all.filter(m => m.state === state).length;
-    tile.firstChild.textContent = count;
-    tile.className = 'tile' + (count ? ' some-' + state : '');
+function showFilters(all) {
+  for (const button of $('states').children) {
+    const state = button.dataset.state, n = inState(state).length;
+    write(button.firstChild, String(n));
+    button.firstChild.className = n ? state : '';
+    button.setAttribute('aria-pressed', state === only);
   }
-  const shown = all.filter(m => (!only || m.state === only) && words.every(w => text(m).includes(w)));
-  shown.sort((a, b) => (compare(key[sort.by](a), key[sort.by](b)) || compare(a.name, b.name)) * (sort.down ? -1 : 1));
-  const wanted = shown.map(rowOf),
-    body = $('members');
-  wanted.forEach((row, i) => {
-    if (body.children[i] !== row) body.insertBefore(row, body.children[i] || null);
-  });
-  while (body.children.length > wanted.length) body.lastChild.remove();
-  for (const id of rows.keys()) if (!members.has(id)) rows.delete(id);
-  if (wanted.length && !body.querySelector('[tabindex="0"]')) wanted[0].tabIndex = 0;
+  const offered = [...groupBy(all.flatMap(m => m.services), s => s.name)]
+    .map(([name, list]) => ({ name, usable: list.filter(s => s.usable).length, all: list.length }))
+    .sort((a, b) => a.usable / a.all - b.usable / b.all || compare(a.name, b.name)).slice(0, 8);
+  if (!offered.some(s => s.name === onlyService)) onlyService = '';
+  const focused = document.activeElement.dataset.service;
+  fill($('services'), offered, () => offered.map(s => {
+    const button = make('button', s.name + ' ');
+    button.dataset.service = s.name;
+    button.append(make('b', `${s.usable} of ${s.all}`, !s.usable ? 'dead' : s.usable < s.all ? 'suspect' : 'alive'),
+      ' usable');
+    return button;
+  }));
+  for (const button of $('services').children) {
+    button.setAttribute('aria-pressed', button.dataset.service === onlyService);
+    if (button.dataset.service === focused) button.focus({ preventScroll: true });
+  }
+}
+const showMembers = soon(() => {
+  const all = [...members.values()], words = $('search').value.toLowerCase().split(/\s+/).filter(Boolean);
+  showFilters(all);
+  const matching = all.filter(m => (!only || m.state === only) && words.every(w => searched(m).includes(w)) &&
+    (!onlyService || m.services.some(s => s.name === onlyService)));
+  matching.sort((a, b) => compare(sortKey[sort.by](a), sortKey[sort.by](b)) * (sort.down ? -1 : 1));
+  const wanted = matching.slice(0, mostRows).map(rowOf), body = $('members'), focused = document.activeElement;
+  let next = body.firstChild;
+  for (const row of wanted) {
+    if (row === next) next = next.nextSibling;
+    else body.insertBefore(row, next);
+  }
+  while (body.rows.length > wanted.length) body.lastChild.remove();
+  for (const [id, row] of rows) if (!row.isConnected) rows.delete(id);
+  // A row loses the focus when it moves.
+  if (focused !== document.activeElement && body.contains(focused)) focused.focus({ preventScroll: true });
+  if (wanted.length && !body.querySelector('[tabindex="0"]')) wanted[0].querySelector('button').tabIndex = 0;
   $('no-match').hidden = wanted.length > 0;
-  $('shown').textContent = shown.length === all.length ? '' : shown.length + ' of ' + all.length;
-  const alive = all.filter(m => m.state === 'alive').length;
-  document.title = alive + ' alive \u00b7 ' + $('title').textContent;
+  write($('shown'), wanted.length === all.length ? String(all.length) : `${wanted.length} of ${all.length}` +
+    (matching.length > mostRows ? '; filter to see the others' : ''));
   drawRing();
 });
-for (const tile of document.querySelectorAll('button.tile'))
-  tile.onclick = () => {
-    only = only === tile.dataset.state ? '' : tile.dataset.state;
-    document.querySelectorAll('button.tile').forEach(t => t.setAttribute('aria-pressed', t.dataset.state === only));
-    showMembers();
-  };
+$('filters').onclick = e => {
+  const { state, service } = e.target.closest('button')?.dataset ?? {};
+  if (state) only = only === state ? '' : state;
+  if (service) onlyService = onlyService === service ? '' : service;
+  showMembers();
+};
 for (const column of document.querySelectorAll('th[data-by]'))
   column.firstChild.onclick = () => {
     sort = { by: column.dataset.by, down: sort.by === column.dataset.by && !sort.down };
-    document.querySelectorAll('th').forEach(c => c.removeAttribute('aria-sort'));
+    document.querySelector('th[aria-sort]').removeAttribute('aria-sort');
     column.setAttribute('aria-sort', sort.down ? 'descending' : 'ascending');
     showMembers();
   };
 $('search').oninput = showMembers;
-$('members').onclick = e => choose(e.target.closest('tr').dataset.id);
+$('members').onclick = e => {
+  if (getSelection().isCollapsed || e.target.matches('button')) choose(e.target.closest('tr').dataset.id);
+};
 
 // ---- One member ----
+function focusRow(row) {
+  if (!row) return;
+  $('members').querySelector('[tabindex="0"]')?.setAttribute('tabindex', -1);
+  Object.assign(row.querySelector('button'), { tabIndex: 0 }).focus();
+}
 function choose(id) {
+  if (!id && $('detail').contains(document.activeElement)) focusRow(rows.get(chosen));
+  if (id !== chosen) $('why').textContent = '';
   chosen = id;
   $('detail').hidden = !id;
-  if (id) explain();
+  explain();
   showMembers();
 }
-function showFacts() {
+async function explain() {
+  if (!chosen) return;
   const m = members.get(chosen);
   if (!m) return choose('');
-  $('who').textContent = m.name;
-  $('who-state').textContent = m.state;
+  write($('who'), m.name);
+  write($('who-state'), stateWord(m));
   $('who-state').className = 'state ' + m.state;
-  const at = order.indexOf(m.id),
-    near = step => members.get(order[(at + step + order.length) % order.length])?.name;
+  const at = order.length > 1 ? order.indexOf(m.id) : -1;
+  const neighbour = step => at >= 0 && members.get(order.at((at + step) % order.length))?.name;
+  const found = node.candidates.find(c => c.id === m.id || c.addresses.includes(m.endpoint));
+  const service = s => `${serviceName(s)} ${healthWord(s)}` +
+    (s.since && s.health !== 'unknown' ? ' since ' + moment(s.since) : '') + (s.reason ? ': ' + s.reason : '');
   const facts = [
-    ['Address', m.addresses.join(', ') || m.endpoint],
-    ['Round trip', trip(m.round_trip_us)],
+    ['Not live', link.lost && `No connection; this is from ${moment(link.answered)}.`],
+    ['Since', moment(m.since)],
+    ['Services', m.services.map(service).join('\n')],
     ['Version', m.version],
+    ['Addresses', m.addresses.join('\n') || m.endpoint],
+    ['Round trip', m.state !== 'dead' && m.round_trip_us && trip(m.round_trip_us)],
+    ['Labels', labelsOf(m).join('\n')],
     ['Roles', m.roles.join(', ')],
-    ['Can do', m.capabilities.join(', ')],
-    [
-      'Labels',
-      Object.entries(m.labels)
-        .map(l => l.join('='))
-        .join(', '),
-    ],
-    [
-      'Services',
-      m.services
-        .map(s => s.name + (s.port ? ':' + s.port : '') + (s.health === 'unknown' ? '' : ' (' + s.health + ')'))
-        .join(', '),
-    ],
-    ['Probes', at >= 0 && order.length > 1 ? near(1) : ''],
-    ['Probed by', at >= 0 && order.length > 1 ? near(-1) : ''],
+    ['Capabilities', m.capabilities.join(', ')],
+    ['Probes', neighbour(1)],
+    ['Probed by', neighbour(-1)],
+    ['Found by', !m.self && (found ? sources(found) : 'gossip')],
     ['Id', m.id],
+    ['If it is gone', m.state === 'dead' && 'peerkit-node force-leave ' + m.id.slice(0, 16)],
   ];
-  $('facts').replaceChildren(
-    ...facts.filter(f => f[1]).flatMap(([name, value]) => [make('dt', name), make('dd', value)]),
-  );
+  fill($('facts'), facts.filter(f => f[1]), all => all.flatMap(([name, text]) => [make('dt', name), make('dd', text)]));
+  if (link.lost) return;
+  const why = await get('members?explain=' + m.id).catch(() => ({}));
+  if (chosen === m.id) write($('why'), why.text ?? '');
 }
-async function explain() {
-  showFacts();
-  if (!chosen) return;
-  try {
-    $('why').textContent = (await get('members?explain=' + chosen)).text;
-  } catch {
-    $('why').textContent = '';
-  }
-}
-document.querySelector('.close').onclick = () => choose('');
+$('close').onclick = () => choose('');
 document.onkeydown = e => {
-  const typing = /INPUT|SELECT/.test(e.target.tagName);
-  if (e.key === 'Escape') {
-    if (typing) e.target.blur();
-    else choose('');
-  } else if (e.key === '/' && !typing) {
+  if (e.ctrlKey || e.metaKey || e.altKey) return;
+  const row = e.target.closest('#members tr'), body = $('members');
+  if (e.key === 'Escape') return choose('');
+  if (e.key === '/' && !e.target.matches('input, select')) {
     e.preventDefault();
-    $('search').focus();
-  } else if (e.key === 'Enter' && e.target.dataset.id) choose(e.target.dataset.id);
-  else if ((e.key === 'ArrowDown' || e.key === 'ArrowUp') && (!typing || e.target === $('search'))) {
-    const all = [...$('members').children],
-      at = all.indexOf(document.activeElement);
-    const next = all[at < 0 ? 0 : Math.min(all.length - 1, Math.max(0, at + (e.key === 'ArrowDown' ? 1 : -1)))];
-    if (!next) return;
-    e.preventDefault();
-    all.forEach(row => {
-      row.tabIndex = row === next ? 0 : -1;
-    });
-    next.focus();
-    if (chosen) choose(next.dataset.id);
+    return $('search').focus();
   }
+  const moves = row
+    ? { ArrowDown: row.nextSibling, ArrowUp: row.previousSibling, Home: body.firstChild, End: body.lastChild }
+    : { ArrowDown: e.target === $('search') && body.firstChild };
+  if (!moves[e.key]) return;
+  e.preventDefault();
+  focusRow(moves[e.key]);
+  if (chosen) choose(moves[e.key].dataset.id);
 };
-
-// ---- Who probes whom ----
-const colors = new Map();
-const color = name => {
-  if (!colors.has(name)) colors.set(name, getComputedStyle(document.documentElement).getPropertyValue('--' + name));
-  return colors.get(name);
+$('copy').hidden = !navigator.clipboard;
+$('copy').onclick = async () => {
+  await navigator.clipboard.writeText($('command').textContent);
+  $('copy').textContent = 'Copied';
+  setTimeout(() => ($('copy').textContent = 'Copy'), 2000);
 };
-const drawRing = soon(() => {
-  const canvas = $('ring'),
-    ratio = devicePixelRatio || 1,
-    width = canvas.clientWidth,
-    height = canvas.clientHeight;
-  if (!width) return;
-  canvas.width = width * ratio;
-  canvas.height = height * ratio;
-  const pen = canvas.getContext('2d'),
-    all = [...members.values()].sort((a, b) => compare(a.name, b.name));
-  pen.scale(ratio, ratio);
-  const few = all.length <= 32,
-    x = width / 2,
-    y = height / 2,
-    radius = Math.min(width / 2 - (few ? 84 : 16), height / 2 - (few ? 34 : 16));
-  const dot = Math.max(1.6, Math.min(7, 200 / all.length)),
-    place = new Map();
-  all.forEach((m, i) => {
-    const angle = (2 * Math.PI * i) / all.length - Math.PI / 2;
-    place.set(m.id, [x + radius * Math.cos(angle), y + radius * Math.sin(angle), angle]);
-  });
-  canvas.places = place;
-  const lines = order.filter(id => place.has(id));
-  if (lines.length > 1)
-    lines.forEach((id, i) => {
-      const to = lines[(i + 1) % lines.length],
-        [ax, ay] = place.get(id),
-        [bx, by] = place.get(to);
-      const near = chosen && (id === chosen || to === chosen);
-      pen.strokeStyle = near ? color('accent') : color('dim');
-      pen.globalAlpha = near ? 1 : chosen ? 0.18 : Math.max(0.12, Math.min(0.6, 24 / lines.length));
-      pen.lineWidth = near ? 2 : 1;
-      const bend = 0.22,
-        mx = (ax + bx) / 2 + (x - (ax + bx) / 2) * bend,
-        my = (ay + by) / 2 + (y - (ay + by) / 2) * bend;
-      pen.beginPath();
-      pen.moveTo(ax, ay);
-      pen.quadraticCurveTo(mx, my, bx, by);
-      pen.stroke();
-      if (!few && !near) return;
-      const angle = Math.atan2(by - my, bx - mx),
-        tipX = bx - (dot + 3) * Math.cos(angle),
-        tipY = by - (dot + 3) * Math.sin(angle);
-      pen.fillStyle = pen.strokeStyle;
-      pen.beginPath();
-      pen.moveTo(tipX, tipY);
-      for (const turn of [2.75, -2.75])
-        pen.lineTo(tipX + 8 * Math.cos(angle + turn), tipY + 8 * Math.sin(angle + turn));
-      pen.fill();
-    });
-  pen.globalAlpha = 1;
-  pen.font = '12.5px system-ui, "DejaVu Sans", sans-serif';
-  pen.textBaseline = 'middle';
-  for (const m of all) {
-    const [px, py, angle] = place.get(m.id);
-    pen.fillStyle = color(m.state);
-    pen.beginPath();
-    pen.arc(px, py, m.id === chosen ? dot + 2 : dot, 0, 7);
-    pen.fill();
-    if (!few) continue;
-    const side = Math.cos(angle);
-    pen.fillStyle = color(m.state === 'alive' ? 'text' : m.state);
-    pen.textAlign = Math.abs(side) < 0.2 ? 'center' : side > 0 ? 'left' : 'right';
-    const name = m.name.length > 12 ? m.name.slice(0, 11) + '\u2026' : m.name;
-    pen.fillText(name, px + (dot + 7) * side, py + (dot + 10) * Math.sin(angle));
-  }
-  $('order').textContent = lines.length > 1 ? '' : 'one member alone probes no other';
-});
-$('ring').onclick = e => {
-  let best = 18,
-    id = '';
-  for (const [member, [px, py]] of $('ring').places || []) {
-    const away = Math.hypot(px - e.offsetX, py - e.offsetY);
-    if (away < best) {
-      best = away;
-      id = member;
-    }
-  }
-  choose(id);
-};
-
-// ---- Charts ----
-const rate = name =>
-  samples
-    .slice(1)
-    .map((s, i) => (Math.max(0, s[name] - samples[i][name]) * 1000) / Math.max(1, s.time_ms - samples[i].time_ms));
-const mean = () =>
-  samples.slice(1).map((s, i) => {
-    const count = s.round_trips - samples[i].round_trips;
-    return count > 0 ? (s.round_trips_us - samples[i].round_trips_us) / count : NaN;
-  });
-const svgMake = (tag, attributes) => {
-  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-  return made;
-};
-/** One line for each entry of `lines`, the newest value on the right. */
-function chart(title, lines, write) {
-  const box = make('div', '', 'chart');
-  const legend = make('div', '', 'legend');
-  const values = lines[0].values;
-  const steps = Math.max(24, values.length - 1);
-  const most = Math.max(1e-9, ...lines.flatMap(l => l.values.filter(v => !isNaN(v))));
-  const x = i => 720 - ((values.length - 1 - i) * 720) / steps;
-  const y = v => (57 - (53 * v) / most).toFixed(1);
-  const svg = svgMake('svg', { viewBox: '0 0 720 60', preserveAspectRatio: 'none' });
-  legend.append(make('strong', title));
-  for (const line of lines) {
-    const label = make('span', line.name);
-    const mark = make('i');
-    mark.style.background = color(line.color);
-    label.prepend(mark);
-    legend.append(label);
-    const points = line.values.map((v, i) => [x(i), v]).filter(p => !isNaN(p[1]));
-    if (!points.length) continue;
-    const path = 'M' + points.map(([at, v]) => at.toFixed(1) + ' ' + y(v)).join('L');
-    const first = points[0][0].toFixed(1);
-    svg.append(
-      svgMake('path', { d: `${path}V58H${first}z`, fill: color(line.color), 'fill-opacity': 0.09 }),
-      svgMake('path', { d: path, class: 'line', stroke: color(line.color) }),
-    );
-  }
-  const now = make('span', '', 'now');
-  const latest = values.filter(v => !isNaN(v)).at(-1);
-  const show = text => (now.textContent = text);
-  const usual = latest === undefined ? '' : `${write(latest)}, at most ${write(most)}`;
-  show(usual);
-  svg.onpointermove = e => {
-    const at = Math.round(values.length - 1 - (1 - e.offsetX / svg.clientWidth) * steps);
-    if (!(at >= 0)) return show(usual);
-    const when = new Date(samples[at + samples.length - values.length].time_ms).toLocaleTimeString([], clock);
-    show(when + ': ' + lines.map(l => (isNaN(l.values[at]) ? '\u2013' : write(l.values[at]))).join(' / '));
-  };
-  svg.onpointerleave = () => show(usual);
-  legend.append(now);
-  box.append(legend, svg);
-  return box;
-}
-const drawCharts = soon(() => {
-  const trips = mean(),
-    sent = rate('bytes_sent');
-  $('charts').replaceChildren(
-    chart(
-      'Members',
-      states.slice(0, 3).map(s => ({ name: s, color: s, values: samples.map(x => x[s]) })),
-      v => Math.round(v),
-    ),
-    chart(
-      'Traffic',
-      [
-        { name: 'sent', color: 'sent', values: sent },
-        { name: 'received', color: 'received', values: rate('bytes_received') },
-      ],
-      bytes,
-    ),
-    chart('Round trip', [{ name: 'mean', color: 'accent', values: trips }], v => trip(Math.round(v))),
-  );
-  $('traffic').textContent = sent.length ? bytes(sent.at(-1)) : '\u2013';
-  const latest = trips.filter(v => !isNaN(v)).at(-1);
-  $('trip').textContent = trip(latest === undefined ? undefined : Math.round(latest));
-});
 
 // ---- Events ----
-const shade = {
-  up: 'alive',
-  refuted: 'alive',
-  joined: 'alive',
-  suspected: 'suspect',
-  dead: 'dead',
-  left: 'left',
-  removed: 'left',
-  'join-failed': 'suspect',
-  refused: 'suspect',
-  conflict: 'dead',
-  isolated: 'dead',
-  warning: 'suspect',
-  error: 'dead',
-};
-function note(time, kind, what) {
-  events.unshift({ time: new Date(time).toLocaleTimeString([], clock), kind, what });
-  events.length = Math.min(events.length, 500);
-  if (![...$('kind').options].some(o => o.value === kind)) $('kind').add(new Option(kind, kind));
+const events = [];
+const routine = ['discovery-started', 'discovery-found', 'peer-found', 'peer-named', 'peers-recalled', 'listening',
+  'announced', 'address-observed'];
+const ofMembers = ['up', 'suspected', 'refuted', 'dead', 'left', 'removed'];
+const shades = new Map(Object.entries({
+  alive: ['up', 'refuted', 'joined', 'cluster-merged'],
+  suspect: ['suspected', 'self-refuted', 'join-failed', 'discovery-failed', 'refused', 'datagrams-blocked',
+    'unreachable-address', 'lagged', 'warning'],
+  dead: ['dead', 'conflict', 'isolated', 'error'],
+  left: ['left', 'removed'],
+}).flatMap(([shade, kinds]) => kinds.map(kind => [kind, shade])));
+/** Returns false for an event that the page does not list. */
+function noteEvent(what) {
+  const { time, event: kind, name } = what;
+  if (routine.includes(kind) || what.key?.startsWith('peerkit/health/')) return false;
+  if (kind === 'updated') {
+    for (const text of what.changes ?? []) note({ time, kind, text });
+    return true;
+  }
+  if (kind === 'joined' || kind === 'isolated') {
+    note({ time, kind, text: kind === 'joined' ? 'this node has reached other members' : 'no other member is alive' });
+    return true;
+  }
+  const text = kind.endsWith('-failed') && what.error
+    ? [what.endpoint, what.error.replace(/^\w+: /, '')].filter(Boolean).join(': ')
+    : what.text.replace(/^\S+\s*/, '').replace(/ \[[0-9a-f]{16}\]/, '');
+  const ofMember = ofMembers.includes(kind);
+  note({ time, kind, text, name: ofMember && name, folds: !ofMember });
+  return !kind.startsWith('entry-');
+}
+/** An event that `folds` replaces an earlier one with the same text, and counts it. */
+function note(event) {
+  const at = event.folds ? events.findIndex(e => e.kind === event.kind && e.text === event.text) : -1;
+  const before = at < 0 ? null : events.splice(at, 1)[0], time = Date.parse(event.time);
+  events.unshift({ ...event, time, first: before?.first ?? time, times: (before?.times ?? 0) + 1 });
+  events.length = Math.min(events.length, 1000);
+  if (![...$('kind').options].some(o => o.value === event.kind)) $('kind').add(new Option(event.kind, event.kind));
   showLog();
 }
+/** Makes one line of five or more members that had the same event within ten seconds. */
+function withoutBursts(all) {
+  const groups = [];
+  const open = new Map();
+  for (const e of all) {
+    const group = e.name && open.get(e.kind);
+    if (group && group[0].time - e.time < 10000) group.push(e);
+    else groups.push(e.name ? open.set(e.kind, [e]).get(e.kind) : [e]);
+  }
+  const replaced = new Map();
+  for (const group of groups) {
+    const names = [...new Set(group.map(e => e.name))].sort(compare);
+    if (names.length < 5) continue;
+    for (const e of group) replaced.set(e, e === group[0] ? { ...e, text: listed(names, 'more members') } : []);
+  }
+  return all.flatMap(e => replaced.get(e) ?? e);
+}
 const showLog = soon(() => {
-  const kind = $('kind').value,
-    words = $('grep').value.toLowerCase();
-  const shown = events
-    .filter(e => (!kind || e.kind === kind) && (e.kind + ' ' + e.what).toLowerCase().includes(words))
-    .slice(0, 200);
-  $('log').replaceChildren(
-    ...shown.map(e => {
-      const line = make('li');
-      line.append(make('time', e.time), make('b', e.kind, shade[e.kind] || ''), make('span', e.what));
-      return line;
-    }),
-  );
+  const kind = $('kind').value, words = $('grep').value.toLowerCase();
+  const matching = events.filter(e => (!kind || e.kind === kind) &&
+    `${e.kind} ${e.text}`.toLowerCase().includes(words));
+  const shown = (kind || words ? matching : withoutBursts(matching)).slice(0, 200);
+  fill($('log'), shown, () => shown.map(e => {
+    const line = make('li'), text = make('span', e.text);
+    if (e.times > 1) text.append(make('small', ` (${e.times} times since ${moment(e.first)})`));
+    line.append(make('time', moment(e.time)), make('b', e.kind, shades.get(e.kind)), text);
+    return line;
+  }));
   $('quiet').hidden = shown.length > 0;
+  write($('quiet'), events.length ? 'No event matches.' : 'No events yet.');
 });
 $('kind').onchange = $('grep').oninput = showLog;
 
 // ---- Discovery ----
+const sources = candidate => candidate.sources.replaceAll('+', ', ');
 const outcomes = {
-  answered: ['answered', 'alive'],
-  called: ['no answer yet', 'suspect'],
   refused: ['failed', 'dead'],
-  untried: ['not called', 'left'],
+  called: ['no answer yet', 'suspect'],
+  untried: ['not contacted', 'left'],
+  answered: ['answered', 'alive'],
 };
-function showFound(all) {
-  $('candidates').textContent = all.length ? all.length + (all.length === 1 ? ' address' : ' addresses') : '';
-  const known = new Map([...members.values()].map(m => [m.endpoint, m]));
-  const lines = all.slice(0, 300).map(c => {
-    const member = known.get(c.addresses[0]);
-    const line = make('li', member?.name || c.name);
-    const [what, shade] = member ? [member.state, member.state] : outcomes[c.last];
-    line.prepend(make('span', what, 'state ' + shade));
-    line.append(
-      make('small', [c.addresses.join(', '), sources(c), member ? '' : c.why].filter(Boolean).join(' \u00b7 ')),
-    );
+/** Lists only the addresses at which there is no member; the table shows the others. */
+function showFound() {
+  const known = new Set([...members.values()].flatMap(m => [m.id, ...m.addresses]));
+  const isMember = c => [c.id, ...c.addresses].some(one => known.has(one));
+  const rank = c => Object.keys(outcomes).indexOf(c.last);
+  const others = node.candidates.filter(c => !isMember(c)).sort((a, b) => rank(a) - rank(b)).slice(0, 100);
+  const found = [...groupBy(node.candidates.filter(isMember).flatMap(c => c.sources.split('+')), name => name)];
+  const lines = [
+    ...others.map(c => [c.name || c.addresses[0], ...(outcomes[c.last] ?? [c.last, 'left']),
+      [c.addresses.filter(a => a !== c.name).join(', '), sources(c), c.why].filter(Boolean).join(' \u00b7 ')]),
+    ...found.map(([name, all]) => [name, count(all.length, 'member'), '', '']),
+  ];
+  fill($('found'), lines, () => lines.map(([name, word, shade, more]) => {
+    const line = make('li', name);
+    line.append(make('span', word, shade ? 'state ' + shade : 'dim'), make('small', more));
     return line;
-  });
-  $('found').replaceChildren(...(lines.length ? lines : [make('li', 'No strategy has found a peer.', 'dim')]));
+  }));
+  $('none-found').hidden = lines.length > 0;
 }
+)page";
 
-get('history')
-  .then(all => {
-    samples.push(...all.samples);
-    drawCharts();
-  })
-  .catch(() => {});
+/// The ring and the charts. This part also starts the page.
+inline constexpr std::string_view script_drawing = R"page(
+const shape = (tag, attributes, text = '') => {
+  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
+  made.textContent = text;
+  return made;
+};
+const point = (x, y) => x.toFixed(1) + ' ' + y.toFixed(1);
+const short = (text, most) => (text.length > most ? text.slice(0, most - 1) + '\u2026' : text);
+
+// ---- The ring ----
+const groupedFrom = 30, mostGroups = 16;
+let places = new Map(), wantedLabel = null;
+/** Offers the labels that divide the members into a few groups, and returns the chosen one. */
+function groupLabel(all) {
+  const usual = ['zone', 'region', 'datacenter', 'dc', 'site', 'rack'];
+  const rank = key => (usual.includes(key) ? usual.indexOf(key) : usual.length);
+  const keys = [...groupBy(all.flatMap(m => Object.keys(m.labels)), key => key).keys()].filter(key => {
+    const values = new Set(all.map(m => labelOf(m, key))).size;
+    return values > 1 && values <= mostGroups;
+  }).sort((a, b) => rank(a) - rank(b) || compare(a, b));
+  fill($('group'), keys, () => [...keys.map(key => new Option(key, key)), new Option('nothing', '')]);
+  $('grouping').hidden = !keys.length;
+  const key = wantedLabel === '' || keys.includes(wantedLabel) ? wantedLabel : keys[0] ?? '';
+  if ($('group').value !== key) $('group').value = key;
+  return key;
+}
+const drawRing = soon(() => {
+  const all = [...members.values()], few = all.length < groupedFrom;
+  const { width, height } = $('ring').getBoundingClientRect(), x = width / 2, y = height / 2;
+  if (!width) return;
+  const key = groupLabel(few ? [] : all);
+  const groups = [...groupBy(all, m => (key ? labelOf(m, key) ?? '' : ''))].sort((a, b) => compare(a[0], b[0]));
+  const radius = Math.max(40, Math.min(x - (few || key ? 88 : 16), y - (key ? 46 : 32)));
+  const at = (angle, r) => [x + r * Math.sin(angle), y - r * Math.cos(angle)];
+  // Many members stand in several lanes, so that each dot stays large enough to see.
+  const lanes = Math.ceil(Math.sqrt(all.length / 60)), gap = key ? 0.14 : 0;
+  const step = (2 * Math.PI - gap * groups.length) / groups.reduce((n, g) => n + Math.ceil(g[1].length / lanes), 0);
+  const pitch = Math.min(16, (step * radius) / (1 + step * (lanes - 1))), dot = Math.max(0.8, pitch * 0.39);
+  const texts = [], caption = (angle, r, lines) => {
+    const side = Math.sin(angle), [tx, ty] = at(angle, r);
+    const anchor = Math.abs(side) < 0.1 ? 'middle' : side > 0 ? 'start' : 'end';
+    const room = anchor === 'middle' ? 20 : Math.max(6, Math.floor((x - Math.abs(tx - x)) / 7.2));
+    const top = ty + 4 - 4 * Math.cos(angle) - 7.5 * (lines.length - 1) * (1 + Math.cos(angle));
+    lines.forEach(([text, name], i) => texts.push(
+      shape('text', { x: tx, y: top + 15 * i, 'text-anchor': anchor, class: name }, short(text, Math.min(room, 20)))));
+  };
+  places = new Map();
+  let angle = few ? -step / 2 : gap / 2;
+  for (const [value, group] of groups) {
+    const size = Math.ceil(group.length / lanes) * step, alive = group.filter(m => m.state === 'alive').length;
+    group.forEach((m, i) => {
+      const own = angle + (Math.floor(i / lanes) + 0.5) * step;
+      places.set(m.id, at(own, radius - (i % lanes) * pitch));
+      if (few) caption(own, radius + 14, [[m.name, m.state === 'alive' ? 'plain' : m.state]]);
+    });
+    if (key)
+      caption(angle + size / 2, radius + 14, [
+        [value ? `${key}=${value}` : 'no ' + key, 'plain strong'],
+        [`${alive} of ${group.length}`, group.some(m => m.state === 'dead') ? 'dead' : 'dim'],
+      ]);
+    angle += size + gap;
+  }
+  const ring = order.filter(id => places.has(id)), paths = { probe: '', near: '' };
+  ring.forEach((id, i) => {
+    const to = ring[(i + 1) % ring.length], near = id === chosen || to === chosen;
+    if (id === to || !(few || near)) return;
+    const [ax, ay] = places.get(id), [bx, by] = places.get(to);
+    const mx = 0.39 * (ax + bx) + 0.22 * x, my = 0.39 * (ay + by) + 0.22 * y, way = Math.atan2(by - my, bx - mx);
+    const back = (r, turn = 0) => point(bx - r * Math.cos(way + turn), by - r * Math.sin(way + turn));
+    paths[near ? 'near' : 'probe'] += `M${point(ax, ay)}Q${point(mx, my)} ${back(dot + 3)}` +
+      `M${back(dot + 10, 0.2)}L${back(dot + 3)}L${back(dot + 10, -0.2)}`;
+  });
+  // Dead members are crosses, so that their state does not depend on colour.
+  const marks = states.map(state => {
+    const r = dot * 0.75, cross = state === 'dead';
+    const d = inState(state).map(m => places.get(m.id)).map(([px, py]) => cross
+      ? `M${point(px - r, py - r)}l${point(2 * r, 2 * r)}m${point(-2 * r, 0)}l${point(2 * r, -2 * r)}`
+      : `M${point(px, py)}h0`).join('');
+    return shape('path', { d, class: 'mark ' + state, 'stroke-width': cross ? Math.max(1, dot / 2) : 2 * dot });
+  });
+  if (places.has(chosen)) {
+    const [cx, cy] = places.get(chosen);
+    marks.push(shape('circle', { cx, cy, r: dot + 3, class: 'near' }));
+  }
+  const middle = (dy, name, text) => texts.push(shape('text', { x, y: y + dy, class: 'middle ' + name }, text));
+  if (!few) {
+    middle(0, 'plain large', `${inState('alive').length} of ${all.length}`);
+    middle(20, 'dim', link.lost ? 'were alive' : 'alive');
+  } else if (ring.length < 2) middle(0, 'dim', 'No other member to probe');
+  $('ring').replaceChildren(shape('circle', { cx: x, cy: y, r: few ? radius : 0, class: 'grid' }),
+    ...Object.entries(paths).map(([name, d]) => shape('path', { d, class: name })), ...marks, ...texts);
+  write($('ring-note'), few && ring.length > 1 ? 'an arrow points to the probed member' : '');
+});
+const memberAt = e => {
+  const box = $('ring').getBoundingClientRect();
+  let best = 16, id = '';
+  for (const [member, [px, py]] of places) {
+    const away = Math.hypot(box.left + px - e.clientX, box.top + py - e.clientY);
+    if (away < best) [best, id] = [away, member];
+  }
+  return id;
+};
+$('ring').onclick = e => choose(memberAt(e));
+$('ring').onpointermove = e => {
+  const m = members.get(memberAt(e));
+  $('ring').parentNode.title = m ? `${m.name}: ${stateWord(m)}` : '';
+  $('ring').style.cursor = m ? 'pointer' : '';
+};
+$('group').onchange = () => {
+  wantedLabel = $('group').value;
+  drawRing();
+};
+
+// ---- Charts ----
+/** Samples come every five seconds. A longer gap means that the node hung or was restarted. */
+const continues = i => i > 0 && samples[i].time_ms - samples[i - 1].time_ms < 15000;
+const growth = (i, name) => {
+  const grown = continues(i) ? samples[i][name] - samples[i - 1][name] : NaN;
+  return grown >= 0 ? grown : NaN;
+};
+const rate = name => i => (1000 * growth(i, name)) / growth(i, 'time_ms');
+const charts = [
+  { title: 'Members', unit: String, lines: states.slice(0, 3).map(state => [state, state, i => samples[i][state]]) },
+  { title: 'Traffic', unit: bytes,
+    lines: [['sent', 'sent', rate('bytes_sent')], ['received', 'received', rate('bytes_received')]] },
+  { title: 'Round trip', unit: trip,
+    lines: [['mean', 'accent', i => growth(i, 'round_trips_us') / growth(i, 'round_trips')]] },
+];
+for (const chart of charts) {
+  const box = make('div', '', 'chart'), legend = make('div', '', 'legend');
+  chart.values = chart.lines.map(() => make('b'));
+  chart.when = make('span', '', 'when');
+  chart.svg = shape('svg', { role: 'img' });
+  legend.append(make('h3', chart.title), ...chart.lines.map(([name, shade], i) => {
+    const label = make('span');
+    label.append(make('i', '', shade), name + ' ', chart.values[i]);
+    return label;
+  }), chart.when);
+  box.append(legend, chart.svg);
+  $('charts').append(box);
+  chart.svg.onpointermove = e => pointAt(chart.timeAt?.(e.clientX - chart.svg.getBoundingClientRect().left));
+  chart.svg.onpointerleave = () => pointAt();
+}
+let pointed;
+function pointAt(time) {
+  pointed = time;
+  drawCharts();
+}
+function drawChart(chart, from, to, shown) {
+  const { width, height } = chart.svg.getBoundingClientRect(), left = 64, right = width - 8, bottom = height - 20;
+  if (!width) return;
+  const series = chart.lines.map(line => samples.map((_, i) => line[2](i)));
+  const most = Math.max(1, ...series.flat().filter(Number.isFinite)), power = 10 ** Math.floor(Math.log10(most / 2));
+  const half = Math.ceil([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find(n => 2 * n * power >= most) * power);
+  const x = time => left + ((right - left) * (time - from)) / (to - from);
+  const y = value => bottom - ((bottom - 8) * value) / (2 * half);
+  chart.timeAt = px => from + ((px - left) * (to - from)) / (right - left);
+  const parts = [], empty = !series.flat().some(Number.isFinite);
+  for (const value of [0, half, 2 * half]) {
+    parts.push(shape('path', { d: `M${point(left, y(value))}H${right}`, class: 'grid' }));
+    if (!empty) parts.push(shape('text', { x: left - 8, y: y(value) + 4, class: 'value' },
+      value ? chart.unit(value) : '0'));
+  }
+  const every = 1000 * ([15, 30, 60, 120, 300, 600, 900, 1800, 3600].find(s => x(from + 1000 * s) - left >= 76) ??
+    Math.ceil((to - from) / 7200000) * 3600);
+  for (let time = Math.ceil(from / every) * every; time <= to; time += every) {
+    parts.push(shape('path', { d: `M${point(x(time), 8)}V${bottom + 4}`, class: 'grid' }));
+    const label = clock(time).slice(0, every < 60000 ? 8 : 5);
+    if (x(time) < width - 26) parts.push(shape('text', { x: x(time), y: height - 3, class: 'time' }, label));
+  }
+  // The first line is drawn last, so that it is on top.
+  chart.lines.map(([, shade], n) => {
+    const runs = [];
+    series[n].forEach((value, i) => {
+      if (!Number.isFinite(value)) return;
+      if (!continues(i) || !Number.isFinite(series[n][i - 1])) runs.push([]);
+      runs.at(-1).push([x(samples[i].time_ms), y(value)]);
+    });
+    const line = run => 'M' + run.map(p => point(...p)).join('L') + 'h0';
+    const value = series[n][shown];
+    write(chart.values[n], Number.isFinite(value) ? chart.unit(value) : '\u2013');
+    if (n > 0 && !series[n].some(v => v > 0)) return [];
+    return [
+      shape('path', { d: runs.map(run => `${line(run)}V${bottom}H${run[0][0]}z`).join(''), class: 'area ' + shade }),
+      shape('path', { d: runs.map(line).join(''), class: 'line ' + shade }),
+    ];
+  }).reverse().forEach(paths => parts.push(...paths));
+  if (empty) parts.push(shape('text', { x: (left + right) / 2, y: y(half) - 6, class: 'time' }, 'No data yet'));
+  if (pointed) parts.push(shape('path', { d: `M${point(x(samples[shown].time_ms), 8)}V${bottom}`, class: 'near' }));
+  write(chart.when, 'at ' + moment(samples[shown].time_ms));
+  chart.svg.setAttribute('aria-label', `${chart.title} from ${clock(from)} to ${clock(to)}` +
+    (empty ? ': no data' : `: at most ${chart.unit(most)}`));
+  chart.svg.replaceChildren(...parts);
+}
+const drawCharts = soon(() => {
+  if (!link.history || !samples.length) return;
+  const to = samples.at(-1).time_ms;
+  samples = samples.filter(s => s.time_ms >= to - 3600000);
+  const from = Math.min(samples[0].time_ms, to - 60000), away = i => Math.abs(samples[i].time_ms - (pointed ?? to));
+  const shown = samples.reduce((best, _, i) => (away(i) < away(best) ? i : best), 0);
+  write($('h-charts'), 'The last ' + (to - from > 3540000 ? 'hour' : to - from < 120000 ? 'minute' : span(to - from)));
+  for (const chart of charts) drawChart(chart, from, to, shown);
+});
+
+// ---- Start ----
 follow();
+watch();
+setInterval(watch, 250);
 setInterval(() => {
-  if (live && !document.hidden) refresh();
-}, 10000);
-setInterval(() => {
-  if (live && !document.hidden && members.size <= 200) loadOrder().catch(() => {});
-}, 2000);
-setInterval(() => {
-  if (!document.hidden)
-    for (const row of $('members').children)
-      row.children[2].textContent = span(Date.now() - members.get(row.dataset.id)?.since);
+  showSummary();
+  if (!document.hidden) for (const [id, row] of rows) write(row.cells[2], age(members.get(id)?.since ?? Date.now()));
 }, 1000);
-addEventListener('resize', drawRing);
-matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
-  colors.clear();
+document.onvisibilitychange = watch;
+new ResizeObserver(() => {
   drawRing();
   drawCharts();
-});
+}).observe($('cluster'));
 )page";
 
 } // namespace net::page
