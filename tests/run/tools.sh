@@ -6,7 +6,7 @@ install_tools() {
         g++ clang-14 libclang-rt-14-dev cmake ninja-build ccache pkg-config git python3 python3-venv
         libasio-dev libsodium-dev libsimdjson-dev libc-ares-dev liblz4-dev libexpected-dev doctest-dev
         libssl-dev libsqlite3-dev iproute2 util-linux nftables python3-jsonschema python3-yaml doxygen
-        dpkg-dev file man-db procps
+        dpkg-dev file man-db procps bind9-dnsutils
     )
     # Servers and a browser that the integration tests start and stop. Elsewhere than on a build server, installing them
     # would leave servers running: machines that have them run those tests, others skip them.
