@@ -27,7 +27,7 @@ void write_again(message const& m, wire::packet_writer& out) {
     case message_type::proof_for: return require(out.proof_for(m.record));
     case message_type::announce: return require(out.announce(m.record));
     case message_type::suspect:
-    case message_type::dead: return require(out.accuse(m.type, m.subject, m.incarnation, m.accuser_list()));
+    case message_type::dead: return require(out.accuse(m.type, m.subject, m.incarnation, m.accuser_list(), m.flags));
     case message_type::want: return require(out.want(m.subject, m.incarnation));
     case message_type::hello: return require(out.hello(m.nonce, m.incarnation, m.epoch));
     case message_type::check: return require(out.check(m.nonce, m.subject, m.incarnation));

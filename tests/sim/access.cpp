@@ -176,7 +176,7 @@ TEST_CASE("a member that one other bans stays with the rest, and no member is de
     CHECK(world.node(0).alive_count() == 11);
 }
 
-TEST_CASE("a crashed member that is forced to leave is dead for all within seconds, and a live one stays") {
+TEST_CASE("a crashed member that is forced to leave has left for all within seconds, and a live one stays") {
     default_nodes const nodes;
     default_world world{peerkit::sim::options_for(nodes, 73), nodes};
     world.spawn_many(12);
@@ -186,13 +186,26 @@ TEST_CASE("a crashed member that is forced to leave is dead for all within secon
         REQUIRE(
             world.call(0, [&](auto& node, auto now, auto& out) { CHECK(node.force_leave(world.id_of(i), now, out)); }));
     };
+    auto const has_left_for_all = [&] {
+        for (node_index i = 0; i < 12; ++i) {
+            if (i != removed && !world.sees(i, removed, member_state::left)) return false;
+        }
+        return true;
+    };
+    SUBCASE("dead for an hour") {
+        world.crash(removed);
+        world.run_for(1h);
+        REQUIRE(world.sees(1, removed, member_state::dead));
+        force_leave(removed);
+        CHECK(world.run_until(has_left_for_all, 5s));
+    }
     SUBCASE("crashed") {
         world.crash(removed);
         force_leave(removed);
-        CHECK(world.sees(0, removed, member_state::dead));
-        auto const took = world.run_until([&] { return world.gone(removed); }, 60s);
+        CHECK(world.sees(0, removed, member_state::left));
+        auto const took = world.run_until(has_left_for_all, 60s);
         REQUIRE(took);
-        MESSAGE("dead for all after " << peerkit::sim::trace::seconds(*took) << " s");
+        MESSAGE("left for all after " << peerkit::sim::trace::seconds(*took) << " s");
         CHECK(*took < 5s);
     }
     SUBCASE("alive") {

@@ -195,8 +195,9 @@ public:
     /// @par Errors
     /// `core_error::not_found` if it is not banned
     [[nodiscard]] PEERKIT_DECL result<void> unban(node_id const& id, time_point now, outbox& out);
-    /// Declares a member dead, here and at the other members, without waiting for the failure detector. Use it for a
-    /// member that does not run any more. One that is alive refutes that and stays.
+    /// Gives a member that will not come back the state `left`, here and at the other members. If it was alive or
+    /// suspected, the event is `member_dead`; a dead member changes without an event. A member that still runs refutes
+    /// this and stays.
     /// @par Errors
     /// `not_running`, `unknown_subject`, `contact_error::is_this_node`
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, outbox& out);
@@ -324,7 +325,7 @@ public:
     /// Returns the number of members that are alive or suspected, this node included.
     [[nodiscard]] std::size_t alive_count() const noexcept { return table_.reachable(); }
     /// Returns the number of members in one state, this node included.
-    [[nodiscard]] std::size_t count(member_state state) const noexcept { return table_.count(state); }
+    [[nodiscard]] PEERKIT_DECL std::size_t count(member_state state) const noexcept;
     /// Returns the number of all known members, those that died or left included. `tunables::max_members` limits it.
     [[nodiscard]] std::size_t known_count() const noexcept { return table_.size(); }
     /// Calls `f(member_view)` for all known members, those that died or left included, in no particular order.
@@ -457,6 +458,7 @@ private:
     PEERKIT_DECL void replace(slot at, wire::record_view const& record);
     PEERKIT_DECL void renew(slot at, wire::record_view const& record, origin const& from);
     PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
+    PEERKIT_DECL void force_out(slot at);
     PEERKIT_DECL void forget(slot at, cause why);
     PEERKIT_DECL void drop(slot at, cause why, short_id by);
     /// Another living member with the name in a record; none where names may repeat.

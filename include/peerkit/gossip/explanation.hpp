@@ -73,6 +73,8 @@ struct explanation {
     std::vector<ip_endpoint> ruled_out{}; ///< addresses that the host does not let this node contact
     std::vector<change> changes{};        ///< latest changes, the oldest first; older ones are forgotten
     time_point asked{};
+    bool forced_out = false; ///< it is `left` because of `force_leave`
+    bool revoked = false;    ///< it is `left` because its identity was revoked
 
     /// Returns the latest `member_up` in `changes`, which shows how this node learnt of the member. Null if it is not
     /// there any more. Points into `changes`.
@@ -89,7 +91,7 @@ namespace detail {
 
 /// Returns an explanation as several lines of text, each with a line feed at its end:
 /// @code{.txt}
-/// db2 (29acbae141bccaf0) is suspect for 3.2 s, incarnation 1700000000000017
+/// db2 (29acbae141bccaf0) has been suspect for 3.2 s, incarnation 1700000000000017
 ///   accused by 2 of 3: db1 (03a1...), db7 (9c44...); 4.1 s left to refute
 ///   last heard 6.0 s ago; round trip 1.2 ms, varying by 0.3 ms
 ///   reached at 10.0.0.2:9000 (heard there); then 192.0.2.2:9000
@@ -136,9 +138,17 @@ PEERKIT_INLINE std::string text_of(explanation::witness const& who) {
 #ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE std::string to_text(explanation const& e) {
     using detail::short_duration;
-    std::string text = e.name + " (" + to_string(e.id.short_id()) + ") is " +
-                       std::string{membership::to_string(e.state)} + " for " + short_duration(e.in_state) +
-                       ", incarnation " + std::to_string(e.incarnation);
+    std::string const age = short_duration(e.in_state);
+    std::string text = e.name + " (" + to_string(e.id.short_id()) + ") ";
+    if (e.revoked)
+        text += "was revoked " + age + " ago, so no member admits this identity again";
+    else if (e.forced_out)
+        text += "was forced to leave; it has been gone for " + age;
+    else if (e.state == membership::member_state::left)
+        text += "left " + age + " ago";
+    else
+        text += "has been " + std::string{membership::to_string(e.state)} + " for " + age;
+    if (!e.revoked) text += ", incarnation " + std::to_string(e.incarnation);
     if (e.is_self) text += ", this node itself";
     if (!e.reported && !e.is_self) text += ", known by hearsay only";
     text += '\n';

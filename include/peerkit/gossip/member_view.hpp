@@ -47,7 +47,11 @@ public:
     /// Returns the first 64 bits of the id, which events and log lines use.
     [[nodiscard]] peerkit::short_id short_id() const noexcept { return row_->key; }
     /// Returns whether the member is alive, suspected or dead, or has left.
-    [[nodiscard]] membership::member_state state() const noexcept { return row_->state; }
+    [[nodiscard]] membership::member_state state() const noexcept {
+        return forced_out() ? membership::member_state::left : row_->state;
+    }
+    /// Returns true if the state is `left` because of `force_leave`, not because of a leave message.
+    [[nodiscard]] bool forced_out() const noexcept { return row_->forced_out(); }
     /// Returns a number that rises with every announcement of the member.
     [[nodiscard]] std::uint64_t incarnation() const noexcept { return row_->incarnation(); }
     /// Returns when the member entered its state, on the clock of this node.

@@ -17,7 +17,7 @@ enum class member_state : std::uint8_t {
     alive = 0,   ///< it answers, or another member has announced it
     suspect = 1, ///< it did not answer; it becomes `dead` unless it refutes that in time
     dead = 2,    ///< it did not refute the suspicion in time
-    left = 3,    ///< it has announced that it leaves
+    left = 3,    ///< it has announced that it leaves, or was forced to leave
 };
 
 /// Returns "alive", "suspect", "dead" or "left".

@@ -409,10 +409,12 @@ private:
         std::uint64_t const incarnation = m.incarnation();
         if (m.is_self()) violate(i, property::alive_to_itself, "takes another member for itself" + about(s));
         minted_incarnations const& minted = residents_[s].minted;
+        bool has_left = m.state() == membership::member_state::left;
+        if constexpr (requires { m.forced_out(); }) has_left = has_left && !m.forced_out();
         if (!minted.has(incarnation)) {
             violate(i, property::signed_by_subject,
                     "holds incarnation " + std::to_string(incarnation) + ", which was never signed" + about(s));
-        } else if (m.state() == membership::member_state::left && !minted.has_goodbye(incarnation)) {
+        } else if (has_left && !minted.has_goodbye(incarnation)) {
             violate(i, property::signed_by_subject, "holds a leave message that was never sent" + about(s));
         }
         if constexpr (requires { m.record().incarnation(); }) {

@@ -32,7 +32,7 @@ enum class message_type : std::uint8_t {
     indirect_ping = 4,   ///< nonce, subject: asks the receiver to ping that member for the sender
     announce = 5,        ///< the signed record of a member
     suspect = 6,         ///< subject, incarnation, accusers: the subject does not answer
-    dead = 7,            ///< subject, incarnation, accusers: the subject was declared dead
+    dead = 7,            ///< subject, incarnation, accusers, flags: the subject was declared dead
     want = 8,            ///< subject, known incarnation (0: none): asks for a newer record
     hello = 9,           ///< like `ping`, to an address whose node is not known yet
     check = 10,          ///< nonce, subject, incarnation: asks whether the receiver can reach that member
@@ -66,6 +66,11 @@ inline constexpr std::uint8_t join = 1;  ///< the sender is joining
 inline constexpr std::uint8_t reply = 2; ///< this is the answer of the side that accepted the stream
 } // namespace exchange_flags
 
+/// Flags of a `dead` message.
+namespace dead_flags {
+inline constexpr std::uint8_t forced_out = 1; ///< an operator has declared that the subject will not come back
+} // namespace dead_flags
+
 /// The purpose of a packet that begins with a `digest` message.
 enum class digest_kind : std::uint8_t {
     ask = 0,    ///< asks the receiver to compare its members and to answer
@@ -86,7 +91,7 @@ struct digest_head {
 struct message {
     message_type type{};
     std::uint8_t accuser_count = 0; ///< how many `accusers` are valid
-    std::uint8_t flags = 0;         ///< of `exchange_begin`
+    std::uint8_t flags = 0;         ///< of `exchange_begin` and `dead`
     std::uint32_t count = 0;        ///< of `exchange_end`
     std::uint32_t epoch = 0;        ///< number of the order in which members watch each other
     std::uint64_t nonce = 0;        ///< connects answers with questions
@@ -316,6 +321,8 @@ private:
         case dead:
             next(out.subject, out.incarnation, out.accuser_count);
             for (std::size_t i = 0; i < out.accuser_count && i < limits::accusers; ++i) next(out.accusers[i]);
+            if (type == dead && next.at < body + size)
+                out.flags = std::to_integer<std::uint8_t>(*next.at & std::byte{dead_flags::forced_out});
             break;
         case exchange_begin:
             next(out.flags);
@@ -435,17 +442,19 @@ public:
                copy(message_type::announce, record);
     }
     /// Writes an accusation. `type` is `suspect` or `dead`. `accusers` has 1 to `limits::accusers` different short ids
-    /// in ascending order.
-    bool accuse(message_type type, short_id subject, std::uint64_t incarnation,
-                std::span<short_id const> accusers) noexcept {
-        if (type != message_type::suspect && type != message_type::dead) return false;
+    /// in ascending order. Only `dead` has `flags`; they take a byte unless they are 0.
+    bool accuse(message_type type, short_id subject, std::uint64_t incarnation, std::span<short_id const> accusers,
+                std::uint8_t flags = 0) noexcept {
+        if (type != message_type::dead && (type != message_type::suspect || flags != 0)) return false;
         if (accusers.empty() || accusers.size() > limits::accusers) return false;
         if (incarnation == 0 || incarnation >= limits::incarnation) return false;
         for (std::size_t i = 1; i < accusers.size(); ++i) {
             if (accusers[i - 1] >= accusers[i]) return false;
         }
-        std::byte* const body = open(type, detail::accusation_head + 8 * accusers.size());
+        std::size_t const flags_at = detail::accusation_head + 8 * accusers.size();
+        std::byte* const body = open(type, flags_at + (flags != 0 ? 1 : 0));
         if (body == nullptr) return false;
+        if (flags != 0) body[flags_at] = std::byte{flags};
         store_big(body, static_cast<std::uint64_t>(subject));
         store_big(body + 8, incarnation);
         body[detail::accusation_head - 1] = static_cast<std::byte>(accusers.size());

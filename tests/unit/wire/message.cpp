@@ -367,7 +367,7 @@ TEST_CASE("fields that a later version adds behind those of a message are not re
         grown.insert(grown.end(), head.begin(), head.end());
         store_big(grown.data() + grown.size() - 2, static_cast<std::uint16_t>(body.size() + more));
         grown.insert(grown.end(), body.begin(), body.end());
-        grown.insert(grown.end(), more, std::byte{0xff});
+        grown.insert(grown.end(), more, std::byte{0xfe}); // bit 0 after the accusers is `dead_flags::forced_out`
     }
     CHECK(grown.size() == packet.size() + 16 * 5);
     auto const before = read_all(packet), after = read_all(grown);
@@ -379,6 +379,21 @@ TEST_CASE("fields that a later version adds behind those of a message are not re
         CHECK(std::equal(a.accuser_list().begin(), a.accuser_list().end(), b.accuser_list().begin()));
         if (a.type != message_type::observed) CHECK(equal(a.record, b.record));
     }
+}
+
+TEST_CASE("only a death has flags, which take a byte after the accusers unless they are zero") {
+    std::array const by{short_id{9}};
+    std::array<std::byte, 128> room{};
+    wire::packet_writer out{room};
+    CHECK_FALSE(out.accuse(message_type::suspect, short_id{7}, 1, by, wire::dead_flags::forced_out));
+    REQUIRE(out.accuse(message_type::dead, short_id{7}, 1, by));
+    std::size_t const plain = out.written().size();
+    REQUIRE(out.accuse(message_type::dead, short_id{7}, 1, by, wire::dead_flags::forced_out));
+    CHECK(out.written().size() == 2 * plain + 1);
+    auto const read = read_all(out.written());
+    REQUIRE(read.size() == 2);
+    CHECK(read[0].flags == 0);
+    CHECK(read[1].flags == wire::dead_flags::forced_out);
 }
 
 TEST_CASE("flags that a later version adds to an exchange are not read") {

@@ -47,13 +47,24 @@ PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point
     if (id == id_) return fail(contact_error::is_this_node, 0, "force_leave");
     slot const at = table_.find(id.short_id());
     if (at == no_slot || table_[at].record().id() != id) return fail(gossip_error::unknown_subject, 0, "force_leave");
-    if (table_[at].state > member_state::suspect) return {};
+    if (table_[at].state == member_state::left) return {};
     enter(now, &out);
-    declare_dead(at, cause::requested, key_);
-    // The accusation goes to the member as well: if it is alive, it refutes at once.
-    call(way_to(at), at);
+    if (table_[at].state != member_state::dead) {
+        declare_dead(at, cause::requested, key_);
+        // The accusation goes to the member as well: if it is alive, it refutes immediately.
+        call(way_to(at), at);
+    }
+    force_out(at);
+    updates_.add(*this, at); // also if this node has never seen the member alive
     updates_.arm(*this);
     return {};
+}
+
+PEERKIT_DECL std::size_t engine_core::count(member_state state) const noexcept {
+    if (state < member_state::dead || table_.count(member_state::dead) == 0) return table_.count(state);
+    std::size_t forced = 0;
+    table_.for_each([&](slot, member const& row) { forced += row.forced_out() ? 1U : 0U; });
+    return state == member_state::dead ? table_.count(state) - forced : table_.count(state) + forced;
 }
 
 PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now, outbox& out) {

@@ -145,12 +145,14 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
     made.id = id;
     made.name = std::string{record.name()};
     made.is_self = at == self_;
-    made.state = row.state;
+    made.state = view(at, row).state();
+    made.forced_out = row.forced_out();
+    made.revoked = row.revoked();
     made.in_state = std::max(now - row.since, duration::zero());
     made.incarnation = record.incarnation();
     made.reported = row.reported;
     made.asked = now;
-    if (row.suspicion != member::no_suspicion) {
+    if (row.has_suspicion()) {
         membership::suspicion const& running = suspicions_[row.suspicion];
         for (short_id const accuser : running.names()) made.accusers.push_back(witness(accuser));
         made.left_to_refute = std::max(running.deadline - now, duration::zero());

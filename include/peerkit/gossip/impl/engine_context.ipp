@@ -417,7 +417,8 @@ PEERKIT_DECL bool engine_context::write_update(slot at, wire::packet_writer& pac
         return packet.accuse(wire::message_type::suspect, row.key, row.incarnation(),
                              suspicions_[row.suspicion].names());
     case member_state::dead:
-        return packet.accuse(wire::message_type::dead, row.key, row.incarnation(), std::span{&key_, 1});
+        return packet.accuse(wire::message_type::dead, row.key, row.incarnation(), std::span{&key_, 1},
+                             row.forced_out() ? wire::dead_flags::forced_out : 0);
     }
     return false;
 }
@@ -428,7 +429,8 @@ PEERKIT_DECL std::size_t engine_context::member_size(slot at) const noexcept {
     std::size_t const accusers = row.state == member_state::suspect ? suspicions_[row.suspicion].names().size()
                                  : row.state == member_state::dead  ? 1
                                                                     : 0;
-    return record + (accusers == 0 ? 0 : wire::message_head + wire::detail::accusation_head + 8 * accusers);
+    if (accusers == 0) return record;
+    return record + wire::message_head + wire::detail::accusation_head + 8 * accusers + (row.forced_out() ? 1 : 0);
 }
 
 PEERKIT_DECL duration engine_context::answer_time(slot at) const noexcept {

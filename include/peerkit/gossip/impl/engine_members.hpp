@@ -241,6 +241,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     member_state const before = row.state;
     if (from.as_dead && before >= member_state::dead) {
         // It came back and died again, and this node received neither.
+        row.suspicion = member::no_suspicion;
         replace(at, record);
         addresses_.learn(row);
         (void)places_.note(at, record);
@@ -319,8 +320,13 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
         answer.announce(at);
         return refuse(gossip_error::stale);
     }
-    if (row.state >= member_state::dead) return;
     bool const final = m.type == wire::message_type::dead;
+    bool const forced = m.flags == wire::dead_flags::forced_out;
+    if (row.state == member_state::dead && final && forced != row.forced_out()) {
+        // The sender may still have suspected the member when the flag arrived there.
+        return forced ? force_out(at) : answer.announce(at);
+    }
+    if (row.state >= member_state::dead) return;
     if (traits_.detector.bury == burying::after_a_look) {
         // The last pings give the member its chance to refute, wherever the news comes from.
         suspect(at, accusers, cause::accused);
@@ -329,9 +335,17 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
     }
     // Merged from a state exchange, "dead" may be old news of a partition: the subject gets its chance to refute.
     if (final && !from.in_exchange) {
-        return declare_dead(at, cause::declared_by_other, accusers.front());
+        declare_dead(at, cause::declared_by_other, accusers.front());
+        if (forced) force_out(at);
+        return;
     }
     suspect(at, accusers, cause::accused);
+}
+
+/// Marks a dead member as one that will not come back, and sends that on.
+PEERKIT_DECL void engine_core::force_out(slot at) {
+    table_[at].suspicion = member::forced_mark;
+    if (!table_[at].hearsay()) updates_.add(*this, at);
 }
 
 PEERKIT_DECL void engine_context::suspect(slot at, std::span<short_id const> accusers, cause why, short_id by) {
@@ -463,14 +477,13 @@ PEERKIT_DECL void engine_context::notify(event_kind kind, cause why, slot at, sh
 PEERKIT_DECL void engine_context::remember(slot at) noexcept {
     member const& row = table_[at];
     evidence_ = {std::max(now() - row.since, duration::zero()), {}, 0};
-    if (row.suspicion != member::no_suspicion) evidence_.accused_by(suspicions_[row.suspicion].names());
+    if (row.has_suspicion()) evidence_.accused_by(suspicions_[row.suspicion].names());
 }
 
 PEERKIT_DECL void engine_context::attach_evidence(event& e, slot at) noexcept {
     switch (e.kind) {
     case event_kind::member_suspected:
-        if (table_[at].suspicion != member::no_suspicion)
-            evidence_.accused_by(suspicions_[table_[at].suspicion].names());
+        if (table_[at].has_suspicion()) evidence_.accused_by(suspicions_[table_[at].suspicion].names());
         break;
     case event_kind::member_dead:
         if (evidence_.accuser_count == 0) evidence_.accused_by({&e.by, 1});

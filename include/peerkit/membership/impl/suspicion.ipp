@@ -84,8 +84,9 @@ PEERKIT_DECL void suspicion_set::hurry(member_table const& table, slot subject) 
 }
 
 PEERKIT_DECL void suspicion_set::stop(member_table& table, slot subject) noexcept {
+    bool const runs = table[subject].has_suspicion();
     std::uint16_t const at = std::exchange(table[subject].suspicion, member::no_suspicion);
-    if (at == member::no_suspicion) return;
+    if (!runs) return;
     bool const earliest = running_[at].due() == next_;
     if (at + std::size_t{1} != running_.size()) {
         running_[at] = running_.back();

@@ -59,10 +59,10 @@ public:
 private:
     using answer = result<std::vector<std::byte>>;
 
-    /// An identity that was revoked does not, nor that of a node that runs again with another one.
+    /// Whether a member may return. It does not if it was revoked or forced to leave, or runs with another identity.
     [[nodiscard]] bool returns(gossip::member_view const& m) const {
         bool const replaced = std::binary_search(addresses_.begin(), addresses_.end(), m.endpoint());
-        return !replaced && !m.record().revoked() && (!may_return_ || may_return_(m));
+        return !replaced && !m.record().revoked() && !m.forced_out() && (!may_return_ || may_return_(m));
     }
     [[nodiscard]] crypto::network_key const& key(std::uint32_t id) const noexcept {
         return id == new_id_ || !keys_.other ? keys_.first : *keys_.other;

@@ -411,7 +411,7 @@ PEERKIT_DECL candidate_standing node_core::standing_of(known_candidate& entry, t
     auto const expected = entry.id ? engine().find(entry.id) : sought ? std::nullopt : engine().find(entry.member);
     if (expected && !expected->is_self()) {
         if (expected->reachable()) return candidate_standing::member;
-        if (!sought && expected->state() == membership::member_state::dead) return candidate_standing::others_call;
+        if (!sought && !expected->record().left()) return candidate_standing::others_call;
     }
     auto const last = engine().find(entry.member);
     bool const answered = entry.last.what == call_result::answered && entry.last.by == entry.member &&

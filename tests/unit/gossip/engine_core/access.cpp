@@ -428,18 +428,41 @@ TEST_CASE("members that the policy refuses after a change go when the host says 
 
 // ---- Members that do not run any more ------------------------------------------------------------------------------
 
-TEST_CASE("a member that is forced to leave is dead at once, and the others are told") {
+TEST_CASE("a member that is forced to leave has left immediately, and the others are notified") {
     guarded_stage s;
     REQUIRE(s.force_leave(s.a.id()));
-    CHECK(s.state_of(s.a) == member_state::dead);
+    CHECK(s.state_of(s.a) == member_state::left);
+    CHECK(s->count(member_state::left) == 1);
+    CHECK(s->count(member_state::dead) == 0);
     CHECK(s.last(event_kind::member_dead)->why == cause::requested);
     REQUIRE(s.sent_to(s.a).size() == 1); // its answer is told the same, so that it can refute
     CHECK(s.sent_to(s.a)[0].find(message_type::hello) != nullptr);
     s.advance(5s);
     CHECK((s.sent_to(s.b).size() + s.sent_to(s.c).size()) != 0);
     CHECK(std::any_of(s.sent.begin(), s.sent.end(), [&](sent_datagram const& d) {
-        return d.to != s.a.where && d.find(message_type::dead, s.a.key()) != nullptr;
+        auto const* const dead = d.find(message_type::dead, s.a.key());
+        return d.to != s.a.where && dead != nullptr && dead->flags == wire::dead_flags::forced_out;
     }));
+}
+
+TEST_CASE("a node answers a plain death of a member that was forced to leave with the flag") {
+    guarded_stage s;
+    REQUIRE(s.force_leave(s.a.id()));
+    s.forget();
+    s.accuse(s.b, message_type::dead, s.a, s.a.incarnation);
+    REQUIRE(s.sent_to(s.b).size() == 1);
+    auto const answer = s.sent_to(s.b)[0];
+    REQUIRE(answer.find(message_type::dead, s.a.key()) != nullptr);
+    CHECK(answer.find(message_type::dead, s.a.key())->flags == wire::dead_flags::forced_out);
+}
+
+TEST_CASE("a node that believes the deaths that others report also takes their flag") {
+    guarded_stage s;
+    s.deliver(s.b, [&](auto& packet) {
+        packet.accuse(message_type::dead, s.a.key(), s.a.incarnation, std::array{s.b.key()},
+                      wire::dead_flags::forced_out);
+    });
+    CHECK(s.state_of(s.a) == member_state::left);
 }
 
 TEST_CASE("a live member that is forced to leave refutes and stays") {
@@ -448,6 +471,7 @@ TEST_CASE("a live member that is forced to leave refutes and stays") {
     s.a.incarnation = 2;
     s.announce(s.a);
     CHECK(s.state_of(s.a) == member_state::alive);
+    CHECK(s->count(member_state::left) == 0);
     CHECK(s.fault.empty());
 }
 
