@@ -65,6 +65,10 @@ public:
 
     /// Writes one value of the family that was begun last. Each set of labels may occur only once in a family.
     PEERKIT_DECL metrics_writer& sample(std::uint64_t value, labels with = {});
+    /// Writes one value in seconds.
+    PEERKIT_DECL metrics_writer& seconds(duration value, labels with = {});
+    /// Changes the beginning of the names of further families.
+    PEERKIT_DECL metrics_writer& set_prefix(std::string_view prefix);
 
     /// Returns the text. The writer must not be used afterwards.
     [[nodiscard]] PEERKIT_DECL std::string text() &&;

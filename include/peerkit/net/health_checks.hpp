@@ -31,6 +31,23 @@ struct health_change {
     result<void> announced{}; ///< whether the node could announce it; if not, it tries again after the next check
 };
 
+/// Begins the key of the entry in which a node announces why a service is not passing. The name of the service follows.
+inline constexpr std::string_view health_reason_prefix = "peerkit/health/";
+
+/// Returns why a service of a member is not passing, such as "status 500", as printable text. Empty if it passes, or if
+/// the member announces no reason (`check_options::announce_reason`). A service whose health is `unknown` has a reason
+/// if its first checks have failed.
+/// @par Example
+/// @code
+/// for (net::member_info const& m : node.members()) {
+///     for (service const& s : m.about.services) log(s.name, net::health_reason(node, m.id, s));
+/// }
+/// @endcode
+[[nodiscard]] PEERKIT_DECL std::string health_reason(node_base const& by, node_id const& member, service const& of);
+/// Returns whether clients should use a service: its member is alive or suspected, and it is neither critical nor has
+/// it failed all checks so far. Services without a check are usable.
+[[nodiscard]] PEERKIT_DECL bool is_usable(node_base const& by, member_info const& member, service const& of);
+
 /// Checks services of a node periodically and announces their health. Other members see it in the node's description,
 /// and can choose members whose service passes (`gossip::member_query::passing`).
 ///

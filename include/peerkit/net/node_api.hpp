@@ -42,6 +42,9 @@ struct api_options {
     /// Addresses of proxies. Their clients count as clients on other machines. A proxy on this machine that adds no
     /// header, such as Tailscale with userspace networking, has the address 127.0.0.1.
     std::vector<ip_prefix> proxies{};
+    /// Serve only `GET /metrics`, `/sd`, `/ready` and `/keys`: for a second port that Prometheus reaches, while the
+    /// whole API listens on loopback.
+    bool only_metrics = false;
 };
 
 /// Returns the JSON document of an error: `{"error":"..."}`.

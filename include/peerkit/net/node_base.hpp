@@ -461,11 +461,14 @@ public:
     /// @par Errors
     /// `core_error::not_found` if it is not banned
     [[nodiscard]] PEERKIT_NODE_DECL result<void> unban(node_id const& id);
-    /// Declares a member dead, here and at the other members, without waiting for the failure detector. Use it for a
-    /// member that will not come back. A member that still runs refutes this and stays.
+    /// Gives a member that will not come back the state `left`, here and at the other members. If it was alive or
+    /// suspected, the event is `member_dead`; a dead member changes without an event. A member that still runs refutes
+    /// this and stays.
     /// @par Errors
     /// `gossip_error::unknown_subject` if the member is not known; `contact_error::is_this_node`
     [[nodiscard]] PEERKIT_NODE_DECL result<void> force_leave(node_id const& id);
+    /// Replaces `node_config::key_operators`, the members that may change the network keys of this node.
+    PEERKIT_NODE_DECL void set_key_operators(std::vector<node_id> operators);
     /// Revokes an identity for good, with a record made by `crypto::sign_revocation`. All members drop the node that
     /// has this identity and never admit it again. Nodes that still use it leave, this one included.
     /// @par Errors

@@ -8,20 +8,24 @@
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_config.hpp>
 
+#include <chrono>
 #include <span>
 #include <string>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Returns all metrics of a node, as `GET /metrics` of its API does. docs/reference/metrics.md lists them. Call it on
-/// the node's executor.
+/// Returns all metrics of a node. docs/reference/metrics.md lists them. Call it on the node's executor.
 /// @par Example
 /// @code
 /// send(content_type(metrics_format::prometheus), net::metrics_text(node));
 /// @endcode
 [[nodiscard]] PEERKIT_DECL std::string metrics_text(node_base const& of,
                                                     metrics_format format = metrics_format::prometheus);
+/// Returns the same, followed by the usual `process_` metrics of Prometheus, as `GET /metrics` of the API does.
+/// @param started when this process started
+[[nodiscard]] PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
+                                                    std::chrono::system_clock::time_point started);
 
 /// Returns the members that are alive or suspected and have an API port, as a JSON list of targets for
 /// `http_sd_configs` of Prometheus. Each target has the name, id, version, roles and labels of its member.

@@ -50,6 +50,9 @@ struct check_options {
     std::chrono::milliseconds timeout{5'000}; ///< a check that takes longer has failed; 10 ms to 1 day
     unsigned failures = 3;                    ///< so many failures in a row make a service critical; 1 to 1000
     unsigned successes = 1; ///< so many successes or warnings in a row end the critical state; 1 to 1000
+    /// Also announce why the service is not passing, such as "status 500"; see `health_reason`. The output of commands
+    /// is never announced.
+    bool announce_reason = false;
 };
 
 /// Returns an error if a check or its options are not valid. Does not carry out the check.

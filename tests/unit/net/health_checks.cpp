@@ -180,3 +180,36 @@ TEST_CASE("a handler that throws stops the checks, and run() throws the exceptio
     CHECK_THROWS_WITH((void)eventually(s.loop, [] { return false; }), "mine");
     CHECK(checks.remove("sql").error() == core_error::not_found);
 }
+
+TEST_CASE("a check announces why a service fails if it is asked to, until the service passes") {
+    checked_node s;
+    health_checks checks{s.of};
+    auto const reason = [&](std::string_view name) {
+        return peerkit::net::health_reason(s.of, s.of.id(), *s.of.self().find_service(name));
+    };
+    s.exit_with(2);
+    check_options with_reason = quickly;
+    with_reason.announce_reason = true;
+    REQUIRE(checks.add("sql", s.command(), with_reason));
+    REQUIRE(checks.add("web", s.command(), quickly));
+    REQUIRE(
+        eventually(s.loop, [&] { return s.health() == service_health::critical && s.health("web") == s.health(); }));
+    CHECK(reason("sql") == "exit status 2");
+    CHECK(reason("web").empty());
+    s.exit_with(0);
+    REQUIRE(s.becomes(service_health::passing));
+    CHECK(s.of.entries(s.of.id()).empty());
+}
+
+TEST_CASE("a service that has failed its first check is not usable, and one without a check is") {
+    checked_node s;
+    health_checks checks{s.of};
+    auto const usable = [&](std::string_view name) {
+        return peerkit::net::is_usable(s.of, *s.of.find(s.of.id()), *s.of.self().find_service(name));
+    };
+    s.exit_with(2);
+    REQUIRE(checks.add("sql", s.command(), {.failures = 1000, .announce_reason = true}));
+    CHECK(eventually(s.loop, [&] { return !usable("sql"); }));
+    CHECK(s.health() == service_health::unknown);
+    CHECK(usable("web"));
+}

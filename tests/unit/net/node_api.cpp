@@ -240,3 +240,41 @@ TEST_CASE("the loop ends after the API and its node have stopped") {
     CHECK(runs_out(s.loop));
     CHECK(follower.ended);
 }
+
+TEST_CASE("the list of members counts the dead that it leaves out, and shows them by state") {
+    served s;
+    s.join();
+    s.b->stop();
+    REQUIRE(eventually(s.loop, [&] { return s.a->count(member_state::dead) == 1; }));
+    CHECK(has(s.ask("GET /members"), R"("not_shown":{"dead":1,"left":0})"));
+    CHECK(has(s.ask("GET /members?name=a"), R"("not_shown":{"dead":0,"left":0})"));
+    std::string const departed = s.ask("GET /members?state=dead,left");
+    CHECK(has(departed, R"({"members":[{"name":"b",)"));
+    CHECK_FALSE(has(departed, R"("name":"a")"));
+    for (std::string const wrong : {"failed", "dead,", ""}) CHECK(has(s.ask("GET /members?state=" + wrong), " 400 "));
+}
+
+TEST_CASE("the services of a dead member are critical, and those of a member that left are not listed") {
+    served s;
+    s.join();
+    REQUIRE(s.b->edit([](peerkit::description& self) { self.services = {{"sql", 5432}, {"web", 80}}; }));
+    REQUIRE(eventually(s.loop, [&] { return has(s.ask("GET /services?passing"), R"({"name":"sql","member":"b",)"); }));
+    CHECK_FALSE(has(s.ask("GET /services?service=web"), "sql"));
+    s.b->stop();
+    REQUIRE(eventually(s.loop, [&] { return s.a->count(member_state::dead) == 1; }));
+    CHECK(has(s.ask("GET /services"), R"("port":80,"health":"critical","reason":"its member is dead")"));
+    CHECK(has(s.ask("GET /services?passing"), R"({"services":[]})"));
+    REQUIRE(s.a->force_leave(s.b->id()));
+    CHECK(has(s.ask("GET /services"), R"({"services":[]})"));
+}
+
+TEST_CASE("a port for metrics has no other routes") {
+    served s;
+    s.api = node_api::listen(s.loop.get_executor(),
+                             {.address = ip_address::v4(127, 0, 0, 1), .port = 0, .only_metrics = true})
+                .value();
+    s.api->serve(*s.a);
+    CHECK(has(s.ask("GET /metrics"), "process_start_time_seconds"));
+    CHECK(has(s.ask("GET /members"), "; there are /keys, /metrics, /ready, /sd\""));
+    CHECK(has(s.ask("PUT /labels/a", "b"), " 404 "));
+}

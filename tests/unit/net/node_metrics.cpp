@@ -66,3 +66,25 @@ TEST_CASE("labels of a member become labels of its target, each once, under name
     CHECK(text.find(R"("__meta_peerkit_label_zone_a":"eu \"1\"")") != text.npos);
     CHECK(text.find("lost") == text.npos);
 }
+
+TEST_CASE("the metrics name the members that are not alive") {
+    three_nodes s;
+    CHECK(metrics_text(s.a).find("peerkit_node_member_state{") == std::string::npos);
+    s.c.stop();
+    std::string const named = R"(peerkit_node_member_state{member="c",id=")" + s.c.id().to_string();
+    CHECK(eventually(s.loop, [&] { return has(metrics_text(s.a), named + R"(",state="dead"} 1)"); }));
+    REQUIRE(s.a.force_leave(s.c.id()));
+    CHECK(has(metrics_text(s.a), named + R"(",state="left"} 1)"));
+    CHECK(has(metrics_text(s.a), R"(peerkit_node_members{state="dead"} 0)"));
+}
+
+TEST_CASE("the metrics of the process are written only if they are asked for, before the end of OpenMetrics") {
+    asio::io_context loop;
+    node const a = make(loop.get_executor(), quick("a"));
+    CHECK(metrics_text(a).find("\nprocess_") == std::string::npos);
+    std::string const text =
+        metrics_text(a, peerkit::metrics_format::open_metrics, std::chrono::system_clock::time_point{1500ms});
+    CHECK(has(text, "process_start_time_seconds 1.5"));
+    CHECK(has(text, "# TYPE process_cpu_seconds counter"));
+    CHECK(text.find("# EOF") == text.size() - 6);
+}

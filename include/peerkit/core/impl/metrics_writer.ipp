@@ -96,6 +96,16 @@ PEERKIT_DECL metrics_writer& metrics_writer::sample(std::uint64_t value, labels 
     return *this;
 }
 
+PEERKIT_DECL metrics_writer& metrics_writer::seconds(duration value, labels with) {
+    put(suffix_, detail::seconds_text(value), with);
+    return *this;
+}
+
+PEERKIT_DECL metrics_writer& metrics_writer::set_prefix(std::string_view prefix) {
+    prefix_ = prefix;
+    return *this;
+}
+
 PEERKIT_DECL std::string metrics_writer::text() && {
     if (format_ == metrics_format::open_metrics) text_ += "# EOF\n";
     return std::move(text_);

@@ -22,6 +22,7 @@
 #include <peerkit/net/system.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -271,8 +272,8 @@ private:
 };
 
 /// The members that a request chooses with the parameters `filter` (conditions for labels), `name`, `role`,
-/// `capability`, `service` (lists of names), `passing`, `departed` (yes or no), `nearest` (a number) and `explain` (a
-/// node id).
+/// `capability`, `service` (lists of names), `state` (a list of states), `passing`, `departed` (yes or no), `nearest`
+/// (a number) and `explain` (a node id).
 struct member_choice {
     gossip::member_query query;
     std::size_t nearest = 0; ///< 0: all of them
@@ -288,9 +289,29 @@ struct member_choice {
         made.query.service = from.names("service", limits::service_name);
         made.query.passing = from.flag("passing");
         made.query.departed = from.flag("departed");
+        if (auto const states = from.text("state")) choose_states(*states, from, made.query);
         made.nearest = static_cast<std::size_t>(from.number("nearest", 1).value_or(0));
         made.explain = from.id("explain").value_or(node_id{});
         return made;
+    }
+
+private:
+    static void choose_states(std::string_view list, parameter_reader& from, gossip::member_query& query) {
+        using enum membership::member_state;
+        constexpr std::array all{alive, suspect, dead, left};
+        unsigned chosen = 0;
+        for (std::size_t begin = 0, end = 0; begin <= list.size(); begin = end + 1) {
+            end = std::min(list.find(',', begin), list.size());
+            std::string const word = http_syntax::lowered(http_syntax::trimmed(list.substr(begin, end - begin)));
+            auto const found = std::find_if(all.begin(), all.end(), [&](auto one) { return to_string(one) == word; });
+            if (found == all.end())
+                return from.refuse("state", "write alive, suspect, dead or left, or several with commas");
+            chosen |= 1U << static_cast<unsigned>(*found);
+        }
+        query.departed = true;
+        query.where = [chosen](gossip::member_view const& m) {
+            return (chosen >> static_cast<unsigned>(m.state()) & 1U) != 0;
+        };
     }
 };
 

@@ -160,6 +160,7 @@ public:
     }
 
     [[nodiscard]] crypto::xchacha_sealing const* ring() const noexcept { return ring_; }
+    void set_operators(std::vector<node_id> operators) noexcept { operators_ = std::move(operators); }
     [[nodiscard]] bool has_file() const noexcept { return ring_ != nullptr && !file_.empty(); }
     /// Call this about once a second. Takes the keys of the file if it has changed and was the same in two calls,
     /// because it may still be written before. A file that is not valid changes nothing.

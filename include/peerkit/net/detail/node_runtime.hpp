@@ -260,7 +260,7 @@ public:
     [[nodiscard]] std::shared_ptr<stop_state> const& stopping() const noexcept { return stop_; }
     [[nodiscard]] logic_type const& logic() const noexcept { return *logic_; }
     [[nodiscard]] logic_type& logic() noexcept { return *logic_; }
-    [[nodiscard]] key_keeper const& keys() const noexcept { return keys_; }
+    [[nodiscard]] key_keeper& keys() noexcept { return keys_; }
     [[nodiscard]] traffic const& counted() const noexcept { return *counted_; }
     /// Events so far, by kind.
     [[nodiscard]] std::array<std::uint64_t, gossip::event_kind_count> const& events() const noexcept { return events_; }

@@ -4,6 +4,8 @@
 #define PEERKIT_NET_IMPL_HEALTH_CHECKS_IPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/explain.hpp>
+#include <peerkit/discovery/error.hpp>
 #include <peerkit/net/convert.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/health_checks.hpp>
@@ -14,10 +16,39 @@
 #include <chrono>
 #include <exception>
 #include <map>
+#include <system_error>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
+
+namespace detail {
+
+inline std::string reason_key(std::string_view service) { return std::string{health_reason_prefix}.append(service); }
+
+/// A few words for people. They do not change while the cause stays the same.
+inline std::string reason_text(error const& why) {
+    using discovery::discovery_error;
+    if (why == discovery_error::http_refused) return "status " + std::to_string(why.position());
+    if (why == discovery_error::command_failed) return "exit status " + std::to_string(why.position());
+    if (why == discovery_error::timed_out) return "no answer in time";
+    std::error_code const of_system = why.system_code();
+    return of_system ? of_system.message() : std::string{why.sentence()};
+}
+
+} // namespace detail
+
+PEERKIT_DECL std::string health_reason(node_base const& by, node_id const& member, service const& of) {
+    constexpr std::size_t longest = 127;
+    if (of.health == service_health::passing) return {};
+    auto const value = by.get(member, detail::reason_key(of.name));
+    return value ? printable(as_text(*value).substr(0, longest)) : std::string{};
+}
+
+PEERKIT_DECL bool is_usable(node_base const& by, member_info const& member, service const& of) {
+    if (member.state > membership::member_state::suspect || of.health == service_health::critical) return false;
+    return of.health != service_health::unknown || !by.get(member.id, detail::reason_key(of.name));
+}
 
 /// One service that is checked.
 struct health_checks::running {
@@ -42,6 +73,17 @@ struct health_checks::shared {
         service const* const now = node.self().find_service(one.service);
         bool const same = now != nullptr && now->health == one.schedule.health();
         return same ? result<void>{} : node.set_service_health(one.service, one.schedule.health());
+    }
+    /// A reason that does not fit into the node's entries is left out; the health is announced all the same.
+    void announce_reason(running const& one, check_result const& found) const {
+        std::string const key = detail::reason_key(one.service);
+        auto const held = node.get(node.id(), key);
+        if (one.schedule.health() == service_health::passing) {
+            if (held) (void)node.erase(key);
+        } else if (found.why) {
+            std::string const reason = detail::reason_text(*found.why);
+            if (!held || as_text(*held) != reason) (void)node.put(key, as_bytes(reason));
+        }
     }
 };
 
@@ -96,6 +138,7 @@ PEERKIT_DECL asio::awaitable<void> health_checks::follow(std::shared_ptr<shared>
         if (one->stop->stopped()) co_return;
         change.before = one->schedule.health();
         bool const changed = one->schedule.end(change.now.health, clock.now());
+        if (one->how.announce_reason) self->announce_reason(*one, change.now);
         if (one->schedule.health() != service_health::unknown) change.announced = self->announce(*one);
         // A handler of the node may have stopped the checks.
         if (!changed || !self->tell || one->stop->stopped()) continue;

@@ -9,10 +9,12 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/metrics_writer.hpp>
+#include <peerkit/core/name_list.hpp>
 #include <peerkit/net/detail/api_router.hpp>
 #include <peerkit/net/detail/api_streams.hpp>
 #include <peerkit/net/detail/http_server.hpp>
 #include <peerkit/net/event_writer.hpp>
+#include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/node_api.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_health.hpp>
@@ -60,6 +62,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             method, path, [answer = std::move(answer)](api_call const& call, http_responder to) { to(answer(call)); },
             takes);
     }
+    PEERKIT_DECL void add_metrics();
     PEERKIT_DECL void add_reading();
     PEERKIT_DECL void add_changing();
 
@@ -67,7 +70,14 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     [[nodiscard]] std::vector<member_info> chosen(member_choice const& by) const {
         return by.nearest != 0 ? node().nearest(by.nearest, by.query) : node().members(by.query);
     }
+    /// A revocation has no name that people know, so the name before it is shown if this node has seen it.
+    void restore_name(node_id const& revoked, std::string& name) const {
+        std::string known = events.name_of(revoked.short_id());
+        if (known != to_string(revoked.short_id())) name = std::move(known);
+    }
     [[nodiscard]] PEERKIT_DECL http_response members(api_call const& call) const;
+    [[nodiscard]] PEERKIT_DECL http_response services(api_call const& call);
+    PEERKIT_DECL void write_service(json_writer& out, member_info const& member, service const& one) const;
     [[nodiscard]] PEERKIT_DECL http_response entries(api_call const& call) const;
     [[nodiscard]] PEERKIT_DECL std::string probes() const;
     [[nodiscard]] PEERKIT_DECL std::string keys() const;
@@ -83,6 +93,9 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             self->tell(*what);
         }
     }
+    void observe_self() {
+        if (auto const self = node().find(node().id())) events.observe(*self);
+    }
     PEERKIT_DECL void tell(gossip::event const& what);
     /// Takes a sample, and the next one after a while.
     PEERKIT_DECL void sample();
@@ -95,7 +108,9 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     std::deque<std::string> samples;
     asio::steady_timer sampler;
     std::function<void(node_health&)> complete;
+    bool only_metrics = false;
     clock::time_point started = clock::now();
+    std::chrono::system_clock::time_point start_time = std::chrono::system_clock::now();
     std::shared_ptr<node_base*> served = std::make_shared<node_base*>(nullptr); ///< points to null after the end
 };
 
@@ -115,8 +130,12 @@ PEERKIT_DECL result<node_api> node_api::listen(asio::any_io_executor const& exec
     if (!server) return fail(server.error());
     api_guard guard{std::move(options.token), options.readers == api_readers::all, std::move(options.proxies)};
     auto made = std::make_shared<state>(std::move(*server), std::move(guard), options.followers, executor);
-    made->add_reading();
-    made->add_changing();
+    made->only_metrics = options.only_metrics;
+    made->add_metrics();
+    if (!options.only_metrics) {
+        made->add_reading();
+        made->add_changing();
+    }
     return node_api{std::move(made)};
 }
 
@@ -134,8 +153,10 @@ PEERKIT_DECL std::uint16_t node_api::port() const { return state_->http.port(); 
 
 PEERKIT_DECL void node_api::serve(node_base& of) {
     *state_->served = &of;
-    asio::co_spawn(of.executor(), state::follow(state_, of.events()), asio::detached);
-    state_->sample_in(std::chrono::seconds{1});
+    if (!state_->only_metrics) {
+        asio::co_spawn(of.executor(), state::follow(state_, of.events()), asio::detached);
+        state_->sample_in(std::chrono::seconds{1});
+    }
     state_->http.serve(
         [weak = std::weak_ptr{state_}](http_request request, ip_endpoint const& from, http_responder to) {
             if (auto const self = weak.lock()) self->routes.answer(std::move(request), from, std::move(to));
@@ -166,6 +187,23 @@ PEERKIT_DECL void node_api::publish(std::string_view kind, std::string_view json
 
 // ---- What is read --------------------------------------------------------------------------------------------------
 
+PEERKIT_DECL void node_api::state::add_metrics() {
+    on("GET", "/ready", [this](api_call const&) {
+        node_health now = health();
+        if (!now.well) now.hindrances.insert(now.hindrances.begin(), "this node leaves the network");
+        return api_document(now.hindrances.empty() ? 200 : 503, readiness_json(now));
+    });
+    on("GET", "/keys", [this](api_call const&) { return json(keys()); });
+    on("GET", "/sd", [this](api_call const&) { return json(scrape_targets(node().members())); });
+    on("GET", "/metrics", [this](api_call const& call) {
+        std::string_view const accept = call.request.header("accept");
+        metrics_format const format = accepted_metrics(accept);
+        if (format == metrics_format::prometheus && peerkit::detail::accepted_quality(accept, "text/plain") == 0U)
+            return api_error(406, "metrics are text/plain or application/openmetrics-text; accept one of them");
+        return http_response{200, std::string{content_type(format)}, {}, metrics_text(node(), format, start_time)};
+    });
+}
+
 PEERKIT_DECL void node_api::state::add_reading() {
     on("GET", "/", [](api_call const&) {
         return http_response{200,
@@ -181,24 +219,11 @@ PEERKIT_DECL void node_api::state::add_reading() {
         node_health const now = health();
         return api_document(now.well ? 200 : 503, to_json(now));
     });
-    on("GET", "/ready", [this](api_call const&) {
-        node_health now = health();
-        if (!now.well) now.hindrances.insert(now.hindrances.begin(), "this node leaves the network");
-        return api_document(now.hindrances.empty() ? 200 : 503, readiness_json(now));
-    });
     on("GET", "/members", [this](api_call const& call) { return members(call); }, api_parameters::own);
+    on("GET", "/services", [this](api_call const& call) { return services(call); }, api_parameters::own);
     on("GET", "/entries", [this](api_call const& call) { return entries(call); }, api_parameters::own);
     on("GET", "/probes", [this](api_call const&) { return json(probes()); });
-    on("GET", "/keys", [this](api_call const&) { return json(keys()); });
     on("GET", "/history", [this](api_call const&) { return json(history()); });
-    on("GET", "/sd", [this](api_call const&) { return json(scrape_targets(node().members())); });
-    on("GET", "/metrics", [this](api_call const& call) {
-        std::string_view const accept = call.request.header("accept");
-        metrics_format const format = accepted_metrics(accept);
-        if (format == metrics_format::prometheus && peerkit::detail::accepted_quality(accept, "text/plain") == 0U)
-            return api_error(406, "metrics are text/plain or application/openmetrics-text; accept one of them");
-        return http_response{200, std::string{content_type(format)}, {}, metrics_text(node(), format)};
-    });
     routes.add("GET", "/events", [this](api_call const& call, http_responder to) {
         std::string hidden;
         if (auto const no = routes.refuse_reading(call)) {
@@ -222,10 +247,64 @@ PEERKIT_DECL http_response node_api::state::members(api_call const& call) const 
     member_choice const choice = member_choice::read(from);
     if (auto const fault = from.finish()) return api_error(400, fault->why);
     if (choice.explain) {
-        auto const why = node().explain(choice.explain);
-        return why ? json(to_json(*why)) : api_error(404, "this member is not known");
+        auto why = node().explain(choice.explain);
+        if (!why) return api_error(404, "this member is not known");
+        if (why->revoked) restore_name(why->id, why->name);
+        return json(to_json(*why));
     }
-    return json(to_json(chosen(choice)));
+    json_writer out;
+    out.open('{').key("members").open('[');
+    for (member_info& one : chosen(choice)) {
+        if (one.incarnation == limits::last_incarnation) restore_name(one.id, one.name);
+        write_json(out, one);
+    }
+    out.close(']');
+    if (!choice.query.departed) {
+        gossip::member_query departed = choice.query;
+        departed.departed = true;
+        out.key("not_shown").open('{');
+        for (auto const hidden : {membership::member_state::dead, membership::member_state::left}) {
+            departed.where = [hidden](gossip::member_view const& m) { return m.state() == hidden; };
+            out.field(to_string(hidden), node().ids(departed).size());
+        }
+        out.close('}');
+    }
+    return json(std::move(out.close('}')).text());
+}
+
+PEERKIT_DECL http_response node_api::state::services(api_call const& call) {
+    parameter_reader from{call.target};
+    member_choice choice = member_choice::read(from);
+    if (choice.explain) from.refuse("explain", "ask /members for it");
+    if (auto const fault = from.finish()) return api_error(400, fault->why);
+    bool const only_usable = std::exchange(choice.query.passing, false);
+    bool const with_left = std::exchange(choice.query.departed, true);
+    observe_self();
+    json_writer out;
+    out.open('{').key("services").open('[');
+    for (member_info const& member : chosen(choice)) {
+        if (member.state == membership::member_state::left && !with_left) continue;
+        for (service const& one : member.about.services) {
+            bool const named = choice.query.service.empty() || in_name_list(choice.query.service, one.name);
+            if (named && (!only_usable || is_usable(node(), member, one))) write_service(out, member, one);
+        }
+    }
+    return json(std::move(out.close(']').close('}')).text());
+}
+
+PEERKIT_DECL void node_api::state::write_service(json_writer& out, member_info const& member,
+                                                 service const& one) const {
+    bool const gone = member.state > membership::member_state::suspect;
+    std::string const reason = member.state == membership::member_state::dead ? "its member is dead"
+                               : gone                                         ? "its member has left"
+                                                                              : health_reason(node(), member.id, one);
+    duration const age = gone ? member.in_state : events.health_age(member, one.name);
+    out.open('{').field("name", one.name).field("member", member.name).field("id", member.id.to_string());
+    out.field("state", to_string(member.state)).field("address", member.endpoint.address.to_string());
+    out.field("port", one.port).field("health", to_string(gone ? service_health::critical : one.health));
+    if (!reason.empty()) out.field("reason", reason);
+    out.field("since_s", std::chrono::duration_cast<std::chrono::seconds>(age).count());
+    out.field("usable", is_usable(node(), member, one)).field("info", one.info).close('}');
 }
 
 PEERKIT_DECL http_response node_api::state::entries(api_call const& call) const {
@@ -342,6 +421,7 @@ PEERKIT_DECL void node_api::state::tell(gossip::event const& what) {
 
 PEERKIT_DECL void node_api::state::sample() {
     if (*served == nullptr) return;
+    observe_self();
     gossip::counters const& counted = node().counters();
     traffic const& sockets = node().sockets();
     json_writer out;

@@ -262,6 +262,11 @@ PEERKIT_NODE_DECL result<void> node_base::force_leave(node_id const& id) {
     return runtime_->ask_running([&](auto& logic, auto now, auto& out) { return logic.force_leave(id, now, out); });
 }
 
+PEERKIT_NODE_DECL void node_base::set_key_operators(std::vector<node_id> operators) {
+    operators.push_back(id());
+    runtime_->keys().set_operators(std::move(operators));
+}
+
 PEERKIT_NODE_DECL result<void> node_base::revoke(byte_view revocation) {
     auto const record = wire::record_view::parse(revocation);
     if (!record) return fail(record.error());

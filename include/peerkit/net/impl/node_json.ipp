@@ -29,6 +29,7 @@ PEERKIT_DECL void write_json(json_writer& out, member_info const& m) {
     out.key("state").value(membership::to_string(m.state)).key("self").value(m.is_self);
     out.key("in_state_s").value(std::chrono::duration_cast<std::chrono::seconds>(m.in_state).count());
     out.key("incarnation").value(m.incarnation).key("endpoint").value(m.endpoint.to_string());
+    if (m.incarnation == limits::last_incarnation) out.key("revoked").value(true);
     if (m.round_trip) out.key("round_trip_us").value(detail::microseconds(*m.round_trip));
     if (m.heard_since) out.key("heard_since_ms").value(detail::milliseconds(*m.heard_since));
     out.key("addresses").open('[');

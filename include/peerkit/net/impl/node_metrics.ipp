@@ -5,6 +5,7 @@
 
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/discovery/candidate.hpp>
+#include <peerkit/gossip/contact_error.hpp>
 #include <peerkit/gossip/refusal_name.hpp>
 #include <peerkit/net/node_metrics.hpp>
 
@@ -12,8 +13,17 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
+#include <fstream>
+#include <set>
 #include <string_view>
+#include <system_error>
+#include <tuple>
+#include <utility>
 #include <vector>
+
+#include <sys/resource.h>
+#include <unistd.h>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -33,6 +43,67 @@ inline void write_membership(node_base const& of, metrics_writer& out) {
     out.gauge("ready", "0 while a wrong setting or a copied identity keeps this node from others.")
         .sample(of.ready() ? 1 : 0);
     out.gauge("troubles", "Causes that keep this node from other nodes.").sample(of.troubles().size());
+}
+
+/// The dead come first. All nodes choose the same members, so that an alert can count how many nodes agree.
+inline void write_absent(node_base const& of, metrics_writer& out) {
+    constexpr std::size_t most = 64;
+    using membership::member_state;
+    std::set<std::tuple<bool, node_id, member_state, std::string>> absent;
+    (void)of.ids({.departed = true, .where = [&](gossip::member_view const& m) {
+                      if (m.state() == member_state::alive) return false;
+                      absent.emplace(m.state() != member_state::dead, m.id(), m.state(), m.record().name());
+                      if (absent.size() > most) absent.erase(std::prev(absent.end()));
+                      return false;
+                  }});
+    out.gauge("member_state", "1 for each member that is not alive; at most 64, the dead first.");
+    for (auto const& [later, id, state, name] : absent)
+        out.sample(1, {{"member", name}, {"id", id.to_string()}, {"state", membership::to_string(state)}});
+}
+
+/// What the operator has to look at.
+[[nodiscard]] inline std::string_view cause_label(error const& why) noexcept {
+    using enum gossip::contact_error;
+    if (why == other_network_key || why == other_is_open || why == other_is_closed) return "network_key";
+    if (why == other_network_name) return "network_name";
+    if (why == closed_unanswered) return "rejected";
+    if (why == identity_in_use) return "identity";
+    if (why == older_version || why == newer_version) return "version";
+    if (why == datagrams_blocked || why == no_datagrams) return "datagrams";
+    if (why == unreachable_address || why == double_address) return "address";
+    return "connection";
+}
+
+inline void write_peer_problems(node_base const& of, metrics_writer& out) {
+    std::set<std::pair<std::string, std::string_view>> problems;
+    for (peerkit::node::trouble const& one : of.troubles())
+        problems.emplace(one.where.port != 0 ? one.where.to_string() : one.where.address.to_string(),
+                         cause_label(one.why));
+    out.gauge("peer_problem", "1 for each address that this node has a problem with, by cause.");
+    for (auto const& [peer, cause] : problems) out.sample(1, {{"peer", peer}, {"cause", cause}});
+}
+
+inline void write_process(std::chrono::system_clock::time_point started, metrics_writer& out) {
+    using namespace std::chrono;
+    out.set_prefix("process");
+    out.gauge("start_time_seconds", "Start of this process, in seconds since 1970.")
+        .seconds(duration_cast<milliseconds>(started.time_since_epoch()));
+    if (rusage used{}; ::getrusage(RUSAGE_SELF, &used) == 0) {
+        out.counter("cpu_seconds", "Processor time of this process.")
+            .seconds(seconds{used.ru_utime.tv_sec + used.ru_stime.tv_sec} +
+                     microseconds{used.ru_utime.tv_usec + used.ru_stime.tv_usec});
+    }
+    if (std::uint64_t pages = 0, resident = 0; std::ifstream{"/proc/self/statm"} >> pages >> resident) {
+        out.gauge("resident_memory_bytes", "Memory that this process occupies.")
+            .sample(resident * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)));
+    }
+    std::error_code ec;
+    std::uint64_t open = 0;
+    for (std::filesystem::directory_iterator one{"/proc/self/fd", ec}, end; !ec && one != end; one.increment(ec))
+        ++open;
+    if (!ec) out.gauge("open_fds", "Open file descriptors.").sample(open - 1); // the folder itself was one
+    if (rlimit limit{}; ::getrlimit(RLIMIT_NOFILE, &limit) == 0)
+        out.gauge("max_fds", "The limit of open file descriptors.").sample(limit.rlim_cur);
 }
 
 inline void write_probes(gossip::counters const& c, metrics_writer& out) {
@@ -108,17 +179,16 @@ inline void write_discovery(node_base const& of, metrics_writer& out) {
     return made;
 }
 
-} // namespace detail
-
-PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format) {
-    metrics_writer out{"peerkit_node", format};
+inline void write_node(node_base const& of, metrics_writer& out) {
     description const& self = of.self();
     out.info("This node.", {{"name", self.name}, {"id", of.id().to_string()}, {"version", self.version}});
-    detail::write_membership(of, out);
-    detail::write_probes(of.counters(), out);
-    detail::write_traffic(of.counters(), of.sockets(), out);
-    detail::write_work(of.counters(), out);
-    detail::write_discovery(of, out);
+    write_membership(of, out);
+    write_absent(of, out);
+    write_peer_problems(of, out);
+    write_probes(of.counters(), out);
+    write_traffic(of.counters(), of.sockets(), out);
+    write_work(of.counters(), out);
+    write_discovery(of, out);
     out.gauge("updates_queued", "Updates that wait to be sent.").sample(of.queued());
     if (!self.services.empty()) out.gauge("service_health", "1 for the health that this node announces of a service.");
     for (service const& s : self.services)
@@ -126,6 +196,21 @@ PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format
     auto const memory = of.memory();
     out.counter("saves", "Times that this node saved its state.").sample(memory.saves);
     out.gauge("store_failing", "1 while this node cannot save its state.").sample(memory.trouble ? 1 : 0);
+}
+
+} // namespace detail
+
+PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format) {
+    metrics_writer out{"peerkit_node", format};
+    detail::write_node(of, out);
+    return std::move(out).text();
+}
+
+PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
+                                      std::chrono::system_clock::time_point started) {
+    metrics_writer out{"peerkit_node", format};
+    detail::write_node(of, out);
+    detail::write_process(started, out);
     return std::move(out).text();
 }
 
