@@ -186,6 +186,7 @@ set(peerkit_core_headers
     peerkit/node/detail/recollection.hpp
     peerkit/node/detail/recorded_values.hpp
     peerkit/node/discovery_schedule.hpp
+    peerkit/node/dns_zone.hpp
     peerkit/node/fallback_order.hpp
     peerkit/node/key_rotation.hpp
     peerkit/node/known_candidate.hpp
@@ -346,6 +347,7 @@ set(peerkit_net_headers
     peerkit/net/detail/node_runtime.hpp
     peerkit/net/detail/port_pair.hpp
     peerkit/net/discovery_driver.hpp
+    peerkit/net/dns_server.hpp
     peerkit/net/entry_watch.hpp
     peerkit/net/error.hpp
     peerkit/net/event_channel.hpp

@@ -1,0 +1,305 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// A DNS server that lets every program find the members and healthy services of a node's cluster.
+#ifndef PEERKIT_NET_DNS_SERVER_HPP
+#define PEERKIT_NET_DNS_SERVER_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/core/ip_address.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/convert.hpp>
+#include <peerkit/net/detail/port_pair.hpp>
+#include <peerkit/net/health_checks.hpp>
+#include <peerkit/net/interfaces.hpp>
+#include <peerkit/net/node_base.hpp>
+#include <peerkit/net/system.hpp>
+#include <peerkit/node/dns_zone.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/buffer.hpp>
+#include <asio/ip/tcp.hpp>
+#include <asio/ip/udp.hpp>
+#include <asio/read.hpp>
+#include <asio/steady_timer.hpp>
+#include <asio/write.hpp>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// The settings of a `dns_server`.
+struct dns_options {
+    /// The address to listen on. None, 0.0.0.0 or `::`: each one that this machine has now, with 0.0.0.0 only those of
+    /// IPv4. Every client that reaches the server can list services and members.
+    ip_address address = ip_address::v4(127, 0, 0, 1);
+    std::uint16_t port = 8600;              ///< for UDP and TCP; 0: any free port
+    peerkit::node::dns_zone_options zone{}; ///< domain, time to live and order
+    std::size_t connections = 64;           ///< over TCP at a time; a further one closes the one that was idle longest
+    std::chrono::milliseconds idle{10'000}; ///< a connection closes if a question and its answer take longer
+    /// Datagrams a second to other machines that are larger than their question. Further clients have to ask over
+    /// TCP, so that forged sender addresses cannot turn the server into an amplifier.
+    std::size_t large_answers = 1000;
+};
+
+/// Answers DNS questions about a node's cluster over UDP and TCP, such as `web.service.peerkit` and `db1.node.peerkit`.
+/// `node::dns_zone` lists the names. Answers have only services for which `is_usable` holds. They follow the events of
+/// the node within 0.1 seconds, and changes of its own services within one second.
+///
+/// Call all functions on the executor. `run()` of the `io_context` does not return before `stop`.
+/// @par Example
+/// @code
+/// auto dns = net::dns_server::listen(executor, {.port = 8600});
+/// if (!dns) return log(dns.error().message());
+/// dns->serve(node); // try: dig @127.0.0.1 -p 8600 web.service.peerkit
+/// @endcode
+class dns_server {
+public:
+    /// Takes the port. No question is answered before `serve`.
+    /// @par Errors
+    /// those of `node::dns_zone::make`; `core_error::out_of_range` without `connections`; `net_error::port_in_use`,
+    /// `net_error::bind_failed`, `net_error::listen_failed`, `net_error::socket_failed`; without an address those of
+    /// `list_interfaces`
+    [[nodiscard]] static result<dns_server> listen(asio::any_io_executor const& executor, dns_options options) {
+        if (options.connections == 0) return fail(core_error::out_of_range, 0, "connections");
+        auto const seed = static_cast<std::uint64_t>(clock::now().time_since_epoch().count());
+        auto zone = peerkit::node::dns_zone::make(options.zone, seed);
+        if (!zone) return fail(zone.error());
+        auto const made = std::make_shared<state>(executor, std::move(options), std::move(*zone));
+        if (auto const opened = made->open(); !opened) return fail(opened.error());
+        return dns_server{made};
+    }
+
+    /// Moves a server; the node stays connected to it.
+    /// @{
+    dns_server(dns_server&&) noexcept = default;
+    dns_server& operator=(dns_server&& from) noexcept {
+        std::swap(state_, from.state_);
+        return *this;
+    }
+    /// @}
+    /// Stops the server, as `stop` does.
+    ~dns_server() {
+        if (state_) stop();
+    }
+
+    /// Returns the address and port that the server listens on. The port is the real one if 0 was configured.
+    [[nodiscard]] ip_endpoint local() const noexcept { return {state_->options.address, state_->options.port}; }
+    /// Answers questions from now on. Call it once. The node must stay at its place in memory until `stop`.
+    void serve(node_base& of) {
+        state_->node = &of;
+        state_->events = of.add_event_handler([on = state_.get()](gossip::event const&) { on->changed = true; });
+        state_->began = clock::now();
+        for (listener& one : state_->listeners) {
+            state_->receive(one);
+            state_->accept(one);
+        }
+    }
+    /// Closes all connections immediately and stops listening.
+    void stop() noexcept {
+        state_->node = nullptr;
+        state_->events.reset();
+        for (listener& one : state_->listeners) one.ports.close();
+        for (auto const& one : std::exchange(state_->connections, {})) one->close();
+    }
+
+private:
+    using clock = std::chrono::steady_clock;
+
+    struct connection {
+        explicit connection(asio::ip::tcp::socket accepted)
+            : socket{std::move(accepted)}, deadline{socket.get_executor()} {}
+        void close() noexcept {
+            asio::error_code ignored;
+            socket.close(ignored);
+        }
+
+        asio::ip::tcp::socket socket;
+        asio::steady_timer deadline;
+        std::array<std::byte, 2> length{};
+        std::vector<std::byte> message; ///< the question, then the answer with its length
+    };
+
+    static constexpr std::size_t longest_question = 4096;
+
+    /// The sockets at one address.
+    struct listener {
+        port_pair ports;
+        asio::steady_timer pause;
+        asio::ip::udp::endpoint sender{};
+        std::array<std::byte, longest_question> question{};
+    };
+
+    struct state : std::enable_shared_from_this<state> {
+        state(asio::any_io_executor on, dns_options chosen, peerkit::node::dns_zone made)
+            : executor{std::move(on)}, options{std::move(chosen)}, zone{std::move(made)} {}
+
+        /// One socket for all addresses would answer from the address that the system prefers, which clients ignore.
+        result<void> open() {
+            if (!options.address.is_unspecified()) return open_at(options.address);
+            auto const interfaces = list_interfaces();
+            if (!interfaces) return fail(interfaces.error());
+            std::set<ip_address> addresses;
+            for (interface_address const& one : *interfaces) {
+                bool const fits = options.address.family() != ip_family::v4 || one.address.family() == ip_family::v4;
+                if (fits && !one.address.is_link_local()) addresses.insert(one.address);
+            }
+            for (ip_address const& address : addresses) {
+                // An IPv6 address cannot be used until the system has found it unique.
+                auto const opened = open_at(address);
+                if (!opened && opened.error().system_code() != std::errc::address_not_available) return opened;
+            }
+            return listeners.empty() ? fail(net_error::no_address) : result<void>{};
+        }
+        result<void> open_at(ip_address const& address) {
+            auto ports = port_pair::open(executor, {.address = address, .port = options.port});
+            if (!ports) return fail(ports.error());
+            options.port = ports->local().port;
+            asio::error_code ignored;
+            ports->datagrams().non_blocking(true, ignored);
+            listeners.push_back({std::move(*ports), asio::steady_timer{executor}});
+            return {};
+        }
+
+        /// Copies the members again if they may have changed. That costs much more than an answer, so it has a limit.
+        void refresh() {
+            auto const now = clock::now();
+            if (copied && now - *copied < std::chrono::milliseconds{changed ? 100 : 1000}) return;
+            std::vector<peerkit::node::dns_member> all;
+            for (member_info& m : node->members()) {
+                for (service& s : m.about.services) {
+                    if (!is_usable(*node, m, s)) s.health = service_health::critical;
+                }
+                auto const round_trip = m.is_self ? std::optional{duration::zero()} : m.round_trip;
+                all.push_back({m.id, m.state, m.endpoint.address, round_trip, std::move(m.about)});
+            }
+            bool const complete = all.size() > 1 || now - began > std::chrono::seconds{10};
+            zone.set_members(std::move(all), complete);
+            copied = now;
+            changed = false;
+        }
+
+        // ---- UDP ----
+
+        void receive(listener& at) {
+            auto const received = [self = shared_from_this(), &at](asio::error_code ec, std::size_t size) {
+                if (self->node == nullptr) return;
+                if (!ec) self->answer_datagram(at, size);
+                self->receive(at);
+            };
+            at.ports.datagrams().async_receive_from(asio::buffer(at.question), at.sender, received);
+        }
+        void answer_datagram(listener& at, std::size_t size) {
+            if (auto const now = clock::now(); now - second >= std::chrono::seconds{1}) {
+                second = now;
+                large_sent = 0;
+            }
+            bool const counts = !from_asio(at.sender).address.is_loopback();
+            bool const limited = counts && large_sent >= options.large_answers;
+            refresh();
+            byte_view const made =
+                zone.answer(byte_view{at.question}.first(size), peerkit::node::dns_transport::datagram,
+                            byte_span{room}.first(limited ? size : room.size()));
+            if (counts && made.size() > size) ++large_sent;
+            asio::error_code ignored; // the client asks again
+            if (!made.empty())
+                at.ports.datagrams().send_to(asio::buffer(made.data(), made.size()), at.sender, 0, ignored);
+        }
+
+        // ---- TCP ----
+
+        void accept(listener& at) {
+            auto const accepted = [self = shared_from_this(), &at](asio::error_code ec, asio::ip::tcp::socket socket) {
+                if (self->node == nullptr) return;
+                if (!ec) {
+                    self->add(std::move(socket));
+                    return self->accept(at);
+                }
+                // Without free descriptors the next attempt would fail immediately as well.
+                at.pause.expires_after(std::chrono::milliseconds{100});
+                at.pause.async_wait([self, &at](asio::error_code) {
+                    if (self->node != nullptr) self->accept(at);
+                });
+            };
+            at.ports.listener().async_accept(accepted);
+        }
+        void add(asio::ip::tcp::socket socket) {
+            close_on_exec(socket.native_handle());
+            asio::error_code ignored;
+            socket.set_option(asio::ip::tcp::no_delay{true}, ignored);
+            if (connections.size() == options.connections) {
+                end(*std::min_element(connections.begin(), connections.end(), [](auto const& a, auto const& b) {
+                    return a->deadline.expiry() < b->deadline.expiry();
+                }));
+            }
+            read_length(connections.emplace_back(std::make_shared<connection>(std::move(socket))));
+        }
+        void end(std::shared_ptr<connection> const& which) {
+            auto const one = which; // `which` may be an element of the list
+            one->close();
+            one->deadline.cancel();
+            std::erase(connections, one);
+        }
+        /// Returns a completion handler that ends the connection after an error, and goes on with `next` otherwise.
+        auto then(std::shared_ptr<connection> const& one, void (state::*next)(std::shared_ptr<connection> const&)) {
+            return [self = shared_from_this(), one, next](asio::error_code ec, std::size_t) {
+                ec || self->node == nullptr ? self->end(one) : ((*self).*next)(one);
+            };
+        }
+        void read_length(std::shared_ptr<connection> const& one) {
+            one->deadline.expires_after(options.idle);
+            one->deadline.async_wait([one](asio::error_code ec) {
+                if (!ec) one->close();
+            });
+            asio::async_read(one->socket, asio::buffer(one->length), then(one, &state::read_question));
+        }
+        void read_question(std::shared_ptr<connection> const& one) {
+            std::size_t const size = load_big<std::uint16_t>(one->length.data());
+            if (size > longest_question) return end(one);
+            one->message.resize(size);
+            asio::async_read(one->socket, asio::buffer(one->message), then(one, &state::write_answer));
+        }
+        void write_answer(std::shared_ptr<connection> const& one) {
+            refresh();
+            byte_view const made = zone.answer(one->message, peerkit::node::dns_transport::stream, room);
+            if (made.empty()) return end(one);
+            one->message.resize(2 + made.size());
+            store_big(one->message.data(), static_cast<std::uint16_t>(made.size()));
+            std::copy(made.begin(), made.end(), one->message.begin() + 2);
+            asio::async_write(one->socket, asio::buffer(one->message), then(one, &state::read_length));
+        }
+
+        asio::any_io_executor executor;
+        dns_options options;
+        peerkit::node::dns_zone zone;
+        std::vector<listener> listeners; ///< does not change after `open`
+        clock::time_point began{};
+        node_base* node = nullptr; ///< null before `serve` and after `stop`
+        event_listener events;
+        bool changed = false; ///< there was an event since the members were copied
+        std::optional<clock::time_point> copied;
+        std::array<std::byte, wire::dns_message_limit> room{};
+        clock::time_point second{}; ///< since when `large_sent` counts
+        std::size_t large_sent = 0;
+        std::vector<std::shared_ptr<connection>> connections;
+    };
+
+    explicit dns_server(std::shared_ptr<state> made) noexcept : state_{std::move(made)} {}
+
+    std::shared_ptr<state> state_;
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

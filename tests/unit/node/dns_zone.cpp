@@ -1,0 +1,290 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of the answers to DNS questions.
+#include <peerkit/node/dns_zone.hpp>
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+using namespace peerkit;
+using namespace std::chrono_literals;
+using membership::member_state;
+using node::dns_transport;
+using wire::dns_type;
+
+namespace {
+
+using texts = std::vector<std::string>;
+constexpr unsigned format_error = 1, server_failure = 2, no_such_name = 3, not_implemented = 4, refused = 5;
+
+node::dns_member web_server(std::string name, unsigned number) {
+    node::dns_member made;
+    made.id.bytes[0] = static_cast<std::byte>(number >> 8U);
+    made.id.bytes[1] = static_cast<std::byte>(number);
+    made.address = ip_address::v4(10, 0, static_cast<std::uint8_t>(number >> 8U), static_cast<std::uint8_t>(number));
+    made.about.name = std::move(name);
+    made.about.services = {{.name = "web", .port = 8080}};
+    return made;
+}
+
+std::vector<node::dns_member> web_servers(unsigned count) {
+    std::vector<node::dns_member> all;
+    for (unsigned i = 1; i <= count; ++i) all.push_back(web_server("lab" + std::to_string(i), i));
+    return all;
+}
+
+struct question {
+    std::string name;
+    dns_type type = dns_type::a;
+    std::uint16_t edns_size = 0; ///< 0: without EDNS
+    std::uint32_t edns_version = 0;
+    std::uint16_t flags = wire::dns_header::recursion_desired_bit;
+
+    [[nodiscard]] std::vector<std::byte> bytes() const {
+        std::array<std::byte, 512> room{};
+        wire::dns_writer out{room, {0x1234, flags}};
+        REQUIRE(out.question(wire::dns_name::parse(name).value(), type));
+        wire::dns_record_head const edns{{}, edns_version << 16U, wire::dns_section::additional, edns_size};
+        if (edns_size != 0) REQUIRE(out.raw(edns, dns_type{41}, {}));
+        return {out.written().begin(), out.written().end()};
+    }
+};
+
+struct reply {
+    wire::dns_header header;
+    std::size_t size = 0;
+    std::string name;          ///< in the question
+    texts answers, additional; ///< "10.0.0.1", "lab1.node.peerkit:8080"
+    std::vector<std::uint16_t> priorities;
+    std::optional<std::uint32_t> time_to_live, soa_time_to_live, edns_flags;
+
+    [[nodiscard]] texts sorted() const {
+        texts all = answers;
+        std::sort(all.begin(), all.end());
+        return all;
+    }
+};
+
+struct zone_with {
+    explicit zone_with(std::vector<node::dns_member> members, node::dns_zone_options options = {})
+        : zone{node::dns_zone::make(std::move(options), 1).value()} {
+        zone.set_members(std::move(members));
+    }
+
+    reply send(byte_view message, dns_transport over = dns_transport::datagram, std::size_t room_size = 65535) {
+        std::vector<std::byte> room(room_size);
+        auto const read = wire::dns_message_view::parse(zone.answer(message, over, room));
+        REQUIRE(read);
+        reply made;
+        made.header = read->header();
+        made.size = read->bytes().size();
+        if (wire::dns_question one; read->questions().next(one)) made.name = one.name.to_string();
+        auto records = read->records();
+        for (wire::dns_record one; records.next(one);) {
+            texts& to = one.section == wire::dns_section::answer ? made.answers : made.additional;
+            if (one.type == dns_type{41}) made.edns_flags = one.time_to_live;
+            if (one.type == dns_type{6}) made.soa_time_to_live = one.time_to_live;
+            if (one.section == wire::dns_section::answer) made.time_to_live = one.time_to_live;
+            if (one.address()) to.push_back(one.address().to_string());
+            if (auto const service = one.service()) {
+                to.push_back(service->target.to_string() + ":" + std::to_string(service->port));
+                made.priorities.push_back(service->priority);
+            }
+        }
+        return made;
+    }
+    reply ask(question const& what, dns_transport over = dns_transport::datagram) { return send(what.bytes(), over); }
+    texts addresses(std::string name) { return ask({std::move(name)}).sorted(); }
+
+    node::dns_zone zone;
+};
+
+} // namespace
+
+TEST_CASE("a service has the addresses of the live members at which it is not critical") {
+    auto members = web_servers(6);
+    members[1].about.services[0].health = service_health::warning;
+    members[2].about.services[0].health = service_health::critical;
+    members[3].state = member_state::dead;
+    members[4].state = member_state::left;
+    members[5].about.services.clear();
+    reply const got = zone_with{members}.ask({"web.service.peerkit"});
+    CHECK(got.sorted() == texts{"10.0.0.1", "10.0.0.2"});
+    CHECK(got.header == wire::dns_header{0x1234, 0x8500});
+    CHECK(got.time_to_live == 5U);
+}
+
+TEST_CASE("suspected members are in an answer only if no member is alive") {
+    auto members = web_servers(2);
+    members[0].state = member_state::suspect;
+    CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.2"});
+    members[1].state = member_state::dead;
+    CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.1"});
+}
+
+TEST_CASE("a member is found by its name or short id, in any case, and the question comes back as it was") {
+    zone_with zone{{web_server("Db1.example.org", 1), web_server("db2", 2)}, {.domain = "Lab.Internal."}};
+    reply const got = zone.ask({"dB1.EXAMPLE.org.Node.lab.internaL"});
+    CHECK(got.answers == texts{"10.0.0.1"});
+    CHECK(got.name == "dB1.EXAMPLE.org.Node.lab.internaL");
+    CHECK(zone.addresses("0002000000000000.node.lab.internal") == texts{"10.0.0.2"});
+}
+
+TEST_CASE("a role, a label or a zone in the name chooses some of the members") {
+    auto members = web_servers(3);
+    members[0].about.roles = {"primary"};
+    members[1].about.labels = {{"release", "1.2"}, {"zone", "b"}};
+    members[2].about.labels = {{"zone", "b"}};
+    zone_with zone{members};
+    CHECK(zone.addresses("primary.web.service.peerkit") == texts{"10.0.0.1"});
+    CHECK(zone.addresses("1.2.release.web.service.peerkit") == texts{"10.0.0.2"});
+    CHECK(zone.addresses("web.service.b.peerkit") == texts{"10.0.0.2", "10.0.0.3"});
+    CHECK(zone.addresses("1.2.release.web.service.b.peerkit") == texts{"10.0.0.2"});
+    CHECK(zone.addresses("lab3.node.b.peerkit") == texts{"10.0.0.3"});
+    CHECK(zone.addresses("lab1.node.b.peerkit").empty());
+}
+
+TEST_CASE("a service whose name has a dot is not taken for a role") {
+    auto members = web_servers(2);
+    members[0].about.roles = {"api"};
+    members[1].about.services = {{.name = "api.web", .port = 80}};
+    CHECK(zone_with{members}.addresses("api.web.service.peerkit") == texts{"10.0.0.2"});
+}
+
+TEST_CASE("an AAAA answer has the announced IPv6 address, but no link-local one") {
+    auto members = web_servers(2);
+    members[0].about.addresses = {{ip_address::parse("fe80::1").value()}, {ip_address::parse("2001:db8::1").value()}};
+    CHECK(zone_with{members}.ask({"web.service.peerkit", dns_type::aaaa}).answers == texts{"2001:db8::1"});
+}
+
+TEST_CASE("an SRV answer has the port and a name with its address, in each form of the question") {
+    zone_with zone{web_servers(1)};
+    for (char const* const name : {"web.service.peerkit", "_web._tcp.peerkit", "_web._udp.service.peerkit"}) {
+        reply const got = zone.ask({name, dns_type::srv});
+        CHECK(got.answers == texts{"lab1.node.peerkit:8080"});
+        CHECK(got.additional == texts{"10.0.0.1"});
+    }
+}
+
+TEST_CASE("an SRV answer names a member by its short id if its name is not unique or is no host name") {
+    zone_with zone{{web_server("twin", 1), web_server("TWIN", 2), web_server("a/b", 3), web_server("a..b", 4)}};
+    CHECK(zone.ask({"web.service.peerkit", dns_type::srv}).sorted() ==
+          texts{"0001000000000000.node.peerkit:8080", "0002000000000000.node.peerkit:8080",
+                "0003000000000000.node.peerkit:8080", "0004000000000000.node.peerkit:8080"});
+}
+
+TEST_CASE("only names that no member has do not exist, and empty answers say how long they hold") {
+    auto members = web_servers(1);
+    members[0].about.name = "db.example";
+    members[0].about.labels = {{"zone", "b"}};
+    members[0].about.services = {{.name = "web", .health = service_health::critical}, {.name = "sql.main"}};
+    zone_with zone{members, {.time_to_live = 2s}};
+    for (std::string const name : {"", "service.", "node.", "_tcp.", "b.", "service.b.", "example.node.",
+                                   "web.service.", "zone.web.service.", "main.service."}) {
+        CAPTURE(name);
+        reply const got = zone.ask({name + "peerkit"});
+        CHECK(got.header.code() == 0);
+        CHECK(got.answers.empty());
+        CHECK(got.soa_time_to_live == 2U);
+    }
+    for (std::string const name : {"sql.service.", "db.node.", "c.", "web.service.c.", "web.services.", "_sql._tcp."}) {
+        CAPTURE(name);
+        reply const got = zone.ask({name + "peerkit"});
+        CHECK(got.header.code() == no_such_name);
+        CHECK(got.soa_time_to_live == 2U);
+    }
+}
+
+TEST_CASE("a node that has not joined yet does not say that a name does not exist") {
+    zone_with zone{{}};
+    zone.zone.set_members(web_servers(1), false);
+    CHECK(zone.ask({"sql.service.peerkit"}).header.code() == server_failure);
+    CHECK(zone.addresses("web.service.peerkit") == texts{"10.0.0.1"});
+}
+
+TEST_CASE("answers have at most eight addresses, and every member comes first sometimes") {
+    zone_with zone{web_servers(12)};
+    std::set<std::string> first;
+    for (int i = 0; i < 200; ++i) {
+        reply const got = zone.ask({"web.service.peerkit"});
+        REQUIRE(got.answers.size() == 8);
+        REQUIRE_FALSE(got.header.is_truncated());
+        first.insert(got.answers[0]);
+    }
+    CHECK(first.size() == 12);
+}
+
+TEST_CASE("the order nearest sorts by round trip, with rising priorities") {
+    auto members = web_servers(3);
+    members[1].round_trip = 9ms;
+    members[2].round_trip = 1ms;
+    zone_with zone{members, {.order = node::dns_order::nearest}};
+    CHECK(zone.ask({"web.service.peerkit"}).answers == texts{"10.0.0.3", "10.0.0.2", "10.0.0.1"});
+    CHECK(zone.ask({"web.service.peerkit", dns_type::srv}).priorities == std::vector<std::uint16_t>{1, 2, 3});
+}
+
+TEST_CASE("an SRV answer that does not fit a datagram is truncated, and whole on a stream") {
+    zone_with zone{web_servers(300)};
+    reply const plain = zone.ask({"web.service.peerkit", dns_type::srv});
+    CHECK(plain.header.is_truncated());
+    CHECK(plain.size <= 512);
+    reply const large = zone.ask({"web.service.peerkit", dns_type::srv, 4096});
+    CHECK(large.header.is_truncated());
+    CHECK(large.size > 1100);
+    CHECK(large.size <= 1232);
+    CHECK(large.edns_flags == 0U);
+    reply const whole = zone.ask({"web.service.peerkit", dns_type::srv}, dns_transport::stream);
+    CHECK_FALSE(whole.header.is_truncated());
+    CHECK(whole.answers.size() == 300);
+}
+
+TEST_CASE("an answer with no more room than its question only says that it is truncated") {
+    auto const asked = question{"web.service.peerkit", dns_type::a, 1232}.bytes();
+    reply const got = zone_with{web_servers(1)}.send(asked, dns_transport::datagram, asked.size());
+    CHECK(got.header.is_truncated());
+    CHECK(got.header.code() == 0);
+}
+
+TEST_CASE("the zone refuses other domains, transfers, other operations and later versions of EDNS") {
+    zone_with zone{web_servers(1)};
+    CHECK(zone.ask({"example.org"}).header.code() == refused);
+    CHECK(zone.ask({"web.service.notpeerkit"}).header.code() == refused);
+    CHECK(zone.ask({"peerkit", dns_type{252}}, dns_transport::stream).header.code() == refused);
+    reply const update = zone.ask({.name = "peerkit", .edns_size = 1232, .flags = 5U << 11U});
+    CHECK(update.header.code() == not_implemented);
+    CHECK(update.edns_flags == 0U);
+    reply const later = zone.ask({"web.service.peerkit", dns_type::a, 1232, 1});
+    CHECK(later.edns_flags == 1U << 24U);
+    CHECK(later.answers.empty());
+}
+
+TEST_CASE("a question that is cut off gets a format error; a fragment of a header and an answer get nothing") {
+    zone_with zone{web_servers(1)};
+    auto const asked = question{"web.service.peerkit"}.bytes();
+    std::array<std::byte, 512> room{};
+    for (std::size_t size = 0; size < asked.size(); ++size) {
+        byte_view const part = byte_view{asked}.first(size);
+        if (size < wire::dns_header_size)
+            CHECK(zone.zone.answer(part, dns_transport::datagram, room).empty());
+        else
+            CHECK(zone.send(part).header.code() == format_error);
+    }
+    auto const answer = question{.name = "web.service.peerkit", .flags = wire::dns_header::response_bit}.bytes();
+    CHECK(zone.zone.answer(answer, dns_transport::datagram, room).empty());
+}
+
+TEST_CASE("a zone is not made with options that cannot work") {
+    auto const why = [](node::dns_zone_options options) { return node::dns_zone::make(std::move(options), 1).error(); };
+    CHECK(why({.domain = "."}) == core_error::empty);
+    CHECK(why({.domain = "a..b"}) == wire::wire_error::bad_label);
+    std::string const label(60, 'a');
+    CHECK(why({.domain = label + "." + label + "." + label}) == core_error::too_long);
+    CHECK(why({.time_to_live = -1s}) == core_error::out_of_range);
+    CHECK(why({.most_addresses = 0}) == core_error::out_of_range);
+}
