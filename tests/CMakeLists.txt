@@ -373,7 +373,7 @@ if(PEERKIT_TEST_EVERYTHING)
     set(full 1)
     set(integration_timeout 1800)
 else()
-    list(FILTER integration EXCLUDE REGEX "/(compose_containers|registry_consul|tailscale_real|two_releases)\\.py$") # build what they need
+    list(FILTER integration EXCLUDE REGEX "/(compose_containers|dns_forwarders|prometheus_alerts|registry_consul|tailscale_real|two_releases)\\.py$") # need servers, or minutes
 endif()
 # They mostly wait, so they begin first and leave the processor to the others. Each has a loopback of its own. Where that is
 # not allowed, and where they use this machine's address or fetch what they build, one runs at a time.
@@ -396,8 +396,8 @@ foreach(source IN LISTS integration)
     else()
         set(command bash "${source}")
     endif()
-    if(refused OR name MATCHES "^(compose_containers|registry_abuse|registry_consul|tailscale_real|two_releases)$"
-            OR (full AND name STREQUAL "kubernetes"))
+    if(refused OR name MATCHES "^(compose_containers|dns_forwarders|registry_abuse|registry_consul|tailscale_real|two_releases)$"
+            OR (full AND name MATCHES "^(kubernetes|node_page)$"))
         set(lock loopback)
     else()
         set(lock)

@@ -7,8 +7,12 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
 
+#include <settings/text.hpp>
+
 #include <algorithm>
+#include <array>
 #include <cstdio>
+#include <utility>
 
 namespace node_program {
 namespace {
@@ -25,33 +29,41 @@ std::string api_of(element const& member) {
 
 } // namespace
 
-members_answer::members_answer(std::string const& api, api_parameters const& parameters)
-    : reply_{ask(api, "/members", parameters)} {
-    if (parser_.parse(reply_.document).get(root_) != simdjson::SUCCESS)
-        throw refusal{exit_failed, api + " does not answer as a node does"};
-    if (reply_.status != 200) refuse(peerkit::printable(text_of(root_, "error")));
-}
-
-std::vector<element> members_answer::members() const {
+std::vector<element> list_in(element const& object, std::string_view key) {
     std::vector<element> all;
     simdjson::dom::array found;
-    if (root_["members"].get(found) == simdjson::SUCCESS) all.assign(found.begin(), found.end());
+    if (object[key].get(found) == simdjson::SUCCESS) all.assign(found.begin(), found.end());
     return all;
+}
+
+std::vector<std::string> texts_in(element const& object, std::string_view key) {
+    std::vector<std::string> all;
+    for (element const& one : list_in(object, key)) {
+        if (std::string_view text; one.get(text) == simdjson::SUCCESS) all.emplace_back(text);
+    }
+    return all;
+}
+
+node_answer::node_answer(std::string const& api, api_reply reply) : reply_{std::move(reply)} {
+    if (parser_.parse(reply_.document).get(root_) != simdjson::SUCCESS)
+        throw refusal{exit_failed, api + " does not answer as a node does"};
+    if (reply_.status == 200 || reply_.status == 503) return;
+    throw refusal{reply_.status == 400 ? exit_bad_usage : exit_failed, peerkit::printable(text_of(root_, "error"))};
 }
 
 known_member member_of(element const& member) {
     known_member made{
-        text_of(member, "id"),         text_of(member, "name"), text_of(member, "state"), api_of(member), {},
-        field_of<bool>(member, "self")};
+        text_of(member, "id"),          text_of(member, "name"),          text_of(member, "state"), api_of(member), {},
+        field_of<bool>(member, "self"), field_of<bool>(member, "revoked")};
     std::uint64_t microseconds = 0;
     if (member["round_trip_us"].get(microseconds) == simdjson::SUCCESS) made.round_trip_us = microseconds;
     return made;
 }
 
 std::vector<known_member> known_members(std::string const& api) {
-    members_answer const said{api, {{"departed", "yes"}}};
+    node_answer const said{api, "/members", {{"departed", "yes"}}};
     std::vector<known_member> all;
-    for (element const& member : said.members()) all.push_back(member_of(member));
+    for (element const& member : said.list("members")) all.push_back(member_of(member));
     return all;
 }
 
@@ -61,10 +73,17 @@ known_member find_member(std::vector<known_member> const& among, std::string con
         if (m.name == text || (text.size() >= 4 && m.id.starts_with(text))) found.push_back(m);
     }
     if (found.empty()) refuse("no member has the name '" + text + "', or an id that begins so");
+    // A successor often has the name of the identity that it replaces.
+    if (std::any_of(found.begin(), found.end(), [](known_member const& m) { return !m.revoked; }))
+        std::erase_if(found, [](known_member const& m) { return m.revoked; });
     if (found.size() == 1) return found.front();
     std::string ids;
-    for (known_member const& m : found) ids += ' ' + m.id;
+    for (known_member const& m : found) ids += ' ' + m.id + " (" + m.state + ")";
     refuse("'" + text + "' means several members; write one of these ids:" + ids);
+}
+
+std::string keys_at(std::string const& api) {
+    return program_settings::joined(texts_in(node_answer{api, "/keys"}.root(), "keys"), " ", " ");
 }
 
 tally::tally(std::string const& api) {
@@ -89,6 +108,41 @@ std::string tally::text() const {
 void put_line(std::string const& line) {
     std::puts(peerkit::printable(line).c_str());
     std::fflush(stdout);
+}
+
+void print_table(std::vector<std::vector<std::string>> rows) {
+    auto const width = [](std::string const& text) { // in characters, not in bytes
+        return static_cast<std::size_t>(
+            std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) >> 6U) != 2; }));
+    };
+    std::vector<std::size_t> widths(rows.front().size());
+    for (auto& row : rows) {
+        for (std::string& cell : row) cell = peerkit::printable(cell);
+        for (std::size_t i = 0; i + 1 < row.size(); ++i) widths[i] = std::max(widths[i], width(row[i]));
+    }
+    for (auto const& row : rows) {
+        std::string line;
+        for (std::size_t i = 0; i < row.size(); ++i) {
+            line += row[i];
+            if (i + 1 < row.size()) line.append(widths[i] - width(row[i]) + 2, ' ');
+        }
+        line.erase(line.find_last_not_of(' ') + 1);
+        std::puts(line.c_str());
+    }
+}
+
+std::string round_trip_text(std::optional<std::uint64_t> microseconds) {
+    if (!microseconds) return "-";
+    std::array<char, 32> text{};
+    std::snprintf(text.data(), text.size(), "%.1f ms", static_cast<double>(*microseconds) / 1000);
+    return text.data();
+}
+
+std::string age_text(std::uint64_t seconds) {
+    constexpr std::uint64_t minute = 60, hour = 60 * minute, day = 24 * hour;
+    if (seconds < 2 * minute) return std::to_string(seconds) + " s";
+    if (seconds < 2 * hour) return std::to_string(seconds / minute) + " min";
+    return seconds < 2 * day ? std::to_string(seconds / hour) + " h" : std::to_string(seconds / day) + " d";
 }
 
 std::string on_one_line(std::string text) {

@@ -29,15 +29,23 @@ inline std::uint64_t number_of(simdjson::dom::element const& object, std::string
     return field_of<std::uint64_t>(object, key);
 }
 
-/// What the node says to these parameters of /members.
-class members_answer {
-public:
-    /// @throws refusal with the reason that the node gives
-    members_answer(std::string const& api, api_parameters const& parameters);
+/// The elements of the list behind `key`; none if there is no such list.
+std::vector<simdjson::dom::element> list_in(simdjson::dom::element const& object, std::string_view key);
+/// The same for a list of texts.
+std::vector<std::string> texts_in(simdjson::dom::element const& object, std::string_view key);
 
+/// What a node answers to a request.
+class node_answer {
+public:
+    /// @throws refusal with the reason that the node gives; the status 503 is an answer
+    node_answer(std::string const& api, std::string const& path, api_parameters const& parameters = {})
+        : node_answer{api, ask(api, path, parameters)} {}
+    node_answer(std::string const& api, api_reply reply);
+
+    [[nodiscard]] bool ok() const { return reply_.status == 200; }
     [[nodiscard]] std::string const& document() const { return reply_.document; }
     [[nodiscard]] simdjson::dom::element const& root() const { return root_; }
-    [[nodiscard]] std::vector<simdjson::dom::element> members() const;
+    [[nodiscard]] std::vector<simdjson::dom::element> list(std::string_view key) const { return list_in(root_, key); }
 
 private:
     api_reply reply_;
@@ -51,6 +59,7 @@ struct known_member {
     std::string api;                            ///< ADDRESS:PORT; empty: it has none
     std::optional<std::uint64_t> round_trip_us; ///< of the node that was asked
     bool self = false;                          ///< the node that was asked
+    bool revoked = false;
 };
 known_member member_of(simdjson::dom::element const& member);
 
@@ -58,6 +67,9 @@ known_member member_of(simdjson::dom::element const& member);
 std::vector<known_member> known_members(std::string const& api);
 /// The one with this name, or whose id begins so. @throws refusal if there is none, or several
 known_member find_member(std::vector<known_member> const& among, std::string const& text);
+
+/// Ids of the network keys that the node at `api` has. @throws refusal
+std::string keys_at(std::string const& api);
 
 /// Counts the members that answer. The node that is asked asks itself as well, and counts apart.
 class tally {
@@ -81,6 +93,12 @@ private:
 
 /// Prints a line at once, without characters that a terminal obeys.
 void put_line(std::string const& line);
+/// Prints columns as wide as their longest text. The texts may be those of other members.
+void print_table(std::vector<std::vector<std::string>> rows);
+/// "12.3 ms", or "-".
+std::string round_trip_text(std::optional<std::uint64_t> microseconds);
+/// "42 s", "5 min", "3 h" or "2 d".
+std::string age_text(std::uint64_t seconds);
 /// Payloads often end in a line end, and have others.
 std::string on_one_line(std::string text);
 

@@ -1,10 +1,13 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Opens the API and completes its health document.
+// Opens the ports of the API and of DNS, and completes the health document.
 #include "api.hpp"
 
 #include <peerkit/net/error.hpp>
+#include <peerkit/net/interfaces.hpp>
 
 #include <string>
+#include <system_error>
+#include <utility>
 
 namespace node_program {
 
@@ -29,6 +32,39 @@ net::node_api open_api(asio::any_io_executor const& executor, run_settings const
                                            : settings.bind   ? "--bind"
                                                              : "--api-port"} +
                                    ": " + where + std::to_string(settings.api_port) + ": " + made.error().message()};
+}
+
+net::node_api open_metrics(asio::any_io_executor const& executor, run_settings const& settings) {
+    auto made = net::node_api::listen(
+        executor, {.address = settings.bind, .port = settings.metrics_port, .ports = 1, .only_metrics = true});
+    if (made) return std::move(*made);
+    bool const taken = made.error() == net::net_error::no_free_port;
+    throw refusal{exit_failed, "--metrics-port " + std::to_string(settings.metrics_port) + ": " +
+                                   (taken ? "this port is taken; choose one that differs from --port and --api-port"
+                                          : made.error().message())};
+}
+
+net::dns_server open_dns(asio::any_io_executor const& executor, run_settings const& all) {
+    dns_settings const& settings = all.dns;
+    net::dns_options options{.address = settings.bind, .port = all.check_only ? std::uint16_t{0} : settings.port};
+    options.zone.domain = settings.suffix;
+    options.zone.time_to_live = settings.time_to_live;
+    options.zone.order = settings.nearest_first ? node::dns_order::nearest : node::dns_order::shuffled;
+    auto made = net::dns_server::listen(executor, std::move(options));
+    if (made) return std::move(*made);
+    if (made.error() == core_error::too_long) refuse("--dns-suffix: has more than 178 characters; write a shorter one");
+    if (made.error().domain() != "net") refuse("--dns-suffix", made.error());
+    bool const of_address = made.error().system_code() == std::errc::address_not_available;
+    throw refusal{exit_failed, (of_address ? "--dns-bind: " : "--dns-port: ") +
+                                   ip_endpoint{settings.bind, settings.port}.to_string() + ": " +
+                                   made.error().message()};
+}
+
+bool hides_api(run_settings const& settings, description const& self) {
+    if (!settings.api_bind.is_loopback()) return false;
+    if (!self.addresses.empty()) return self.addresses.front().address != settings.api_bind;
+    auto const own = net::advertised_addresses(settings.bind);
+    return own && !own->empty() && own->front().address != settings.api_bind;
 }
 
 void complete(net::node_health& health, net::node_base const& node, discovery_warnings const& warnings) {

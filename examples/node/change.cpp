@@ -8,11 +8,17 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/net/convert.hpp>
 
+#include <settings/text.hpp>
+
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 
+#include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdio>
+#include <iterator>
+#include <thread>
 
 namespace node_program {
 
@@ -31,6 +37,40 @@ std::vector<peerkit::ip_endpoint> look_up(std::string const& peer) {
     return found;
 }
 
+struct join_outcome {
+    bool joined = false;
+    std::string line;
+};
+
+join_outcome outcome_of(std::string const& peer, node_answer const& health) {
+    auto const is_there = [&](simdjson::dom::element const& one) {
+        auto const addresses = texts_in(one, "addresses");
+        return std::find(addresses.begin(), addresses.end(), peer) != addresses.end();
+    };
+    bool answered = false;
+    std::string id;
+    for (auto const& candidate : health.list("candidates")) {
+        if (!is_there(candidate) || text_of(candidate, "last") != "answered") continue;
+        answered = true;
+        id = text_of(candidate, "id");
+    }
+    for (auto const& member : health.list("members")) {
+        if (text_of(member, "state") != "alive" || (!is_there(member) && text_of(member, "id") != id)) continue;
+        return {true, peer + " is " +
+                          (field_of<bool>(member, "self") ? "this node" : "the member " + text_of(member, "name"))};
+    }
+    if (answered) return {true, peer + " has answered"};
+    for (std::string const& trouble : texts_in(health.root(), "troubles")) {
+        if (trouble.starts_with(peer + " ") || trouble.starts_with(peer + ":")) return {false, trouble};
+    }
+    return {false, peer + " has not answered; check its address, its port and the firewalls"};
+}
+
+std::string flags_text(std::vector<std::string> names) {
+    for (std::string& name : names) name.insert(0, "--");
+    return program_settings::joined(names, ", ", " and ");
+}
+
 } // namespace
 
 int set_labels(change_request const& what) {
@@ -45,12 +85,49 @@ int set_labels(change_request const& what) {
     return exit_ok;
 }
 
-int join(change_request const& what) {
-    for (std::string const& peer : what.texts) {
-        for (peerkit::ip_endpoint const& there : look_up(peer))
-            change(what.api, "POST", "/join/" + escaped(there.to_string()));
+int set_services(change_request const& what) {
+    for (std::string const& text : what.texts) {
+        std::size_t const equals = std::min(text.find('='), text.size());
+        change(what.api, "PUT", "/services/" + escaped(text.substr(0, equals)),
+               text.substr(std::min(equals + 1, text.size())));
     }
     return exit_ok;
+}
+
+int remove_services(change_request const& what) {
+    for (std::string const& name : what.texts) change(what.api, "DELETE", "/services/" + escaped(name));
+    return exit_ok;
+}
+
+int maintain(maintenance_request const& what) {
+    if (!what.begins && !what.reason.empty()) refuse("--reason: belongs to `maintenance on`");
+    std::string const path = "/maintenance/" + escaped(what.service);
+    node_answer const done{what.api.where,
+                           api_reply{200, change(what.api, what.begins ? "PUT" : "DELETE", path, what.reason)}};
+    std::string const names = program_settings::joined(texts_in(done.root(), "services"), ", ", " and ");
+    put_line(what.begins ? "In maintenance, until `peerkit-node maintenance off` or a restart: " + names
+                         : "Not in maintenance any more: " + names);
+    return exit_ok;
+}
+
+int join(change_request const& what) {
+    std::vector<std::string> peers;
+    for (std::string const& peer : what.texts) {
+        for (peerkit::ip_endpoint const& there : look_up(peer)) peers.push_back(there.to_string());
+    }
+    for (std::string const& peer : peers) change(what.api, "POST", "/join/" + escaped(peer));
+    auto const until = std::chrono::steady_clock::now() + std::chrono::seconds{5};
+    std::vector<join_outcome> outcomes;
+    auto const has_joined = [](join_outcome const& one) { return one.joined; };
+    do {
+        std::this_thread::sleep_for(std::chrono::milliseconds{200});
+        node_answer const health{what.api.where, "/health"};
+        outcomes.clear();
+        for (std::string const& peer : peers) outcomes.push_back(outcome_of(peer, health));
+    } while (!std::all_of(outcomes.begin(), outcomes.end(), has_joined) && std::chrono::steady_clock::now() < until);
+    for (join_outcome const& one : outcomes) put_line(one.line);
+    if (std::any_of(outcomes.begin(), outcomes.end(), has_joined)) return exit_ok;
+    throw refusal{exit_failed, "no peer was joined in 5 seconds; the node keeps trying"};
 }
 
 int send_event(event_request const& what) {
@@ -62,6 +139,7 @@ int send_event(event_request const& what) {
 int query_members(query_request const& what) {
     api_parameters parameters{{"timeout", std::to_string(what.timeout.count())}};
     if (!what.filter.empty()) parameters.emplace_back("filter", what.filter);
+    if (!what.name.empty()) parameters.emplace_back("name", what.name);
     simdjson::dom::parser parser;
     tally all{what.api.where};
     follow(what.api, "POST", "/queries/" + escaped(what.topic), what.payload, parameters, [&](std::string_view line) {
@@ -80,7 +158,17 @@ int query_members(query_request const& what) {
 }
 
 int force_leave(member_choice const& which) {
-    change(which.api, "POST", "/force-leave/" + find_member(known_members(which.api.where), which.member).id);
+    std::vector<known_member> const all = known_members(which.api.where);
+    // A node without an identity file leaves one dead member behind at each crash.
+    std::vector<known_member> chosen;
+    std::copy_if(all.begin(), all.end(), std::back_inserter(chosen),
+                 [&](known_member const& m) { return m.name == which.member && m.state == "dead"; });
+    if (chosen.empty()) chosen.push_back(find_member(all, which.member));
+    for (known_member const& m : chosen) {
+        change(which.api, "POST", "/force-leave/" + m.id);
+        put_line(m.name + " [" + m.id.substr(0, 16) + "] has left" +
+                 (m.state == "alive" || m.state == "suspect" ? "; if it still runs, it comes back by itself" : ""));
+    }
     return exit_ok;
 }
 
@@ -90,7 +178,11 @@ int leave(api_target const& node) {
 }
 
 int reload(api_target const& node) {
-    change(node, "POST", "/reload");
+    node_answer const answer{node.where, api_reply{200, change(node, "POST", "/reload")}};
+    auto const applied = texts_in(answer.root(), "applied"), waiting = texts_in(answer.root(), "need_restart");
+    put_line("The node has read its settings again.");
+    if (!applied.empty()) put_line("In effect now: " + flags_text(applied));
+    if (!waiting.empty()) put_line("In effect after a restart: " + flags_text(waiting));
     return exit_ok;
 }
 

@@ -19,8 +19,23 @@ struct change_request {
 };
 /// Sets and removes labels: "KEY=VALUE" and "KEY".
 int set_labels(change_request const& what);
-/// Has a node contact these peers. Host names are looked up on this machine.
+/// Has a node contact these peers. Host names are looked up on this machine. Prints the outcome for each.
+/// @returns `exit_failed` if none of them has answered within five seconds
 int join(change_request const& what);
+
+/// Adds or changes services: "NAME", "NAME=PORT" or "NAME=PORT=INFO".
+int set_services(change_request const& what);
+/// Removes services, with their checks.
+int remove_services(change_request const& what);
+
+struct maintenance_request {
+    api_target api{};
+    bool begins = true;
+    std::string service{"*"}; ///< a name or a pattern
+    std::string reason{};
+};
+/// Begins or ends the maintenance of services, and prints which ones these are.
+int maintain(maintenance_request const& what);
 
 struct event_request {
     api_target api{};
@@ -31,6 +46,7 @@ int send_event(event_request const& what);
 struct query_request {
     api_target api{};
     std::string topic{}, payload{};
+    std::string name{};              ///< of the members to ask; empty: all members
     std::string filter{};            ///< labels of the members to ask; empty: all members
     std::chrono::seconds timeout{5}; ///< for each member
     bool json = false;
@@ -38,11 +54,11 @@ struct query_request {
 /// Asks all members and prints each answer as it comes. @returns `exit_failed` if none answers
 int query_members(query_request const& what);
 
-/// Declares a member dead.
+/// Gives a member that will not come back the state `left`. A name stands for all dead members that have it.
 int force_leave(member_choice const& which);
 /// Has a node leave and stop.
 int leave(api_target const& node);
-/// Has a node read its settings again.
+/// Has a node read its settings again, and prints what has changed.
 int reload(api_target const& node);
 
 } // namespace node_program

@@ -82,6 +82,14 @@ void check_services(run_settings const& s, reader const& given) {
     }
 }
 
+void check_dns(run_settings const& s, reader const& given) {
+    if (s.dns.port != 0) return;
+    for (char const* const flag : {"--dns-bind", "--dns-suffix", "--dns-ttl", "--dns-order"}) {
+        setting const* const one = given.find(flag);
+        if (one != nullptr && !one->values.empty()) refuse(given.where(flag) + ": needs --dns-port, such as 8600");
+    }
+}
+
 void check_timing(timing_settings& t, reader const& given) {
     t.tunables = t.profile();
     if (t.expect_members != 0 || t.expect_loss != 0) {
@@ -173,6 +181,7 @@ void check(run_settings& s, reader const& given) {
         s.api_token = program_settings::read_secret(s.api_token_file, given.where("--api-token-file"));
     check_description(s, given);
     check_services(s, given);
+    check_dns(s, given);
     s.discovery.strategy = describe_strategy(s, given);
     check_hosted_registry(s, given);
     if (!s.discovery.value_of("--registry-token-file").empty() && s.discovery.value_of("--registry").empty() &&

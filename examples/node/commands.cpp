@@ -4,10 +4,13 @@
 
 #include "change.hpp"
 #include "compose.hpp"
+#include "foreign_words.hpp"
 #include "keys.hpp"
+#include "lists.hpp"
 #include "revoke.hpp"
 #include "rotate_key.hpp"
 #include "run.hpp"
+#include "status.hpp"
 #include "values.hpp"
 #include "watch.hpp"
 
@@ -111,15 +114,42 @@ void add_revocation(reader& all, revocation_settings& to) {
     add_visitor(all, to.node);
 }
 
-void add_members(reader& all, member_request& to) {
+void add_status(reader& all, status_request& to) {
+    all.choice("--format", to.format,
+               {{"auto", status_format::usual}, {"text", status_format::text}, {"json", status_format::json}},
+               "Words, or the JSON of GET /health; auto: words on a terminal, JSON in a pipe or file");
+    add_api_or_word(all, to.api);
+}
+
+void add_name(reader& all, std::string& name) {
+    all.text("--name", name, "NAME",
+             "Only members with this name; also several with commas, or a pattern such as 'db*'");
+}
+
+/// Of `members` and `services`.
+void add_choice(reader& all, member_request& to) {
     add_filter(all, to.filter);
-    all.text("--name", to.name, "NAME", "Only members with this name");
+    add_name(all, to.name);
     all.text("--role", to.role, "NAME", "Only members with this role");
+    all.number("--nearest", to.nearest, program_settings::unit::number, "Only so many members, by their round trip", 1);
+}
+
+void add_members(reader& all, member_request& to) {
+    add_choice(all, to);
     all.text("--service", to.service, "NAME", "Only members with this service");
-    all.number("--nearest", to.nearest, program_settings::unit::number, "Only so many, by their round trip", 1);
+    all.yes_no("--passing", to.passing, "Only members whose --service, or else any service, passes its check");
+    all.list("--state", to.states, list_of::words, "STATE,...", "Only members that are alive, suspect, dead or left");
     all.yes_no("--departed", to.departed, "Also members that died or left");
     add_format(all, to.json, "A table, or the JSON of GET /members");
     add_api_or_word(all, to.api);
+}
+
+void add_services(reader& all, member_request& to) {
+    all.text("service", to.service, "SERVICE", "Only this service; also a pattern such as 'web*'");
+    add_choice(all, to);
+    all.yes_no("--passing", to.passing, "Only what DNS answers have: not critical or failing, and of a live member");
+    add_format(all, to.json, "A table, or the JSON of GET /services");
+    add_api(all, to.api);
 }
 
 void add_explanation(reader& all, member_choice& to) {
@@ -148,6 +178,26 @@ void add_labels(reader& all, change_request& to) {
     add_api_and_token(all, to.api);
 }
 
+void add_new_services(reader& all, change_request& to) {
+    all.list("service", to.texts, list_of::services, "NAME[=PORT[=INFO]]", "As --service of a node").is_needed = true;
+    add_api_and_token(all, to.api);
+}
+
+void add_old_services(reader& all, change_request& to) {
+    all.list("service", to.texts, list_of::words, "NAME", "The service").is_needed = true;
+    add_api_and_token(all, to.api);
+}
+
+void add_maintenance(reader& all, maintenance_request& to) {
+    program_settings::setting& state =
+        all.choice("state", to.begins, {{"on", true}, {"off", false}}, "Begin or end it");
+    state.is_needed = true;
+    state.standard = "";
+    all.text("service", to.service, "SERVICE", "Only this service (default: all of the node)").standard = "";
+    all.text("--reason", to.reason, "TEXT", "What other operators see; up to 100 bytes");
+    add_api_and_token(all, to.api);
+}
+
 void add_peers(reader& all, change_request& to) {
     all.list("peer", to.texts, list_of::words, "HOST[:PORT]", "Where they are").is_needed = true;
     add_api_and_token(all, to.api);
@@ -163,6 +213,7 @@ void add_query(reader& all, query_request& to) {
     all.text("topic", to.topic, "NAME", "The topic").is_needed = true;
     all.payload("question", to.payload, "TEXT", "The question");
     add_filter(all, to.filter);
+    add_name(all, to.name);
     all.time("--timeout", to.timeout, "For each member", 1, 60);
     add_format(all, to.json, "For people, or a JSON object on each line");
     add_api_and_token(all, to.api);
@@ -206,6 +257,7 @@ void add(command_line& all, command one, void (*declare)(reader&, Settings&), Fu
 command_line all_commands() {
     command_line all{"peerkit-node", "finds its peers, knows which are alive, and prints what happens"};
     all.other_variables = {"PEERKIT_NETWORK_KEY"};
+    all.foreign_words = words_of_serf_and_consul();
     add(all, {"run", "", "Run a node (this is also what happens without a command)", notes_of_run}, add_run, run);
 
     add(all, {"psk", "Keys", "Make a network key: print its 64 digits, or write a file that only its owner can read"},
@@ -216,8 +268,8 @@ command_line all_commands() {
     add(all, {"revoke", "Keys", "Give up an identity for good: one that was stolen, or that another one replaces"},
         add_revocation, revoke);
 
-    add(all, {"status", "Watch", "Print GET /health of a node; exit status 0 if it is well"}, add_api_or_word,
-        print_status);
+    add(all, {"status", "Watch", "Print the problems of a node and its cluster; exit status 0 if the node is well"},
+        add_status, print_status);
     add(all, {"info", "Watch", "Print what a node announces"}, add_api, print_info);
     add(all, {"members", "Watch", "List the members that a node knows"}, add_members, print_members);
     add(all, {"explain", "Watch", "Print why a member is alive, suspected or dead for a node"}, add_explanation,
@@ -230,12 +282,22 @@ command_line all_commands() {
         check_reachability);
 
     add(all, {"set-label", "Change", "Change labels of a node until it restarts or reloads"}, add_labels, set_labels);
-    add(all, {"join", "Change", "Have a node contact others"}, add_peers, join);
+    add(all, {"join", "Change", "Have a node contact others; exit status 0 if one of them answers"}, add_peers, join);
     add(all, {"event", "Change", "Send a message to all members"}, add_event, send_event);
     add(all, {"query", "Change", "Ask all members, and print each answer as it comes"}, add_query, query_members);
-    add(all, {"force-leave", "Change", "Declare a member dead that does not run any more"}, add_removal, force_leave);
+    add(all, {"force-leave", "Change", "Mark a member that will not come back as left, at all members"}, add_removal,
+        force_leave);
     add(all, {"leave", "Change", "Have a node send a leave message and stop"}, add_api_and_token, leave);
     add(all, {"reload", "Change", "Have a node read its settings again, as SIGHUP does"}, add_api_and_token, reload);
+
+    add(all, {"services", "Services", "List the services of all members, with their health"}, add_services,
+        print_services);
+    add(all, {"set-service", "Services", "Add or change services of a node until it restarts or reloads"},
+        add_new_services, set_services);
+    add(all, {"remove-service", "Services", "Remove services of a node until it restarts or reloads"}, add_old_services,
+        remove_services);
+    add(all, {"maintenance", "Services", "Make services of a node critical, so that clients use other members"},
+        add_maintenance, maintain);
 
     add(all,
         {"compose", "Containers",

@@ -10,6 +10,7 @@
 #include <settings/command_line.hpp>
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace node_program {
@@ -30,8 +31,27 @@ struct settings_again {
 /// their health.
 peerkit::description changed_description(peerkit::description const& now, peerkit::description const& settings);
 
-/// Names of the settings that differ and count only after a restart.
-std::vector<std::string> need_restart(program_settings::reader const& before, program_settings::reader const& now);
+/// Names of the settings that a reload has found changed.
+struct changed_settings {
+    std::vector<std::string> applied{};
+    std::vector<std::string> need_restart{};
+
+    /// The answer to `POST /reload`.
+    [[nodiscard]] std::string json() const;
+    /// Whether one of `applied` begins so.
+    [[nodiscard]] bool has(std::string_view prefix) const;
+};
+
+/// The values that a running node uses, to compare with those that it reads again.
+class settings_in_use {
+public:
+    explicit settings_in_use(program_settings::reader const& given);
+    /// Takes the values of the settings that reload.
+    changed_settings update(program_settings::reader const& now);
+
+private:
+    std::vector<std::vector<std::string>> values_; ///< of each setting
+};
 
 } // namespace node_program
 

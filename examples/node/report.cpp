@@ -41,9 +41,11 @@ std::string note_line(output_format format, process::stream to, std::string cons
 
 } // namespace
 
-reporter::reporter(output_format format, log_level level)
+reporter::reporter(output_format format, log_level level, output_detail detail)
     : output_{[format](process::stream to, std::string const& sentence) { return note_line(format, to, sentence); }},
-      format_{format}, level_{level} {}
+      format_{format}, level_{level}, only_changes_{detail == output_detail::changes ||
+                                                    (detail == output_detail::usual && format == output_format::text)} {
+}
 
 state_counts count_states(std::vector<net::member_info> const& members) {
     state_counts counts{};
@@ -59,6 +61,7 @@ std::string reporter::event_line(gossip::event const& what) const {
 
 void reporter::event(net::node_base const& of, gossip::event const& what) {
     events_.follow(of, what);
+    if (only_changes_ && !news_.is_news(what)) return;
     say(format_ == output_format::json ? event_line(what) : net::wall_time() + "  " + events_.text(what));
 }
 
@@ -75,7 +78,15 @@ void reporter::message(message_text const& what) const {
         std::move(payload.value(what.payload)).text());
 }
 
-void reporter::members(std::vector<net::member_info> const& all) const {
+void reporter::members(net::node_base const& of) {
+    constexpr std::size_t most_names = 10;
+    if (only_changes_ && of.ids({.departed = true}).size() > most_names) return;
+    std::vector<net::member_info> const all = of.members();
+    if (only_changes_) {
+        auto const before = std::exchange(listed_, {});
+        for (net::member_info const& m : all) listed_.emplace_back(m.name, m.state);
+        if (listed_ == before) return;
+    }
     state_counts const counts = count_states(all);
     if (format_ == output_format::json) {
         json_writer out;
@@ -105,7 +116,8 @@ void reporter::members(std::vector<net::member_info> const& all) const {
     say(line);
 }
 
-void reporter::notice(discovery::notice const& told) const {
+void reporter::notice(discovery::notice const& told) {
+    if (only_changes_ && !news_.is_news(to_string(told))) return;
     bool const warns = told.level == discovery::notice::severity::warning;
     log(warns ? log_level::warning : log_level::info, to_string(told));
 }

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NODE_REPORT_HPP
 #define PEERKIT_NODE_REPORT_HPP
 
+#include "news.hpp"
 #include "settings.hpp"
 
 #include <peerkit/discovery/strategy.hpp>
@@ -41,7 +42,7 @@ std::string message_line(message_text const& what);
 /// thread-safe.
 class reporter {
 public:
-    reporter(output_format format, log_level level);
+    reporter(output_format format, log_level level, output_detail detail = output_detail::usual);
 
     void set_level(log_level level) noexcept { level_ = level; }
     /// @param also gets each log line that is printed, as JSON
@@ -56,9 +57,10 @@ public:
     /// "<time> message <topic> from <name>: <payload>", or the same as JSON.
     void message(message_text const& what) const;
     /// "<time> members 3 alive, 1 dead: a b c d(dead)", or the same as JSON.
-    void members(std::vector<peerkit::net::member_info> const& all) const;
+    /// With `output_detail::changes` only while the names fit on a line, and if the line has changed.
+    void members(peerkit::net::node_base const& of);
 
-    void notice(peerkit::discovery::notice const& told) const;
+    void notice(peerkit::discovery::notice const& told);
     /// Prints a sentence on standard output as it is: for commands that join the network.
     void say(std::string_view sentence) const { output_.put(process::stream::out, sentence); }
     /// "<time>  <level>  <text>", or the same as JSON.
@@ -73,6 +75,9 @@ private:
     std::function<void(std::string_view)> forward_;
     output_format format_;
     log_level level_;
+    bool only_changes_;
+    news_filter news_;
+    std::vector<std::pair<std::string, peerkit::membership::member_state>> listed_; ///< by the latest line of members
     peerkit::gossip::counters counters_;
     peerkit::net::event_writer events_;
 };

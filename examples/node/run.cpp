@@ -14,10 +14,10 @@
 #include "replaceable_strategy.hpp"
 #include "report.hpp"
 #include "service_checks.hpp"
+#include "service_routes.hpp"
 #include "troubles.hpp"
 
 #include <peerkit/gossip/flight_recorder.hpp>
-#include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/node_base.hpp>
 
 #include <asio/co_spawn.hpp>
@@ -29,10 +29,12 @@
 #include <process/descriptor_watch.hpp>
 #include <process/orphan_collector.hpp>
 #include <process/quiet_signals.hpp>
+#include <process/service_manager.hpp>
 #include <settings/command_line.hpp>
 
 #include <chrono>
 #include <csignal>
+#include <cstdint>
 #include <cstring>
 #include <exception>
 #include <memory>
@@ -51,7 +53,8 @@ class program {
 public:
     /// Makes the node. @param given what has read the settings. Both have to outlive this. @throws refusal
     program(run_settings& settings, reader const& given)
-        : settings_{settings}, given_{given}, reporter_{settings.format, settings.level},
+        : settings_{settings}, given_{given}, in_use_{given},
+          reporter_{settings.format, settings.level, settings.detail},
           handlers_{loop_.get_executor(), settings.events, reporter_},
           queries_{loop_.get_executor(), settings.events, reporter_}, node_{make()} {}
 
@@ -66,16 +69,22 @@ public:
         reporter_.log(log_level::info,
                       "node " + name_ + " " + node_.id().to_string() + " listens on " + node_.local().to_string() +
                           (settings_.open_network ? ", open network '" : ", network '") + settings_.network + "'" +
-                          (api_ ? ", API on port " + std::to_string(api_->port()) : ""));
+                          (api_ ? ", API on port " + std::to_string(api_->port()) : "") +
+                          (metrics_ ? ", metrics on port " + std::to_string(metrics_->port()) : "") +
+                          (dns_ ? ", DNS on " + dns_->local().to_string() : ""));
         for (std::string const& warning : settings_.warnings) reporter_.log(log_level::warning, warning);
         tell_memory();
         (void)node_.on_message("", [this](peerkit::gossip::incoming const& m) { on_message(m); });
         if (api_) serve_api();
+        if (metrics_) serve_metrics();
+        if (dns_) dns_->serve(node_);
         if (auto const ok = node_.start(); !ok) {
             bool const of_system = ok.error().domain() == "store" || ok.error().system_code();
             throw refusal{of_system ? exit_failed : exit_bad_usage, "the node does not start: " + ok.error().message()};
         }
-        begin_checks(checks_.emplace(node_), settings_.checks, reporter_);
+        checks_.emplace(node_, reporter_).replace(settings_.checks);
+        if (api_) add_service_routes(*api_, node_, *checks_);
+        manager_.notify("READY=1");
         schedule_members();
         count();
         loop_.run();
@@ -91,14 +100,7 @@ private:
         config.store = make_store(settings_);
         config.discovery = replaceable_strategy{std::move(config.discovery), next_strategy_};
         config.self = std::move(settings_.self);
-        if (settings_.api_port != 0) {
-            api_.emplace(open_api(loop_.get_executor(), settings_));
-            if (api_->port() != settings_.api_port) {
-                reporter_.log(log_level::warning, "--api-port " + std::to_string(settings_.api_port) +
-                                                      " is taken, using " + std::to_string(api_->port()));
-            }
-            config.self.api_port = api_->port();
-        }
+        config.self.api_port = open_ports(config.self);
         if (recorder_) config.recorder = &*recorder_;
         auto made = make_node(loop_.get_executor(), std::move(config), settings_.open_network);
         if (made) {
@@ -113,6 +115,21 @@ private:
                                  : bind ? "--bind " + settings_.bind.to_string()
                                         : "the node cannot be made";
         throw refusal{exit_failed, flag + ": " + made.error().message()};
+    }
+    /// @returns the port at which other members and Prometheus reach the API or its metrics; 0: none
+    std::uint16_t open_ports(peerkit::description const& self) {
+        if (settings_.dns.port != 0) dns_.emplace(open_dns(loop_.get_executor(), settings_));
+        if (settings_.metrics_port != 0 && !settings_.check_only)
+            metrics_.emplace(open_metrics(loop_.get_executor(), settings_));
+        if (settings_.api_port != 0) {
+            api_.emplace(open_api(loop_.get_executor(), settings_));
+            if (api_->port() != settings_.api_port) {
+                reporter_.log(log_level::warning, "--api-port " + std::to_string(settings_.api_port) +
+                                                      " is taken, using " + std::to_string(api_->port()));
+            }
+            if (!hides_api(settings_, self)) return api_->port();
+        }
+        return settings_.metrics_port;
     }
     /// Before the node, whose strategy is to look there.
     void host_registry() {
@@ -162,25 +179,34 @@ private:
         members_timer_.expires_after(std::chrono::milliseconds{200});
         members_timer_.async_wait([this](asio::error_code ec) {
             members_due_ = false;
-            if (!ec) reporter_.members(node_.members());
+            if (ec) return;
+            reporter_.members(node_);
+            notify_status();
         });
+    }
+    /// The line that `systemctl status` shows.
+    void notify_status() const {
+        using enum peerkit::membership::member_state;
+        manager_.notify("STATUS=Members: " + std::to_string(node_.alive_count()) + " alive, " +
+                        std::to_string(node_.count(dead)) + " dead");
     }
 
     // ---- The API ----
 
+    void complete_health(peerkit::net::node_health& health) const {
+        health.well = health.well && !leaving_;
+        health.network = settings_.network;
+        health.open = settings_.open_network;
+        complete(health, node_, warnings_);
+        for (std::string& trouble : reporter_.troubles()) health.troubles.push_back(std::move(trouble));
+    }
+    void serve_metrics() {
+        metrics_->on_health([this](peerkit::net::node_health& health) { complete_health(health); });
+        metrics_->serve(node_);
+    }
     void serve_api() {
-        api_->on_health([this](peerkit::net::node_health& health) {
-            health.well = health.well && !leaving_;
-            health.network = settings_.network;
-            health.open = settings_.open_network;
-            complete(health, node_, warnings_);
-            for (std::string& trouble : reporter_.troubles()) health.troubles.push_back(std::move(trouble));
-        });
-        api_->add("POST", "/reload", [this](std::string_view, std::string_view) {
-            std::string const fault = reload();
-            return fault.empty() ? peerkit::net::api_answer{200, R"({"status":"ok"})"}
-                                 : peerkit::net::api_answer{400, peerkit::net::error_json(fault)};
-        });
+        api_->on_health([this](peerkit::net::node_health& health) { complete_health(health); });
+        api_->add("POST", "/reload", [this](std::string_view, std::string_view) { return reload(); });
         api_->add("POST", "/leave", [this](std::string_view, std::string_view) {
             asio::post(loop_, [this] { leave(); }); // so that the answer is sent first
             return peerkit::net::api_answer{200, R"({"status":"ok"})"};
@@ -209,8 +235,8 @@ private:
             await_reload_signal();
         });
     }
-    /// @returns why the settings stay as they were; empty if they were taken over
-    std::string reload() {
+    /// @returns what has changed, or why the settings stay as they were
+    peerkit::net::api_answer reload() {
         try {
             settings_again now{given_.words};
             run_settings& fresh = now.settings;
@@ -222,13 +248,17 @@ private:
             (void)node_.look_for_peers();
             reporter_.set_level(fresh.level);
             if (api_) api_->set_token(fresh.api_token);
-            for (std::string const& name : need_restart(given_, *now.given))
+            node_.set_key_operators(fresh.key_operators);
+            changed_settings const changed = in_use_.update(*now.given);
+            if (changed.has("check-")) checks_->replace(fresh.checks);
+            checks_->follow_services();
+            for (std::string const& name : changed.need_restart)
                 reporter_.log(log_level::warning, "--" + name + " has changed: restart this node to use it");
             reporter_.log(log_level::info, "read the settings again");
-            return {};
+            return {200, changed.json()};
         } catch (std::runtime_error const& e) {
             reporter_.log(log_level::error, std::string{"the settings stay as they were: "} + e.what());
-            return e.what();
+            return {400, peerkit::net::error_json(e.what())};
         }
     }
 
@@ -249,6 +279,7 @@ private:
     }
     void leave() {
         if (std::exchange(leaving_, true)) return;
+        manager_.notify("STOPPING=1");
         reporter_.log(log_level::info, "leaving; once more to stop at once");
         asio::co_spawn(loop_, node_.leave(), [this](std::exception_ptr) { end(); });
     }
@@ -263,6 +294,7 @@ private:
     }
     void count() {
         reporter_.counted(node_.counters());
+        notify_status(); // force-leave changes the numbers without an event
         count_timer_.expires_after(std::chrono::seconds{10});
         count_timer_.async_wait([this](asio::error_code ec) {
             if (!ec) count();
@@ -296,6 +328,8 @@ private:
         reload_signal_.cancel(ignored);
         record_signal_.cancel(ignored);
         if (api_) api_->stop();
+        if (metrics_) metrics_->stop();
+        if (dns_) dns_->stop();
         quiet_.stop();
         descriptors_.stop();
         orphans_.stop();
@@ -307,6 +341,8 @@ private:
 
     run_settings& settings_;
     reader const& given_;
+    settings_in_use in_use_;
+    process::service_manager manager_;
     asio::io_context loop_{1};
     asio::signal_set signals_{loop_, SIGINT, SIGTERM}; ///< caught from the beginning
     asio::signal_set reload_signal_{loop_};
@@ -327,11 +363,12 @@ private:
     asio::steady_timer count_timer_{loop_};
     std::optional<peerkit::gossip::flight_recorder> recorder_;
     std::optional<hosted_registry> registry_; ///< outlives the node, which takes itself out there
-    std::optional<peerkit::net::node_api> api_;
+    std::optional<peerkit::net::node_api> api_, metrics_;
+    std::optional<peerkit::net::dns_server> dns_;
     event_handlers handlers_;
     query_programs queries_;
     peerkit::net::node_base node_;
-    std::optional<peerkit::net::health_checks> checks_;
+    std::optional<service_checks> checks_;
 };
 
 } // namespace

@@ -150,11 +150,15 @@ void add_this_node(reader& all, run_settings& s) {
              "Proxies in front of the API. Their clients count as clients on other machines, also if the proxy adds no "
              "header, as Tailscale with userspace networking (127.0.0.1)",
              read_subnet);
+    all.number("--metrics-port", s.metrics_port, unit::port,
+               "A second port, at --bind, with only /metrics, /sd, /ready and /keys: for Prometheus, while --api-bind "
+               "is 127.0.0.1 (default: none)");
     all.list("--advertise", s.self.addresses, list_of::words, "ADDRESS[:PORT],...",
              "Where others reach this node, in place of what it finds out itself; up to 8", read_own_address);
     all.yes_no("--advertise-observed", s.advertise_observed,
                "Also announce the address at which other nodes see this one: for nodes behind address translation");
     add_description(all, s);
+    all.reloads(true);
     all.list("--check-service", s.checks.services, list_of::texts, "NAME=CHECK",
              "Check a service of --service and announce its health. CHECK is tcp:HOST:PORT, http://HOST:PORT/PATH, "
              "command:PROGRAM ARGUMENT... (exit status 0: passing, 1: warning, others: critical) or pid:FILE",
@@ -163,10 +167,22 @@ void add_this_node(reader& all, run_settings& s) {
     all.time("--check-timeout", s.checks.timeout, "A check that takes longer has failed", 1, 86400);
     all.number("--check-failures", s.checks.failures, unit::number, "Failures in a row that make a service critical", 1,
                1000);
+    all.reloads(false);
     all.secret_file("--identity-file", s.identity_file,
                     "Key file of this node, made if missing (default: in --state-dir; without one, a new identity each "
                     "time)",
                     true);
+}
+
+void add_dns(reader& all, dns_settings& s) {
+    all.group("DNS answers");
+    all.number("--dns-port", s.port, unit::port,
+               "Answer DNS questions such as web.service.peerkit; UDP and TCP, often 8600 (default: no answers)");
+    all.address("--dns-bind", s.bind, "Address of --dns-port (default: 127.0.0.1)").standard = "";
+    all.domain("--dns-suffix", s.suffix, "The end of all names that this node answers for");
+    all.time("--dns-ttl", s.time_to_live, "How long clients may keep an answer (default: 5)", 0, 86400).standard = "";
+    all.choice("--dns-order", s.nearest_first, {{"shuffled", false}, {"nearest", true}},
+               "Order of the addresses: another one each time, or by round trip");
 }
 
 void add_hosted_registry(reader& all, run_settings& s) {
@@ -202,6 +218,10 @@ void add_output(reader& all, run_settings& s) {
                "How peers are remembered; auto: in files, if there is a --state-dir");
     all.choice("--format", s.format, {{"text", output_format::text}, {"json", output_format::json}},
                "Format of the output");
+    all.choice("--output", s.detail,
+               {{"auto", output_detail::usual}, {"changes", output_detail::changes}, {"all", output_detail::all}},
+               "changes: one line for each change, and none while nothing changes; all: every event, and all members "
+               "after each change; auto: changes, but all with --format json");
     all.choice("--log-level", s.level,
                {{"info", log_level::info},
                 {"debug", log_level::debug},
@@ -232,8 +252,10 @@ void add_run(reader& all, run_settings& s) {
     add_this_node(all, s);
     add_network(all, s);
     all.list("--key-operators", s.key_operators, list_of::words, "ID,...",
-             "Nodes that may change the network key here, with `rotate-key` (default: none)", read_node_id);
+             "Nodes that may change the network key here, with `rotate-key` (default: none)", read_node_id)
+        .reloads = true;
     add_discovery(all, s);
+    add_dns(all, s.dns);
     add_hosted_registry(all, s);
     add_output(all, s);
 }

@@ -55,6 +55,8 @@ enum class log_level : std::uint8_t { error, warning, info, debug };
 /// Where what has to survive a restart is kept; `usual`: in files, if there is a directory for them.
 enum class store_kind : std::uint8_t { usual, file, sqlite, memory, none };
 enum class output_format : std::uint8_t { text, json };
+/// Which lines a node prints; `usual`: `changes` for people, `all` as JSON.
+enum class output_detail : std::uint8_t { usual, changes, all };
 
 /// A flag that gives an option to strategies, as --peers-file gives `path` to the mode file.
 struct source_flag {
@@ -94,6 +96,15 @@ struct check_settings {
     std::chrono::seconds interval{30};
     std::chrono::seconds timeout{5};
     std::uint32_t failures = 3; ///< in a row
+};
+
+/// The DNS server of the node.
+struct dns_settings {
+    std::uint16_t port = 0; ///< 0: no server
+    peerkit::ip_address bind = peerkit::ip_address::v4(127, 0, 0, 1);
+    std::string suffix{"peerkit"};
+    std::chrono::seconds time_to_live{5};
+    bool nearest_first = false;
 };
 
 /// A program that runs for events.
@@ -145,6 +156,8 @@ struct run_settings {
     std::string api_token_file{}; ///< empty: none
     peerkit::net::api_readers api_read = peerkit::net::api_readers::local;
     std::vector<peerkit::ip_prefix> api_proxies{};
+    std::uint16_t metrics_port = 0; ///< 0: only the API has the metrics
+    dns_settings dns{};
 
     discovery_settings discovery{};
     registry_settings registry{};
@@ -155,6 +168,7 @@ struct run_settings {
     std::uint32_t record_size = 64; ///< memory of the recorder in MiB
     log_level level = log_level::info;
     output_format format = output_format::text;
+    output_detail detail = output_detail::usual;
     event_settings events{};
 
     bool check_only = false; ///< make the node, but do not run it

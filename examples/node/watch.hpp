@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Commands that show what happens in a cluster: the group "Watch" of --help.
+// Commands that look closely at members and events.
 #ifndef PEERKIT_NODE_WATCH_HPP
 #define PEERKIT_NODE_WATCH_HPP
 
@@ -13,22 +13,7 @@ namespace node_program {
 
 // Each function returns the exit code. All throw `refusal`.
 
-/// Prints the health document of a node. @returns `exit_ok` if the node is well and ready
-int print_status(api_target const& node);
-/// Prints what a node says of itself.
-int print_info(api_target const& node);
-
-/// Which members to print. Empty texts and 0 choose nothing.
-struct member_request {
-    api_target api{};
-    std::string filter{}, name{}, role{}, service{};
-    std::uint16_t nearest = 0;
-    bool departed = false; ///< dead members and those that left as well
-    bool json = false;     ///< as the API answers, not as a table
-};
-/// Prints the members that a node knows.
-int print_members(member_request const& which);
-/// Prints why a node holds a member for alive, dead or anything else.
+/// Prints why a member has its state.
 int print_explanation(member_choice const& which);
 
 struct monitor_request {

@@ -248,6 +248,10 @@ void command_line::read_elsewhere() {
 // ---- Refusals ----
 
 void command_line::refuse_command(std::string const& name) const {
+    for (foreign_word const& known : foreign_words) {
+        if (known.command.empty() && known.word == name)
+            throw refusal{"there is no command " + name + "; write " + std::string{known.instead}};
+    }
     std::vector<std::string> names;
     for (command const& one : commands_) names.push_back(one.name);
     auto const meant = nearest(name, names);
@@ -258,6 +262,11 @@ void command_line::refuse_command(std::string const& name) const {
 void command_line::refuse_flag(std::string const& one, setting const* before) const {
     std::string const name = one.substr(0, one.find('=')); // the value could be a secret
     std::string const here = chosen_->name.empty() ? "" : " for `" + chosen_->name + "`";
+    for (foreign_word const& known : foreign_words) {
+        bool const same = known.word == std::string_view{name}.substr(name.starts_with("--") ? 1 : 0);
+        if (same && (known.command == "*" || known.command == chosen_->name))
+            throw refusal{"there is no flag " + name + here + "; write " + std::string{known.instead}};
+    }
     std::vector<std::string> elsewhere;
     for (command const& other : commands_) {
         if (other.settings.find(name) != nullptr) elsewhere.push_back(other.name);
@@ -317,8 +326,7 @@ std::string command_line::first_page() const {
     };
     std::string page = program_ + " " + purpose_ + ".\n\n  ";
     page += padded(program_ + " [FLAG...]", column).append(first_clause(commands_.front().help)) + "\n  ";
-    page += padded(program_ + " COMMAND [FLAG...]", column) + "Carry out a command\n  ";
-    page += padded(program_ + " --version", column) + "Print the version\n\n";
+    page += padded(program_ + " COMMAND [FLAG...]", column) + "Carry out a command; --version prints the version\n\n";
     std::vector<std::string> groups;
     for (command const& one : commands_) {
         if (!one.group.empty() && std::find(groups.begin(), groups.end(), one.group) == groups.end())

@@ -23,6 +23,13 @@ struct command {
     std::function<int(reader const& given)> run{}; ///< carries it out with the settings read, and returns the exit code
 };
 
+/// A command or flag that users know from another program.
+struct foreign_word {
+    std::string_view command; ///< of this program, where they type the flag; "*": any. Empty: the word is a command.
+    std::string_view word;    ///< a flag has one dash here, and stands for two as well
+    std::string_view instead; ///< what to write
+};
+
 /// "peerkit-node 0.1.0"
 std::string versioned(std::string const& program);
 
@@ -41,6 +48,8 @@ public:
     command& add(command one);
     /// Variables that the program reads in another way.
     std::vector<std::string> other_variables{};
+    /// Each is refused with what to write instead. The first one that fits counts.
+    std::vector<foreign_word> foreign_words{};
 
     /// Does what the words say: prints --help, or reads the settings of a command and carries it out. Explains on
     /// standard error what has failed. @returns the exit code

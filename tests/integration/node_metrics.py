@@ -40,7 +40,7 @@ class NodeMetrics(NodeCase):
 
     def test_the_page_lists_every_metric_and_no_other(self):
         names = set(re.findall(r"^# TYPE (\S+)", self.get("/metrics")[1], re.M))
-        self.assertEqual(set(re.findall(r"^\| `(peerkit_node_\w+)`", PAGE.read_text(), re.M)), names)
+        self.assertEqual(set(re.findall(r"^\| `((?:peerkit_node|process)_\w+)`", PAGE.read_text(), re.M)), names)
 
     def test_prometheus_finds_the_nodes_to_ask(self):
         kind, text = self.get("/sd")

@@ -484,7 +484,7 @@ class Api(Case):
         node = self.node("--name", "solo")
         for word in ("solo", node.id[:6]):
             said = call("explain", word, f"127.0.0.1:{node.api}")
-            self.assertTrue(said.stdout.startswith(f"solo ({node.id[:16]}) is alive"), said)
+            self.assertTrue(said.stdout.startswith(f"solo ({node.id[:16]}) has been alive"), said)
         self.assertRefused(call("explain", "nemo", f"127.0.0.1:{node.api}"), 2, "'nemo'")
 
     def test_a_loop_that_hangs_is_told_from_one_that_is_well(self):

@@ -3,9 +3,11 @@
 #include <node/change.hpp>
 #include <node/compose.hpp>
 #include <node/keys.hpp>
+#include <node/lists.hpp>
 #include <node/revoke.hpp>
 #include <node/rotate_key.hpp>
 #include <node/run.hpp>
+#include <node/status.hpp>
 #include <node/watch.hpp>
 
 namespace node_program {
@@ -14,15 +16,19 @@ int make_network_key(std::string const&) { return 0; }
 int make_identity(std::string const&) { return 0; }
 int rotate_key(rotation_settings&, program_settings::reader const&) { return 0; }
 int revoke(revocation_settings&, program_settings::reader const&) { return 0; }
-int print_status(api_target const&) { return 0; }
+int print_status(status_request const&) { return 0; }
 int print_info(api_target const&) { return 0; }
 int print_members(member_request const&) { return 0; }
+int print_services(member_request const&) { return 0; }
 int print_explanation(member_choice const&) { return 0; }
 int monitor_events(monitor_request const&) { return 0; }
 int print_round_trips(trip_request const&) { return 0; }
 int print_keys(api_target const&) { return 0; }
 int check_reachability(api_target const&) { return 0; }
 int set_labels(change_request const&) { return 0; }
+int set_services(change_request const&) { return 0; }
+int remove_services(change_request const&) { return 0; }
+int maintain(maintenance_request const&) { return 0; }
 int join(change_request const&) { return 0; }
 int send_event(event_request const&) { return 0; }
 int query_members(query_request const&) { return 0; }

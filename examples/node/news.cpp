@@ -1,0 +1,45 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Compares each search and each attempt to join with the one before.
+#include "news.hpp"
+
+#include <peerkit/net/health_checks.hpp>
+
+#include <utility>
+
+namespace node_program {
+
+bool news_filter::is_news(peerkit::gossip::event const& what) {
+    using enum peerkit::gossip::event_kind;
+    switch (what.kind) {
+    case discovery_started:
+        searching_ = true;
+        earlier_notices_ = std::exchange(notices_, {});
+        return !outcome_;
+    case discovery_found:
+    case discovery_failed: {
+        searching_ = false;
+        std::string const outcome = what.what ? what.what->message() : std::to_string(what.count);
+        return std::exchange(outcome_, outcome) != outcome;
+    }
+    case join_failed: {
+        if (failures_.size() == most) failures_.clear();
+        std::string const why{what.what ? what.what->sentence() : "unknown"};
+        return std::exchange(failures_[what.where], why) != why;
+    }
+    case member_up: failures_.erase(what.where); return true;
+    // The lines "up" and "updated" have all that these say.
+    case peer_found:
+    case peer_named: return false;
+    case entry_changed:
+    case entry_erased: return !what.key.view().starts_with(peerkit::net::health_reason_prefix);
+    default: return true;
+    }
+}
+
+bool news_filter::is_news(std::string const& notice) {
+    if (!searching_) return true;
+    if (notices_.size() < most) notices_.insert(notice);
+    return !earlier_notices_.contains(notice);
+}
+
+} // namespace node_program
