@@ -152,11 +152,13 @@ def node_config() -> "list[str]":
 
 def metrics() -> "list[str]":
     text = read("net/impl/node_metrics.ipp")
-    found = re.findall(r'out\.(counter|gauge|histogram)\("(\w+)",\s*((?:\s*"[^"]*")+)', text)
+    of_process = re.search(r"^inline void write_process\(.*?^}", text, re.M | re.S)
+    assert of_process
     total = {"counter": "_total"}
     return [row(code("peerkit_node_info"), "1, with name, id and version of the node")] + [
-        row(code(f"peerkit_node_{name}{total.get(kind, '')}"), "".join(re.findall(r'"([^"]*)"', said)).rstrip("."))
-        for kind, name, said in found
+        row(code(f"{prefix}_{name}{total.get(kind, '')}"), "".join(re.findall(r'"([^"]*)"', said)).rstrip("."))
+        for prefix, part in (("peerkit_node", text.replace(of_process[0], "")), ("process", of_process[0]))
+        for kind, name, said in re.findall(r'out\.(counter|gauge|histogram)\("(\w+)",\s*((?:\s*"[^"]*")+)', part)
     ]
 
 
@@ -230,7 +232,9 @@ def strategies(discover: pathlib.Path) -> "list[str]":
 
 def routes() -> "list[str]":
     """What a node answers, as `GET /members`."""
-    text = read("net/impl/node_api.ipp") + (ROOT / "examples/node/run.cpp").read_text()
+    text = read("net/impl/node_api.ipp") + "".join(
+        (ROOT / "examples/node" / name).read_text() for name in ("run.cpp", "service_routes.cpp")
+    )
     return [f"{method} {path}" for method, path in re.findall(r'(?:on|add)\(\s*"(\w+)",\s*"(/[^"]*)"', text)]
 
 
