@@ -267,7 +267,7 @@ private:
     void take_port(std::string const& value) {
         if (last_.begin != begin_ || !peerkit::detail::is_number(value)) return;
         auto const port = parse_port(value);
-        if (!port) return refuse({core_error::bad_port, end_ - value.size() - begin_, "port"});
+        if (!port || *port == 0) return refuse({core_error::bad_port, end_ - value.size() - begin_, "port"});
         entry_.there = *endpoint::parse(text_.substr(last_.begin, last_.host_end - last_.begin), *port);
         last_ = {};
         doubt_.clear();

@@ -131,7 +131,7 @@ public:
             if (port.ends_with(".0")) port.resize(port.size() - 2);
             auto const number = parse_port(port);
             bool const is_another = number && there->port() != 0 && there->port() != *number;
-            if (!number || is_another) {
+            if (!number || *number == 0 || is_another) {
                 return into.refuse(at, {core_error::bad_port, 0, "port"},
                                    is_another ? "there are two ports" : "the port has to be a number from 1 to 65535");
             }

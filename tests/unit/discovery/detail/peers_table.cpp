@@ -60,6 +60,11 @@ TEST_CASE("a bad row is refused with its line and hides no other") {
                 "line 7: \"0.0.0.0,1\": no peer can have this address: write that of the host"});
 }
 
+TEST_CASE("the port 0 is refused in a column, and as a label") {
+    CHECK(parse_peers("db1 port=0").value().entries.empty());
+    CHECK(told("host,port\ndb1,0") == texts{"line 2: \"db1,0\": the port has to be a number from 1 to 65535"});
+}
+
 TEST_CASE("a table needs no column for the port") {
     CHECK(told("host,zone\n192.0.2.7,a\n192.0.2.8:9100,b\n") ==
           texts{"192.0.2.7:9000 zone=a", "192.0.2.8:9100 zone=b"});
