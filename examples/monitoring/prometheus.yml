@@ -1,5 +1,6 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Watches all nodes of a network. Write the API ports of one or two of them below; these list the others.
+# Watches all nodes of a network. Write two or more of them below, one from each site; they list the others.
+# Use the port of the API, or --metrics-port if --api-bind is 127.0.0.1.
 global:
   scrape_interval: 15s
 
