@@ -40,13 +40,13 @@ struct node_health {
 
 /// Returns the health as JSON, as `GET /health` does:
 /// @code{.json}
-/// {"status":"ok","troubles":["192.0.2.8:9000 uses another network key",..],
-///  "id":"..","name":"a","incarnation":1,"network":"peerkit","open":false,"uptime_s":7,
+/// {"status":"ok","id":"..","name":"a","incarnation":1,"network":"peerkit","open":false,"uptime_s":7,
 ///  "counts":{"alive":2,"suspect":0,"dead":0,"left":0},"refused":0,
 ///  "members":[{"name":"a","id":"..","state":"alive","self":true,"endpoint":"127.0.0.1:9000",
 ///              "addresses":["127.0.0.1:9000"],"api_port":8000,..},..],
 ///  "memory":{"store":"file","recalled":3,"left_out":0,"saves":7},
-///  "candidates":[{"name":"db2","sources":"static+dns","addresses":["192.0.2.7:9000"],"last":"answered"},..]}
+///  "candidates":[{"name":"db2","sources":"static+dns","addresses":["192.0.2.7:9000"],"last":"answered"},..],
+///  "troubles":["192.0.2.8:9000 uses another network key",..]}
 /// @endcode
 [[nodiscard]] PEERKIT_DECL std::string to_json(node_health const& health);
 /// Returns whether the node is ready as JSON, as `GET /ready` does: `{"ready":false,"reasons":[..]}`.

@@ -18,7 +18,7 @@ TEST_CASE("a node that runs is well and ready, and one that has stopped is not w
     auto const now = peerkit::net::health_of(of);
     CHECK(now.well);
     std::string const text = to_json(now);
-    CHECK(text.starts_with(R"({"status":"ok","troubles":[],"id":")" + of.id().to_string() + R"(","name":"a",)"));
+    CHECK(text.starts_with(R"({"status":"ok","id":")" + of.id().to_string() + R"(","name":"a",)"));
     CHECK(text.find(R"("counts":{"alive":1,"suspect":0,"dead":0,"left":0})") != std::string::npos);
     CHECK(peerkit::net::readiness_json(now) == R"({"ready":true,"reasons":[]})");
     of.stop();

@@ -43,7 +43,6 @@ PEERKIT_DECL node_health health_of(node_base const& of) {
 PEERKIT_DECL std::string to_json(node_health const& h) {
     json_writer out;
     out.open('{').field("status", h.well ? "ok" : "leaving");
-    detail::write_texts(out, "troubles", h.troubles);
     std::array<std::size_t, 4> counts{};
     for (member_info const& m : h.members) {
         ++counts[static_cast<std::size_t>(m.state)];
@@ -62,6 +61,7 @@ PEERKIT_DECL std::string to_json(node_health const& h) {
     out.close(']').key("candidates").open('[');
     for (candidate_info const& c : h.candidates) write_json(out, c);
     out.close(']');
+    detail::write_texts(out, "troubles", h.troubles);
     return std::move(out.close('}')).text();
 }
 
