@@ -20,7 +20,6 @@ HOST = "192.0.2.1"  # of gossip and metrics; the API is on 127.0.0.1
 METRICS = BASE + 100
 RANGE = 60  # seconds, instead of 15 minutes
 SHORTER = {"for: 1m": "for: 6s", "for: 2m": "for: 12s", "for: 5m": "for: 6s", "[15m]": f"[{RANGE}s]"}
-PROBLEM_MEMORY = 300  # seconds: gossip::contact_notes::memory
 # A busy machine really causes these, so a test cannot demand that they never fire.
 OVERLOAD = {"PeerkitNodeStandsStill", "PeerkitMembersComeAndGo"}
 
@@ -212,7 +211,7 @@ class Alerts(PrometheusCase):
         self.until(lambda: f"{HOST}:{BASE}" in self.fired("peer", "PeerkitWrongKey"), "the others report n0")
         start_with(right, nodes[0])
         self.ends("PeerkitNodeNotReady")
-        self.ends("PeerkitWrongKey", PROBLEM_MEMORY + PATIENCE)
+        self.ends("PeerkitWrongKey")
         self.only_fired("PeerkitWrongKey", "PeerkitNodeNotReady")
         self.assertLessEqual(self.fired("peer", "PeerkitWrongKey"), {HOST, f"{HOST}:{BASE}", f"{HOST}:{BASE + 4}"})
 

@@ -1004,6 +1004,17 @@ TEST_CASE("packets of another network are no lasting trouble, whatever address t
     CHECK_FALSE(troubles_of(s)[0].lasting);
 }
 
+TEST_CASE("another network key is no trouble any more when a member comes up at that address") {
+    node_stage s;
+    puppet& p = s.add(1);
+    auto const right = std::exchange(p.keys.sealing, crypto::fake_sealing{8});
+    s.deliver(p, [](auto& packet) { packet.ping(1, 1); });
+    REQUIRE(troubles_of(s).size() == 1);
+    p.keys.sealing = right;
+    s.announce(p);
+    CHECK(troubles_of(s).empty());
+}
+
 TEST_CASE("a node does not connect again to an address that turned out to be its own") {
     node_stage s;
     ip_endpoint const alias{ip_address::v4(10, 77, 0, 1), 9000};

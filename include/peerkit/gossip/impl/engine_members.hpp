@@ -135,6 +135,14 @@ PEERKIT_DECL bool engine_core::is_late(wire::record_view const& record, origin c
            (from.sender != record.short_id() && forgotten_.covers(record.short_id(), record.incarnation()));
 }
 
+/// A member has come up at this address, so what runs there has the right key and version now.
+inline void forget_foreign(contact_notes& notes, ip_endpoint const& member, time_point now) noexcept {
+    for (ip_endpoint const& where : {member, ip_endpoint{member.address, 0}}) {
+        auto const* const note = notes.find(where, now);
+        if (note != nullptr && *note->why != contact_error::double_address) notes.erase(where);
+    }
+}
+
 PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late, origin const& from) {
     if (table_.size() >= table_.max_size()) {
         slot const victim = membership::eviction{table_, self_, rng()}.victim_for(record);
@@ -162,6 +170,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     if (traits_.detector.watch == watching::ring) ring_.came(at, table_[at].key, key_);
     table_[at].reported = true;
     if (from.in_exchange && from.sender != record.short_id()) exchanges_.on_newcomer();
+    forget_foreign(other_networks_, table_[at].endpoint(), now());
     notify(event_kind::member_up, learnt(from, record.short_id()), at, from.sender);
     displace(at, from);
 }
@@ -280,6 +289,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
         row.reported = true;
         if (from.in_exchange && from.sender != row.key) exchanges_.on_newcomer();
         probing_.add(*this, at);
+        forget_foreign(other_networks_, row.endpoint(), now());
         notify(event_kind::member_up, learnt(from, row.key), at, from.sender);
         break;
     }
