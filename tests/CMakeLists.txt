@@ -16,7 +16,7 @@ add_library(peerkit_test_main OBJECT main.cpp)
 target_link_libraries(peerkit_test_main PUBLIC doctest::doctest peerkit_development)
 
 option(PEERKIT_TEST_BATCHES "Compile two dozen test files at a time: sooner from nothing, later after a change" OFF)
-option(PEERKIT_TEST_QUICK "Leave out seeded bugs, and the files that include every header with its bodies" OFF)
+option(PEERKIT_TEST_QUICK "Leave out seeded bugs, and make no code of the files with all headers" OFF)
 
 # peerkit_batch(<variable> <target> <source>...): files that include about two dozen of the sources each, one after the other
 # in a namespace of its own, after the headers of all of them. The same text wherever the project lies, and a new source
@@ -268,12 +268,10 @@ elseif(NOT PEERKIT_TESTS OR "/tests/versions/cluster.cpp" MATCHES "${PEERKIT_TES
     target_include_directories(peerkit_first_release BEFORE PRIVATE "${first_headers}/include")
     target_compile_definitions(peerkit_first_release PRIVATE
         PEERKIT_NAMESPACE=first_release PEERKIT_TEST_MAKE=make_first)
-    target_compile_options(peerkit_first_release PRIVATE ${optimised})
     peerkit_add_tests(peerkit_versions LABEL sim TIMEOUT ${sim_timeout}
         COMPONENTS core crypto json SOURCES "${CMAKE_CURRENT_SOURCE_DIR}/versions/cluster.cpp")
     target_sources(peerkit_versions PRIVATE versions/node.cpp $<TARGET_OBJECTS:peerkit_first_release>)
     target_compile_definitions(peerkit_versions PRIVATE PEERKIT_TEST_MAKE=make_present)
-    target_compile_options(peerkit_versions PRIVATE ${optimised})
 endif()
 
 if(TEST sim.sweep_canaries)
@@ -323,6 +321,7 @@ target_link_libraries(peerkit_odr PRIVATE peerkit_every_header)
 target_link_options(peerkit_odr PRIVATE $<TARGET_OBJECTS:peerkit_every_header>)
 if(PEERKIT_TEST_QUICK)
     set_target_properties(peerkit_every_header peerkit_odr PROPERTIES EXCLUDE_FROM_ALL ON)
+    target_compile_options(peerkit_every_header PRIVATE -fsyntax-only) # finds names that clash between bodies
 else()
     add_test(NAME odr COMMAND peerkit_odr)
     set_tests_properties(odr PROPERTIES LABELS odr TIMEOUT 30 ENVIRONMENT "${test_environment}")

@@ -72,7 +72,7 @@ simulations='/tests/(sim|unit/sim|versions)/|/trust/dishonest_helper'
 run_clang() {
     heading "clang, with address and undefined behaviour sanitizers: unit tests, programs of earlier releases, fuzz corpora"
     # The same trace on both compilers stands for the other simulations.
-    local targets=(peerkit_unit_pure peerkit_unit_net peerkit_sim_tests peerkit_released peerkit_fuzz)
+    local targets=(peerkit_unit_pure peerkit_unit_net peerkit_sim_tests peerkit_released peerkit_fuzz peerkit_every_header)
     local labels='^(pure|net|sim|released|fuzz|compile_fail)$'
     if [ "$mode" = full ]; then
         targets=(all)

@@ -84,14 +84,14 @@ inline void write_peer_problems(node_base const& of, metrics_writer& out) {
 }
 
 inline void write_process(std::chrono::system_clock::time_point started, metrics_writer& out) {
-    using namespace std::chrono;
+    namespace chrono = std::chrono;
     out.set_prefix("process");
     out.gauge("start_time_seconds", "Start of this process, in seconds since 1970.")
-        .seconds(duration_cast<milliseconds>(started.time_since_epoch()));
+        .seconds(chrono::duration_cast<chrono::milliseconds>(started.time_since_epoch()));
     if (rusage used{}; ::getrusage(RUSAGE_SELF, &used) == 0) {
         out.counter("cpu_seconds", "Processor time of this process.")
-            .seconds(seconds{used.ru_utime.tv_sec + used.ru_stime.tv_sec} +
-                     microseconds{used.ru_utime.tv_usec + used.ru_stime.tv_usec});
+            .seconds(chrono::seconds{used.ru_utime.tv_sec + used.ru_stime.tv_sec} +
+                     chrono::microseconds{used.ru_utime.tv_usec + used.ru_stime.tv_usec});
     }
     if (std::uint64_t pages = 0, resident = 0; std::ifstream{"/proc/self/statm"} >> pages >> resident) {
         out.gauge("resident_memory_bytes", "Memory that this process occupies.")
