@@ -326,7 +326,7 @@ std::string command_line::first_page() const {
     };
     std::string page = program_ + " " + purpose_ + ".\n\n  ";
     page += padded(program_ + " [FLAG...]", column).append(first_clause(commands_.front().help)) + "\n  ";
-    page += padded(program_ + " COMMAND [FLAG...]", column) + "Carry out a command; --version prints the version\n\n";
+    page += padded(program_ + " COMMAND [FLAG...]", column) + "Carry out a command, or --version\n\n";
     std::vector<std::string> groups;
     for (command const& one : commands_) {
         if (!one.group.empty() && std::find(groups.begin(), groups.end(), one.group) == groups.end())
