@@ -197,6 +197,12 @@ class Operating(NodeCase):
         node.process.terminate()
         self.until(lambda: manager.recv(100) == b"STOPPING=1", "the node says that it stops")
 
+    def test_a_strategy_that_is_not_closed_is_refused_for_that_reason(self):
+        command = [PROGRAM, "--open-network", "--strategy", "first_of(mdns", "--check"]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("the parenthesis is not closed", done.stderr)
+
     def test_words_of_serf_are_answered_with_ours(self):
         for words, advice in (
             ("agent", "write `peerkit-node run`"),
