@@ -7,6 +7,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstddef>
+#include <cstdio>
 #include <sstream>
 #include <string>
 #include <sys/wait.h>
@@ -23,6 +24,7 @@ using process::stream;
 class captured {
 public:
     explicit captured(std::vector<int> of) : of_{std::move(of)} {
+        std::fflush(nullptr); // a forked process would write what waits in a buffer into the pipe
         REQUIRE(::pipe(ends_) == 0);
         for (int const one : of_) {
             before_.push_back(::dup(one));
