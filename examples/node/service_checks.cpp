@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Begins the checks, and tells what they find.
+// Starts and stops checks as services and settings change, and logs their results.
 #include "service_checks.hpp"
 
 #include <peerkit/core/explain.hpp>
@@ -16,8 +16,6 @@ using namespace peerkit;
 namespace {
 
 constexpr std::size_t longest_note = 100;
-
-std::string reason_entry(std::string const& service) { return std::string{net::health_reason_prefix} + service; }
 
 /// "service sql is critical, was passing: ..."
 std::string describe(net::health_change const& change) {
@@ -43,7 +41,7 @@ service_checks::service_checks(net::node_base& of, reporter const& log) : node_{
         std::string const service{change.key.substr(net::health_reason_prefix.size())};
         if (change.owner == node_.id() && !change.erased && !running_.contains(service) &&
             !maintained_.contains(service))
-            (void)node_.erase(reason_entry(service));
+            (void)node_.erase(net::health_reason_key(service));
     });
 }
 
@@ -86,7 +84,8 @@ result<void> service_checks::begin_maintenance(std::string const& service, std::
     if (running_.erase(service) != 0) (void)checks_.remove(service);
     maintained_.insert(service);
     log_.log(log_level::info, "service " + service + " is in maintenance");
-    return node_.put(reason_entry(service), note.empty() ? "maintenance" : "maintenance: " + std::string{note});
+    return node_.put(net::health_reason_key(service),
+                     note.empty() ? "maintenance" : "maintenance: " + std::string{note});
 }
 
 void service_checks::end_maintenance(std::string const& service) {
@@ -104,7 +103,7 @@ bool service_checks::has_check(std::string const& service) const {
 /// Neither the service nor its reason has to exist.
 void service_checks::forget_health(std::string const& service) {
     (void)node_.set_service_health(service, service_health::unknown);
-    (void)node_.erase(reason_entry(service));
+    (void)node_.erase(net::health_reason_key(service));
 }
 
 } // namespace node_program

@@ -33,6 +33,10 @@ struct health_change {
 
 /// Begins the key of the entry in which a node announces why a service is not passing. The name of the service follows.
 inline constexpr std::string_view health_reason_prefix = "peerkit/health/";
+/// Returns the key of that entry for one service.
+[[nodiscard]] inline std::string health_reason_key(std::string_view service) {
+    return std::string{health_reason_prefix}.append(service);
+}
 
 /// Returns why a service of a member is not passing, such as "status 500", as printable text. Empty if it passes, or if
 /// the member announces no reason (`check_options::announce_reason`). A service whose health is `unknown` has a reason

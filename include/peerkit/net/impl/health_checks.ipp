@@ -24,8 +24,6 @@ namespace net {
 
 namespace detail {
 
-inline std::string reason_key(std::string_view service) { return std::string{health_reason_prefix}.append(service); }
-
 /// A few words for people. They do not change while the cause stays the same.
 inline std::string reason_text(error const& why) {
     using discovery::discovery_error;
@@ -41,13 +39,13 @@ inline std::string reason_text(error const& why) {
 PEERKIT_DECL std::string health_reason(node_base const& by, node_id const& member, service const& of) {
     constexpr std::size_t longest = 127;
     if (of.health == service_health::passing) return {};
-    auto const value = by.get(member, detail::reason_key(of.name));
+    auto const value = by.get(member, health_reason_key(of.name));
     return value ? printable(as_text(*value).substr(0, longest)) : std::string{};
 }
 
 PEERKIT_DECL bool is_usable(node_base const& by, member_info const& member, service const& of) {
     if (member.state > membership::member_state::suspect || of.health == service_health::critical) return false;
-    return of.health != service_health::unknown || !by.get(member.id, detail::reason_key(of.name));
+    return of.health != service_health::unknown || !by.get(member.id, health_reason_key(of.name));
 }
 
 /// One service that is checked.
@@ -76,7 +74,7 @@ struct health_checks::shared {
     }
     /// A reason that does not fit into the node's entries is left out; the health is announced all the same.
     void announce_reason(running const& one, check_result const& found) const {
-        std::string const key = detail::reason_key(one.service);
+        std::string const key = health_reason_key(one.service);
         auto const held = node.get(node.id(), key);
         if (one.schedule.health() == service_health::passing) {
             if (held) (void)node.erase(key);
