@@ -19,6 +19,8 @@ import unittest
 
 import systemd_unit
 
+from harness.machine_copy import MOUNT_COPY
+
 BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve()
 FULL = os.environ.get("PEERKIT_FULL") == "1"
 PROGRAMS = ("peerkit-node", "peerkit-registry", "peerkit-discover")
@@ -28,16 +30,7 @@ PACKAGE = pathlib.Path(SCRATCH.name) / "peerkit.deb"
 FILES = pathlib.Path(SCRATCH.name) / "files"
 
 # $0 is an empty folder, $1 the package; what follows runs in a copy of this machine on which peerkit was never installed.
-MACHINE = """
-mount -t tmpfs tmpfs "$0"
-mkdir "$0/upper" "$0/work" "$0/root"
-mount -t overlay -o "lowerdir=/,upperdir=$0/upper,workdir=$0/work" overlay "$0/root"
-cd "$0/root"
-mount -t proc proc proc
-mount --rbind /dev dev
-mount -t sysfs -o ro sysfs sys
-mount -t cgroup2 cgroup2 sys/fs/cgroup
-mount -t tmpfs tmpfs run
+MACHINE = MOUNT_COPY + """
 rm -rf etc/systemd/system etc/peerkit var/lib/peerkit usr/local/bin/peerkit-node usr/sbin/policy-rc.d var/lib/man-db/auto-update
 mkdir etc/systemd/system
 ip link set lo up

@@ -16,6 +16,8 @@ import unittest
 import urllib.error
 import urllib.request
 
+from harness.machine_copy import MOUNT_COPY
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 UNIT = ROOT / "examples/systemd/peerkit-node.service"
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve() / "peerkit-node"
@@ -41,16 +43,7 @@ exit 1
 """
 
 # $0 is an empty folder, $1 the unit, $2 the program, $3 the settings; what follows runs as the first process of the machine.
-MACHINE = """
-mount -t tmpfs tmpfs "$0"
-mkdir "$0/upper" "$0/work" "$0/root"
-mount -t overlay -o "lowerdir=/,upperdir=$0/upper,workdir=$0/work" overlay "$0/root"
-cd "$0/root"
-mount -t proc proc proc
-mount --rbind /dev dev
-mount -t sysfs -o ro sysfs sys
-mount -t cgroup2 cgroup2 sys/fs/cgroup
-mount -t tmpfs tmpfs run
+MACHINE = MOUNT_COPY + """
 rm -rf etc/systemd/system
 mkdir -p etc/systemd/system etc/peerkit usr/local/bin
 cp "$1" etc/systemd/system
