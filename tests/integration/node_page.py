@@ -381,7 +381,7 @@ class ScriptedAnswers(PageCase):
     @unittest.skipUnless(FULL, "set PEERKIT_FULL=1")
     def test_axe_finds_no_violation_in_light_and_dark(self):
         if not AXE.exists():
-            self.skipTest(f"npm could not fetch {AXE}")
+            (self.fail if os.environ.get("CI") == "true" else self.skipTest)(f"npm could not fetch {AXE}")
         self.restore_window_later()
         with tarfile.open(AXE) as package:
             axe = package.extractfile("package/axe.min.js").read().decode()
