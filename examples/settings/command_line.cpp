@@ -250,7 +250,7 @@ void command_line::read_elsewhere() {
 void command_line::refuse_command(std::string const& name) const {
     for (foreign_word const& known : foreign_words) {
         if (known.command.empty() && known.word == name)
-            throw refusal{"there is no command " + name + "; write " + std::string{known.instead}};
+            throw refusal{"there is no command " + name + "; " + std::string{known.advice}};
     }
     std::vector<std::string> names;
     for (command const& one : commands_) names.push_back(one.name);
@@ -265,7 +265,7 @@ void command_line::refuse_flag(std::string const& one, setting const* before) co
     for (foreign_word const& known : foreign_words) {
         bool const same = known.word == std::string_view{name}.substr(name.starts_with("--") ? 1 : 0);
         if (same && (known.command == "*" || known.command == chosen_->name))
-            throw refusal{"there is no flag " + name + here + "; write " + std::string{known.instead}};
+            throw refusal{"there is no flag " + name + here + "; " + std::string{known.advice}};
     }
     std::vector<std::string> elsewhere;
     for (command const& other : commands_) {

@@ -27,7 +27,7 @@ struct command {
 struct foreign_word {
     std::string_view command; ///< of this program, where they type the flag; "*": any. Empty: the word is a command.
     std::string_view word;    ///< a flag has one dash here, and stands for two as well
-    std::string_view instead; ///< what to write
+    std::string_view advice;  ///< such as "write --peers"
 };
 
 /// "peerkit-node 0.1.0"
@@ -48,7 +48,7 @@ public:
     command& add(command one);
     /// Variables that the program reads in another way.
     std::vector<std::string> other_variables{};
-    /// Each is refused with what to write instead. The first one that fits counts.
+    /// Each is refused with its advice. The first one that fits counts.
     std::vector<foreign_word> foreign_words{};
 
     /// Does what the words say: prints --help, or reads the settings of a command and carries it out. Explains on

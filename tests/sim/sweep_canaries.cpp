@@ -17,16 +17,16 @@ namespace {
 enum class bug {
     none,
     // in a policy of a real engine
-    opens_anything,  // whatever is sealed with a key it knows by name, without a look at the tag
-    refuses_some,    // takes some for nobody, so that they are not in its view
+    opens_anything,  // accepts a packet with a known key id without checking its tag
+    refuses_some,    // refuses the announcements of one member in four
     repairs_nothing, // takes part in exchanges and offers nothing
-    never_accuses,   // does not believe that a probe failed
-    never_buries,    // gives the accused all the time in the world
-    accuses_at_once, // after one ping that is given no time
+    never_accuses,   // ignores failed probes
+    never_buries,    // never declares a suspected member dead
+    accuses_at_once, // accuses after one ping, without waiting for the answer
     // around a real engine
-    boasts,           // says that its incarnation is another
-    shows_too_few,    // one member fewer than it has
-    hears_too_little, // datagrams of one in four
+    boasts,           // reports a wrong incarnation
+    shows_too_few,    // leaves one member out of its list
+    hears_too_little, // receives the datagrams of only one sender in four
 };
 /// The bug that all nodes have. An engine for each would take minutes to compile.
 bug has = bug::none;
@@ -143,7 +143,7 @@ TEST_CASE("a bug around a real engine is caught within thirty seeds, and named")
 TEST_CASE("the nodes that have these bugs go well without them") { CHECK_FALSE(caught(bug::none)); }
 
 TEST_CASE("a plan that goes wrong is made small, and still goes wrong in the same way") {
-    // Who never accuses leaves the crashed in view: no incident is needed to see that.
+    // A node that never accuses keeps crashed members in its list, so the small plan needs no incident.
     has = bug::never_accuses;
     sim::plan large = sim::plan::draw(3, {.nodes_least = 8,
                                           .nodes_most = 12,
