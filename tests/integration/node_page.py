@@ -95,7 +95,7 @@ class RealNodes(PageCase):
         last.kill()
         self.says(r"db2 has been dead for \d+ s\.")
         self.sees("#members tr", r"db2 dead \d+ s peerkit-node \d.*", "api1 this node alive .*", "db1 alive .*")
-        self.assertTrue(any(" dead db2 " in line for line in self.shown("#log li")))
+        self.until(lambda: any(" dead db2 " in line for line in self.shown("#log li")), "the event is listed")
         self.click("#members button")
         self.sees("#why", r"db2 \(.*")
         last.start()
@@ -288,7 +288,9 @@ class ScriptedAnswers(PageCase):
 
     def lines(self, shade):
         """The points of each connected part of a line in the charts."""
-        path = self.browser.execute(f"return document.querySelector('.line.{shade}').getAttribute('d')")
+        script = f"return document.querySelector('.line.{shade}')?.getAttribute('d')"
+        self.until(lambda: self.browser.execute(script), "the chart is drawn")
+        path = self.browser.execute(script)
         return [[tuple(map(float, p.split())) for p in re.findall(r"[\d.]+ [\d.]+", run)] for run in path.split("M")[1:]]
 
     def test_a_sample_that_comes_before_the_history_makes_no_false_point(self):
@@ -310,7 +312,7 @@ class ScriptedAnswers(PageCase):
     def test_a_chart_has_a_gap_where_the_node_took_no_samples(self):
         self.show(cluster(3), samples=[sample(n, 3) for n in (*range(10), *range(30, 40))])
         self.sees("#h-charts", "The last 3 min")
-        self.assertEqual([len(run) for run in self.lines("alive")], [10, 10])
+        self.until(lambda: [len(run) for run in self.lines("alive")] == [10, 10], "the line has two parts")
 
     def test_events_leave_out_routine_and_fold_repetitions(self):
         self.show(cluster(9))
@@ -355,7 +357,7 @@ class ScriptedAnswers(PageCase):
         for key in (DOWN, DOWN, ENTER):
             self.browser.press(key)
         self.sees("#who, #why", "lab05", "the explanation")
-        self.assertIn("Probed by", self.shown("#facts dt"))
+        self.until(lambda: "Probed by" in self.shown("#facts dt"), "the details name the probing member")
         for key in (END, TAB):
             self.browser.press(key)
         self.sees("#who, #close:focus", "lab08", ".")
