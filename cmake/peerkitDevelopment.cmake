@@ -13,6 +13,14 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "GNU|Clang")
     if(PEERKIT_WERROR)
         target_compile_options(peerkit_development INTERFACE -Werror)
     endif()
+    # Shorter builds: g++ makes no calls of std::move and the like, and collects no garbage below 1.5 GB.
+    target_compile_options(peerkit_development INTERFACE
+        "$<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines;--param=ggc-min-heapsize=1500000>")
+    include(CheckLinkerFlag)
+    check_linker_flag(CXX -fuse-ld=gold PEERKIT_HAS_GOLD)
+    if(PEERKIT_HAS_GOLD)
+        target_link_options(peerkit_development INTERFACE -fuse-ld=gold)
+    endif()
     if(PEERKIT_SANITIZE)
         target_compile_options(peerkit_development INTERFACE
             "-fsanitize=${PEERKIT_SANITIZE}" -fno-sanitize-recover=all -fno-omit-frame-pointer)

@@ -98,7 +98,7 @@ configure_clang() {
 
 run_asan() {
     heading "g++ with address and undefined behaviour sanitizers"
-    configure asan-ubsan -DPEERKIT_TESTS= && build asan-ubsan &&
+    configure asan-ubsan -DPEERKIT_TESTS= "-DCMAKE_CXX_FLAGS_DEBUG=-O0 -g1" && build asan-ubsan &&
         run_ctest asan-ubsan "$build_root/asan-ubsan" -L '^(pure|net|sim|odr|fuzz|integration)$'
 }
 
