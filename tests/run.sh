@@ -82,6 +82,6 @@ read_inputs
 for name in "${steps[@]}"; do
     run_step "$name"
 done
-finish_integration
 [ "$format" = yes ] && check_format
+finish_all_tests
 summary

@@ -53,7 +53,7 @@ run_step() {
     fi
     "run_$1"
     [ "$mode" = full ] || return
-    finish_integration
+    finish_all_tests
     [ "$failed" -eq "$before" ] && note_pass "$check"
 }
 

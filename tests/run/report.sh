@@ -94,6 +94,36 @@ run_ctest() {
     [ "$failed" -eq "$before" ]
 }
 
+# The processes of the ctests that run in the background, by name.
+declare -A running_tests=()
+
+# begin_tests <name> <build tree> <ctest arguments...>: the tests run while the next step does, so that no core is idle while a
+# test waits or the last file compiles.
+begin_tests() {
+    call_ctest "$@" >"$build_root/results/$1.log" 2>&1 &
+    running_tests[$1]=$!
+    # What follows yields the processor to them: some notice if a node answers late.
+    renice -n $(($(nice) + 5)) -p $$ >/dev/null
+}
+
+# finish_tests <name>: waits for these tests, if they were begun, and counts them.
+finish_tests() {
+    [ -n "${running_tests[$1]:-}" ] || return 0
+    heading "tests begun above: $1"
+    wait "${running_tests[$1]}"
+    local status=$?
+    unset "running_tests[$1]"
+    cat "$build_root/results/$1.log"
+    count_tests "$1" $status
+}
+
+finish_all_tests() {
+    local name
+    for name in "${!running_tests[@]}"; do
+        finish_tests "$name"
+    done
+}
+
 summary() {
     heading "summary"
     local i

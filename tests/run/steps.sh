@@ -21,28 +21,13 @@ build() {
     step "$preset: build${*:+ $*}" cmake --build "$build_root/$preset" -j "$jobs" ${@:+--target "$@"} -- -k 0
 }
 
-integration=
-
-# The integration tests mostly wait. They run while other steps compile, as if they had a build tree of their own, because
-# ctest writes to it.
+# The integration tests mostly wait, so twice as many run at a time. They get a build tree of their own, because ctest writes
+# to it.
 begin_integration() {
     local tree=$build_root/integration
     mkdir -p "$tree"
     echo "subdirs(\"$build_root/gcc-debug\")" >"$tree/CTestTestfile.cmake"
-    call_ctest integration "$tree" -j "$((2 * jobs))" -L '^integration$' >"$build_root/results/integration.log" 2>&1 &
-    integration=$!
-    # What computes leaves the processor to them: they notice if a node answers late.
-    renice -n 5 -p $$ >/dev/null
-}
-
-finish_integration() {
-    [ -n "$integration" ] || return 0
-    heading "integration tests, begun above"
-    wait "$integration"
-    local status=$?
-    integration=
-    cat "$build_root/results/integration.log"
-    count_tests integration $status
+    begin_tests integration "$tree" -j "$((2 * jobs))" -L '^integration$'
 }
 
 run_gcc() {
@@ -53,9 +38,11 @@ run_gcc() {
     configure gcc-debug -DPEERKIT_TEST_EVERYTHING=$everything -DPEERKIT_FUZZ_REPLAY=OFF "-DPEERKIT_TESTS=$simulations" || return
     build gcc-debug examples/all peerkit_integration && begin_integration
     build gcc-debug || return
-    local others=(-LE '^(integration|package_more)$') packages=no
-    is_due package && others=(-LE '^integration$') packages=yes
-    run_ctest gcc-debug "$build_root/gcc-debug" "${others[@]}" && [ $packages = yes ] && note_pass package
+    if is_due package; then
+        run_ctest gcc-debug "$build_root/gcc-debug" -LE '^integration$' && note_pass package
+    else
+        begin_tests gcc-debug "$build_root/gcc-debug" -LE '^(integration|package_more)$'
+    fi
     [ "$mode" = full ] || return 0
 
     step "programs of earlier releases, with the headers alone" sh tests/released/programs/run.sh
@@ -79,7 +66,7 @@ run_clang() {
         labels='^(pure|net|sim|odr|fuzz|compile_fail)$'
     fi
     configure_clang || return
-    build clang-debug "${targets[@]}" && run_ctest clang-debug "$build_root/clang-debug" -L "$labels"
+    build clang-debug "${targets[@]}" && begin_tests clang-debug "$build_root/clang-debug" -L "$labels"
 }
 
 configure_clang() {
@@ -132,6 +119,7 @@ run_fuzz() {
         is_due "fuzz/$target" && targets+=("$target")
     done
     [ ${#targets[@]} -gt 0 ] || return
+    finish_tests clang-debug
     heading "clang: fuzzing, $seconds seconds for each of ${#targets[@]} targets"
     configure_clang && build clang-debug peerkit_fuzz || return
     # As many at a time as there are jobs, each by itself on its core.
@@ -199,7 +187,7 @@ run_mutations() {
 }
 
 run_demo() {
-    finish_integration
+    finish_tests integration
     heading "the demonstration"
     local program=$build_root/gcc-debug/examples/peerkit-node arguments=()
     # A full run also builds the program as the demonstration does from an empty machine.
