@@ -71,50 +71,69 @@ inline constexpr std::size_t fault_kinds = static_cast<std::size_t>(incident_kin
 /// The first kind in which keys or addresses change. The actions of `hosts` come before it.
 inline constexpr std::size_t first_handover = static_cast<std::size_t>(incident_kind::replace);
 
-/// Returns the name of a kind, such as "power off".
-[[nodiscard]] constexpr std::string_view to_string(incident_kind kind) noexcept {
-    switch (kind) {
-    case incident_kind::crash: return "crash";
-    case incident_kind::power_off: return "power off";
-    case incident_kind::leave: return "leave";
-    case incident_kind::mass_failure: return "mass failure";
-    case incident_kind::join_storm: return "join storm";
-    case incident_kind::churn: return "churn";
-    case incident_kind::rolling_restart: return "rolling restart";
-    case incident_kind::cold_start: return "cold start";
-    case incident_kind::pause: return "pause";
-    case incident_kind::stutter: return "stutter";
-    case incident_kind::leap: return "leap";
-    case incident_kind::drift: return "drift";
-    case incident_kind::cut: return "cut";
-    case incident_kind::isolate: return "isolate";
-    case incident_kind::split: return "split";
-    case incident_kind::flap: return "flap";
-    case incident_kind::bursts: return "bursts";
-    case incident_kind::deafen: return "deafen";
-    case incident_kind::silence: return "silence";
-    case incident_kind::block: return "block";
-    case incident_kind::loss: return "loss";
-    case incident_kind::duplication: return "duplication";
-    case incident_kind::reordering: return "reordering";
-    case incident_kind::damage: return "damage";
-    case incident_kind::slowness: return "slowness";
-    case incident_kind::speak: return "speak";
-    case incident_kind::ask: return "ask";
-    case incident_kind::change_entries: return "change entries";
-    case incident_kind::describe: return "describe";
-    case incident_kind::move: return "move";
-    case incident_kind::clone: return "clone";
-    case incident_kind::lie: return "lie";
-    case incident_kind::replace: return "replace";
-    case incident_kind::replace_all: return "replace all";
-    case incident_kind::rolling_replacement: return "rolling replacement";
-    case incident_kind::relocate: return "relocate";
-    case incident_kind::exchange_addresses: return "exchange addresses";
-    case incident_kind::trade_addresses: return "trade addresses";
-    }
-    return "unknown";
+namespace detail {
+
+/// How incidents of one kind are drawn and written.
+struct incident_row {
+    std::string_view name;
+    std::string_view code;    ///< `incident::code` replaces the words in capitals
+    std::uint32_t least = 0;  ///< the smallest amount that is drawn
+    std::uint32_t spread = 0; ///< how much greater it can be; 0: the row gives no amount
+};
+/// In the order of `incident_kind`.
+inline constexpr incident_row incident_rows[]{
+    {"crash", "sim::crash_for(world, NODE, LASTS, MEMORY)", 0, 2},
+    {"power off", "sim::power_off_for(world, NODE, LASTS, MEMORY)", 0, 2},
+    {"leave", "sim::leave_for(world, NODE, LASTS)"},
+    {"mass failure", "sim::mass_failure(world, AMOUNT, LASTS)"},
+    {"join storm", "sim::join_storm(world, AMOUNT)"},
+    {"churn", "sim::churn(world, AMOUNTms, AMOUNTms / 2, LASTS)", 200, 10'000},
+    {"rolling restart",
+     "auto const gap = duration{LASTS} / (world.size() + 1); sim::rolling_restart(world, gap, gap / 2)", 200, 10'000},
+    {"cold start", "sim::cold_start(world, LASTS, AMOUNT)", 0, percent(100)},
+    {"pause", "world.pause_for(NODE, LASTS)"},
+    {"stutter", "sim::stutter(world, NODE, AMOUNTms, LASTS)", 1'000, 10'000},
+    {"leap", "world.leap_clock(NODE, LASTS)"},
+    {"drift", "sim::drift_clocks(world, AMOUNT)", 0, 1'000}, // a part in a thousand: a bad quartz
+    {"cut", "sim::cut_for(world, NODE, OTHER, LASTS)"},
+    {"isolate", "sim::isolate_for(world, NODE, LASTS)"},
+    {"split", "sim::split_for(world, NODE, LASTS)"},
+    {"flap", "sim::flap(world, NODE, AMOUNTms, LASTS)", 200, 10'000},
+    {"bursts", "sim::lose_in_bursts(world, NODE, 4 * AMOUNTms, AMOUNTms, LASTS)", 200, 10'000},
+    {"deafen", "sim::deafen_for(world, NODE, AMOUNT, LASTS)", percent(20), percent(80)},
+    {"silence", "sim::silence_for(world, NODE, AMOUNT, LASTS)", percent(20), percent(80)},
+    {"block", "sim::block_for(world, NODE, LASTS)"},
+    {"loss", "sim::weather_for(world, &sim::link_conditions::loss, AMOUNT, LASTS)", 0, percent(30)},
+    {"duplication", "sim::weather_for(world, &sim::link_conditions::duplicate, AMOUNT, LASTS)", 0, percent(50)},
+    {"reordering", "sim::weather_for(world, &sim::link_conditions::reorder, AMOUNT, LASTS)", 0, percent(50)},
+    {"damage", "sim::weather_for(world, &sim::link_conditions::corrupt, AMOUNT, LASTS)", 0, percent(5)},
+    {"slowness", "sim::slow_down_for(world, AMOUNTms, LASTS)", 2, 60},
+    {"speak", "hosts.speak(NODE, AMOUNTms, LASTS)", 500, 5'000},
+    {"ask", "hosts.ask(NODE, AMOUNTms, LASTS)", 500, 5'000},
+    {"change entries", "hosts.change_entries(NODE, AMOUNTms, LASTS)", 500, 5'000},
+    {"describe", "hosts.describe(NODE, AMOUNTms, LASTS)", 500, 5'000},
+    {"move", "hosts.move(NODE, LASTS)"},
+    {"clone", "hosts.clone(NODE, LASTS)"},
+    {"lie", "hosts.lie(NODE, AMOUNT, LASTS)", 0, 4}, // which of `hosts::lies`
+    {"replace", "sim::replace_after(world, NODE, LASTS)"},
+    {"replace all", "sim::replace_all(world, LASTS)"},
+    {"rolling replacement",
+     "auto const gap = duration{LASTS} / (world.size() + 1); sim::rolling_replacement(world, gap, gap / 2)"},
+    {"relocate", "sim::relocate(world, NODE, LASTS)"},
+    {"exchange addresses", "sim::exchange_addresses(world, NODE, OTHER, LASTS)"},
+    {"trade addresses", "hosts.trade_addresses(NODE, OTHER)"},
+    {"unknown", "/* unknown */"},
+};
+static_assert(std::size(incident_rows) == incident_kinds + 1);
+
+[[nodiscard]] constexpr incident_row const& row_of(incident_kind kind) noexcept {
+    return incident_rows[std::min(static_cast<std::size_t>(kind), incident_kinds)];
 }
+
+} // namespace detail
+
+/// Returns the name of a kind, such as "power off".
+[[nodiscard]] constexpr std::string_view to_string(incident_kind kind) noexcept { return detail::row_of(kind).name; }
 
 /// One fault or action: what happens, when, to which node, for how long, and how much. Each kind ignores the members
 /// that it does not need.
@@ -146,32 +165,9 @@ struct incident {
         made.lasts = std::min(duration{std::chrono::milliseconds{100}} + uniform(dice, most), end - made.when);
         made.node = up_to(nodes - 1);
         made.other = up_to(nodes - 1);
-        switch (what) {
-        case incident_kind::crash:
-        case incident_kind::power_off: made.amount = up_to(2); break; // a `memory`
-        case incident_kind::mass_failure: made.amount = 1 + up_to(nodes / 2); break;
-        case incident_kind::join_storm: made.amount = 1 + up_to(nodes / 4); break;
-        case incident_kind::churn:
-        case incident_kind::rolling_restart:
-        case incident_kind::flap:
-        case incident_kind::bursts: made.amount = 200 + up_to(10'000); break; // milliseconds
-        case incident_kind::stutter: made.amount = 1'000 + up_to(10'000); break;
-        case incident_kind::cold_start: made.amount = up_to(percent(100)); break;
-        case incident_kind::drift: made.amount = up_to(1'000); break; // a part in a thousand: a bad quartz
-        case incident_kind::deafen:
-        case incident_kind::silence: made.amount = percent(20) + up_to(percent(80)); break;
-        case incident_kind::loss: made.amount = up_to(percent(30)); break;
-        case incident_kind::duplication:
-        case incident_kind::reordering: made.amount = up_to(percent(50)); break;
-        case incident_kind::damage: made.amount = up_to(percent(5)); break;
-        case incident_kind::slowness: made.amount = 2 + up_to(60); break; // milliseconds
-        case incident_kind::speak:
-        case incident_kind::ask:
-        case incident_kind::change_entries:
-        case incident_kind::describe: made.amount = 500 + up_to(5'000); break;
-        case incident_kind::lie: made.amount = up_to(4); break; // which of `hosts::lies`
-        default: break;
-        }
+        if (auto const& row = detail::row_of(what); row.spread != 0) made.amount = row.least + up_to(row.spread);
+        if (what == incident_kind::mass_failure) made.amount = 1 + up_to(nodes / 2);
+        if (what == incident_kind::join_storm) made.amount = 1 + up_to(nodes / 4);
         return made;
     }
 
@@ -182,6 +178,7 @@ struct incident {
         node_index const struck = counts_nodes() ? node : world.successor(node);
         node_index const second = world.successor(other);
         duration const step = std::chrono::milliseconds{amount};
+        duration const gap = lasts / static_cast<duration::rep>(world.size() + 1);
         switch (what) {
         case incident_kind::crash: return crash_for(world, struck, lasts, memory_of_amount());
         case incident_kind::power_off: return power_off_for(world, struck, lasts, memory_of_amount());
@@ -189,10 +186,7 @@ struct incident {
         case incident_kind::mass_failure: return mass_failure(world, amount, lasts);
         case incident_kind::join_storm: return join_storm(world, amount);
         case incident_kind::churn: return churn(world, step, step / 2, lasts);
-        case incident_kind::rolling_restart: {
-            duration const gap = lasts / static_cast<duration::rep>(world.size() + 1);
-            return rolling_restart(world, gap, gap / 2);
-        }
+        case incident_kind::rolling_restart: return rolling_restart(world, gap, gap / 2);
         case incident_kind::cold_start: return cold_start(world, lasts, amount);
         case incident_kind::pause: world.pause_for(struck, lasts); return;
         case incident_kind::stutter: return stutter(world, struck, step, lasts);
@@ -222,10 +216,7 @@ struct incident {
         case incident_kind::lie: return hosts.lie(struck, amount, lasts);
         case incident_kind::replace: return replace_after(world, struck, lasts);
         case incident_kind::replace_all: return replace_all(world, lasts);
-        case incident_kind::rolling_replacement: {
-            duration const gap = lasts / static_cast<duration::rep>(world.size() + 1);
-            return rolling_replacement(world, gap, gap / 2);
-        }
+        case incident_kind::rolling_replacement: return rolling_replacement(world, gap, gap / 2);
         case incident_kind::relocate: return relocate(world, struck, lasts);
         case incident_kind::exchange_addresses: return exchange_addresses(world, struck, second, lasts);
         case incident_kind::trade_addresses: return hosts.trade_addresses(struck, second);
@@ -237,10 +228,17 @@ struct incident {
         auto const name = [replaced](node_index which) {
             return replaced ? "world.successor(" + std::to_string(which) + ")" : std::to_string(which);
         };
-        std::string const i = counts_nodes() ? std::to_string(node) : name(node), o = name(other);
-        std::string const n = std::to_string(amount), d = milliseconds(lasts);
-        std::string const w = "world, " + i, step = n + "ms";
-        return "world.at(" + milliseconds(when) + ", [&] { " + call(w, i, o, n, d, step) + "; });";
+        static constexpr char const* memories[]{"kept", "lost", "lost_and_clock_wrong"};
+        std::string call{detail::row_of(what).code};
+        auto const fill_in = [&call](std::string_view word, std::string const& value) {
+            while (call.find(word) != std::string::npos) call.replace(call.find(word), word.size(), value);
+        };
+        fill_in("NODE", counts_nodes() ? std::to_string(node) : name(node));
+        fill_in("OTHER", name(other));
+        fill_in("AMOUNT", std::to_string(amount));
+        fill_in("LASTS", milliseconds(lasts));
+        fill_in("MEMORY", std::string{"sim::memory::"} + memories[static_cast<std::size_t>(memory_of_amount())]);
+        return "world.at(" + milliseconds(when) + ", [&] { " + call + "; });";
     }
 
 private:
@@ -251,59 +249,6 @@ private:
     [[nodiscard]] static std::string milliseconds(duration d) {
         return d.count() % 1'000'000 == 0 ? std::to_string(d.count() / 1'000'000) + "ms"
                                           : std::to_string(d.count()) + "ns";
-    }
-    [[nodiscard]] std::string call(std::string const& w, std::string const& i, std::string const& o,
-                                   std::string const& n, std::string const& d, std::string const& step) const {
-        static constexpr std::string_view memories[]{"kept", "lost", "lost_and_clock_wrong"};
-        std::string const kept = "sim::memory::" + std::string{memories[static_cast<std::size_t>(memory_of_amount())]};
-        auto const weather = [&](char const* chance) {
-            return "sim::weather_for(world, &sim::link_conditions::" + std::string{chance} + ", " + n + ", " + d + ")";
-        };
-        switch (what) {
-        case incident_kind::crash: return "sim::crash_for(" + w + ", " + d + ", " + kept + ")";
-        case incident_kind::power_off: return "sim::power_off_for(" + w + ", " + d + ", " + kept + ")";
-        case incident_kind::leave: return "sim::leave_for(" + w + ", " + d + ")";
-        case incident_kind::mass_failure: return "sim::mass_failure(world, " + n + ", " + d + ")";
-        case incident_kind::join_storm: return "sim::join_storm(world, " + n + ")";
-        case incident_kind::churn: return "sim::churn(world, " + step + ", " + step + " / 2, " + d + ")";
-        case incident_kind::rolling_restart:
-            return "auto const gap = duration{" + d +
-                   "} / (world.size() + 1); sim::rolling_restart(world, gap, gap / 2)";
-        case incident_kind::cold_start: return "sim::cold_start(world, " + d + ", " + n + ")";
-        case incident_kind::pause: return "world.pause_for(" + i + ", " + d + ")";
-        case incident_kind::stutter: return "sim::stutter(" + w + ", " + step + ", " + d + ")";
-        case incident_kind::leap: return "world.leap_clock(" + i + ", " + d + ")";
-        case incident_kind::drift: return "sim::drift_clocks(world, " + n + ")";
-        case incident_kind::cut: return "sim::cut_for(" + w + ", " + o + ", " + d + ")";
-        case incident_kind::isolate: return "sim::isolate_for(" + w + ", " + d + ")";
-        case incident_kind::split: return "sim::split_for(" + w + ", " + d + ")";
-        case incident_kind::flap: return "sim::flap(" + w + ", " + step + ", " + d + ")";
-        case incident_kind::bursts: return "sim::lose_in_bursts(" + w + ", 4 * " + step + ", " + step + ", " + d + ")";
-        case incident_kind::deafen: return "sim::deafen_for(" + w + ", " + n + ", " + d + ")";
-        case incident_kind::silence: return "sim::silence_for(" + w + ", " + n + ", " + d + ")";
-        case incident_kind::block: return "sim::block_for(" + w + ", " + d + ")";
-        case incident_kind::loss: return weather("loss");
-        case incident_kind::duplication: return weather("duplicate");
-        case incident_kind::reordering: return weather("reorder");
-        case incident_kind::damage: return weather("corrupt");
-        case incident_kind::slowness: return "sim::slow_down_for(world, " + step + ", " + d + ")";
-        case incident_kind::speak: return "hosts.speak(" + i + ", " + step + ", " + d + ")";
-        case incident_kind::ask: return "hosts.ask(" + i + ", " + step + ", " + d + ")";
-        case incident_kind::change_entries: return "hosts.change_entries(" + i + ", " + step + ", " + d + ")";
-        case incident_kind::describe: return "hosts.describe(" + i + ", " + step + ", " + d + ")";
-        case incident_kind::move: return "hosts.move(" + i + ", " + d + ")";
-        case incident_kind::clone: return "hosts.clone(" + i + ", " + d + ")";
-        case incident_kind::lie: return "hosts.lie(" + i + ", " + n + ", " + d + ")";
-        case incident_kind::replace: return "sim::replace_after(" + w + ", " + d + ")";
-        case incident_kind::replace_all: return "sim::replace_all(world, " + d + ")";
-        case incident_kind::rolling_replacement:
-            return "auto const gap = duration{" + d +
-                   "} / (world.size() + 1); sim::rolling_replacement(world, gap, gap / 2)";
-        case incident_kind::relocate: return "sim::relocate(" + w + ", " + d + ")";
-        case incident_kind::exchange_addresses: return "sim::exchange_addresses(" + w + ", " + o + ", " + d + ")";
-        case incident_kind::trade_addresses: return "hosts.trade_addresses(" + i + ", " + o + ")";
-        }
-        return "/* unknown */";
     }
 };
 
