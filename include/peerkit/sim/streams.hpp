@@ -73,7 +73,7 @@ public:
     /// with that id.
     bool dial(node_index node, gossip::stream_id id, node_index to) {
         if (find(node, id) != nullptr) return false;
-        std::uint32_t const c = take_connection();
+        std::uint32_t const c = take_slot(connections_, free_);
         connection& made = connections_[c];
         made.halves[0] = {node, host_.life(node), id, half_state::open};
         made.halves[1] = {to, 0, {}, half_state::pending};
@@ -92,7 +92,7 @@ public:
         if (e == nullptr || connections_[e->connection].stage != dial_stage::established) return false;
         buffer_id const kept = pool_.take(bytes.size());
         copy_bytes(bytes, {pool_.data(kept), bytes.size()});
-        push(e->connection, e->half, {item_kind::frame, kept, static_cast<std::uint32_t>(bytes.size()), {}, none});
+        push(e->connection, e->half, {item_kind::frame, kept, static_cast<std::uint32_t>(bytes.size())});
         return true;
     }
 
@@ -107,7 +107,7 @@ public:
         if (c.stage != dial_stage::established || c.halves[1U - e.half].state == half_state::closed) {
             release(e.connection);
         } else {
-            push(e.connection, e.half, {item_kind::end, {}, 0, {}, none});
+            push(e.connection, e.half, {item_kind::end});
         }
         return true;
     }
@@ -126,7 +126,7 @@ public:
                 drop_queue(c.halves[e.half]);
                 c.halves[e.half].state = half_state::gone;
             } else {
-                push(e.connection, e.half, {item_kind::reset, {}, 0, {}, none});
+                push(e.connection, e.half, {item_kind::reset});
             }
         }
     }
@@ -176,7 +176,7 @@ public:
         case dial_stage::answered:
             if (host_.is_paused(dialer)) return host_.park(dialer, what);
             c.stage = dial_stage::established;
-            push(what.a, 0, {item_kind::accept, {}, 0, {}, none});
+            push(what.a, 0, {item_kind::accept});
             host_.tell_opened(dialer, c.halves[0].id);
             return;
         case dial_stage::refused:
@@ -210,27 +210,16 @@ public:
             return pump_at(index, sending, host_.now() + options_.retransmit);
         }
         from.stalled = never;
-        if (gone) {
-            to.state = half_state::closed;
-            drop_queue(from);
-            if (from.state == half_state::closed) return release(index);
-            return push(index, 1U - sending, {item_kind::reset, {}, 0, {}, none});
-        }
+        if (gone) return reject(index, sending);
         bool const accepting = items_[from.first].kind == item_kind::accept;
         if (host_.is_paused(to.node) || (accepting && host_.is_deaf(to.node))) {
             from.pumping = true;
             return host_.park(to.node, what);
         }
-        item const taken = items_[from.first];
-        give_back(std::exchange(from.first, taken.next));
+        item const taken = pop(from);
         switch (taken.kind) {
         case item_kind::accept:
-            if (!host_.tell_accepted(to.node, from.node, index) && c.generation == generation) {
-                to.state = half_state::closed;
-                drop_queue(from);
-                if (from.state == half_state::closed) return release(index);
-                push(index, 1U - sending, {item_kind::reset, {}, 0, {}, none});
-            }
+            if (!host_.tell_accepted(to.node, from.node, index) && c.generation == generation) reject(index, sending);
             break;
         case item_kind::frame:
             host_.tell_frame(to.node, to.id, from.node, {pool_.data(taken.bytes), taken.size});
@@ -335,14 +324,8 @@ private:
         }
         from.ready = std::max(from.ready, saturating_add(host_.now(), delay));
         what.ready = from.ready;
-        std::uint32_t slot = free_item_;
-        if (slot == none) {
-            slot = static_cast<std::uint32_t>(items_.size());
-            items_.push_back(what);
-        } else {
-            free_item_ = items_[slot].next;
-            items_[slot] = what;
-        }
+        std::uint32_t const slot = take_slot(items_, free_items_);
+        items_[slot] = what;
         if (from.first == none) {
             from.first = slot;
         } else {
@@ -356,16 +339,24 @@ private:
         c.halves[sending].pumping = true;
         host_.schedule(when, {occurrence_kind::pump, index, c.generation << 1U | sending});
     }
-    void give_back(std::uint32_t slot) noexcept {
-        items_[slot].next = free_item_;
-        free_item_ = slot;
+    /// Takes the first item out of a queue that is not empty.
+    item pop(half& from) noexcept {
+        item const taken = items_[from.first];
+        free_items_.push_back(std::exchange(from.first, taken.next));
+        return taken;
     }
     void drop_queue(half& from) noexcept {
         while (from.first != none) {
-            item const taken = items_[from.first];
-            if (taken.kind == item_kind::frame) pool_.give_back(taken.bytes);
-            give_back(std::exchange(from.first, taken.next));
+            if (item const taken = pop(from); taken.kind == item_kind::frame) pool_.give_back(taken.bytes);
         }
+    }
+    /// The receiving machine has no such stream: it drops what was sent, and resets the sender.
+    void reject(std::uint32_t index, std::uint32_t sending) {
+        connection& c = connections_[index];
+        c.halves[1U - sending].state = half_state::closed;
+        drop_queue(c.halves[sending]);
+        if (c.halves[sending].state == half_state::closed) return release(index);
+        push(index, 1U - sending, {item_kind::reset});
     }
     /// The node no longer has this end.
     void shut(std::uint32_t index, std::uint32_t side) noexcept {
@@ -397,15 +388,6 @@ private:
         }
         if (!told) release(index);
     }
-    [[nodiscard]] std::uint32_t take_connection() {
-        if (free_.empty()) {
-            connections_.emplace_back();
-            return static_cast<std::uint32_t>(connections_.size() - 1);
-        }
-        std::uint32_t const index = free_.back();
-        free_.pop_back();
-        return index;
-    }
     void release(std::uint32_t index) {
         connection& c = connections_[index];
         for (half& h : c.halves) drop_queue(h);
@@ -421,7 +403,7 @@ private:
     std::deque<connection> connections_; // never moves: nodes are called while one is looked at
     std::vector<std::uint32_t> free_;
     std::vector<item> items_;
-    std::uint32_t free_item_ = none;
+    std::vector<std::uint32_t> free_items_;
     std::vector<std::vector<end_of>> ends_; // per node
     std::uint64_t broken_ = 0;
 };

@@ -382,7 +382,6 @@ private:
     void make_noise();
     /// Replays a recorded stream to node `to`. It must change nothing, and receive no more bytes than it sends.
     void replay_stream(intruder::recorded_stream const& recorded, node_index to);
-    [[nodiscard]] std::uint32_t take_parcel();
     void give_back_parcel(std::uint32_t slot) {
         pool_.give_back(parcels_[slot].bytes);
         free_parcels_.push_back(slot);

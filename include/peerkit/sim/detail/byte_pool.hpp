@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Reused memory for datagrams and stream frames that are on their way.
+// Reused memory for datagrams, stream frames and other things that are on their way.
 #ifndef PEERKIT_SIM_DETAIL_BYTE_POOL_HPP
 #define PEERKIT_SIM_DETAIL_BYTE_POOL_HPP
 
@@ -15,6 +15,20 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
+
+/// Returns the number of an unused element of `all`: the last one in `free`, or a new one. To give it back, append the
+/// number to `free`, which has room for it.
+template <typename Elements>
+[[nodiscard]] std::uint32_t take_slot(Elements& all, std::vector<std::uint32_t>& free) {
+    if (free.empty()) {
+        if (free.capacity() <= all.size()) free.reserve(2 * all.size() + 1);
+        all.emplace_back();
+        return static_cast<std::uint32_t>(all.size() - 1);
+    }
+    std::uint32_t const slot = free.back();
+    free.pop_back();
+    return slot;
+}
 
 /// The number of a buffer in a `byte_pool`.
 enum class buffer_id : std::uint32_t {};
@@ -34,29 +48,16 @@ public:
         if (s.free.empty()) grow(s, kind);
         std::uint32_t const slot = s.free.back();
         s.free.pop_back();
-        ++in_use_;
         return static_cast<buffer_id>(kind << kind_shift | slot);
     }
     void give_back(buffer_id id) noexcept {
         auto const bits = static_cast<std::uint32_t>(id);
         shelves_[bits >> kind_shift].free.push_back(bits & slot_mask); // has room: every slot was counted in grow()
-        --in_use_;
     }
     [[nodiscard]] std::byte* data(buffer_id id) const noexcept {
         auto const bits = static_cast<std::uint32_t>(id);
         std::uint32_t const kind = bits >> kind_shift, slot = bits & slot_mask;
         return shelves_[kind].chunks[slot / chunk_slots].get() + slot % chunk_slots * sizes[kind];
-    }
-
-    /// Buffers taken and not yet given back.
-    [[nodiscard]] std::size_t in_use() const noexcept { return in_use_; }
-    /// Bytes obtained from the system.
-    [[nodiscard]] std::size_t reserved() const noexcept {
-        std::size_t total = 0;
-        for (std::size_t kind = 0; kind < sizes.size(); ++kind) {
-            total += shelves_[kind].chunks.size() * chunk_slots * sizes[kind];
-        }
-        return total;
     }
 
 private:
@@ -76,7 +77,6 @@ private:
     }
 
     std::array<shelf, sizes.size()> shelves_;
-    std::size_t in_use_ = 0;
 };
 
 } // namespace sim

@@ -10,15 +10,8 @@ namespace sim {
 
 template <SimulatedNode Node>
 void world<Node>::at(duration when, std::function<void()> f) {
-    std::uint32_t slot = 0;
-    if (free_scripts_.empty()) {
-        slot = static_cast<std::uint32_t>(scripts_.size());
-        scripts_.push_back(std::move(f));
-    } else {
-        slot = free_scripts_.back();
-        free_scripts_.pop_back();
-        scripts_[slot] = std::move(f);
-    }
+    std::uint32_t const slot = take_slot(scripts_, free_scripts_);
+    scripts_[slot] = std::move(f);
     schedule(std::max(now_, time_point{} + when), {occurrence_kind::script, slot, 0});
 }
 

@@ -54,7 +54,7 @@ void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_
     stats_.duplicated += fate.copies - 1U;
     stats_.reordered += fate.reordered ? 1 : 0;
     for (std::size_t copy = 0; copy < fate.copies; ++copy) {
-        std::uint32_t const slot = take_parcel();
+        std::uint32_t const slot = take_slot(parcels_, free_parcels_);
         parcel& p = parcels_[slot];
         p = {from, to, pool_.take(bytes.size()), static_cast<std::uint32_t>(bytes.size()), false, route.source, where};
         std::byte* const kept = pool_.data(p.bytes);
@@ -217,18 +217,6 @@ void world<Node>::replay_stream(intruder::recorded_stream const& recorded, node_
         audit_.violate(to, property::replay_is_nothing, "a replayed stream changed something");
     if (answered > sent) audit_.violate(to, property::replay_is_nothing, "a replayed stream got more than it sent");
     settle(to, call_reason::other);
-}
-
-template <SimulatedNode Node>
-std::uint32_t world<Node>::take_parcel() {
-    if (free_parcels_.empty()) {
-        parcels_.emplace_back();
-        free_parcels_.reserve(parcels_.capacity());
-        return static_cast<std::uint32_t>(parcels_.size() - 1);
-    }
-    std::uint32_t const slot = free_parcels_.back();
-    free_parcels_.pop_back();
-    return slot;
 }
 
 // ---- Streams, between the stream layer and the nodes ----------------------------------------------------------------
