@@ -228,7 +228,7 @@ public:
     /// are called in the order in which they were given.
     void at(duration when, std::function<void()> f);
     /// Calls `f` after `wait`.
-    void after(duration wait, std::function<void()> f) { at(since_start() + wait, std::move(f)); }
+    void after(duration wait, std::function<void()> f) { at(elapsed() + wait, std::move(f)); }
     /// Sets the handler for events of all nodes, in place of an earlier one. It is called after the call that caused
     /// the event.
     void on_event(std::function<void(node_index observer, gossip::event const&)> f) { event_handler_ = std::move(f); }
@@ -247,13 +247,13 @@ public:
     // --- time ---
 
     /// Returns for how long the simulation has run, in virtual time.
-    [[nodiscard]] duration elapsed() const noexcept { return since_start(); }
+    [[nodiscard]] duration elapsed() const noexcept { return now_.time_since_epoch(); }
     /// Runs the next thing that is due. Returns false if nothing is due before the simulation has run for `limit`; time
     /// then moves on to that point.
     bool step(duration limit);
     /// Runs the simulation for `d`.
     void run_for(duration d) {
-        duration const end = since_start() + d;
+        duration const end = elapsed() + d;
         while (step(end)) {}
     }
     /// Runs until `done()` returns true. It is called now and then every `every`. Returns the time that passed, or none
@@ -332,12 +332,12 @@ private:
     void bring_up(node_index i, std::uint64_t incarnation);
     /// Microseconds, as a host program reads them for an incarnation.
     [[nodiscard]] std::uint64_t wall_clock() const noexcept {
-        return 1'000'000 + static_cast<std::uint64_t>(since_start().count() / 1000);
+        return 1'000'000 + static_cast<std::uint64_t>(elapsed().count() / 1000);
     }
     bool take_down(node_index i, bool machine_too);
 
     /// The node does not listen yet: datagrams and connections wait.
-    [[nodiscard]] bool deaf(node_index i) const noexcept {
+    [[nodiscard]] bool is_deaf(node_index i) const noexcept {
         if constexpr (NodeSaysWhenItListens<Node>) {
             return up(i) && !residents_[i].node->listening();
         } else {
@@ -349,13 +349,21 @@ private:
     // impl/world_loop.hpp
     template <typename F>
     void enter(node_index i, trace_line const& line, F&& f, call_reason why = call_reason::other);
+    /// Calls a node after `wait`, unless it is paused then or its present run has ended.
+    template <typename F>
+    void enter_after(node_index i, duration wait, F f) {
+        after(wait, [this, i, f, run = life(i)] {
+            if (up(i) && life(i) == run && !paused(i)) enter(i, {elapsed(), trace_kind::call, nobody, i, 0, 0}, f);
+        });
+    }
     /// Carries out the actions of a node after a call, sets its timer and checks it.
     void settle(node_index i, call_reason why);
-    void note_incarnation(resident_type& r, std::uint64_t incarnation);
-    /// Every incarnation that was signed with the key of the node.
-    [[nodiscard]] minted_incarnations& minted_by(resident_type& r) {
+    /// Notes that the key of a node has signed an incarnation. Copies of a node share the list of the first one.
+    void note_signed(resident_type& r, std::uint64_t incarnation, bool left) {
         node_index const first = residents_.index_of(r.id);
-        return first == nobody ? r.minted : residents_[first].minted;
+        minted_incarnations& all = first == nobody ? r.minted : residents_[first].minted;
+        all.add(incarnation);
+        if (left) all.add_goodbye(incarnation);
     }
     std::uint32_t carry_out(node_index i);
     void arm(node_index i);
@@ -395,7 +403,6 @@ private:
     [[nodiscard]] bool process_up(node_index i) const noexcept { return up(i); }
     [[nodiscard]] bool machine_up(node_index i) const noexcept { return !residents_[i].machine_down; }
     [[nodiscard]] bool is_paused(node_index i) const noexcept { return residents_[i].paused; }
-    [[nodiscard]] bool is_deaf(node_index i) const noexcept { return deaf(i); }
 
     void send_frame(node_index i, gossip::stream_id stream, byte_view bytes);
     void tell_opened(node_index i, gossip::stream_id stream);
@@ -416,7 +423,6 @@ private:
     void deny_name(node_index i, ip_address const& of);
 
     void note(trace_line const& line) noexcept { trace_.note(line); }
-    [[nodiscard]] duration since_start() const noexcept { return now_.time_since_epoch(); }
     [[nodiscard]] bool busy() {
         if (carrying_out_)
             audit_.violate(nobody,

@@ -46,13 +46,13 @@ void world<Node>::on_discovery(occurrence const& what) {
     announcement_changed(i); // it may have, before there was an answer
     if (!answer) {
         return enter(
-            i, {since_start(), trace_kind::discovery_failed, nobody, i, 0, answer.error().value()},
+            i, {elapsed(), trace_kind::discovery_failed, nobody, i, 0, answer.error().value()},
             [&](Node& n, time_point now, gossip::outbox& out) { n.on_discovery_failed(answer.error(), now, out); });
     }
     for (discovery::candidate const& c : *answer) {
         for (ip_endpoint const& where : c.addresses) audit_.know_destination(i, where);
     }
-    enter(i, {since_start(), trace_kind::candidates, nobody, i, static_cast<std::uint32_t>(answer->size()), 0},
+    enter(i, {elapsed(), trace_kind::candidates, nobody, i, static_cast<std::uint32_t>(answer->size()), 0},
           [&](Node& n, time_point now, gossip::outbox& out) { n.on_candidates(*answer, now, out); });
 }
 
@@ -75,7 +75,7 @@ void world<Node>::tell_hint(node_index i, duration in) {
         after(in, [this, i, run = residents_[i].discovery_run, life = residents_[i].self.life] {
             resident_type& r = residents_[i];
             if (!up(i) || r.self.life != life || r.discovery_run != run || r.paused) return;
-            enter(i, {since_start(), trace_kind::call, nobody, i, 0, 0},
+            enter(i, {elapsed(), trace_kind::call, nobody, i, 0, 0},
                   [&](Node& n, time_point now, gossip::outbox& out) { n.on_discovery_hint(now, out); });
         });
     }
@@ -98,12 +98,8 @@ peerkit::node::announcing_node world<Node>::announcing(node_index i) {
                         return fail(discovery::discovery_error::bad_option, 0, "registry");
                     }
                     // The strategy runs while the node's actions are carried out: it takes effect right after.
-                    after(duration::zero(), [this, i, text = std::string{text}, life = residents_[i].self.life] {
-                        if (!up(i) || residents_[i].self.life != life || residents_[i].paused) return;
-                        enter(i, {since_start(), trace_kind::call, nobody, i, 0, 0},
-                              [&](Node& n, time_point now, gossip::outbox& out) {
-                                  (void)announce_registry(n, text, now, out);
-                              });
+                    enter_after(i, {}, [text = std::string{text}](Node& n, time_point now, gossip::outbox& out) {
+                        (void)announce_registry(n, text, now, out);
                     });
                     return {};
                 },
@@ -124,14 +120,9 @@ void world<Node>::announcement_changed(node_index i) {
 
 template <SimulatedNode Node>
 void world<Node>::deny_name(node_index i, ip_address const& of) {
-    using discovery::discovery_error;
     if constexpr (requires(Node& n, result<std::string_view> name) { n.on_host_name(of, name, now_, out_); }) {
-        after(options_.discovery_delay, [this, i, of, life = residents_[i].self.life] {
-            if (!up(i) || residents_[i].self.life != life || residents_[i].paused) return;
-            enter(i, {since_start(), trace_kind::call, nobody, i, 0, 0},
-                  [&](Node& n, time_point now, gossip::outbox& out) {
-                      n.on_host_name(of, fail(discovery_error::unresolved), now, out);
-                  });
+        enter_after(i, options_.discovery_delay, [of](Node& n, time_point now, gossip::outbox& out) {
+            n.on_host_name(of, fail(discovery::discovery_error::unresolved), now, out);
         });
     }
 }

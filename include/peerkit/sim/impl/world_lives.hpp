@@ -99,7 +99,7 @@ bool world<Node>::pause(node_index i) {
     ++stats_.pauses;
     timers_.set(i, never);
     r.armed_for = never;
-    note({since_start(), trace_kind::paused, nobody, i, 0, 0});
+    note({elapsed(), trace_kind::paused, nobody, i, 0, 0});
     audit_.disturb();
     audit_.impair();
     return true;
@@ -111,7 +111,7 @@ bool world<Node>::resume(node_index i) {
     if (busy() || !r.paused) return false;
     r.paused = false;
     r.looked = now_;
-    note({since_start(), trace_kind::resumed, nobody, i, 0, 0});
+    note({elapsed(), trace_kind::resumed, nobody, i, 0, 0});
     // What a real loop finds first, the timer or the socket, is chance.
     if (happens(network_rng_, 500'000) && r.node->next_deadline() <= r.clock.to_node(now_)) tick(i);
     hear(i);
@@ -144,7 +144,7 @@ bool world<Node>::call(node_index i, F&& f) {
     resident_type& r = residents_[i];
     if (busy() || !up(i) || r.paused) return false;
     audit_.disturb();
-    enter(i, {since_start(), trace_kind::call, nobody, i, 0, 0}, std::forward<F>(f));
+    enter(i, {elapsed(), trace_kind::call, nobody, i, 0, 0}, std::forward<F>(f));
     return true;
 }
 
@@ -221,7 +221,7 @@ void world<Node>::bring_up(node_index i, std::uint64_t incarnation) {
     residents_.set_id(i, r.node->id());
     audit_.disturb();
     result<void> started{};
-    enter(i, {since_start(), trace_kind::started, nobody, i, 0, incarnation},
+    enter(i, {elapsed(), trace_kind::started, nobody, i, 0, incarnation},
           [&](Node& n, time_point now, gossip::outbox& out) { started = n.start(now, out); });
     if (!started) {
         audit_.violate(i, "did not start: " + started.error().message());
@@ -253,7 +253,7 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
     r.armed_for = never;
     streams_.crashed(i, machine_too);
     ++stats_.crashes;
-    note({since_start(), trace_kind::crashed, nobody, i, 0, 0});
+    note({elapsed(), trace_kind::crashed, nobody, i, 0, 0});
     audit_.disturb();
     return true;
 }

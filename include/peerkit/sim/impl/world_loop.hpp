@@ -73,10 +73,10 @@ void world<Node>::look_ahead() {
 template <SimulatedNode Node>
 template <typename Predicate>
 std::optional<duration> world<Node>::run_until(Predicate&& done, duration limit, duration every) {
-    duration const begin = since_start();
+    duration const begin = elapsed();
     for (;;) {
-        if (done()) return since_start() - begin;
-        duration const left = limit - (since_start() - begin);
+        if (done()) return elapsed() - begin;
+        duration const left = limit - (elapsed() - begin);
         if (left <= duration::zero()) return std::nullopt;
         run_for(std::min(left, every));
     }
@@ -97,7 +97,11 @@ void world<Node>::settle(node_index i, call_reason why) {
     ++r.stats.calls;
     ++stats_.calls;
     std::uint64_t const incarnation = r.node->incarnation();
-    if (incarnation != r.last_incarnation || r.leaving) note_incarnation(r, incarnation);
+    if (incarnation != r.last_incarnation || r.leaving) {
+        note_signed(r, incarnation, r.leaving);
+        audit_.on_incarnation(i, r.last_incarnation, incarnation);
+        r.last_incarnation = incarnation;
+    }
     std::uint32_t const sent = carry_out(i);
     arm(i);
     if (audit_.enabled()) audit_.after_call(i, why, sent, streams_.count(i));
@@ -105,17 +109,6 @@ void world<Node>::settle(node_index i, call_reason why) {
         --stats_.crashes; // a goodbye is none
         take_down(i, false);
     }
-}
-
-template <SimulatedNode Node>
-void world<Node>::note_incarnation(resident_type& r, std::uint64_t incarnation) {
-    if (r.leaving) {
-        minted_by(r).add_goodbye(incarnation);
-    } else {
-        minted_by(r).add(incarnation);
-    }
-    audit_.on_incarnation(r.self.index, r.last_incarnation, incarnation);
-    r.last_incarnation = incarnation;
 }
 
 template <SimulatedNode Node>
@@ -185,7 +178,7 @@ void world<Node>::tick(node_index i) {
     ++r.stats.ticks;
     ++stats_.ticks;
     enter(
-        i, {since_start(), trace_kind::tick, nobody, i, 0, 0},
+        i, {elapsed(), trace_kind::tick, nobody, i, 0, 0},
         [](Node& n, time_point now, gossip::outbox& out) { n.on_tick(now, out); }, call_reason::timer);
     if (r.stuck >= 100 && up(i)) timers_.set(i, now_ + std::chrono::milliseconds{1});
 }
@@ -196,13 +189,8 @@ void world<Node>::persist(node_index i, byte_view bytes) {
     r.stored.assign(bytes.begin(), bytes.end());
     r.stored_incarnation = r.node->incarnation();
     // One call may mint several incarnations, of which only the last is seen from outside.
-    if (auto const key = wire::record_view::peek(bytes); key && key->subject == r.id.short_id()) {
-        if (key->left) {
-            minted_by(r).add_goodbye(key->incarnation);
-        } else {
-            minted_by(r).add(key->incarnation);
-        }
-    }
+    if (auto const key = wire::record_view::peek(bytes); key && key->subject == r.id.short_id())
+        note_signed(r, key->incarnation, key->left);
 }
 
 template <SimulatedNode Node>
@@ -210,7 +198,7 @@ void world<Node>::take_event(node_index i, gossip::event const& e) {
     resident_type& r = residents_[i];
     node_index const subject = e.subject ? index_of(e.subject) : nobody;
     std::uint64_t const what = static_cast<std::uint64_t>(e.kind) << 8U | static_cast<std::uint64_t>(e.why);
-    note({since_start(), trace_kind::event, subject, i, 0,
+    note({elapsed(), trace_kind::event, subject, i, 0,
           detail::mix(what ^ static_cast<std::uint64_t>(e.subject.short_id()) ^ e.incarnation << 20U)});
     if (auto const kind = static_cast<std::size_t>(e.kind); kind < stats_.events.size()) ++stats_.events[kind];
     audit_.on_event(i, e, subject);
@@ -221,7 +209,7 @@ void world<Node>::take_event(node_index i, gossip::event const& e) {
 template <SimulatedNode Node>
 void world<Node>::take_delivery(node_index i, gossip::delivery const& d, byte_view payload) {
     node_index const from = d.from ? index_of(d.from) : nobody;
-    note({since_start(), trace_kind::delivery, from, i, static_cast<std::uint32_t>(payload.size()),
+    note({elapsed(), trace_kind::delivery, from, i, static_cast<std::uint32_t>(payload.size()),
           detail::mix(hash_bytes(payload) ^ static_cast<std::uint64_t>(d.kind) ^ d.sequence << 8U)});
     audit_.on_delivery(i, d, from);
     if (delivery_handler_) delivery_handler_(i, d, payload);

@@ -85,7 +85,7 @@ void world<Node>::deliver_datagram(occurrence const& what) {
     bool const overheard = intruder_.active() && !p.corrupted && residents_[p.from].honest() &&
                            intruder_.overhear(p.to, r.self.life, p.source, bytes);
     auto const taken_before = detail::datagrams_taken(*r.node);
-    trace_line const line{since_start(), trace_kind::datagram, p.from, p.to, p.size, hash_bytes(bytes)};
+    trace_line const line{elapsed(), trace_kind::datagram, p.from, p.to, p.size, hash_bytes(bytes)};
     if (p.corrupted && audit_.enabled()) {
         note(line);
         deliver_unauthentic(p.to, p.source, bytes, "a packet damaged on its way", false);
@@ -105,7 +105,7 @@ void world<Node>::deliver_datagram(occurrence const& what) {
 template <SimulatedNode Node>
 bool world<Node>::put_aside(node_index to, occurrence const& what) {
     resident_type& r = residents_[to];
-    if (!r.paused && !deaf(to)) return false;
+    if (!r.paused && !is_deaf(to)) return false;
     if (r.waiting_datagrams >= options_.socket_buffer) {
         ++stats_.buffer_full;
         give_back_parcel(what.a);
@@ -135,7 +135,7 @@ void world<Node>::deliver_report(occurrence const& what) {
         parcel const p = parcels_[what.a];
         if (up(p.from)) {
             if (put_aside(p.from, what)) return;
-            enter(p.from, {since_start(), trace_kind::unreachable, p.to, p.from, 0, 0},
+            enter(p.from, {elapsed(), trace_kind::unreachable, p.to, p.from, 0, 0},
                   [&](Node& n, time_point now, gossip::outbox& out) { n.on_unreachable(p.where, now, out); });
         }
     }
@@ -178,7 +178,7 @@ void world<Node>::make_noise() {
         return replay_stream(*recorded, dialled);
     auto const same_life = [&](node_index i, std::uint32_t life) { return up(i) && residents_[i].self.life == life; };
     intruder::shot const shot = intruder_.forge(residents_.size(), noise_, same_life);
-    if (shot.to == nobody || !up(shot.to) || residents_[shot.to].paused || deaf(shot.to)) return;
+    if (shot.to == nobody || !up(shot.to) || residents_[shot.to].paused || is_deaf(shot.to)) return;
     // A node that gets a packet of an earlier run of its own asks once whether there is a copy of it.
     if (shot.kind == noise_kind::replayed && shot.from == endpoint_of(shot.to)) return;
     ++stats_.noise;
@@ -188,7 +188,7 @@ void world<Node>::make_noise() {
 
 template <SimulatedNode Node>
 void world<Node>::replay_stream(intruder::recorded_stream const& recorded, node_index to) {
-    if (!up(to) || residents_[to].paused || deaf(to)) return;
+    if (!up(to) || residents_[to].paused || is_deaf(to)) return;
     resident_type& r = residents_[to];
     time_point const now = r.clock.to_node(now_);
     if (r.node->next_deadline() <= now) return; // it may do on any input what its timer is due for
@@ -238,7 +238,7 @@ void world<Node>::send_frame(node_index i, gossip::stream_id stream, byte_view b
 
 template <SimulatedNode Node>
 void world<Node>::tell_opened(node_index i, gossip::stream_id stream) {
-    enter(i, {since_start(), trace_kind::dial_opened, nobody, i, 0, static_cast<std::uint64_t>(stream)},
+    enter(i, {elapsed(), trace_kind::dial_opened, nobody, i, 0, static_cast<std::uint64_t>(stream)},
           [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_opened(stream, now, out); });
 }
 
@@ -248,7 +248,7 @@ bool world<Node>::tell_accepted(node_index i, node_index dialer, std::uint32_t c
     ip_endpoint const from{endpoint_of(dialer).address, static_cast<std::uint16_t>(49152 + connection % 16384)};
     bool taken = false;
     audit_.know_node(i, dialer);
-    enter(i, {since_start(), trace_kind::dial_accepted, dialer, i, 0, 0},
+    enter(i, {elapsed(), trace_kind::dial_accepted, dialer, i, 0, 0},
           [&](Node& n, time_point now, gossip::outbox& out) {
               auto const id = n.on_stream_accepted(from, now, out);
               taken = id.has_value();
@@ -262,14 +262,14 @@ bool world<Node>::tell_accepted(node_index i, node_index dialer, std::uint32_t c
 template <SimulatedNode Node>
 void world<Node>::tell_frame(node_index i, gossip::stream_id stream, node_index from, byte_span bytes) {
     if (intruder_.active()) intruder_.overhear_frame(i, residents_[i].self.life, stream, bytes);
-    enter(i, {since_start(), trace_kind::frame, from, i, static_cast<std::uint32_t>(bytes.size()), hash_bytes(bytes)},
+    enter(i, {elapsed(), trace_kind::frame, from, i, static_cast<std::uint32_t>(bytes.size()), hash_bytes(bytes)},
           [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_frame(stream, bytes, now, out); });
 }
 
 template <SimulatedNode Node>
 void world<Node>::tell_closed(node_index i, gossip::stream_id stream, std::optional<error> why) {
     if (why) ++stats_.streams_failed;
-    enter(i, {since_start(), trace_kind::stream_closed, nobody, i, 0, why ? std::uint64_t{why->value()} : 0U},
+    enter(i, {elapsed(), trace_kind::stream_closed, nobody, i, 0, why ? std::uint64_t{why->value()} : 0U},
           [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_closed(stream, why, now, out); });
 }
 

@@ -60,8 +60,8 @@ void world<Node>::check_all() {
 
 template <SimulatedNode Node>
 std::string world<Node>::report() const {
-    std::string made = "seed " + std::to_string(options_.seed) + ", " + trace::seconds(since_start()) +
-                       " s, trace hash " + std::to_string(trace_.hash()) + ", " + std::to_string(running_) + " of " +
+    std::string made = "seed " + std::to_string(options_.seed) + ", " + trace::seconds(elapsed()) + " s, trace hash " +
+                       std::to_string(trace_.hash()) + ", " + std::to_string(running_) + " of " +
                        std::to_string(residents_.size()) + " nodes up, " + std::to_string(audit_.count()) +
                        " violations\n";
     for (violation const& v : audit_.violations()) made.append("  ").append(v.text()).append("\n");
