@@ -239,7 +239,6 @@ set(peerkit_core_headers
     peerkit/sim/impl/world_lives.hpp
     peerkit/sim/impl/world_loop.hpp
     peerkit/sim/impl/world_traffic.hpp
-    peerkit/sim/impl/world_views.hpp
     peerkit/sim/incident.hpp
     peerkit/sim/insider.hpp
     peerkit/sim/intruder.hpp

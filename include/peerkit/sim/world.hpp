@@ -102,11 +102,16 @@ public:
     /// return the first node with that key.
     node_index spawn_copy(node_index of) { return spawn({}, of, nobody); }
     /// Starts a new node at the address of node `of`. The machine of `of` gets another address; see `swap_addresses`.
-    node_index spawn_at(node_index of, std::string name = {});
+    node_index spawn_at(node_index of, std::string name = {}) { return spawn(std::move(name), nobody, of); }
     /// Ends node `i` for good, and starts a new node with a new key at its address and under its name. This is what
     /// happens to a container that is started again without its volume. Returns the new node; `nobody` if `i` was
     /// replaced before.
-    node_index replace(node_index i);
+    node_index replace(node_index i) {
+        if (busy() || residents_[i].successor != nobody) return nobody;
+        retire(i);
+        residents_[i].successor = static_cast<node_index>(residents_.size());
+        return spawn_at(i, name_of(i));
+    }
     /// Starts `count` new nodes: all now, or evenly spread over the time `within`.
     void spawn_many(std::size_t count, duration within = {});
     /// Adds a network interface to the machine of node `i`. `on` is its address and the prefix length of its subnet; it
@@ -116,7 +121,10 @@ public:
     /// Takes the interface with that address up or down; `address` may be the first address, too. The node is not
     /// notified. While the interface is down, datagrams and new connections through it get lost; open streams stay
     /// open. Returns false if the machine has no such address.
-    bool set_interface(node_index i, ip_address const& address, bool up);
+    bool set_interface(node_index i, ip_address const& address, bool up) {
+        audit_.disturb();
+        return residents_.set_interface(i, address, up);
+    }
     /// Exchanges the addresses of two machines and breaks their streams. Running nodes are not notified: announce the
     /// new addresses with `call`, or restart the nodes.
     bool swap_addresses(node_index a, node_index b);
@@ -136,7 +144,10 @@ public:
     }
     /// Starts a node that is down again, with the same key and address. `what` says what it remembers. Returns false if
     /// the node is up, retired, or fails to start.
-    bool restart(node_index i, memory what = memory::kept);
+    bool restart(node_index i, memory what = memory::kept) {
+        std::uint64_t const stored = what == memory::kept ? residents_[i].stored_incarnation : 0;
+        return restart_with(i, what == memory::lost_and_clock_wrong ? 1 : std::max(stored + 1, wall_clock()), what);
+    }
     /// Starts a node that is down again with the given incarnation, as after a restore from an old backup.
     bool restart_with(node_index i, std::uint64_t incarnation, memory what = memory::lost);
     /// Returns the peers that the node will know when it is restarted with `memory::kept`.
@@ -152,20 +163,36 @@ public:
     bool pause_for(node_index i, duration d);
     /// Makes a node leave the cluster. It is down as soon as it reports `self_left`. Returns false if it is down or
     /// paused.
-    bool leave(node_index i);
+    bool leave(node_index i) {
+        if (busy() || !up(i) || residents_[i].paused) return false;
+        residents_[i].leaving = true;
+        return call(i, [](Node& n, time_point now, gossip::outbox& out) { n.leave(now, out); });
+    }
     /// Calls `f(node, now, out)` on a running node, as a host program does. `now` is the time on the node's clock,
     /// `out` the `gossip::outbox` for its actions. Returns false, without a call, if the node is down or paused.
     template <typename F>
-    bool call(node_index i, F&& f);
+    bool call(node_index i, F&& f) {
+        if (busy() || !up(i) || paused(i)) return false;
+        audit_.disturb();
+        enter(i, {elapsed(), trace_kind::call, nobody, i, 0, 0}, std::forward<F>(f));
+        return true;
+    }
     /// Gives every running node the records of all others without sending a packet, so that a large cluster does not
     /// have to join first. Returns false if a node refused a record.
     bool acquaint_all()
         requires NodeTakesIntroductions<Node>;
     /// Makes the steady clock of a node jump ahead, as after the suspension of a machine.
-    void leap_clock(node_index i, duration ahead);
+    void leap_clock(node_index i, duration ahead) {
+        residents_[i].clock.leap(ahead);
+        if (up(i) && !residents_[i].paused) arm(i);
+        audit_.disturb();
+    }
     /// Makes the clock of a node run faster by that many millionths; slower if negative. The absolute value must be
     /// below 1,000,000.
-    void set_drift(node_index i, std::int32_t millionths);
+    void set_drift(node_index i, std::int32_t millionths) {
+        residents_[i].clock.set_drift(millionths, now_);
+        if (up(i) && !residents_[i].paused) arm(i);
+    }
 
     /// Returns true if the process of the node exists, also while it is paused.
     [[nodiscard]] bool up(node_index i) const noexcept { return residents_[i].node != nullptr; }
@@ -226,7 +253,11 @@ public:
 
     /// Calls `f` when the simulation has run for `when`, or at once if that time is past. Functions for the same time
     /// are called in the order in which they were given.
-    void at(duration when, std::function<void()> f);
+    void at(duration when, std::function<void()> f) {
+        std::uint32_t const slot = take_slot(scripts_, free_scripts_);
+        scripts_[slot] = std::move(f);
+        schedule(std::max(now_, time_point{} + when), {occurrence_kind::script, slot, 0});
+    }
     /// Calls `f` after `wait`.
     void after(duration wait, std::function<void()> f) { at(elapsed() + wait, std::move(f)); }
     /// Sets the handler for events of all nodes, in place of an earlier one. It is called after the call that caused
@@ -265,7 +296,11 @@ public:
     // --- what the nodes see ---
 
     /// Returns true if `observer` is up and has `subject` as a member in that state.
-    [[nodiscard]] bool sees(node_index observer, node_index subject, membership::member_state state) const;
+    [[nodiscard]] bool sees(node_index observer, node_index subject, membership::member_state state) const {
+        if (!up(observer)) return false;
+        auto const member = node(observer).find(id_of(subject));
+        return static_cast<bool>(member) && member->state() == state;
+    }
     /// Returns true if `observer` is up and has `subject` as a member that is alive or suspect.
     [[nodiscard]] bool counts(node_index observer, node_index subject) const {
         return sees(observer, subject, membership::member_state::alive) ||
@@ -273,11 +308,38 @@ public:
     }
     /// Returns true if every running node sees exactly the running nodes, all alive. Nodes that are leaving do not
     /// count.
-    [[nodiscard]] bool all_see_all() const;
+    [[nodiscard]] bool all_see_all() const {
+        std::size_t present = 0;
+        for (resident_type const& r : residents_) present += r.node != nullptr && !r.leaving ? 1 : 0;
+        for (resident_type const& r : residents_) {
+            if (r.node == nullptr || r.leaving) continue;
+            std::size_t alive = 0;
+            bool sound = true;
+            r.node->for_each_member([&](auto const& m) {
+                if (m.state() == membership::member_state::suspect) sound = false;
+                if (m.state() != membership::member_state::alive) return;
+                node_index const s = index_of(m.id());
+                if (s == nobody || !up(s) || residents_[s].leaving) sound = false;
+                ++alive;
+            });
+            if (!sound || alive != present) return false;
+        }
+        return true;
+    }
     /// Returns true if every other running node sees `subject` in that state.
-    [[nodiscard]] bool everyone_sees(node_index subject, membership::member_state state) const;
+    [[nodiscard]] bool everyone_sees(node_index subject, membership::member_state state) const {
+        for (node_index i = 0; i < residents_.size(); ++i) {
+            if (i != subject && up(i) && !sees(i, subject, state)) return false;
+        }
+        return true;
+    }
     /// Returns true if no other running node has `subject` as a member that is alive or suspect.
-    [[nodiscard]] bool gone(node_index subject) const;
+    [[nodiscard]] bool gone(node_index subject) const {
+        for (node_index i = 0; i < residents_.size(); ++i) {
+            if (i != subject && counts(i, subject)) return false;
+        }
+        return true;
+    }
 
     // --- what happened ---
 
@@ -301,9 +363,20 @@ public:
     /// Returns the number of all violations so far.
     [[nodiscard]] std::uint64_t violation_count() const noexcept { return audit_.count(); }
     /// Checks the member lists of all running nodes now, whatever `views_per_call` says.
-    void check_all();
+    void check_all() {
+        for (node_index i = 0; i < residents_.size(); ++i) {
+            if (up(i)) audit_.scan(i);
+        }
+    }
     /// Returns a text for a failing test: seed, time, violations and the last lines of the trace.
-    [[nodiscard]] std::string report() const;
+    [[nodiscard]] std::string report() const {
+        std::string made = "seed " + std::to_string(options_.seed) + ", " + trace::seconds(elapsed()) +
+                           " s, trace hash " + std::to_string(trace_.hash()) + ", " + std::to_string(running_) +
+                           " of " + std::to_string(residents_.size()) + " nodes up, " + std::to_string(audit_.count()) +
+                           " violations\n";
+        for (violation const& v : audit_.violations()) made.append("  ").append(v.text()).append("\n");
+        return made + trace_.text();
+    }
 
 private:
     friend class stream_layer<world>;
@@ -348,7 +421,12 @@ private:
 
     // impl/world_loop.hpp
     template <typename F>
-    void enter(node_index i, trace_line const& line, F&& f, call_reason why = call_reason::other);
+    void enter(node_index i, trace_line const& line, F&& f, call_reason why = call_reason::other) {
+        note(line);
+        resident_type& r = residents_[i];
+        f(*r.node, r.clock.to_node(now_), out_);
+        settle(i, why);
+    }
     /// Calls a node after `wait`, unless it is paused then or its present run has ended.
     template <typename F>
     void enter_after(node_index i, duration wait, F f) {
@@ -470,6 +548,5 @@ PEERKIT_END_NAMESPACE
 #include <peerkit/sim/impl/world_lives.hpp>
 #include <peerkit/sim/impl/world_loop.hpp>
 #include <peerkit/sim/impl/world_traffic.hpp>
-#include <peerkit/sim/impl/world_views.hpp>
 
 #endif

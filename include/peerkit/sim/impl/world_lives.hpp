@@ -33,19 +33,6 @@ node_index world<Node>::spawn(std::string name, node_index copy_of, node_index a
 }
 
 template <SimulatedNode Node>
-node_index world<Node>::spawn_at(node_index of, std::string name) {
-    return spawn(std::move(name), nobody, of);
-}
-
-template <SimulatedNode Node>
-node_index world<Node>::replace(node_index i) {
-    if (busy() || residents_[i].successor != nobody) return nobody;
-    retire(i);
-    residents_[i].successor = static_cast<node_index>(residents_.size());
-    return spawn_at(i, name_of(i));
-}
-
-template <SimulatedNode Node>
 bool world<Node>::swap_addresses(node_index a, node_index b) {
     if (busy() || a == b) return false;
     streams_.moved(a);
@@ -65,18 +52,6 @@ void world<Node>::spawn_many(std::size_t count, duration within) {
             after(wait, [this] { spawn(); });
         }
     }
-}
-
-template <SimulatedNode Node>
-bool world<Node>::set_interface(node_index i, ip_address const& address, bool up) {
-    audit_.disturb();
-    return residents_.set_interface(i, address, up);
-}
-
-template <SimulatedNode Node>
-bool world<Node>::restart(node_index i, memory what) {
-    std::uint64_t const stored = what == memory::kept ? residents_[i].stored_incarnation : 0;
-    return restart_with(i, what == memory::lost_and_clock_wrong ? 1 : std::max(stored + 1, wall_clock()), what);
 }
 
 template <SimulatedNode Node>
@@ -132,23 +107,6 @@ bool world<Node>::pause_for(node_index i, duration d) {
 }
 
 template <SimulatedNode Node>
-bool world<Node>::leave(node_index i) {
-    if (busy() || !up(i) || residents_[i].paused) return false;
-    residents_[i].leaving = true;
-    return call(i, [](Node& n, time_point now, gossip::outbox& out) { n.leave(now, out); });
-}
-
-template <SimulatedNode Node>
-template <typename F>
-bool world<Node>::call(node_index i, F&& f) {
-    resident_type& r = residents_[i];
-    if (busy() || !up(i) || r.paused) return false;
-    audit_.disturb();
-    enter(i, {elapsed(), trace_kind::call, nobody, i, 0, 0}, std::forward<F>(f));
-    return true;
-}
-
-template <SimulatedNode Node>
 bool world<Node>::acquaint_all()
     requires NodeTakesIntroductions<Node>
 {
@@ -166,18 +124,6 @@ bool world<Node>::acquaint_all()
         });
     }
     return taken;
-}
-template <SimulatedNode Node>
-void world<Node>::leap_clock(node_index i, duration ahead) {
-    residents_[i].clock.leap(ahead);
-    if (up(i) && !residents_[i].paused) arm(i);
-    audit_.disturb();
-}
-
-template <SimulatedNode Node>
-void world<Node>::set_drift(node_index i, std::int32_t millionths) {
-    residents_[i].clock.set_drift(millionths, now_);
-    if (up(i) && !residents_[i].paused) arm(i);
 }
 
 /// What waited is taken now.

@@ -9,13 +9,6 @@ PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
 template <SimulatedNode Node>
-void world<Node>::at(duration when, std::function<void()> f) {
-    std::uint32_t const slot = take_slot(scripts_, free_scripts_);
-    scripts_[slot] = std::move(f);
-    schedule(std::max(now_, time_point{} + when), {occurrence_kind::script, slot, 0});
-}
-
-template <SimulatedNode Node>
 bool world<Node>::step(duration limit) {
     time_point const end = time_point{} + limit;
     time_point const event = queue_.next_time(), timer = timers_.next_time();
@@ -80,15 +73,6 @@ std::optional<duration> world<Node>::run_until(Predicate&& done, duration limit,
         if (left <= duration::zero()) return std::nullopt;
         run_for(std::min(left, every));
     }
-}
-
-template <SimulatedNode Node>
-template <typename F>
-void world<Node>::enter(node_index i, trace_line const& line, F&& f, call_reason why) {
-    note(line);
-    resident_type& r = residents_[i];
-    f(*r.node, r.clock.to_node(now_), out_);
-    settle(i, why);
 }
 
 template <SimulatedNode Node>
