@@ -91,25 +91,21 @@ public:
 
     /// Sends a broadcast from a node every `gap`: one of eight has 20,000 bytes, the others 100.
     void speak(node_index who, duration gap, duration lasts) {
-        detail::alternate(
-            world_, gap, lasts, [this, who](std::uint32_t k) { say(who, k % 8 == 5 ? 20'000 : 100); }, [] {});
+        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t k) { say(who, k % 8 == 5 ? 20'000 : 100); });
     }
     /// Sends a request and a reliable message in turn every `gap`, each to a random node.
     void ask(node_index who, duration gap, duration lasts) {
-        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t k) { ask_one(who, k % 2 == 0); }, [] {});
+        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t k) { ask_one(who, k % 2 == 0); });
     }
     /// Puts or erases one of five entries of a node every `gap`.
     void change_entries(node_index who, duration gap, duration lasts) {
-        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t) { change_entry(who); }, [] {});
+        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t) { change_entry(who); });
     }
     /// Changes a label of a node every `gap`.
     void describe(node_index who, duration gap, duration lasts) {
-        detail::alternate(
-            world_, gap, lasts,
-            [this, who](std::uint32_t k) {
-                update(who, [k](description& d) { (void)set_label(d, "mood", std::to_string(k)); });
-            },
-            [] {});
+        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t k) {
+            update(who, [k](description& d) { (void)set_label(d, "mood", std::to_string(k)); });
+        });
     }
     /// Moves a node to a second network, and back after `lasts`. All nodes are connected to that network and announce
     /// their addresses there.

@@ -150,6 +150,10 @@ public:
         entry& e = at(subject);
         using enum gossip::event_kind;
         bool const up = e.told == phase::alive || e.told == phase::suspect;
+        auto const from_up_to = [&](phase next, char const* otherwise) {
+            if (up) e.told = next;
+            return told_wrong_unless(up, otherwise);
+        };
         switch (kind) {
         case member_up:
             if (up) return told_wrong("a member came up that was up");
@@ -158,23 +162,11 @@ public:
             }
             e.told = phase::alive;
             return {};
-        case member_updated: return up ? objection{} : told_wrong("a member was updated that was not up");
-        case member_suspected:
-            if (!up) return told_wrong("a member was suspected that was not up");
-            e.told = phase::suspect;
-            return {};
-        case member_refuted:
-            if (!up) return told_wrong("a member refuted that was not up");
-            e.told = phase::alive;
-            return {};
-        case member_dead:
-            if (!up) return told_wrong("a member died that was not up");
-            e.told = phase::dead;
-            return {};
-        case member_left:
-            if (!up) return told_wrong("a member left that was not up");
-            e.told = phase::left;
-            return {};
+        case member_updated: return told_wrong_unless(up, "a member was updated that was not up");
+        case member_suspected: return from_up_to(phase::suspect, "a member was suspected that was not up");
+        case member_refuted: return from_up_to(phase::alive, "a member refuted that was not up");
+        case member_dead: return from_up_to(phase::dead, "a member died that was not up");
+        case member_left: return from_up_to(phase::left, "a member left that was not up");
         case member_removed: e = entry{}; return {};
         default: return {};
         }
@@ -196,23 +188,15 @@ public:
             return {property::no_resurrection, "a member that left is back with the same incarnation"};
         if (fell) return {property::only_grows, "a view went back to something older"};
         using enum membership::member_state;
-        switch (now.state) {
-        case alive:
-            return e.told == phase::alive ? objection{}
-                                          : told_wrong("a view shows a member alive and the events do not");
-        case suspect:
-            return e.told == phase::suspect ? objection{}
-                                            : told_wrong("a view shows a suspicion and the events do not");
+        bool const is_alive = e.told == phase::alive, is_suspect = e.told == phase::suspect;
         // The end of an unknown node is remembered without an event, and so is that of a later run of a member that
         // ended.
-        case dead:
-            return e.told == phase::dead || e.told == phase::left || e.told == phase::none
-                       ? objection{}
-                       : told_wrong("a view shows a death and the events do not");
-        case left:
-            return e.told == phase::left || e.told == phase::dead || e.told == phase::none
-                       ? objection{}
-                       : told_wrong("a view shows that a member left, and the events do not");
+        bool const is_down = !is_alive && !is_suspect;
+        switch (now.state) {
+        case alive: return told_wrong_unless(is_alive, "a view shows a member alive and the events do not");
+        case suspect: return told_wrong_unless(is_suspect, "a view shows a suspicion and the events do not");
+        case dead: return told_wrong_unless(is_down, "a view shows a death and the events do not");
+        case left: return told_wrong_unless(is_down, "a view shows that a member left, and the events do not");
         }
         return told_wrong("a view shows a state that does not exist");
     }
@@ -227,6 +211,9 @@ public:
 private:
     [[nodiscard]] static objection told_wrong(char const* what) noexcept {
         return {property::events_tell_the_view, what};
+    }
+    [[nodiscard]] static objection told_wrong_unless(bool right, char const* what) noexcept {
+        return right ? objection{} : told_wrong(what);
     }
     enum class phase : std::uint8_t { none, alive, suspect, dead, left };
     struct entry {

@@ -214,19 +214,10 @@ public:
     /// Draws what happens to a datagram from `from` to `to`.
     template <Rng R>
     [[nodiscard]] datagram_fate draw_fate(node_index from, node_index to, R& rng) const noexcept {
+        if (nodes_[from].datagrams_blocked || nodes_[to].datagrams_blocked) return {datagram_fate::end::blocked};
+        if (is_cut(from, to)) return {datagram_fate::end::cut};
+        if (draw_loss(from, to, rng)) return {datagram_fate::end::lost};
         datagram_fate fate;
-        if (nodes_[from].datagrams_blocked || nodes_[to].datagrams_blocked) {
-            fate.how = datagram_fate::end::blocked;
-            return fate;
-        }
-        if (is_cut(from, to)) {
-            fate.how = datagram_fate::end::cut;
-            return fate;
-        }
-        if (draw_loss(from, to, rng)) {
-            fate.how = datagram_fate::end::lost;
-            return fate;
-        }
         link_conditions const& c = conditions(from, to);
         fate.copies = happens(rng, c.duplicate) ? 2 : 1;
         for (std::size_t i = 0; i < fate.copies; ++i) {

@@ -146,33 +146,20 @@ namespace detail {
             known = known && a.kind != gossip::answer_kind::key_unknown;
             forged = forged || a.kind == gossip::answer_kind::forged;
         }
-        if (byte_view const plain = input.opened(); !plain.empty())
-            text.append(packet_text(plain));
-        else
-            text.append(!known   ? "sealed with an unknown key"
-                        : forged ? "the seal does not open"
-                        : stream ? "of no use"
-                                 : "refused before its seal was looked at");
-    };
-    auto const message = [&] {
-        text.append(" to " + to_string(in.get<node_id>().short_id()));
-        text.append(", topic '" + detail::shortened(in.text()) + "'");
-        text.append(", " + std::to_string(in.block().size()) + " bytes");
+        if (byte_view const plain = input.opened(); !plain.empty()) return text + packet_text(plain);
+        if (!known) return text + "sealed with an unknown key";
+        if (forged) return text + "the seal does not open";
+        return text + (stream ? "of no use" : "refused before its seal was looked at");
     };
     switch (input.kind) {
-    case datagram:
-        text.append(" from " + in.get<ip_endpoint>().to_string());
-        frame(false);
-        return text;
-    case stream_frame:
-        text.append(" " + std::to_string(in.number()));
-        frame(true);
-        return text;
+    case datagram: text.append(" from " + in.get<ip_endpoint>().to_string()); return frame(false);
+    case stream_frame: text.append(" " + std::to_string(in.number())); return frame(true);
     case stream_accepted: return text.append(" from " + in.get<ip_endpoint>().to_string());
     case unreachable:
     case contact: return text.append(" " + in.get<ip_endpoint>().to_string());
     case stream_opened:
     case cancel_request:
+    case respond:
     case decline:
     case report_failure: return text.append(" " + std::to_string(in.number()));
     case stream_closed:
@@ -199,8 +186,10 @@ namespace detail {
     case broadcast: return text.append(", topic '" + detail::shortened(in.text()) + "'");
     case send_message:
     case send_reliably:
-    case request: message(); return text;
-    case respond: return text.append(" " + std::to_string(in.number()));
+    case request:
+        text.append(" to " + to_string(in.get<node_id>().short_id()));
+        text.append(", topic '" + detail::shortened(in.text()) + "'");
+        return text.append(", " + std::to_string(in.block().size()) + " bytes");
     case ban:
     case unban:
     case measure:

@@ -24,8 +24,8 @@ namespace sim {
 
 namespace detail {
 /// Calls `turn(k)` now and then every `gap` until `lasts` is over, and `end()` then.
-template <typename World, typename Turn, typename End>
-void alternate(World& world, duration gap, duration lasts, Turn turn, End end, std::uint32_t k = 0) {
+template <typename World, typename Turn, typename End = void (*)()>
+void alternate(World& world, duration gap, duration lasts, Turn turn, End end = [] {}, std::uint32_t k = 0) {
     if (lasts <= duration::zero()) return end();
     turn(k);
     duration const wait = std::clamp(gap, duration{1}, lasts);
@@ -96,19 +96,16 @@ void join_storm(World& world, std::size_t count) {
 /// Crashes a random node every `gap`, and restarts it after `away`. Ends after `lasts`.
 template <typename World>
 void churn(World& world, duration gap, duration away, duration lasts) {
-    detail::alternate(
-        world, gap, lasts,
-        [&world, away](std::uint32_t) {
-            auto const node = static_cast<node_index>(uniform(world.rng(), std::uint64_t{world.size()}));
-            crash_for(world, node, away);
-        },
-        [] {});
+    detail::alternate(world, gap, lasts, [&world, away](std::uint32_t) {
+        auto const node = static_cast<node_index>(uniform(world.rng(), std::uint64_t{world.size()}));
+        crash_for(world, node, away);
+    });
 }
 /// Restarts all nodes one after the other, as in an upgrade: every `gap` the next one crashes and is down for `away`.
 template <typename World>
 void rolling_restart(World& world, duration gap, duration away) {
     auto const count = static_cast<duration::rep>(world.size());
-    detail::alternate(world, gap, gap * count, [&world, away](std::uint32_t k) { crash_for(world, k, away); }, [] {});
+    detail::alternate(world, gap, gap * count, [&world, away](std::uint32_t k) { crash_for(world, k, away); });
 }
 /// Crashes all nodes now and restarts each at a random time within `lasts`. Each loses its memory with the probability
 /// `lost`, in millionths.

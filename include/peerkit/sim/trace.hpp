@@ -45,25 +45,12 @@ enum class trace_kind : std::uint8_t {
 
 /// Returns the name of a kind, such as "stream closed".
 [[nodiscard]] constexpr std::string_view to_string(trace_kind kind) noexcept {
-    switch (kind) {
-    case trace_kind::started: return "started";
-    case trace_kind::tick: return "tick";
-    case trace_kind::datagram: return "datagram";
-    case trace_kind::dial_opened: return "dial opened";
-    case trace_kind::dial_accepted: return "dial accepted";
-    case trace_kind::frame: return "frame";
-    case trace_kind::stream_closed: return "stream closed";
-    case trace_kind::candidates: return "candidates";
-    case trace_kind::discovery_failed: return "discovery failed";
-    case trace_kind::event: return "event";
-    case trace_kind::call: return "call";
-    case trace_kind::crashed: return "crashed";
-    case trace_kind::paused: return "paused";
-    case trace_kind::resumed: return "resumed";
-    case trace_kind::delivery: return "delivery";
-    case trace_kind::unreachable: return "unreachable";
-    }
-    return "unknown";
+    constexpr std::string_view names[]{"started",          "tick",    "datagram",      "dial opened",
+                                       "dial accepted",    "frame",   "stream closed", "candidates",
+                                       "discovery failed", "event",   "call",          "crashed",
+                                       "paused",           "resumed", "delivery",      "unreachable"};
+    static_assert(std::size(names) == static_cast<std::size_t>(trace_kind::unreachable) + 1);
+    return kind <= trace_kind::unreachable ? names[static_cast<std::size_t>(kind)] : "unknown";
 }
 
 namespace detail {
