@@ -194,7 +194,8 @@ public:
     /// The inputs of a `SimulatedNode`, see there.
     /// @{
     [[nodiscard]] result<void> start(time_point now, gossip::outbox& out) {
-        auto started = through(out, [&](gossip::outbox& o) { return honest::start(now, o); });
+        result<void> started;
+        through(out, [&](gossip::outbox& o) { started = honest::start(now, o); });
         hands_.self_ = this->id();
         hands_.session_ = this->incarnation();
         if (deeds_.every_period) next_ = now + deeds_.period;
@@ -234,16 +235,10 @@ public:
 private:
     /// Sends the datagrams of the honest part with counters from the same sequence as those of the dishonest part.
     template <typename F>
-    auto through(gossip::outbox& out, F&& f) {
+    void through(gossip::outbox& out, F&& f) {
         if (deeds_.none()) return f(out);
-        if constexpr (std::is_void_v<decltype(f(out))>) {
-            f(inner_);
-            pass_on(out);
-        } else {
-            auto done = f(inner_);
-            pass_on(out);
-            return done;
-        }
+        f(inner_);
+        pass_on(out);
     }
     void pass_on(gossip::outbox& out) {
         using enum gossip::action_kind;
@@ -297,20 +292,24 @@ private:
         out.send_datagram(
             a.to, crypto::seal_frame(hands_.sealing_, head, hands_.network_, node_id{}, nullptr, buffer, size).size());
     }
-    /// Makes the proof in a call again, because it belongs to the head of its frame.
-    void prove(byte_span plain, wire::envelope const& head, insider_hands::acquaintance const& to, byte_span buffer) {
+    template <typename F>
+    static void for_each_message(byte_view plain, F&& f) {
         auto const packet = wire::packet_view::parse(plain);
         if (!packet) return;
         auto messages = packet->messages();
-        for (wire::message m; messages.next(m);) {
-            if (m.type != wire::message_type::proof) continue;
+        for (wire::message m; messages.next(m);) f(m);
+    }
+    /// Makes the proof in a call again, because it belongs to the head of its frame.
+    void prove(byte_span plain, wire::envelope const& head, insider_hands::acquaintance const& to, byte_span buffer) {
+        for_each_message(plain, [&](wire::message const& m) {
+            if (m.type != wire::message_type::proof) return;
             head.encode(buffer.template first<wire::envelope::head>());
             wire::additional_data const ad{buffer, hands_.network_, to.id, true, nullptr};
             byte_span const tag =
                 plain.subspan(static_cast<std::size_t>(m.record.data() - plain.data()), wire::envelope::tail);
             crypto::detail::pairing<crypto::fake_sealing>::seal(hands_.sealing_, hands_.shared(hands_.run_, to.run),
                                                                 wire::nonce_of(buffer), ad.bytes(), tag);
-        }
+        });
     }
     [[nodiscard]] bool overhear(byte_view bytes, ip_endpoint const& from, time_point now, gossip::outbox& out) {
         look(now, out);
@@ -320,11 +319,9 @@ private:
         copy_.assign(bytes.begin(), bytes.end());
         auto const opened = hands_.open(hands_.run_, sender->run, this->id(), copy_);
         if (!opened) return false;
-        auto const packet = wire::packet_view::parse(opened->plain);
-        if (!packet) return false;
         bool kept = false;
-        auto messages = packet->messages();
-        for (wire::message m; messages.next(m);) kept |= deeds_.hears(hands_, m, opened->envelope.sender, from);
+        for_each_message(opened->plain,
+                         [&](auto const& m) { kept |= deeds_.hears(hands_, m, opened->envelope.sender, from); });
         return kept;
     }
     /// Returns true if a datagram was for an invented member.
@@ -338,16 +335,13 @@ private:
             copy_.assign(bytes.begin(), bytes.end());
             auto const opened = hands_.open(run, asker->run, alias, copy_);
             if (!opened) continue;
-            auto const packet = wire::packet_view::parse(opened->plain);
-            if (!packet) return true;
             insider_hands::acquaintance back = *asker;
             back.where = from;
-            auto messages = packet->messages();
-            for (wire::message m; messages.next(m);) {
-                if (m.type != wire::message_type::ping) continue;
+            for_each_message(opened->plain, [&](wire::message const& m) {
+                if (m.type != wire::message_type::ping) return;
                 hands_.say_with(run, alias.short_id(), 1, ++hands_.counter_, back,
                                 [&](wire::packet_writer& answer) { answer.ack(m.nonce, 1); });
-            }
+            });
             return true;
         }
         return false;
@@ -432,14 +426,10 @@ namespace detail {
             std::size_t next = 0;
             while (next < all.size()) {
                 hands.say(to, [&](wire::packet_writer& packet) {
-                    while (next < all.size()) {
+                    for (; next < all.size(); ++next) {
                         accusation const& a = all[next];
-                        if (a.names.empty() || a.whom->id == to.id ||
-                            packet.accuse(a.how, a.whom->id.short_id(), a.whom->incarnation, a.names)) {
-                            ++next;
-                        } else {
-                            return;
-                        }
+                        if (a.names.empty() || a.whom->id == to.id) continue;
+                        if (!packet.accuse(a.how, a.whom->id.short_id(), a.whom->incarnation, a.names)) return;
                     }
                 });
             }
