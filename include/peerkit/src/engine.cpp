@@ -36,7 +36,6 @@
 #include <peerkit/membership/impl/suspicion.ipp>
 #include <peerkit/membership/impl/table_comparison.ipp>
 #include <peerkit/node/impl/candidate_book.ipp>
-#include <peerkit/node/impl/candidate_table.ipp>
 #include <peerkit/node/impl/key_rotation.ipp>
 #include <peerkit/node/impl/node_core.ipp>
 #include <peerkit/store/any_store.hpp>
