@@ -158,7 +158,7 @@ public:
     [[nodiscard]] known_candidate* find(node_id const& id) noexcept { return table_.find(id); }
     [[nodiscard]] known_candidate const* find(node_id const& id) const noexcept { return table_.find(id); }
     [[nodiscard]] known_candidate* find(ip_endpoint const& where) noexcept { return table_.find_at(where, anybody); }
-    [[nodiscard]] known_candidate const* find(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] PEERKIT_DECL known_candidate const* find(ip_endpoint const& where) const noexcept;
     /// @}
     /// Calls `f(known_candidate&)` for all candidates, in no particular order. `f` must not add or remove any.
     /// @{
@@ -185,8 +185,8 @@ private:
 
     static constexpr auto anybody = [](known_candidate const&) { return true; };
 
-    /// A candidate at `where` that may be the one with this identity.
-    [[nodiscard]] PEERKIT_DECL known_candidate* find_for(node_id const& id, ip_endpoint const& where) noexcept;
+    /// The candidate with this identity, or else one at these addresses that may have it.
+    [[nodiscard]] PEERKIT_DECL known_candidate* find_for(node_id const& id, address_list const& places) noexcept;
     /// A candidate that was contacted there and has not answered yet.
     [[nodiscard]] PEERKIT_DECL known_candidate* find_called(ip_endpoint const& where) noexcept;
     [[nodiscard]] PEERKIT_DECL static known_place* place_of(known_candidate& entry, ip_endpoint const& where) noexcept;
@@ -227,12 +227,6 @@ private:
     std::array<time_point, 3> look_again_{};
     std::array<std::uint64_t, drop_reason_count> drops_{};
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE known_candidate const* candidate_book::find(ip_endpoint const& where) const noexcept {
-    return table_.find_at(where, anybody);
-}
-#endif
 
 } // namespace node
 PEERKIT_END_NAMESPACE

@@ -43,10 +43,7 @@ PEERKIT_DECL known_candidate* candidate_book::recall(discovery::candidate const&
                                                      candidate_gate const& gate, time_point now) {
     std::size_t const before = size();
     bool const room = recalled_ < (bounds_.candidates + 1) / 2 && before < bounds_.candidates;
-    bool welcome = room || find(c.id) != nullptr;
-    for (std::size_t i = 0; !welcome && i < c.addresses.size(); ++i)
-        welcome = find_for(c.id, c.addresses[i]) != nullptr;
-    if (!welcome) {
+    if (!room && find_for(c.id, c.addresses) == nullptr) {
         count(drop_reason::no_room);
         return nullptr;
     }
@@ -63,8 +60,7 @@ PEERKIT_DECL candidate_book::learnt candidate_book::learn(node_id const& id, std
     c.id = id;
     c.source = from;
     for (ip_endpoint const& w : where) static_cast<void>(c.addresses.push_back(w));
-    known_candidate* there = find(id);
-    for (std::size_t i = 0; there == nullptr && i < c.addresses.size(); ++i) there = find_for(id, c.addresses[i]);
+    known_candidate* const there = find_for(id, c.addresses);
     if (there != nullptr) {
         forget_learnt(*there, c.addresses);
         // Only strangers vouch for it now, and they have their share: it needs a place like any other.
@@ -131,14 +127,21 @@ PEERKIT_DECL std::uint64_t candidate_book::dropped(drop_reason why) const noexce
     return drops_[static_cast<std::size_t>(why)];
 }
 
+PEERKIT_DECL known_candidate const* candidate_book::find(ip_endpoint const& where) const noexcept {
+    return table_.find_at(where, anybody);
+}
+
 PEERKIT_DECL int candidate_book::check_invariants() const noexcept {
     if (size() > bounds_.candidates) return 41;
     if (strangers() > bounds_.strangers) return 42;
     return table_.check_invariants();
 }
 
-PEERKIT_DECL known_candidate* candidate_book::find_for(node_id const& id, ip_endpoint const& where) noexcept {
-    return table_.find_at(where, [&](known_candidate const& c) { return !id || !c.id || c.id == id; });
+PEERKIT_DECL known_candidate* candidate_book::find_for(node_id const& id, address_list const& places) noexcept {
+    auto const may_be = [&](known_candidate const& c) { return !id || !c.id || c.id == id; };
+    known_candidate* found = find(id);
+    for (std::size_t i = 0; found == nullptr && i < places.size(); ++i) found = table_.find_at(places[i], may_be);
+    return found;
 }
 
 PEERKIT_DECL known_candidate* candidate_book::find_called(ip_endpoint const& where) noexcept {
@@ -157,14 +160,13 @@ PEERKIT_DECL candidate_book::put_result candidate_book::put(discovery::candidate
     address_list usable;
     for (ip_endpoint const& where : c.addresses) {
         if (auto const why = gate.why_not(c, where))
-            ++drops_[static_cast<std::size_t>(*why)];
+            count(*why);
         else if (!usable.contains(where))
             static_cast<void>(usable.push_back(where));
     }
     if (usable.empty()) return {};
     trust const standing = trust_of(c.source);
-    known_candidate* into = find(c.id);
-    for (std::size_t i = 0; into == nullptr && i < usable.size(); ++i) into = find_for(c.id, usable[i]);
+    known_candidate* into = find_for(c.id, usable);
     bool const is_new = into == nullptr;
     if (is_new) {
         if (!make_room(standing, now)) {
@@ -219,12 +221,11 @@ PEERKIT_DECL bool candidate_book::put_place(known_candidate& entry, ip_endpoint 
 }
 
 PEERKIT_DECL bool candidate_book::drop_place(known_candidate& entry, trust than) {
-    auto const least =
-        std::min_element(entry.places.begin(), entry.places.end(), [](known_place const& a, known_place const& b) {
-            return trust_of(a.sources()) < trust_of(b.sources());
-        });
-    if (trust_of(least->sources()) >= than) return false;
-    table_.erase_place(entry, static_cast<std::size_t>(least - entry.places.begin()));
+    auto const trust_at = [&](std::size_t i) { return trust_of(entry.places[i].sources()); };
+    std::size_t least = 0;
+    for (std::size_t i = 1; i < entry.places.size(); ++i) least = trust_at(i) < trust_at(least) ? i : least;
+    if (trust_at(least) >= than) return false;
+    table_.erase_place(entry, least);
     return true;
 }
 
