@@ -48,28 +48,53 @@ public:
     explicit call_decider(discovery_schedule const& numbers) noexcept
         : budget_{numbers.calls_per_second, numbers.calls_per_second / 2}, numbers_{numbers} {}
 
-    /// When `run` is to be called.
+    /// When `call_all` or `call_some` is to be called.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     /// There is somebody new, or one that was found before has come back.
     void hurry(time_point now) noexcept { next_ = std::min(next_, std::max(now, not_before_)); }
     /// Nobody else is alive: everybody is called, whatever the past.
     void on_isolated(candidate_book& book, time_point now) noexcept;
 
-    /// Calls those whose turn it is. `standing_of(known_candidate&)` gives a `candidate_standing`; it is not asked
-    /// while alone. `call(ip_endpoint)` does it.
-    template <Rng R, typename StandingOf, typename Call>
-    void run(candidate_book& book, bool alone, time_point now, R& rng, StandingOf&& standing_of, Call&& call) {
-        if (alone)
-            call_all(book, now, rng, [](known_candidate&) { return candidate_standing::stranger; }, call);
-        else
-            call_some(book, now, rng, standing_of, call);
+    /// Calls all whose turn it is: for a node that is alone, or has just begun to listen. `call(ip_endpoint)` does it.
+    /// `standing_of(known_candidate&)` gives a `candidate_standing`; it is not asked while alone.
+    template <typename StandingOf, typename Call>
+    void call_all(candidate_book& book, bool alone, time_point now, seeded_rng& rng, StandingOf&& standing_of,
+                  Call&& call) {
+        collect(book, false, now, rng);
+        not_before_ = now;
+        for (waiting const& w : due_) {
+            if (!alone && standing_of(*w.entry) != candidate_standing::stranger) {
+                rest(book, *w.entry, now, rng);
+                continue;
+            }
+            if (!budget_.take(now)) break;
+            call(next_address(book, *w.entry, numbers_.retry_first, numbers_.retry_most, now, rng));
+        }
+        next_ = book.next_due();
+        if (next_ <= now) next_ = now + numbers_.stagger; // the budget is used up
     }
-
-    /// The same for a node that has just begun to listen: everybody is called although it may have company already, but
-    /// for those who are members.
-    template <Rng R, typename StandingOf, typename Call>
-    void announce(candidate_book& book, time_point now, R& rng, StandingOf&& standing_of, Call&& call) {
-        call_all(book, now, rng, standing_of, call);
+    /// The same for a node in company: calls a few of them.
+    template <typename StandingOf, typename Call>
+    void call_some(candidate_book& book, time_point now, seeded_rng& rng, StandingOf&& standing_of, Call&& call) {
+        not_before_ = now + jitter(rng, numbers_.contact_period, 20);
+        collect(book, true, now, rng);
+        auto middle = due_.begin();
+        while (middle != due_.end() && !middle->second_rank) ++middle;
+        auto users = due_.begin(), others = middle;
+        std::size_t called = 0;
+        for (std::size_t looks = 0; looks < most_looks && called < numbers_.contacts_per_period; ++looks) {
+            if (users == middle && others == due_.end()) break;
+            bool const user = others == due_.end() || (users_turn_ && users != middle);
+            known_candidate& entry = *(user ? users++ : others++)->entry;
+            if (standing_of(entry) != candidate_standing::stranger) {
+                rest(book, entry, now, rng);
+                continue;
+            }
+            ++called;
+            users_turn_ = !user;
+            call(next_address(book, entry, numbers_.contact_period, numbers_.contact_most, now, rng));
+        }
+        next_ = std::max(not_before_, book.next_due());
     }
 
 private:
@@ -78,89 +103,20 @@ private:
 
     struct waiting {
         known_candidate* entry;
-        std::size_t place;
+        bool second_rank; ///< comes after all that are not
+        time_point since;
+        std::size_t place = 0;
     };
 
-    template <Rng R, typename StandingOf, typename Call>
-    void call_all(candidate_book& book, time_point now, R& rng, StandingOf&& standing_of, Call& call) {
-        collect(book, now, rng, [&](known_candidate const& entry) { return book.due(entry) + handicap(entry); });
-        not_before_ = now;
-        for (waiting const& w : due_) {
-            if (standing_of(*w.entry) != candidate_standing::stranger) {
-                rest(book, *w.entry, now, rng);
-                continue;
-            }
-            if (!budget_.take(now)) break;
-            call_one(book, *w.entry, numbers_.retry_first, numbers_.retry_most, now, rng, call);
-        }
-        next_ = book.next_due();
-        if (next_ <= now) next_ = now + numbers_.stagger; // the budget is used up
-    }
-    template <Rng R, typename StandingOf, typename Call>
-    void call_some(candidate_book& book, time_point now, R& rng, StandingOf& standing_of, Call& call) {
-        not_before_ = now + jitter(rng, numbers_.contact_period, 20);
-        // Those the user named, and the others; within each the longest overdue first.
-        collect(book, now, rng, [&](known_candidate const& entry) {
-            return std::pair{entry.standing != trust::user, book.due(entry)};
-        });
-        auto const middle =
-            std::find_if(due_.begin(), due_.end(), [](waiting const& w) { return w.entry->standing != trust::user; });
-        auto users = due_.begin(), others = middle;
-        bool users_turn = users_first_;
-        std::size_t called = 0;
-        for (std::size_t looks = 0; looks < most_looks && called < numbers_.contacts_per_period; ++looks) {
-            if (users == middle && others == due_.end()) break;
-            bool const user = others == due_.end() || (users_turn && users != middle);
-            known_candidate& entry = *(user ? users++ : others++)->entry;
-            if (standing_of(entry) != candidate_standing::stranger) {
-                rest(book, entry, now, rng);
-                continue;
-            }
-            ++called;
-            users_turn = !user;
-            call_one(book, entry, numbers_.contact_period, numbers_.contact_most, now, rng, call);
-        }
-        users_first_ = users_turn;
-        next_ = std::max(not_before_, book.next_due());
-    }
     /// Somebody alive is there.
-    template <Rng R>
-    static void rest(candidate_book& book, known_candidate& entry, time_point now, R& rng) {
-        entry.unanswered = 0;
-        book.set_due(entry, entry.sought() ? now + jitter(rng, recheck, 20) : never);
-    }
-    /// Calls the next address of a candidate in the order of `fallback_order`; after the last one it rests, the longer
-    /// the more often in vain.
-    template <Rng R, typename Call>
-    void call_one(candidate_book& book, known_candidate& entry, duration first, duration most, time_point now, R& rng,
-                  Call& call) {
-        auto const place = fallback_order::next_place(entry);
-        ip_endpoint const guess = numbers_.search_ports ? fallback_order::guess(entry) : ip_endpoint{};
-        ip_endpoint const where = place ? entry.places[*place].where : guess ? guess : entry.places.front().where;
-        book.called(entry, where, now);
-        if (place) entry.tried = static_cast<std::uint8_t>(entry.tried | 1U << *place);
-        if (place && (fallback_order::next_place(entry) || guess)) {
-            book.set_due(entry, now + numbers_.stagger);
-        } else {
-            entry.tried = 0;
-            book.set_due(entry, now + jitter(rng, backed_off(first, entry.unanswered, most), 20));
-            ++entry.unanswered;
-        }
-        call(where);
-    }
-
-    /// Puts those whose time has come into `due_`.
-    [[nodiscard]] std::span<waiting> gather(candidate_book& book, time_point now);
-    /// Those whose time has come, in ascending order of `key`, equal ones in any order.
-    template <Rng R, typename Key>
-    void collect(candidate_book& book, time_point now, R& rng, Key key) {
-        shuffle(gather(book, now), rng);
-        // A total order, so that every library sorts alike.
-        for (std::size_t i = 0; i < due_.size(); ++i) due_[i].place = i;
-        std::sort(due_.begin(), due_.end(), [&](waiting const& a, waiting const& b) {
-            return std::pair{key(*a.entry), a.place} < std::pair{key(*b.entry), b.place};
-        });
-    }
+    static void rest(candidate_book& book, known_candidate& entry, time_point now, seeded_rng& rng);
+    /// Returns the next address of a candidate in the order of `fallback_order`, and notes that it is called. After the
+    /// last one the candidate rests, the longer the more often in vain.
+    [[nodiscard]] ip_endpoint next_address(candidate_book& book, known_candidate& entry, duration first, duration most,
+                                           time_point now, seeded_rng& rng) const;
+    /// Puts those whose time has come into `due_`: the longest overdue first, equal ones in any order. With `by_turns`,
+    /// those that the user named come before the others; without, each has its `handicap`.
+    void collect(candidate_book& book, bool by_turns, time_point now, seeded_rng& rng);
     /// Those said to be online come first, and what is found now before what is only remembered; the others do not wait
     /// for ever, however many there are.
     [[nodiscard]] static duration handicap(known_candidate const& entry) noexcept;
@@ -168,7 +124,7 @@ private:
     time_point next_ = never;
     gossip::token_bucket budget_;
     time_point not_before_{}; ///< in company, when the next period begins
-    bool users_first_ = true;
+    bool users_turn_ = true;
     std::vector<waiting> due_; ///< empty between runs, but for its memory
     discovery_schedule numbers_;
 };
@@ -183,10 +139,41 @@ PEERKIT_INLINE void call_decider::on_isolated(candidate_book& book, time_point n
     next_ = not_before_ = now;
 }
 
-PEERKIT_INLINE std::span<call_decider::waiting> call_decider::gather(candidate_book& book, time_point now) {
+PEERKIT_INLINE void call_decider::rest(candidate_book& book, known_candidate& entry, time_point now, seeded_rng& rng) {
+    entry.unanswered = 0;
+    book.set_due(entry, entry.sought() ? now + jitter(rng, recheck, 20) : never);
+}
+
+PEERKIT_INLINE ip_endpoint call_decider::next_address(candidate_book& book, known_candidate& entry, duration first,
+                                                      duration most, time_point now, seeded_rng& rng) const {
+    auto const place = fallback_order::next_place(entry);
+    ip_endpoint const guess = numbers_.search_ports ? fallback_order::guess(entry) : ip_endpoint{};
+    ip_endpoint const where = place ? entry.places[*place].where : guess ? guess : entry.places.front().where;
+    book.called(entry, where, now);
+    if (place) entry.tried = static_cast<std::uint8_t>(entry.tried | 1U << *place);
+    if (place && (fallback_order::next_place(entry) || guess)) {
+        book.set_due(entry, now + numbers_.stagger);
+    } else {
+        entry.tried = 0;
+        book.set_due(entry, now + jitter(rng, backed_off(first, entry.unanswered, most), 20));
+        ++entry.unanswered;
+    }
+    return where;
+}
+
+PEERKIT_INLINE void call_decider::collect(candidate_book& book, bool by_turns, time_point now, seeded_rng& rng) {
     due_.clear();
-    book.for_each_due(now, [&](known_candidate& entry) { due_.push_back({&entry, 0}); });
-    return due_;
+    book.for_each_due(now, [&](known_candidate& entry) {
+        time_point const since = book.due(entry) + (by_turns ? duration::zero() : handicap(entry));
+        due_.push_back({&entry, by_turns && entry.standing != trust::user, since});
+    });
+    shuffle(std::span{due_}, rng);
+    // A total order, so that every library sorts alike.
+    for (std::size_t i = 0; i < due_.size(); ++i) due_[i].place = i;
+    std::sort(due_.begin(), due_.end(), [](waiting const& a, waiting const& b) {
+        if (a.second_rank != b.second_rank) return b.second_rank;
+        return a.since != b.since ? a.since < b.since : a.place < b.place;
+    });
 }
 
 PEERKIT_INLINE duration call_decider::handicap(known_candidate const& entry) noexcept {

@@ -437,10 +437,10 @@ PEERKIT_DECL void node_core::call_candidates(time_point now, gossip::outbox& out
         call(where, alone && joins_ < schedule_.parallel_joins, now, out);
     };
     bool const announcing = order_.step() == start_step::announcing;
-    if (announcing && !alone)
-        decider_.announce(book_, now, rng_, standing, dial);
+    if (alone || announcing)
+        decider_.call_all(book_, alone, now, rng_, standing, dial);
     else
-        decider_.run(book_, alone, now, rng_, standing, dial);
+        decider_.call_some(book_, now, rng_, standing, dial);
     if (announcing) end_announcing(now, out);
 }
 

@@ -48,14 +48,16 @@ struct silence {
         decider.hurry(now);
     }
     void run() {
-        decider.run(
-            book, alone, now, rng,
-            [&](known_candidate& entry) {
-                ++looks;
-                return members.count(entry.places.front().where) != 0 ? candidate_standing::member
-                                                                      : candidate_standing::stranger;
-            },
-            [&](ip_endpoint const& where) { calls.push_back({where, now}); });
+        auto const standing_of = [&](known_candidate& entry) {
+            ++looks;
+            return members.count(entry.places.front().where) != 0 ? candidate_standing::member
+                                                                  : candidate_standing::stranger;
+        };
+        auto const dial = [&](ip_endpoint const& where) { calls.push_back({where, now}); };
+        if (alone)
+            decider.call_all(book, alone, now, rng, standing_of, dial);
+        else
+            decider.call_some(book, now, rng, standing_of, dial);
     }
     /// Runs whenever it wants to.
     void pass(duration by) {
