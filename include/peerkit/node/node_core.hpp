@@ -419,8 +419,10 @@ private:
 
     // Every function that changes the node does so through `handle` or `record`. So a recorder gets all inputs.
 
+    /// Returns a function that writes these values into a recording. A tuple of them takes much longer to compile.
+    static auto arguments(auto const&... each);
     /// Records an input, and calls `after` when `call` has handled it.
-    /// @param given the arguments of the input without `now` and `out`
+    /// @param given the `arguments` of the input without `now` and `out`
     template <typename Arguments, typename Call>
     auto handle(input what, time_point now, gossip::outbox& out, Arguments const& given, Call&& call);
     /// The same without `after`.
@@ -437,15 +439,12 @@ private:
     [[nodiscard]] bool may_call() const noexcept { return active() && order_.step() >= start_step::announcing; }
 
     [[nodiscard]] PEERKIT_DECL static address_list addresses_of(gossip::member_view const& m) noexcept;
-    [[nodiscard]] PEERKIT_DECL static bool announces(gossip::member_view const& m,
-                                                     known_candidate const& entry) noexcept;
     /// Whether a live member is at a candidate's address: the expected one, the one found there last, or any that
     /// announces the address. The last case reads all members.
     [[nodiscard]] PEERKIT_DECL candidate_standing standing_of(known_candidate& entry, time_point now) const noexcept;
 
+    /// Goes on with the start, and then contacts the candidates that are due, if the node may do so.
     PEERKIT_DECL void call_candidates(time_point now, gossip::outbox& out);
-    /// Whether an address that `fallback_order` made up may be contacted.
-    [[nodiscard]] PEERKIT_DECL bool may_guess(ip_endpoint const& where) const;
 
     // ---- The start -------------------------------------------------------------------------------------------------
 
@@ -453,14 +452,13 @@ private:
     /// Adds peers of an earlier run. Those that discovery found are in the book already.
     PEERKIT_DECL void recall(time_point now, gossip::outbox& out);
     PEERKIT_DECL void end_announcing(time_point now, gossip::outbox& out);
-    [[nodiscard]] PEERKIT_DECL gossip::event own_event(gossip::event_kind kind) const noexcept;
+    /// Reports a step of the start or of discovery as an event about this node.
+    PEERKIT_DECL void report(gossip::event_kind kind, std::size_t count, std::optional<error> why,
+                             gossip::outbox& out) const;
 
     // ---- Contacting candidates ------------------------------------------------------------------------------
 
     PEERKIT_DECL void call(ip_endpoint const& where, bool by_stream, time_point now, gossip::outbox& out);
-
-    PEERKIT_DECL void discovery_over(gossip::event_kind kind, std::optional<error> why, std::size_t count,
-                                     time_point now, gossip::outbox& out);
 
     /// Reads the events of one input: new members, and outcomes of joins.
     PEERKIT_DECL void take_events(std::size_t told, time_point now, gossip::outbox& out);

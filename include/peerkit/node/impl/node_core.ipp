@@ -11,7 +11,6 @@
 #include <peerkit/wire/envelope.hpp>
 
 #include <algorithm>
-#include <tuple>
 #include <type_traits>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -58,6 +57,10 @@ PEERKIT_DECL time_point node_core::last_recorded() const noexcept {
     return recorder_ != nullptr ? recorder_->now() : time_point{};
 }
 
+auto node_core::arguments(auto const&... each) {
+    return [&](value_writer& to) { to.put(each...); };
+}
+
 template <typename Arguments, typename Call>
 auto node_core::handle(input what, time_point now, gossip::outbox& out, Arguments const& given, Call&& call) {
     return record<true>(what, now, &out, given, std::forward<Call>(call));
@@ -70,7 +73,7 @@ auto node_core::record(input what, time_point now, gossip::outbox* out, Argument
     bool const recorded = recorder_ != nullptr && !(what == input::start && recorder_->started());
     if (recorded) {
         value_writer to{recorder_->begin(what, now)};
-        std::apply([&](auto const&... each) { to.put(each...); }, given);
+        given(to);
     }
     auto const end = [&](std::uint64_t returned) {
         if constexpr (CallsAfter) after(told, now, *out);
@@ -97,7 +100,7 @@ PEERKIT_DECL membership::contact_rule node_core::member_rule() const {
 
 PEERKIT_DECL result<void> node_core::start(time_point now, gossip::outbox& out) {
     duration const since_epoch = now.time_since_epoch();
-    return record(input::start, now, &out, std::tie(since_epoch), [&]() -> result<void> {
+    return record(input::start, now, &out, arguments(since_epoch), [&]() -> result<void> {
         if (auto ok = check(schedule_); !ok) return ok;
         std::size_t const told = out.events().size();
         if (auto ok = engine().start(now, out); !ok) return ok;
@@ -115,43 +118,42 @@ PEERKIT_DECL result<void> node_core::start(time_point now, gossip::outbox& out) 
 
 PEERKIT_DECL void node_core::on_datagram(byte_span bytes, ip_endpoint const& from, time_point now,
                                          gossip::outbox& out) {
-    handle(input::datagram, now, out, std::tie(from, bytes), [&] {
+    handle(input::datagram, now, out, arguments(from, bytes), [&] {
         short_id const sender = engine().on_datagram(bytes, from, now, out);
         if (sender != short_id{} && now < awaiting_until_ && book_.answered(from, sender, now)) failures_.erase(from);
     });
 }
 
 PEERKIT_DECL void node_core::on_unreachable(ip_endpoint const& where, time_point now, gossip::outbox& out) {
-    handle(input::unreachable, now, out, std::tie(where), [&] { engine().on_unreachable(where, now, out); });
+    handle(input::unreachable, now, out, arguments(where), [&] { engine().on_unreachable(where, now, out); });
 }
 
 PEERKIT_DECL result<gossip::stream_id> node_core::on_stream_accepted(ip_endpoint const& from, time_point now,
                                                                      gossip::outbox& out) {
-    return record(input::stream_accepted, now, &out, std::tie(from),
+    return record(input::stream_accepted, now, &out, arguments(from),
                   [&] { return engine().on_stream_accepted(from, now, out); });
 }
 
 PEERKIT_DECL void node_core::on_stream_opened(gossip::stream_id stream, time_point now, gossip::outbox& out) {
-    handle(input::stream_opened, now, out, std::tie(stream), [&] { engine().on_stream_opened(stream, now, out); });
+    handle(input::stream_opened, now, out, arguments(stream), [&] { engine().on_stream_opened(stream, now, out); });
 }
 
 PEERKIT_DECL void node_core::on_stream_frame(gossip::stream_id stream, byte_span frame, time_point now,
                                              gossip::outbox& out) {
-    handle(input::stream_frame, now, out, std::tie(stream, frame),
+    handle(input::stream_frame, now, out, arguments(stream, frame),
            [&] { engine().on_stream_frame(stream, frame, now, out); });
 }
 
 PEERKIT_DECL void node_core::on_stream_closed(gossip::stream_id stream, std::optional<error> why, time_point now,
                                               gossip::outbox& out) {
-    handle(input::stream_closed, now, out, std::tie(stream, why),
+    handle(input::stream_closed, now, out, arguments(stream, why),
            [&] { engine().on_stream_closed(stream, why, now, out); });
 }
 
 PEERKIT_DECL void node_core::on_tick(time_point now, gossip::outbox& out) {
-    handle(input::tick, now, out, std::tie(), [&] {
+    handle(input::tick, now, out, arguments(), [&] {
         engine().on_tick(now, out);
-        go_on_starting(now, out);
-        if (may_call() && decider_.next() <= now) call_candidates(now, out);
+        call_candidates(now, out);
     });
 }
 
@@ -164,52 +166,49 @@ PEERKIT_DECL time_point node_core::next_deadline() const noexcept {
 
 PEERKIT_DECL void node_core::on_candidates(std::span<discovery::candidate const> found, time_point now,
                                            gossip::outbox& out) {
-    handle(input::candidates, now, out, std::tie(found), [&] {
+    handle(input::candidates, now, out, arguments(found), [&] {
         auto const taken = book_.take_answer(found, gate_, now);
-        discovery_over(gossip::event_kind::discovery_found, std::nullopt, taken.named, now, out);
+        clock_.ended(!engine().joined(), false, book_.shortest_life(), now, rng_);
+        report(gossip::event_kind::discovery_found, taken.named, std::nullopt, out);
         if (taken.news) decider_.hurry(now);
         order_.discovered();
-        go_on_starting(now, out);
-        if (may_call() && decider_.next() <= now) call_candidates(now, out);
+        call_candidates(now, out);
     });
 }
 
 PEERKIT_DECL void node_core::on_discovery_failed(error why, time_point now, gossip::outbox& out) {
-    handle(input::discovery_failed, now, out, std::tie(why), [&] {
-        discovery_over(gossip::event_kind::discovery_failed, why, book_.size(), now, out);
+    handle(input::discovery_failed, now, out, arguments(why), [&] {
+        clock_.ended(!engine().joined(), true, book_.shortest_life(), now, rng_);
+        report(gossip::event_kind::discovery_failed, book_.size(), why, out);
         order_.discovered();
-        go_on_starting(now, out);
-        if (may_call() && decider_.next() <= now) call_candidates(now, out);
+        call_candidates(now, out);
     });
 }
 
 PEERKIT_DECL void node_core::on_kept(time_point now, gossip::outbox& out) {
-    handle(input::kept, now, out, std::tie(), [&] {
+    handle(input::kept, now, out, arguments(), [&] {
         order_.kept();
-        go_on_starting(now, out);
-        if (may_call() && decider_.next() <= now) call_candidates(now, out);
+        call_candidates(now, out);
     });
 }
 
 PEERKIT_DECL void node_core::on_discovery_hint(time_point now, gossip::outbox& out) {
-    handle(input::discovery_hint, now, out, std::tie(), [&] { clock_.hint(now); });
+    handle(input::discovery_hint, now, out, arguments(), [&] { clock_.hint(now); });
 }
 
 PEERKIT_DECL void node_core::on_host_name(ip_address const& of, result<std::string_view> name, time_point now,
                                           gossip::outbox& out) {
-    record(input::host_name, now, &out, std::tie(of, name), [&] {
+    record(input::host_name, now, &out, arguments(of, name), [&] {
         bool const unsure = !name && !(name.error() == discovery::discovery_error::unresolved) &&
                             !(name.error() == discovery::discovery_error::unsupported);
         if (!names_.answered(of, unsure, now)) return;
         if (name && name->ends_with('.')) name->remove_suffix(1);
         if (name && is_host_name(*name)) {
             book_.name(of, *name, [&](known_candidate const& peer) {
-                gossip::event e;
-                e.kind = gossip::event_kind::peer_named;
-                e.why = gossip::cause::requested;
-                e.subject = peer.id;
-                e.where = peer.places.front().where;
-                out.notify(e);
+                out.notify({.kind = gossip::event_kind::peer_named,
+                            .why = gossip::cause::requested,
+                            .subject = peer.id,
+                            .where = peer.places.front().where});
             });
         }
         after(out.events().size(), now, out);
@@ -217,7 +216,7 @@ PEERKIT_DECL void node_core::on_host_name(ip_address const& of, result<std::stri
 }
 
 PEERKIT_DECL result<void> node_core::update(description changed, time_point now, gossip::outbox& out) {
-    return record(input::update, now, &out, std::tie(changed), [&] {
+    return record(input::update, now, &out, arguments(changed), [&] {
         auto const done = engine().update(std::move(changed), now, out);
         if (done) gate_.advertised(engine().id(), engine().self());
         return done;
@@ -225,40 +224,40 @@ PEERKIT_DECL result<void> node_core::update(description changed, time_point now,
 }
 
 PEERKIT_DECL result<void> node_core::introduce(byte_view record, time_point now, gossip::outbox& out) {
-    return handle(input::introduce, now, out, std::tie(record), [&] { return engine().introduce(record, now, out); });
+    return handle(input::introduce, now, out, arguments(record), [&] { return engine().introduce(record, now, out); });
 }
 
 PEERKIT_DECL void node_core::moved(std::vector<ip_prefix> subnets, std::vector<ip_address> own) {
-    record(input::moved, last_recorded(), nullptr, std::tie(subnets, own), [&] {
+    record(input::moved, last_recorded(), nullptr, arguments(subnets, own), [&] {
         engine().set_subnets(std::move(subnets));
         gate_.moved(std::move(own));
     });
 }
 
 PEERKIT_DECL void node_core::leave(time_point now, gossip::outbox& out) {
-    record(input::leave, now, &out, std::tie(), [&] { engine().leave(now, out); });
+    record(input::leave, now, &out, arguments(), [&] { engine().leave(now, out); });
 }
 
 PEERKIT_DECL void node_core::set_access(gossip::access_lists lists, time_point now, gossip::outbox& out) {
-    handle(input::set_access, now, out, std::tie(lists), [&] {
+    handle(input::set_access, now, out, arguments(lists), [&] {
         engine().set_access(std::move(lists), now, out);
         access_changed(now);
     });
 }
 
 PEERKIT_DECL void node_core::recheck_access(time_point now, gossip::outbox& out) {
-    handle(input::recheck_access, now, out, std::tie(), [&] {
+    handle(input::recheck_access, now, out, arguments(), [&] {
         engine().recheck_access(now, out);
         access_changed(now);
     });
 }
 
 PEERKIT_DECL result<void> node_core::ban(node_id const& id, time_point now, gossip::outbox& out) {
-    return handle(input::ban, now, out, std::tie(id), [&] { return engine().ban(id, now, out); });
+    return handle(input::ban, now, out, arguments(id), [&] { return engine().ban(id, now, out); });
 }
 
 PEERKIT_DECL result<void> node_core::unban(node_id const& id, time_point now, gossip::outbox& out) {
-    return handle(input::unban, now, out, std::tie(id), [&] {
+    return handle(input::unban, now, out, arguments(id), [&] {
         auto const done = engine().unban(id, now, out);
         if (done) access_changed(now);
         return done;
@@ -266,11 +265,11 @@ PEERKIT_DECL result<void> node_core::unban(node_id const& id, time_point now, go
 }
 
 PEERKIT_DECL result<void> node_core::force_leave(node_id const& id, time_point now, gossip::outbox& out) {
-    return handle(input::force_leave, now, out, std::tie(id), [&] { return engine().force_leave(id, now, out); });
+    return handle(input::force_leave, now, out, arguments(id), [&] { return engine().force_leave(id, now, out); });
 }
 
 PEERKIT_DECL result<void> node_core::measure(node_id const& id, time_point now, gossip::outbox& out) {
-    return handle(input::measure, now, out, std::tie(id), [&] { return engine().measure(id, now, out); });
+    return handle(input::measure, now, out, arguments(id), [&] { return engine().measure(id, now, out); });
 }
 
 PEERKIT_DECL bool node_core::is_refused(known_candidate const& entry) const noexcept {
@@ -286,54 +285,55 @@ PEERKIT_DECL void node_core::access_changed(time_point now) noexcept {
 }
 
 PEERKIT_DECL result<std::uint64_t> node_core::broadcast(std::string_view topic, byte_view payload, time_point now) {
-    return record(input::broadcast, now, nullptr, std::tie(topic, payload),
+    return record(input::broadcast, now, nullptr, arguments(topic, payload),
                   [&] { return engine().broadcast(topic, payload, now); });
 }
 
 PEERKIT_DECL result<void> node_core::send_message(node_id const& to, std::string_view topic, byte_view payload,
                                                   gossip::outbox& out) {
-    return record(input::send_message, last_recorded(), &out, std::tie(to, topic, payload),
+    return record(input::send_message, last_recorded(), &out, arguments(to, topic, payload),
                   [&] { return engine().send_message(to, topic, payload, out); });
 }
 
 PEERKIT_DECL result<gossip::request_id> node_core::send_reliably(node_id const& to, std::string_view topic,
                                                                  byte_view payload, duration timeout, time_point now,
                                                                  gossip::outbox& out) {
-    return record(input::send_reliably, now, &out, std::tie(to, topic, payload, timeout),
+    return record(input::send_reliably, now, &out, arguments(to, topic, payload, timeout),
                   [&] { return engine().send_reliably(to, topic, payload, timeout, now, out); });
 }
 
 PEERKIT_DECL result<gossip::request_id> node_core::request(node_id const& to, std::string_view topic, byte_view payload,
                                                            duration timeout, time_point now, gossip::outbox& out) {
-    return record(input::request, now, &out, std::tie(to, topic, payload, timeout),
+    return record(input::request, now, &out, arguments(to, topic, payload, timeout),
                   [&] { return engine().request(to, topic, payload, timeout, now, out); });
 }
 
 PEERKIT_DECL void node_core::cancel_request(gossip::request_id which, gossip::outbox& out) {
-    record(input::cancel_request, last_recorded(), &out, std::tie(which), [&] { engine().cancel_request(which, out); });
+    record(input::cancel_request, last_recorded(), &out, arguments(which),
+           [&] { engine().cancel_request(which, out); });
 }
 
 PEERKIT_DECL result<void> node_core::respond(gossip::request_id to, byte_view payload, time_point now,
                                              gossip::outbox& out) {
-    return record(input::respond, now, &out, std::tie(to, payload),
+    return record(input::respond, now, &out, arguments(to, payload),
                   [&] { return engine().respond(to, payload, now, out); });
 }
 
 PEERKIT_DECL result<void> node_core::decline(gossip::request_id which, time_point now, gossip::outbox& out) {
-    return record(input::decline, now, &out, std::tie(which), [&] { return engine().decline(which, now, out); });
+    return record(input::decline, now, &out, arguments(which), [&] { return engine().decline(which, now, out); });
 }
 
 PEERKIT_DECL result<void> node_core::report_failure(gossip::request_id which, time_point now, gossip::outbox& out) {
-    return record(input::report_failure, now, &out, std::tie(which),
+    return record(input::report_failure, now, &out, arguments(which),
                   [&] { return engine().report_failure(which, now, out); });
 }
 
 PEERKIT_DECL result<void> node_core::put(std::string_view key, byte_view value, time_point now) {
-    return record(input::put, now, nullptr, std::tie(key, value), [&] { return engine().put(key, value, now); });
+    return record(input::put, now, nullptr, arguments(key, value), [&] { return engine().put(key, value, now); });
 }
 
 PEERKIT_DECL result<void> node_core::erase(std::string_view key, time_point now) {
-    return record(input::erase, now, nullptr, std::tie(key), [&] { return engine().erase(key, now); });
+    return record(input::erase, now, nullptr, arguments(key), [&] { return engine().erase(key, now); });
 }
 
 PEERKIT_DECL std::optional<wire::entry_view> node_core::get(node_id const& owner, std::string_view key) const noexcept {
@@ -341,7 +341,7 @@ PEERKIT_DECL std::optional<wire::entry_view> node_core::get(node_id const& owner
 }
 
 PEERKIT_DECL void node_core::contact(ip_endpoint const& where, time_point now, gossip::outbox& out) {
-    record(input::contact, now, &out, std::tie(where), [&] {
+    record(input::contact, now, &out, arguments(where), [&] {
         discovery::candidate c;
         c.addresses = {where};
         c.source = discovery::provenance::host;
@@ -359,7 +359,7 @@ PEERKIT_DECL void node_core::contact(ip_endpoint const& where, time_point now, g
 }
 
 PEERKIT_DECL std::vector<remembered_peer> const& node_core::recollect(time_point now, std::int64_t clock_ms) {
-    record(input::recollect, now, nullptr, std::tie(clock_ms),
+    record(input::recollect, now, nullptr, arguments(clock_ms),
            [&] { memory_.refresh(engine(), book_, now, clock_ms); });
     return memory_.peers();
 }
@@ -401,11 +401,6 @@ PEERKIT_DECL node_core::address_list node_core::addresses_of(gossip::member_view
     return all;
 }
 
-PEERKIT_DECL bool node_core::announces(gossip::member_view const& m, known_candidate const& entry) noexcept {
-    address_list const all = addresses_of(m);
-    return std::any_of(all.begin(), all.end(), [&](ip_endpoint const& where) { return entry.has(where); });
-}
-
 PEERKIT_DECL candidate_standing node_core::standing_of(known_candidate& entry, time_point now) const noexcept {
     bool const sought = entry.sought();
     auto const expected = entry.id ? engine().find(entry.id) : sought ? std::nullopt : engine().find(entry.member);
@@ -416,8 +411,12 @@ PEERKIT_DECL candidate_standing node_core::standing_of(known_candidate& entry, t
     auto const last = engine().find(entry.member);
     bool const answered = entry.last.what == call_result::answered && entry.last.by == entry.member &&
                           now - entry.last.when < answer_counts;
-    if (last && last->reachable() && !last->is_self() && (answered || announces(*last, entry)))
-        return candidate_standing::member;
+    if (last && last->reachable() && !last->is_self()) {
+        if (answered) return candidate_standing::member;
+        for (ip_endpoint const& where : addresses_of(*last)) {
+            if (entry.has(where)) return candidate_standing::member;
+        }
+    }
     bool found = false;
     engine().for_each_member([&](gossip::member_view const& m) {
         if (found || m.is_self() || !m.reachable() || !entry.has(m.record().first_endpoint())) return;
@@ -428,11 +427,15 @@ PEERKIT_DECL candidate_standing node_core::standing_of(known_candidate& entry, t
 }
 
 PEERKIT_DECL void node_core::call_candidates(time_point now, gossip::outbox& out) {
+    go_on_starting(now, out);
+    if (!may_call() || decider_.next() > now) return;
     bool const alone = !engine().joined();
     auto const standing = [&](known_candidate& entry) { return standing_of(entry, now); };
+    discovery::candidate guessed; // stands for the addresses that `fallback_order` makes up
+    guessed.source = discovery::provenance::stored;
     auto const dial = [&](ip_endpoint const& where) {
         known_candidate* const entry = book_.find(where);
-        if (gate_.is_own(where) || (entry == nullptr && !may_guess(where))) return;
+        if (gate_.is_own(where) || (entry == nullptr && gate_.why_not(guessed, where))) return;
         if (entry != nullptr && is_refused(*entry)) return book_.set_due(*entry, never);
         call(where, alone && joins_ < schedule_.parallel_joins, now, out);
     };
@@ -444,12 +447,6 @@ PEERKIT_DECL void node_core::call_candidates(time_point now, gossip::outbox& out
     if (announcing) end_announcing(now, out);
 }
 
-PEERKIT_DECL bool node_core::may_guess(ip_endpoint const& where) const {
-    discovery::candidate c;
-    c.source = discovery::provenance::stored;
-    return !gate_.why_not(c, where);
-}
-
 PEERKIT_DECL void node_core::go_on_starting(time_point now, gossip::outbox& out) {
     if (!active()) return;
     if (engine().joined()) order_.joined();
@@ -457,9 +454,9 @@ PEERKIT_DECL void node_core::go_on_starting(time_point now, gossip::outbox& out)
         if (*step == start_step::recalling) recall(now, out);
         if (*step == start_step::listening) {
             out.listen();
-            gossip::event e = own_event(gossip::event_kind::listening);
-            if (!order_.has_discovered()) e.what = error{discovery::discovery_error::timed_out, 0, "discovery"};
-            out.notify(e);
+            std::optional<error> late;
+            if (!order_.has_discovered()) late = error{discovery::discovery_error::timed_out, 0, "discovery"};
+            report(gossip::event_kind::listening, 0, late, out);
         }
         if (*step == start_step::announcing) decider_.hurry(now);
     }
@@ -481,10 +478,7 @@ PEERKIT_DECL void node_core::recall(time_point now, gossip::outbox& out) {
         }
         if (book_.recall(c, fallback_order::services_of(*record), gate_, now) != nullptr) ++taken;
     }
-    if (memory_.peers().empty()) return;
-    gossip::event e = own_event(gossip::event_kind::peers_recalled);
-    e.count = taken;
-    out.notify(e);
+    if (!memory_.peers().empty()) report(gossip::event_kind::peers_recalled, taken, std::nullopt, out);
 }
 
 PEERKIT_DECL void node_core::end_announcing(time_point now, gossip::outbox& out) {
@@ -498,35 +492,22 @@ PEERKIT_DECL void node_core::end_announcing(time_point now, gossip::outbox& out)
     });
     if (waiting) return;
     order_.announced();
-    gossip::event e = own_event(gossip::event_kind::announced);
-    e.count = called;
-    out.notify(e);
+    report(gossip::event_kind::announced, called, std::nullopt, out);
 }
 
-PEERKIT_DECL gossip::event node_core::own_event(gossip::event_kind kind) const noexcept {
-    gossip::event e;
-    e.kind = kind;
-    e.why = gossip::cause::scheduled;
-    e.subject = engine().id();
-    return e;
+PEERKIT_DECL void node_core::report(gossip::event_kind kind, std::size_t count, std::optional<error> why,
+                                    gossip::outbox& out) const {
+    out.notify({.kind = kind,
+                .why = gossip::cause::scheduled,
+                .subject = id(),
+                .what = why,
+                .count = static_cast<std::uint32_t>(count)});
 }
 
 PEERKIT_DECL void node_core::call(ip_endpoint const& where, bool by_stream, time_point now, gossip::outbox& out) {
     awaiting_until_ = now + answer_time;
     if (by_stream && engine().join(where, now, out)) ++joins_;
     engine().hello(where, now, out); // datagrams may pass where streams are refused
-}
-
-PEERKIT_DECL void node_core::discovery_over(gossip::event_kind kind, std::optional<error> why, std::size_t count,
-                                            time_point now, gossip::outbox& out) {
-    clock_.ended(!engine().joined(), why.has_value(), book_.shortest_life(), now, rng_);
-    gossip::event e;
-    e.kind = kind;
-    e.why = gossip::cause::scheduled;
-    e.subject = engine().id();
-    e.what = why;
-    e.count = static_cast<std::uint32_t>(count);
-    out.notify(e);
 }
 
 PEERKIT_DECL void node_core::take_events(std::size_t told, time_point now, gossip::outbox& out) {
@@ -636,11 +617,7 @@ PEERKIT_DECL void node_core::after(std::size_t told, time_point now, gossip::out
     while (auto const address = names_.ask(now)) out.resolve_address(*address);
     if (measures_at_ <= now) measure_members(now, out);
     if (!clock_.begin(now)) return;
-    gossip::event e;
-    e.kind = gossip::event_kind::discovery_started;
-    e.why = joined ? gossip::cause::scheduled : gossip::cause::alone;
-    e.subject = engine().id();
-    out.notify(e);
+    out.notify({gossip::event_kind::discovery_started, joined ? gossip::cause::scheduled : gossip::cause::alone, id()});
     out.run_discovery();
 }
 
