@@ -124,13 +124,13 @@ PEERKIT_INLINE void candidate_gate::advertised(node_id const& id, description co
     if (!own_.id) own_.id = id;
     if (own_.port == 0) own_.port = self.gossip_port;
     places_.clear();
+    loopback_ = !self.addresses.empty();
+    link_local_ = false;
     for (typed_address const& a : self.addresses) {
-        static_cast<void>(places_.push_back({a.address, a.port != 0 ? a.port : self.gossip_port}));
+        if (!places_.push_back({a.address, a.port != 0 ? a.port : self.gossip_port})) break;
+        loopback_ = loopback_ && a.address.is_loopback();
+        link_local_ = link_local_ || a.address.is_link_local();
     }
-    loopback_ = !places_.empty() && std::all_of(places_.begin(), places_.end(),
-                                                [](ip_endpoint const& p) { return p.address.is_loopback(); });
-    link_local_ =
-        std::any_of(places_.begin(), places_.end(), [](ip_endpoint const& p) { return p.address.is_link_local(); });
 }
 
 PEERKIT_INLINE void candidate_gate::found_itself(ip_endpoint const& there) {

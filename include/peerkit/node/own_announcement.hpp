@@ -83,17 +83,18 @@ template <typename Logic>
         if (text && is_registry_text(*text)) all.push_back(*text);
     });
     std::sort(all.begin(), all.end());
-    std::vector<std::pair<std::size_t, std::string_view>> counted;
-    for (std::size_t i = 0; i < all.size();) {
-        auto const next = static_cast<std::size_t>(
-            std::upper_bound(all.begin() + static_cast<std::ptrdiff_t>(i), all.end(), all[i]) - all.begin());
-        counted.emplace_back(next - i, all[i]);
-        i = next;
-    }
-    std::stable_sort(counted.begin(), counted.end(), [](auto const& a, auto const& b) { return a.first > b.first; });
-    if (counted.size() > most_registries) counted.resize(most_registries);
     std::vector<std::string> best;
-    for (auto const& [times, text] : counted) best.emplace_back(text);
+    while (!all.empty() && best.size() < most_registries) {
+        auto most = all.begin(), most_end = all.begin(); // the first of the longest runs of equal texts
+        for (auto run = all.begin(), end = run; run != all.end(); run = end) {
+            while (end != all.end() && *end == *run) ++end;
+            if (end - run <= most_end - most) continue;
+            most = run;
+            most_end = end;
+        }
+        best.emplace_back(*most);
+        all.erase(most, most_end);
+    }
     return best;
 }
 
@@ -129,10 +130,11 @@ template <Announcing Logic>
     if (!of.running() || of.engine().leaving()) return fail(discovery_error::unavailable, 0, "announcement");
     if (!text.empty() && !is_registry_text(text)) return fail(discovery_error::bad_option, 0, "registry");
     description changed = of.engine().self();
-    auto const at = std::find_if(changed.labels.begin(), changed.labels.end(),
-                                 [](label const& l) { return l.key == registry_label; });
-    bool const there = at != changed.labels.end();
-    if (there ? at->value == text : text.empty()) return {};
+    std::string_view before;
+    for (label const& l : changed.labels) {
+        if (l.key == registry_label) before = l.value;
+    }
+    if (before == text) return {};
     auto const edited = text.empty() ? erase_label(changed, registry_label) : set_label(changed, registry_label, text);
     if (!edited) return edited;
     return of.update(std::move(changed), now, out);

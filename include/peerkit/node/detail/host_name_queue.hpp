@@ -55,7 +55,6 @@ private:
         bool under_way;
     };
 
-    [[nodiscard]] entry const* find(ip_address const& address) const noexcept;
     void end(std::size_t i, bool try_later, time_point now);
     void schedule() noexcept;
 
@@ -66,7 +65,10 @@ private:
 
 #ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE bool host_name_queue::add(ip_address const& address, time_point now) {
-    if (address.is_loopback() || find(address) != nullptr) return true;
+    if (address.is_loopback()) return true;
+    for (entry const& e : entries_) {
+        if (e.address == address) return true;
+    }
     if (entries_.size() >= most_waiting) return false;
     entries_.push_back({address, now, 0, false});
     schedule();
@@ -103,15 +105,9 @@ PEERKIT_INLINE bool host_name_queue::answered(ip_address const& address, bool tr
 }
 
 PEERKIT_INLINE std::size_t host_name_queue::under_way() const noexcept {
-    return static_cast<std::size_t>(
-        std::count_if(entries_.begin(), entries_.end(), [](entry const& e) { return e.under_way; }));
-}
-
-PEERKIT_INLINE host_name_queue::entry const* host_name_queue::find(ip_address const& address) const noexcept {
-    for (entry const& e : entries_) {
-        if (e.address == address) return &e;
-    }
-    return nullptr;
+    std::size_t count = 0;
+    for (entry const& e : entries_) count += e.under_way ? 1 : 0;
+    return count;
 }
 
 PEERKIT_INLINE void host_name_queue::end(std::size_t i, bool try_later, time_point now) {

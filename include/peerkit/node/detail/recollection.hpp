@@ -8,6 +8,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/engine_core.hpp>
+#include <peerkit/membership/detail/hash_index.hpp>
 #include <peerkit/node/candidate_book.hpp>
 #include <peerkit/node/known_candidate.hpp>
 #include <peerkit/node/provenance_set.hpp>
@@ -18,7 +19,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -41,7 +41,6 @@ public:
     void refresh(gossip::engine_core const& engine, candidate_book const& book, time_point now, std::int64_t clock_ms);
 
 private:
-    static void note(remembered_peer& peer, duration ago, std::int64_t clock_ms) noexcept;
     void trim();
 
     std::size_t most_;
@@ -56,17 +55,19 @@ PEERKIT_INLINE recollection::recollection(std::size_t most, std::vector<remember
 
 PEERKIT_INLINE void recollection::refresh(gossip::engine_core const& engine, candidate_book const& book, time_point now,
                                           std::int64_t clock_ms) {
-    std::unordered_map<std::uint64_t, std::size_t> places; // by short id
-    places.reserve(peers_.size());
-    for (std::size_t i = 0; i < peers_.size(); ++i) {
+    membership::hash_index<std::uint32_t> places; // by short id
+    for (std::uint32_t i = 0; i < peers_.size(); ++i) {
         auto const key = wire::record_view::peek(peers_[i].record);
-        if (key) places.emplace(static_cast<std::uint64_t>(key->subject), i);
+        if (key) places.insert(static_cast<std::uint64_t>(key->subject), i);
     }
     engine.for_each_member([&](auto const& m) {
         if (m.is_self()) return;
-        auto const [at, is_new] = places.try_emplace(static_cast<std::uint64_t>(m.short_id()), peers_.size());
-        if (is_new) peers_.emplace_back();
-        remembered_peer& peer = peers_[at->second];
+        std::size_t at = peers_.size();
+        places.find(static_cast<std::uint64_t>(m.short_id()), [&at](std::size_t i) {
+            at = std::min(at, i); // a store may have a peer twice
+            return false;
+        });
+        remembered_peer& peer = at < peers_.size() ? peers_[at] : peers_.emplace_back();
         byte_view const record = m.record().bytes();
         if (!std::equal(record.begin(), record.end(), peer.record.begin(), peer.record.end())) {
             peer.record.assign(record.begin(), record.end());
@@ -76,10 +77,10 @@ PEERKIT_INLINE void recollection::refresh(gossip::engine_core const& engine, can
         peer.sources.erase(discovery::provenance::stored);
         if (peer.sources.empty()) peer.sources.insert(discovery::provenance::gossip);
         if (m.reachable()) peer.last_endpoint = m.endpoint();
-        if (auto const heard = m.last_heard(now))
-            note(peer, now - *heard, clock_ms);
-        else if (m.reachable() || m.record().revoked())
-            note(peer, now - m.since(), clock_ms);
+        auto const heard = m.last_heard(now);
+        if (!heard && !m.reachable() && !m.record().revoked()) return;
+        duration const ago = now - heard.value_or(m.since());
+        peer.last_heard_ms = clock_ms - std::chrono::duration_cast<std::chrono::milliseconds>(ago).count();
     });
     if (engine.guarded()) {
         std::erase_if(peers_, [&](remembered_peer const& peer) {
@@ -88,10 +89,6 @@ PEERKIT_INLINE void recollection::refresh(gossip::engine_core const& engine, can
         });
     }
     trim();
-}
-
-PEERKIT_INLINE void recollection::note(remembered_peer& peer, duration ago, std::int64_t clock_ms) noexcept {
-    peer.last_heard_ms = clock_ms - std::chrono::duration_cast<std::chrono::milliseconds>(ago).count();
 }
 
 PEERKIT_INLINE void recollection::trim() {

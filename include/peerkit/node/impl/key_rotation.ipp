@@ -57,8 +57,8 @@ PEERKIT_DECL void key_rotation::on_answer(node_id const& from, result<wire::key_
 PEERKIT_DECL void key_rotation::next(time_point now, std::vector<request>& out) {
     go_on(now);
     if (ended()) return;
-    auto under_way = static_cast<std::size_t>(
-        std::count_if(rows_.begin(), rows_.end(), [](auto const& one) { return one.second.asked; }));
+    std::size_t under_way = 0;
+    for (auto const& [id, r] : rows_) under_way += r.asked ? 1 : 0;
     for (auto& [id, r] : rows_) {
         if (under_way == most_asked) return;
         if (!r.alive || r.asked || r.next_try > now) continue;
@@ -108,15 +108,16 @@ PEERKIT_DECL key_rotation::outcome key_rotation::outcome_of(row const& r) const 
 
 /// Whether there are other members, and none of them has got as far as the present step.
 PEERKIT_DECL bool key_rotation::is_alone() const noexcept {
-    if (rows_.size() < 2) return false;
-    return std::none_of(rows_.begin(), rows_.end(), [&](auto const& one) {
-        return one.first != options_.self && one.second.has && has_reached(one.second.has->held, step_);
-    });
+    for (auto const& [id, r] : rows_) {
+        if (id != options_.self && r.has && has_reached(r.has->held, step_)) return false;
+    }
+    return rows_.size() > 1;
 }
 
 PEERKIT_DECL void key_rotation::go_on(time_point now) {
     if (ended()) return;
-    bool const waits = std::any_of(rows_.begin(), rows_.end(), [&](auto const& one) { return holds_up(one.second); });
+    bool waits = false;
+    for (auto const& [id, r] : rows_) waits = waits || holds_up(r);
     duration const patience = step_ == step::asking ? time_to_ask : options_.patience;
     if (waits && now - since_ < patience) return;
     if (step_ == step::asking && now - last_new_ < settling) return;
