@@ -62,18 +62,11 @@ void fields(maybe_const<description> auto& v, auto&& f) {
 
 /// The last value of an enumeration: the reader refuses greater ones.
 /// @{
-template <typename E>
-inline constexpr E last_value{};
-template <>
-inline constexpr address_kind last_value<address_kind> = address_kind::observed;
-template <>
-inline constexpr service_health last_value<service_health> = service_health::critical;
-template <>
-inline constexpr discovery::provenance last_value<discovery::provenance> = discovery::provenance::command;
-template <>
-inline constexpr discovery::presence last_value<discovery::presence> = discovery::presence::offline;
-template <>
-inline constexpr gossip::name_policy last_value<gossip::name_policy> = gossip::name_policy::replace;
+constexpr auto last_value(address_kind) noexcept { return address_kind::observed; }
+constexpr auto last_value(service_health) noexcept { return service_health::critical; }
+constexpr auto last_value(discovery::provenance) noexcept { return discovery::provenance::command; }
+constexpr auto last_value(discovery::presence) noexcept { return discovery::presence::offline; }
+constexpr auto last_value(gossip::name_policy) noexcept { return gossip::name_policy::replace; }
 /// @}
 
 /// Calls `f` for every number of the engine, in the order in which a recording has them. The compiler reports a new
@@ -288,7 +281,7 @@ private:
         if constexpr (std::same_as<T, bool>) {
             into = byte_up_to(1) == 1;
         } else if constexpr (std::is_enum_v<T> && sizeof(T) == 1) {
-            into = static_cast<T>(byte_up_to(static_cast<std::uint8_t>(last_value<T>)));
+            into = static_cast<T>(byte_up_to(static_cast<std::uint8_t>(last_value(into))));
         } else if constexpr (std::same_as<T, std::uint8_t>) {
             into = from_.u8();
         } else if constexpr (std::same_as<T, std::uint16_t>) {
