@@ -14,7 +14,6 @@
 #include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/node/provenance_set.hpp>
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>

@@ -14,7 +14,6 @@
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/node/provenance_set.hpp>
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>

@@ -18,7 +18,6 @@
 
 #include <functional>
 #include <memory>
-#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {

@@ -15,7 +15,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/insider.hpp>
 #include <peerkit/sim/property.hpp>
 #include <peerkit/sim/scenarios.hpp>

@@ -23,7 +23,6 @@
 #include <peerkit/wire/message.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>

@@ -10,7 +10,6 @@
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/sim/birth.hpp>
 #include <peerkit/sim/incident.hpp>
-#include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/property.hpp>
 #include <peerkit/sim/statistics.hpp>
 #include <peerkit/sim/trace.hpp>

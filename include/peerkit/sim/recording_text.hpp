@@ -4,7 +4,6 @@
 #define PEERKIT_SIM_RECORDING_TEXT_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/explain.hpp>
@@ -26,7 +25,6 @@
 #include <peerkit/wire/stream.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>

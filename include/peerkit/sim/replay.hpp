@@ -7,11 +7,9 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
-#include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/output_digest.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>

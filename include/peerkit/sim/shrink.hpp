@@ -13,7 +13,6 @@
 #include <chrono>
 #include <cstddef>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {

@@ -15,7 +15,6 @@
 #include <peerkit/node/remembered_peer.hpp>
 
 #include <concepts>
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>

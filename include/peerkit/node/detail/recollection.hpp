@@ -11,7 +11,6 @@
 #include <peerkit/membership/detail/hash_index.hpp>
 #include <peerkit/node/candidate_book.hpp>
 #include <peerkit/node/known_candidate.hpp>
-#include <peerkit/node/provenance_set.hpp>
 #include <peerkit/node/remembered_peer.hpp>
 #include <peerkit/wire/record.hpp>
 

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_SIM_DETAIL_BYTE_POOL_HPP
 #define PEERKIT_SIM_DETAIL_BYTE_POOL_HPP
 
-#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 
