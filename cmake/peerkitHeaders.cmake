@@ -42,9 +42,7 @@ set(peerkit_core_headers
     peerkit/core/rng.hpp
     peerkit/core/utf8.hpp
     peerkit/crypto/challenge.hpp
-    peerkit/crypto/detail/signed_broadcast.hpp
     peerkit/crypto/detail/signed_bytes.hpp
-    peerkit/crypto/detail/signed_entry.hpp
     peerkit/crypto/detail/siphash.hpp
     peerkit/crypto/error.hpp
     peerkit/crypto/fake.hpp

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include <peerkit/crypto/detail/signed_entry.hpp>
+#include <peerkit/crypto/detail/signed_bytes.hpp>
 
 #include <support/event_language.hpp>
 #include <support/puppet.hpp>

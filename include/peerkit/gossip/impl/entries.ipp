@@ -3,7 +3,7 @@
 #ifndef PEERKIT_GOSSIP_IMPL_ENTRIES_IPP
 #define PEERKIT_GOSSIP_IMPL_ENTRIES_IPP
 
-#include <peerkit/crypto/detail/signed_entry.hpp>
+#include <peerkit/crypto/detail/signed_bytes.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/entries.hpp>
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include <peerkit/crypto/detail/signed_entry.hpp>
+#include <peerkit/crypto/detail/signed_bytes.hpp>
 
 #include <support/cluster.hpp>
 #include <support/compiled_stage.hpp>

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of signed broadcasts: round trip, golden vector, every flipped bit, other keys, networks and purposes.
-#include <peerkit/crypto/detail/signed_broadcast.hpp>
+#include <peerkit/crypto/detail/signed_bytes.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,12 +1,11 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of signed entries: golden vectors, every flipped bit, other keys, networks and purposes.
-#include <peerkit/crypto/detail/signed_entry.hpp>
+#include <peerkit/crypto/detail/signed_bytes.hpp>
 
 #include <doctest/doctest.h>
 
 #include "unit/crypto/golden.hpp"
 
-#include <peerkit/crypto/detail/signed_broadcast.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/signed_record.hpp>
