@@ -3,8 +3,8 @@
 #define PEERKIT_KEYS_BODIES
 #include <peerkit/crypto/impl/key_file.ipp>
 #include <peerkit/crypto/impl/key_ring.ipp>
-#include <peerkit/crypto/impl/network_key.ipp>
 #include <peerkit/crypto/impl/noise.ipp>
+#include <peerkit/crypto/network_key.hpp>
 #include <peerkit/crypto/network_name.hpp>
 #include <peerkit/crypto/open_network.hpp>
 #include <peerkit/crypto/secure_rng.hpp>

@@ -1,11 +1,11 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the gossip engine, plain discovery strategies, and all else of a node that needs no libsodium or sockets.
 #define PEERKIT_ENGINE_BODIES
+#include <peerkit/core/endpoint_hint.hpp>
+#include <peerkit/core/explain.hpp>
 #include <peerkit/core/file_access.hpp>
 #include <peerkit/core/impl/description.ipp>
 #include <peerkit/core/impl/description_edit.ipp>
-#include <peerkit/core/impl/endpoint_hint.ipp>
-#include <peerkit/core/impl/explain.ipp>
 #include <peerkit/core/impl/label_filter.ipp>
 #include <peerkit/discovery/impl/candidate_filter.ipp>
 #include <peerkit/discovery/impl/entry_lookup.ipp>
