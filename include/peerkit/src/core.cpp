@@ -19,7 +19,6 @@
 #include <peerkit/registry/impl/payload.ipp>
 #include <peerkit/registry/impl/replica.ipp>
 #include <peerkit/registry/impl/server_search.ipp>
-#include <peerkit/registry/impl/text_blocks.ipp>
 #include <peerkit/store/impl/state_directory.ipp>
 #include <peerkit/wire/impl/dns_message.ipp>
 #include <peerkit/wire/impl/dns_name.ipp>

@@ -3,7 +3,6 @@
 #include <peerkit/discovery/impl/make_strategy.ipp>
 #include <peerkit/discovery/impl/tailscale.ipp>
 #include <peerkit/discovery/impl/tailscale_status.ipp>
-#include <peerkit/registry/impl/answer_reader.ipp>
 #include <peerkit/registry/impl/consul.ipp>
 #include <peerkit/registry/impl/etcd.ipp>
 #include <peerkit/registry/impl/make_strategy.ipp>
