@@ -159,7 +159,8 @@ private:
         lease_id const lease = tests::lease_number(static_cast<unsigned char>(++leases_ % 255U + 1U));
 
         auto const expected = model_.refusal(n, asked, replica, at_.now);
-        auto const answer = root_.register_node(std::move(registration), table_, from, 0, lease, at_, changes_, count_);
+        auto const answer =
+            root_.register_node(std::move(registration), from, 0, lease, {table_, at_, changes_, count_});
         if (expected) {
             require(!answer && answer.error() == *expected);
             return;
@@ -181,7 +182,7 @@ private:
     void beat(input& in) {
         std::size_t const n = in.below(nodes);
         lease_id const lease = lease_for(n, in);
-        auto const answer = root_.beat({id_of(n), lease}, table_, at_, changes_, count_);
+        auto const answer = root_.beat({id_of(n), lease}, {table_, at_, changes_, count_});
         require(answer.has_value() == static_cast<bool>(lease));
         if (!answer) return;
         model_.present[n]->heard = at_.now;
@@ -190,7 +191,7 @@ private:
     void take_out(input& in) {
         std::size_t const n = in.below(nodes);
         lease_id const lease = lease_for(n, in);
-        auto const answer = root_.deregister({id_of(n), lease}, table_, at_, changes_, count_);
+        auto const answer = root_.deregister({id_of(n), lease}, {table_, at_, changes_, count_});
         require(answer.has_value() == static_cast<bool>(lease));
         if (answer) model_.remove(n, at_.now, false);
     }
@@ -199,7 +200,7 @@ private:
         for (int i = steps[in.below(steps.size())]; i > 0; --i) {
             at_.now += 10s;
             at_.unix_ms += 10'000;
-            root_.tick(table_, at_, changes_, count_);
+            root_.tick({table_, at_, changes_, count_});
             for (auto& n : model_.present) {
                 if (n && !n->offline && at_.now - n->heard >= 95s) n->offline = at_.now;
             }

@@ -189,8 +189,7 @@ public:
         }
         if (!is_root())
             return counted(replica_.register_node(std::move(asked), source, table_, at, out, random_, counters_));
-        auto answer =
-            authority_.register_node(std::move(asked), table_, from, source, lease(), at, out.changes, counters_);
+        auto answer = authority_.register_node(std::move(asked), from, source, lease(), turn(at, out));
         if (!answer) return refuse(answer.error());
         return submitted{*answer};
     }
@@ -199,8 +198,7 @@ public:
     /// @par Errors
     /// `unknown_node`.
     result<write_answer> beat(heartbeat const& asked, moment const& at, registry_outbox& out) {
-        return counted(is_root() ? authority_.beat(asked, table_, at, out.changes, counters_)
-                                 : replica_.beat(asked, table_, counters_));
+        return counted(is_root() ? authority_.beat(asked, turn(at, out)) : replica_.beat(asked, table_, counters_));
     }
     /// Renews the registrations of nodes that have sent heartbeats to a replica.
     ///
@@ -209,7 +207,7 @@ public:
     result<void> beats(std::span<node_id const> ids, caller const& from, moment const& at, registry_outbox& out) {
         if (!from.is_replica()) return refuse(error{registry_error::unauthorized, 0, "token"});
         if (!is_root()) return refuse(error{registry_error::not_root});
-        authority_.beats(ids, table_, from, at, out.changes, counters_);
+        authority_.beats(ids, from, turn(at, out));
         return {};
     }
     /// Removes a node.
@@ -224,7 +222,7 @@ public:
             return counted(replica_.deregister(asked, free ? 0 : number_of(from.source), table_, at, out, counters_));
         }
         authority_.heard_replica(from, at.now);
-        auto answer = authority_.deregister(asked, table_, at, out.changes, counters_);
+        auto answer = authority_.deregister(asked, turn(at, out));
         if (!answer) return refuse(answer.error());
         return submitted{*answer};
     }
@@ -236,7 +234,7 @@ public:
     /// `not_root`; `unknown_node` if no node has or had the name.
     result<node_id> release(name_release const& asked, moment const& at, registry_outbox& out) {
         if (!is_root()) return refuse(error{registry_error::not_root});
-        return counted(authority_.release(asked, table_, at, out.changes, counters_));
+        return counted(authority_.release(asked, turn(at, out)));
     }
 
     /// Returns a node, or null. Valid until the registry changes.
@@ -285,7 +283,7 @@ public:
     /// Does what is due.
     void poll(moment const& at, registry_outbox& out) {
         if (is_root()) {
-            authority_.tick(table_, at, out.changes, counters_);
+            authority_.tick(turn(at, out));
         } else {
             replica_.poll(table_, at, out);
         }
@@ -322,6 +320,10 @@ private:
             differs |= static_cast<unsigned char>(given[i]) ^ static_cast<unsigned char>(secret[i]);
         return differs == 0;
     }
+    [[nodiscard]] authority::turn turn(moment const& at, registry_outbox& out) noexcept {
+        return {table_, at, out.changes, counters_};
+    }
+
     [[nodiscard]] bool is_signed(node_id const& id, byte_view bytes) const {
         auto const record = wire::record_view::parse(bytes);
         return record && record->id() == id && crypto::verify_record<Signing>(*record, options_.network);
@@ -354,9 +356,9 @@ private:
             queued_write const write = queue.front();
             auto const* const gone = std::get_if<deregistration>(&write.what);
             auto const answer = gone != nullptr
-                                    ? authority_.deregister(*gone, table_, at, out.changes, counters_)
-                                    : authority_.register_node(registration{std::get<registration>(write.what)}, table_,
-                                                               replica, 0, lease(), at, out.changes, counters_);
+                                    ? authority_.deregister(*gone, turn(at, out))
+                                    : authority_.register_node(registration{std::get<registration>(write.what)},
+                                                               replica, 0, lease(), turn(at, out));
             ++(answer ? counters_.replayed : counters_.replay_refused);
             if (answer) queue.exchange_lease(write.id(), write.lease(), answer->lease, [](queued_write const&) {});
             out.changes.push_back(write_done{write.number});

@@ -48,7 +48,6 @@ public:
     PEERKIT_DECL heartbeat_watch(registry_options const& o, time_point now);
 
     [[nodiscard]] std::size_t online() const noexcept { return by_heard_.size(); }
-    [[nodiscard]] PEERKIT_DECL bool knows(node_id const& id) const noexcept;
     /// Returns whether self-preservation is active.
     [[nodiscard]] bool preserving() const noexcept { return preserving_; }
 
@@ -61,8 +60,10 @@ public:
     /// Records that a node is offline, whether it was known or not.
     PEERKIT_DECL void set_offline(node_id const& id, time_point now);
     PEERKIT_DECL void forget(node_id const& id);
+
     /// Gives all nodes their whole time again, because the registry may have missed their heartbeats.
-    PEERKIT_DECL void excuse_silence(time_point now) noexcept;
+    void excuse_silence(time_point now) noexcept { judged_from_ = std::max(judged_from_, now); }
+
     PEERKIT_DECL void clear(time_point now);
     /// Returns the node that has been offline for the longest time, or null.
     [[nodiscard]] PEERKIT_DECL node_id const* longest_offline() const noexcept;
@@ -91,7 +92,6 @@ private:
     /// Returns a free number, or that of the replica that has been silent for the longest time; its nodes get their
     /// whole time again. Returns 0 if all replicas answer.
     [[nodiscard]] PEERKIT_DECL replica_number free_number(time_point now);
-    [[nodiscard]] PEERKIT_DECL contact const* contact_of(replica_number number) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool held(contact const& c, time_point now) const noexcept;
     [[nodiscard]] PEERKIT_DECL time_point look_at() const noexcept;
     PEERKIT_DECL void note_time(time_point now) noexcept;
@@ -115,9 +115,17 @@ private:
 /// - A new announcement gets a new lease. The same announcement keeps its lease, however often it is registered.
 /// - If the table is full, the node that has been offline for the longest time is removed. Nodes that are online stay.
 ///
-/// Appends the changes to store to `changes`. Not thread-safe.
+/// Not thread-safe.
 class authority {
 public:
+    /// What one call works on.
+    struct turn {
+        node_table& table;
+        moment const& at;
+        std::vector<durable_change>& changes; ///< gets the changes to store
+        registry_counters& count;
+    };
+
     PEERKIT_DECL authority(registry_options const& o, time_point now);
 
     [[nodiscard]] heartbeat_watch const& watch() const noexcept { return watch_; }
@@ -133,53 +141,33 @@ public:
     /// @param lease for a new announcement
     /// @par Errors
     /// `stale_record`, `conflicting_record`, `name_taken`, `table_full`, `too_many`
-    PEERKIT_DECL result<write_answer> register_node(registration&& asked, node_table& table, caller const& from,
-                                                    std::uint64_t source, lease_id lease, moment const& at,
-                                                    std::vector<durable_change>& changes, registry_counters& count);
+    PEERKIT_DECL result<write_answer> register_node(registration&& asked, caller const& from, std::uint64_t source,
+                                                    lease_id lease, turn const& in);
     /// @par Errors `unknown_node` if the node is not here or the lease is another.
-    PEERKIT_DECL result<write_answer> beat(heartbeat const& asked, node_table& table, moment const& at,
-                                           std::vector<durable_change>& changes, registry_counters& count);
+    PEERKIT_DECL result<write_answer> beat(heartbeat const& asked, turn const& in);
     /// Takes heartbeats that a replica has checked. Ignores nodes that are not in the table.
-    PEERKIT_DECL void beats(std::span<node_id const> ids, node_table& table, caller const& from, moment const& at,
-                            std::vector<durable_change>& changes, registry_counters& count);
+    PEERKIT_DECL void beats(std::span<node_id const> ids, caller const& from, turn const& in);
     /// @par Errors as `beat`.
-    PEERKIT_DECL result<write_answer> deregister(deregistration const& asked, node_table& table, moment const& at,
-                                                 std::vector<durable_change>& changes, registry_counters& count);
+    PEERKIT_DECL result<write_answer> deregister(deregistration const& asked, turn const& in);
     /// Frees a name: removes its node, and ends the reservation for a node that was removed. Returns that node.
     /// @par Errors
     /// `unknown_node`
-    PEERKIT_DECL result<node_id> release(name_release const& asked, node_table& table, moment const& at,
-                                         std::vector<durable_change>& changes, registry_counters& count);
+    PEERKIT_DECL result<node_id> release(name_release const& asked, turn const& in);
     /// Sets nodes offline, and removes those that have been offline for too long.
-    PEERKIT_DECL void tick(node_table& table, moment const& at, std::vector<durable_change>& changes,
-                           registry_counters& count);
+    PEERKIT_DECL void tick(turn const& in);
     [[nodiscard]] time_point next_deadline() const noexcept { return watch_.next_deadline(); }
 
 private:
-    /// @param removal as in `registration`
-    [[nodiscard]] PEERKIT_DECL static result<void> check_age(wire::record_view record, node_row const* known,
-                                                             node_table const& table, caller const& from,
-                                                             std::uint64_t removal);
-    [[nodiscard]] PEERKIT_DECL result<void> check_name_free(std::string const& domain, std::string_view name,
-                                                            node_id const& id, node_table const& table,
-                                                            time_point now) const;
-    [[nodiscard]] PEERKIT_DECL result<void> make_room(node_table& table, std::uint64_t source, moment const& at,
-                                                      std::vector<durable_change>& changes, registry_counters& count);
+    [[nodiscard]] PEERKIT_DECL result<void> make_room(std::uint64_t source, turn const& in);
     /// The same announcement came again: a heartbeat, perhaps with other texts.
-    PEERKIT_DECL result<write_answer> refresh(registration&& asked, node_row const& known, node_table& table,
-                                              heartbeat_watch::replica_number via, lease_id lease, moment const& at,
-                                              std::vector<durable_change>& changes, registry_counters& count);
-    PEERKIT_DECL result<write_answer> beat(node_row const& known, heartbeat_watch::replica_number via,
-                                           node_table& table, moment const& at, std::vector<durable_change>& changes,
-                                           registry_counters& count);
+    PEERKIT_DECL result<write_answer> refresh(registration&& asked, node_row const& known,
+                                              heartbeat_watch::replica_number via, lease_id lease, turn const& in);
+    PEERKIT_DECL result<write_answer> beat(node_row const& known, heartbeat_watch::replica_number via, turn const& in);
     /// Updates uptime and standing after a heartbeat. Each one that is missing since the last counts as missed. One
     /// that comes much too early does not count.
     PEERKIT_DECL void count_heartbeat(node_row& row, duration elapsed) const noexcept;
-    PEERKIT_DECL result<write_answer> put(node_row&& row, node_table& table, std::vector<durable_change>& changes);
-    PEERKIT_DECL void remove(node_id const& id, node_table& table, moment const& at, bool expired,
-                             std::vector<durable_change>& changes);
-    /// Counts a row for the source that registered it first.
-    PEERKIT_DECL void count_source(node_id const& id, std::uint64_t source);
+    PEERKIT_DECL result<write_answer> put(node_row&& row, turn const& in);
+    PEERKIT_DECL void remove(node_id const& id, bool expired, turn const& in);
 
     registry_options options_;
     heartbeat_watch watch_;

@@ -14,8 +14,6 @@ PEERKIT_DECL heartbeat_watch::heartbeat_watch(registry_options const& o, time_po
       preservation_limit_{o.preservation_limit}, preservation_min_{o.preservation_min}, judged_from_{now},
       ticked_{now} {}
 
-PEERKIT_DECL bool heartbeat_watch::knows(node_id const& id) const noexcept { return nodes_.count(id) != 0; }
-
 PEERKIT_DECL heartbeat_watch::replica_number heartbeat_watch::heard_replica(std::string_view name, registry_role role,
                                                                             time_point now) {
     auto found = replicas_.find(name);
@@ -65,10 +63,6 @@ PEERKIT_DECL void heartbeat_watch::forget(node_id const& id) {
     nodes_.erase(at);
 }
 
-PEERKIT_DECL void heartbeat_watch::excuse_silence(time_point now) noexcept {
-    judged_from_ = std::max(judged_from_, now);
-}
-
 PEERKIT_DECL void heartbeat_watch::clear(time_point now) {
     nodes_.clear(), by_heard_.clear(), by_offline_.clear();
     judged_from_ = ticked_ = now;
@@ -87,7 +81,8 @@ PEERKIT_DECL std::vector<node_id> heartbeat_watch::due_offline(time_point now) {
     looked_ = now;
     std::size_t judged = 0, fresh = 0;
     for (auto const& [since, id] : by_heard_) {
-        contact const* const c = contact_of(nodes_.find(id)->second.via);
+        replica_number const via = nodes_.find(id)->second.via;
+        contact const* const c = via != 0 ? &contacts_[via - 1] : nullptr;
         if (c != nullptr && held(*c, now)) continue;
         ++judged;
         bool const of_replica = c != nullptr && c->role != registry_role::integrated;
@@ -143,10 +138,6 @@ PEERKIT_DECL heartbeat_watch::replica_number heartbeat_watch::free_number(time_p
     return number;
 }
 
-PEERKIT_DECL heartbeat_watch::contact const* heartbeat_watch::contact_of(replica_number number) const noexcept {
-    return number != 0 ? &contacts_[number - 1] : nullptr;
-}
-
 PEERKIT_DECL bool heartbeat_watch::held(contact const& c, time_point now) const noexcept {
     duration const silent = now - c.last;
     return c.role != registry_role::integrated && silent > interval_ && silent < replica_hold_;
@@ -182,23 +173,32 @@ PEERKIT_DECL heartbeat_watch::replica_number authority::heard_replica(caller con
     return from.is_replica() ? watch_.heard_replica(from.replica, from.role, now) : 0;
 }
 
-PEERKIT_DECL result<write_answer> authority::register_node(registration&& asked, node_table& table, caller const& from,
-                                                           std::uint64_t source, lease_id lease, moment const& at,
-                                                           std::vector<durable_change>& changes,
-                                                           registry_counters& count) {
-    auto const via = heard_replica(from, at.now);
+PEERKIT_DECL result<write_answer> authority::register_node(registration&& asked, caller const& from,
+                                                           std::uint64_t source, lease_id lease, turn const& in) {
+    auto const via = heard_replica(from, in.at.now);
     wire::record_view const record = wire::record_view::trusted(asked.record);
     node_id const id = record.id();
-    node_row const* const known = table.find(id);
+    node_row const* const known = in.table.find(id);
     if (known != nullptr && record.incarnation() == known->incarnation()) {
         if (!equal(record.bytes(), known->record)) return fail(registry_error::conflicting_record, 0, "record");
-        if (known->domain == asked.domain)
-            return refresh(std::move(asked), *known, table, via, lease, at, changes, count);
+        if (known->domain == asked.domain) return refresh(std::move(asked), *known, via, lease, in);
     }
-    if (auto const ok = check_age(record, known, table, from, asked.removal); !ok) return fail(ok.error());
-    if (auto const ok = check_name_free(asked.domain, record.name(), id, table, at.now); !ok) return fail(ok.error());
+    if (known != nullptr && record.incarnation() < known->incarnation()) {
+        return fail(registry_error::stale_record, known->incarnation(), "record");
+    }
+    // A node that proves to hold the key may come back with the announcement that was removed. A registration from the
+    // queue of a replica may not bring it back, unless the node had only been silent for too long.
+    tombstone const* const gone = in.table.find_removed(id);
+    bool const queued = gone != nullptr && from.is_replica() && !gone->expired && asked.removal < gone->version;
+    if (gone != nullptr && record.incarnation() < gone->incarnation + (queued ? 1U : 0U)) {
+        return fail(registry_error::stale_record, gone->incarnation, "record");
+    }
+    node_row const* const holder = in.table.find_name(asked.domain, record.name());
+    if (holder != nullptr && holder->id != id) return fail(registry_error::name_taken, 0, "node_name");
+    tombstone const* const before = in.table.find_held_name(asked.domain, record.name(), in.at.now, options_.name_hold);
+    if (before != nullptr && before->id != id) return fail(registry_error::name_taken, 0, "node_name");
     if (known == nullptr) {
-        if (auto const ok = make_room(table, source, at, changes, count); !ok) return fail(ok.error());
+        if (auto const ok = make_room(source, in); !ok) return fail(ok.error());
     }
     node_row row{.id = id,
                  .record = std::move(asked.record),
@@ -206,120 +206,89 @@ PEERKIT_DECL result<write_answer> authority::register_node(registration&& asked,
                  .registry = std::move(asked.registry),
                  .found_by = std::move(asked.found_by)};
     row.lease = asked.lease ? asked.lease : lease;
-    row.first_seen_ms = known != nullptr ? known->first_seen_ms : at.unix_ms;
-    row.last_heartbeat_ms = at.unix_ms;
+    row.first_seen_ms = known != nullptr ? known->first_seen_ms : in.at.unix_ms;
+    row.last_heartbeat_ms = in.at.unix_ms;
     if (known != nullptr) {
         row.uptime_ms = known->uptime_ms;
         row.standing = known->standing;
     }
-    count_heartbeat(row, watch_.heard(id, via, at.now));
-    ++(known != nullptr ? count.changed : count.registered);
-    count_source(id, source);
-    return put(std::move(row), table, changes);
+    count_heartbeat(row, watch_.heard(id, via, in.at.now));
+    ++(known != nullptr ? in.count.changed : in.count.registered);
+    // A row counts for the source that registered it first.
+    if (source != 0 && source_of_.emplace(id, source).second) ++sources_[source];
+    return put(std::move(row), in);
 }
 
-PEERKIT_DECL result<write_answer> authority::beat(heartbeat const& asked, node_table& table, moment const& at,
-                                                  std::vector<durable_change>& changes, registry_counters& count) {
-    node_row const* const known = table.find(asked.id);
+PEERKIT_DECL result<write_answer> authority::beat(heartbeat const& asked, turn const& in) {
+    node_row const* const known = in.table.find(asked.id);
     if (known == nullptr || !known->lease.admits(asked.lease)) return fail(registry_error::unknown_node, 0, "lease");
-    return beat(*known, 0, table, at, changes, count);
+    return beat(*known, 0, in);
 }
 
-PEERKIT_DECL void authority::beats(std::span<node_id const> ids, node_table& table, caller const& from,
-                                   moment const& at, std::vector<durable_change>& changes, registry_counters& count) {
-    auto const via = heard_replica(from, at.now);
+PEERKIT_DECL void authority::beats(std::span<node_id const> ids, caller const& from, turn const& in) {
+    auto const via = heard_replica(from, in.at.now);
     for (node_id const& id : ids) {
-        if (node_row const* const known = table.find(id)) (void)beat(*known, via, table, at, changes, count);
+        if (node_row const* const known = in.table.find(id)) (void)beat(*known, via, in);
     }
 }
 
-PEERKIT_DECL result<write_answer> authority::deregister(deregistration const& asked, node_table& table,
-                                                        moment const& at, std::vector<durable_change>& changes,
-                                                        registry_counters& count) {
-    node_row const* const known = table.find(asked.id);
+PEERKIT_DECL result<write_answer> authority::deregister(deregistration const& asked, turn const& in) {
+    node_row const* const known = in.table.find(asked.id);
     if (known == nullptr || !known->lease.admits(asked.lease)) return fail(registry_error::unknown_node, 0, "lease");
-    remove(asked.id, table, at, false, changes);
-    ++count.removed;
-    return write_answer{write_answer::kind::removed, false, asked.id, {}, table.version(), {}};
+    remove(asked.id, false, in);
+    ++in.count.removed;
+    return write_answer{write_answer::kind::removed, false, asked.id, {}, in.table.version(), {}};
 }
 
-PEERKIT_DECL result<node_id> authority::release(name_release const& asked, node_table& table, moment const& at,
-                                                std::vector<durable_change>& changes, registry_counters& count) {
-    if (node_row const* const holder = table.find_name(asked.domain, asked.name)) {
-        remove(node_id{holder->id}, table, at, false, changes);
-        ++count.removed;
+PEERKIT_DECL result<node_id> authority::release(name_release const& asked, turn const& in) {
+    if (node_row const* const holder = in.table.find_name(asked.domain, asked.name)) {
+        remove(node_id{holder->id}, false, in);
+        ++in.count.removed;
     }
-    tombstone const* const gone = table.release_name(asked.domain, asked.name, at.now);
+    tombstone const* const gone = in.table.release_name(asked.domain, asked.name, in.at.now);
     if (gone == nullptr) return fail(registry_error::unknown_node, 0, "node_name");
-    changes.push_back(row_removed{*gone});
+    in.changes.push_back(row_removed{*gone});
     return gone->id;
 }
 
-PEERKIT_DECL void authority::tick(node_table& table, moment const& at, std::vector<durable_change>& changes,
-                                  registry_counters& count) {
-    for (node_id const& id : watch_.due_offline(at.now)) {
-        node_row row = *table.find(id);
+PEERKIT_DECL void authority::tick(turn const& in) {
+    for (node_id const& id : watch_.due_offline(in.at.now)) {
+        node_row row = *in.table.find(id);
         row.status = node_status::offline;
-        watch_.set_offline(id, at.now);
-        (void)put(std::move(row), table, changes);
-        ++count.offline;
+        watch_.set_offline(id, in.at.now);
+        (void)put(std::move(row), in);
+        ++in.count.offline;
     }
-    for (node_id const& id : watch_.due_expired(at.now)) {
-        remove(id, table, at, true, changes);
-        ++count.expired;
+    for (node_id const& id : watch_.due_expired(in.at.now)) {
+        remove(id, true, in);
+        ++in.count.expired;
     }
-    if (table.forget_removals(at.now, options_.remember_removals)) {
-        changes.push_back(table_at{table.epoch(), table.version(), table.floor()});
+    if (in.table.forget_removals(in.at.now, options_.remember_removals)) {
+        in.changes.push_back(table_at{in.table.epoch(), in.table.version(), in.table.floor()});
     }
 }
 
-PEERKIT_DECL result<void> authority::check_age(wire::record_view record, node_row const* known, node_table const& table,
-                                               caller const& from, std::uint64_t removal) {
-    if (known != nullptr && record.incarnation() < known->incarnation()) {
-        return fail(registry_error::stale_record, known->incarnation(), "record");
-    }
-    // A node that proves to hold the key may come back with the announcement that was removed. A registration from the
-    // queue of a replica may not bring it back, unless the node had only been silent for too long.
-    tombstone const* const gone = table.find_removed(record.id());
-    bool const queued = gone != nullptr && from.is_replica() && !gone->expired && removal < gone->version;
-    if (gone != nullptr && record.incarnation() < gone->incarnation + (queued ? 1U : 0U)) {
-        return fail(registry_error::stale_record, gone->incarnation, "record");
-    }
-    return {};
-}
-
-PEERKIT_DECL result<void> authority::check_name_free(std::string const& domain, std::string_view name,
-                                                     node_id const& id, node_table const& table, time_point now) const {
-    node_row const* const holder = table.find_name(domain, name);
-    if (holder != nullptr && holder->id != id) return fail(registry_error::name_taken, 0, "node_name");
-    tombstone const* const before = table.find_held_name(domain, name, now, options_.name_hold);
-    if (before != nullptr && before->id != id) return fail(registry_error::name_taken, 0, "node_name");
-    return {};
-}
-
-PEERKIT_DECL result<void> authority::make_room(node_table& table, std::uint64_t source, moment const& at,
-                                               std::vector<durable_change>& changes, registry_counters& count) {
+PEERKIT_DECL result<void> authority::make_room(std::uint64_t source, turn const& in) {
     if (source != 0) {
         auto const held = sources_.find(source);
         if (held != sources_.end() && held->second >= options_.rows_of_source) {
             return fail(registry_error::too_many, held->second, "source");
         }
     }
-    if (!table.full()) return {};
+    if (!in.table.full()) return {};
     node_id const* const oldest = watch_.longest_offline();
     if (oldest == nullptr) return fail(registry_error::table_full, 60, "nodes");
-    remove(node_id{*oldest}, table, at, true, changes);
-    ++count.evicted;
+    remove(node_id{*oldest}, true, in);
+    ++in.count.evicted;
     return {};
 }
 
-PEERKIT_DECL result<write_answer> authority::refresh(registration&& asked, node_row const& known, node_table& table,
+PEERKIT_DECL result<write_answer> authority::refresh(registration&& asked, node_row const& known,
                                                      heartbeat_watch::replica_number via, lease_id lease,
-                                                     moment const& at, std::vector<durable_change>& changes,
-                                                     registry_counters& count) {
-    ++count.refreshed;
+                                                     turn const& in) {
+    ++in.count.refreshed;
     if (known.lease && known.registry == asked.registry && known.found_by == asked.found_by) {
-        auto answer = beat(known, via, table, at, changes, count);
+        auto answer = beat(known, via, in);
         if (answer) answer->what = write_answer::kind::registered;
         return answer;
     }
@@ -328,30 +297,30 @@ PEERKIT_DECL result<write_answer> authority::refresh(registration&& asked, node_
     row.found_by = std::move(asked.found_by);
     if (!row.lease) row.lease = asked.lease ? asked.lease : lease;
     row.status = node_status::online;
-    row.last_heartbeat_ms = at.unix_ms;
-    count_heartbeat(row, watch_.heard(row.id, via, at.now));
-    return put(std::move(row), table, changes);
+    row.last_heartbeat_ms = in.at.unix_ms;
+    count_heartbeat(row, watch_.heard(row.id, via, in.at.now));
+    return put(std::move(row), in);
 }
 
 PEERKIT_DECL result<write_answer> authority::beat(node_row const& known, heartbeat_watch::replica_number via,
-                                                  node_table& table, moment const& at,
-                                                  std::vector<durable_change>& changes, registry_counters& count) {
-    ++count.heartbeats;
+                                                  turn const& in) {
+    ++in.count.heartbeats;
     write_answer answer{write_answer::kind::beaten, false, known.id, known.lease, 0, options_.heartbeat_interval};
-    duration const elapsed = watch_.heard(known.id, via, at.now);
+    duration const elapsed = watch_.heard(known.id, via, in.at.now);
     if (known.status == node_status::offline) {
         node_row row = known;
         row.status = node_status::online;
-        row.last_heartbeat_ms = at.unix_ms;
-        (void)put(std::move(row), table, changes);
+        row.last_heartbeat_ms = in.at.unix_ms;
+        (void)put(std::move(row), in);
     } else {
-        node_row figures = {.last_heartbeat_ms = at.unix_ms, .uptime_ms = known.uptime_ms, .standing = known.standing};
+        node_row figures = {
+            .last_heartbeat_ms = in.at.unix_ms, .uptime_ms = known.uptime_ms, .standing = known.standing};
         count_heartbeat(figures, elapsed);
-        row_touched const touched{known.id, at.unix_ms, figures.uptime_ms, figures.standing};
-        table.touch(touched);
-        changes.push_back(touched);
+        row_touched const touched{known.id, in.at.unix_ms, figures.uptime_ms, figures.standing};
+        in.table.touch(touched);
+        in.changes.push_back(touched);
     }
-    answer.version = table.version();
+    answer.version = in.table.version();
     return answer;
 }
 
@@ -366,30 +335,25 @@ PEERKIT_DECL void authority::count_heartbeat(node_row& row, duration elapsed) co
     row.standing = static_cast<std::uint16_t>(standing + (node_row::best_standing - standing + 7) / 8);
 }
 
-PEERKIT_DECL result<write_answer> authority::put(node_row&& row, node_table& table,
-                                                 std::vector<durable_change>& changes) {
-    auto const stored = table.put(std::move(row));
+PEERKIT_DECL result<write_answer> authority::put(node_row&& row, turn const& in) {
+    auto const stored = in.table.put(std::move(row));
     if (!stored) return fail(stored.error());
-    changes.push_back(row_put{**stored});
-    return write_answer{write_answer::kind::registered, false, (*stored)->id, (*stored)->lease, table.version(),
+    in.changes.push_back(row_put{**stored});
+    return write_answer{write_answer::kind::registered, false, (*stored)->id, (*stored)->lease, in.table.version(),
                         options_.heartbeat_interval};
 }
 
-PEERKIT_DECL void authority::remove(node_id const& id, node_table& table, moment const& at, bool expired,
-                                    std::vector<durable_change>& changes) {
+PEERKIT_DECL void authority::remove(node_id const& id, bool expired, turn const& in) {
     watch_.forget(id);
     if (auto const from = source_of_.find(id); from != source_of_.end()) {
         auto const held = sources_.find(from->second);
         if (--held->second == 0) sources_.erase(held);
         source_of_.erase(from);
     }
-    std::uint64_t const floor = table.floor();
-    if (tombstone const* const gone = table.remove(id, at, expired)) changes.push_back(row_removed{*gone});
-    if (table.floor() != floor) changes.push_back(table_at{table.epoch(), table.version(), table.floor()});
-}
-
-PEERKIT_DECL void authority::count_source(node_id const& id, std::uint64_t source) {
-    if (source != 0 && source_of_.emplace(id, source).second) ++sources_[source];
+    std::uint64_t const floor = in.table.floor();
+    if (tombstone const* const gone = in.table.remove(id, in.at, expired)) in.changes.push_back(row_removed{*gone});
+    if (in.table.floor() != floor)
+        in.changes.push_back(table_at{in.table.epoch(), in.table.version(), in.table.floor()});
 }
 
 } // namespace registry

@@ -34,18 +34,18 @@ struct stage {
         at.unix_ms += std::chrono::duration_cast<std::chrono::milliseconds>(d).count();
     }
     result<write_answer> add(registration asked, caller const& from = {}, std::uint64_t source = 0) {
-        return root.register_node(std::move(asked), table, from, source, tests::lease_number(++leases), at, changes,
-                                  count);
+        return root.register_node(std::move(asked), from, source, tests::lease_number(++leases),
+                                  {table, at, changes, count});
     }
     result<write_answer> add(registrant const& node) { return add(node.asks()); }
     result<write_answer> beat(registrant const& node, lease_id lease) {
-        return root.beat({node.id(), lease}, table, at, changes, count);
+        return root.beat({node.id(), lease}, {table, at, changes, count});
     }
     /// Time passes in ticks of a second.
     void run(duration d) {
         for (time_point const end = at.now + d; at.now < end;) {
             pass(1s);
-            root.tick(table, at, changes, count);
+            root.tick({table, at, changes, count});
         }
     }
     /// What a disk that carried out all changes would hold.
@@ -144,12 +144,13 @@ TEST_CASE(
         stage s{o};
         REQUIRE(s.add(registrant{1}.named("db")));
         REQUIRE(s.add(registrant{2}.named("web")));
-        REQUIRE(s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, s.table, s.at, s.changes, s.count));
+        REQUIRE(s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, {s.table, s.at, s.changes, s.count}));
         if (evicted) {
             s.run(2min);
             REQUIRE(s.add(registrant{3}));
             REQUIRE(s.add(registrant{4}));
-            REQUIRE(s.root.deregister({registrant{4}.id(), tests::lease_number(4)}, s.table, s.at, s.changes, s.count));
+            REQUIRE(
+                s.root.deregister({registrant{4}.id(), tests::lease_number(4)}, {s.table, s.at, s.changes, s.count}));
         } else {
             s.run(12min);
         }
@@ -177,7 +178,7 @@ TEST_CASE("who takes another name leaves the old one to whoever comes, and canno
 TEST_CASE("the key itself may come back at once with its name, but not with an older announcement") {
     stage s;
     (void)s.add(registrant{1}.at_incarnation(5));
-    REQUIRE(s.root.deregister({registrant{1}.id(), tests::lease_number(1)}, s.table, s.at, s.changes, s.count));
+    REQUIRE(s.root.deregister({registrant{1}.id(), tests::lease_number(1)}, {s.table, s.at, s.changes, s.count}));
     CHECK(s.table.size() == 0);
     CHECK(s.add(registrant{1}.at_incarnation(4)).error() == registry_error::stale_record);
     // A replica's queue may hold the announcement that has been taken out since.
@@ -189,7 +190,7 @@ TEST_CASE("the key itself may come back at once with its name, but not with an o
 TEST_CASE("a live node whose name an operator frees comes back through a replica that knows of it") {
     stage s;
     REQUIRE(s.add(registrant{1}.named("db")));
-    REQUIRE(s.root.release({"example.test", "db"}, s.table, s.at, s.changes, s.count));
+    REQUIRE(s.root.release({"example.test", "db"}, {s.table, s.at, s.changes, s.count}));
     registration back = registrant{1}.named("db").asks();
     back.removal = s.table.find_removed(registrant{1}.id())->version - 1; // it knows an earlier one
     CHECK(s.add(back, caller{.replica = "east"}).error() == registry_error::stale_record);
@@ -208,7 +209,8 @@ TEST_CASE("who expired or made room comes back through a replica with the same a
         if (evicted) {
             s.run(2min);
             REQUIRE(s.add(registrant{2}));
-            REQUIRE(s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, s.table, s.at, s.changes, s.count));
+            REQUIRE(
+                s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, {s.table, s.at, s.changes, s.count}));
         } else {
             s.run(12min);
         }
@@ -230,15 +232,16 @@ TEST_CASE("heartbeats and deregistration take the lease") {
     CHECK(s.beat(registrant{1}, tests::lease_number(9)).error() == registry_error::unknown_node);
     CHECK(s.beat(registrant{1}, {}).error() == registry_error::unknown_node);
     CHECK(s.beat(registrant{2}, tests::lease_number(1)).error() == registry_error::unknown_node);
-    CHECK(s.root.deregister({registrant{1}.id(), tests::lease_number(9)}, s.table, s.at, s.changes, s.count).error() ==
-          registry_error::unknown_node);
+    CHECK(
+        s.root.deregister({registrant{1}.id(), tests::lease_number(9)}, {s.table, s.at, s.changes, s.count}).error() ==
+        registry_error::unknown_node);
     CHECK(s.table.size() == 1);
     auto const beaten = s.beat(registrant{1}, tests::lease_number(1));
     REQUIRE(beaten);
     CHECK(beaten->what == write_answer::kind::beaten);
     CHECK(beaten->version == 1);
     auto const removed =
-        s.root.deregister({registrant{1}.id(), tests::lease_number(1)}, s.table, s.at, s.changes, s.count);
+        s.root.deregister({registrant{1}.id(), tests::lease_number(1)}, {s.table, s.at, s.changes, s.count});
     REQUIRE(removed);
     CHECK(removed->what == write_answer::kind::removed);
     CHECK(removed->version == 2);
@@ -321,7 +324,7 @@ TEST_CASE("one source registers no more nodes than it may, and more when some of
     CHECK(s.add(registrant{3}.asks(), {}, 99).error() == registry_error::too_many);
     CHECK(s.add(registrant{3}.asks(), {}, 98));
     CHECK(s.add(registrant{1}.at_incarnation(2).asks(), {}, 99));
-    REQUIRE(s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, s.table, s.at, s.changes, s.count));
+    REQUIRE(s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, {s.table, s.at, s.changes, s.count}));
     CHECK(s.add(registrant{4}.asks(), {}, 99));
 }
 
@@ -330,7 +333,7 @@ TEST_CASE("heartbeats that a replica hands on count, and bring back who was offl
     (void)s.add(registrant{1});
     s.run(96s);
     std::vector<node_id> const ids{registrant{1}.id(), registrant{2}.id()};
-    s.root.beats(ids, s.table, caller{.replica = "east"}, s.at, s.changes, s.count);
+    s.root.beats(ids, caller{.replica = "east"}, {s.table, s.at, s.changes, s.count});
     CHECK(s.table.find(registrant{1}.id())->status == node_status::online);
     CHECK(s.count.heartbeats == 1);
 }
@@ -347,7 +350,7 @@ TEST_CASE("a lease that a replica gave is taken over for a new announcement only
 TEST_CASE("whoever carries out the changes holds the state, and a restart forgets nothing and accuses nobody") {
     stage s;
     for (std::uint64_t n = 1; n <= 5; ++n) (void)s.add(registrant{n});
-    (void)s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, s.table, s.at, s.changes, s.count);
+    (void)s.root.deregister({registrant{2}.id(), tests::lease_number(2)}, {s.table, s.at, s.changes, s.count});
     s.run(60s);
     for (std::uint64_t const n : {1U, 3U, 4U})
         (void)s.beat(registrant{n}, tests::lease_number(static_cast<unsigned char>(n)));
@@ -373,7 +376,7 @@ TEST_CASE("whoever carries out the changes holds the state, and a restart forget
 TEST_CASE("removals are forgotten in time, and where they began to be is stored") {
     stage s;
     (void)s.add(registrant{1});
-    (void)s.root.deregister({registrant{1}.id(), tests::lease_number(1)}, s.table, s.at, s.changes, s.count);
+    (void)s.root.deregister({registrant{1}.id(), tests::lease_number(1)}, {s.table, s.at, s.changes, s.count});
     s.run(59min);
     CHECK(s.table.floor() == 0);
     s.run(2min);
@@ -391,10 +394,10 @@ TEST_CASE("a name that an operator frees is anybody's at once, whoever has it or
         REQUIRE((s.table.find(registrant{1}.id()) == nullptr) == had);
         CHECK(s.add(registrant{2}.named("db")).error() == registry_error::name_taken);
         name_release const asked{"example.test", "db"};
-        auto const whose = s.root.release(asked, s.table, s.at, s.changes, s.count);
+        auto const whose = s.root.release(asked, {s.table, s.at, s.changes, s.count});
         REQUIRE(whose);
         CHECK(*whose == registrant{1}.id());
-        CHECK(s.root.release(asked, s.table, s.at, s.changes, s.count).error() == registry_error::unknown_node);
+        CHECK(s.root.release(asked, {s.table, s.at, s.changes, s.count}).error() == registry_error::unknown_node);
         stage later;
         later.at = s.at;
         REQUIRE(later.table.restore(s.stored(), later.at));
