@@ -41,7 +41,8 @@ struct queued_write {
     }
     /// Returns the lease of the registration.
     [[nodiscard]] lease_id lease() const noexcept {
-        return std::visit([](auto const& w) { return w.lease; }, what);
+        if (auto const* const gone = std::get_if<deregistration>(&what)) return gone->lease;
+        return std::get<registration>(what).lease;
     }
 
     /// Returns the bytes to store. They do not contain what is needed only to check the write, such as the proof.
@@ -76,7 +77,7 @@ struct queued_write {
         queued_write made{number, {}};
         std::uint8_t const tag = from.u8();
         lease_id lease;
-        copy_bytes(or_zero(from.bytes(lease.bytes.size()), lease.bytes.size()), lease.bytes);
+        copy_bytes(from.bytes(lease.bytes.size()), lease.bytes);
         if (tag == deregister_tag) {
             made.what = deregistration{node_id::from_bytes(from.bytes(node_id::size)), lease};
         } else if (tag == register_tag) {
@@ -104,11 +105,6 @@ struct queued_write {
 
 private:
     static constexpr std::uint8_t register_tag = 1, deregister_tag = 2;
-
-    [[nodiscard]] static byte_view or_zero(byte_view read, std::size_t size) noexcept {
-        static constexpr std::array<std::byte, 16> zero{};
-        return read.size() == size ? read : byte_view{zero}.first(size);
-    }
 };
 
 } // namespace registry

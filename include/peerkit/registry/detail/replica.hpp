@@ -108,10 +108,6 @@ public:
         }
         return nullptr;
     }
-    template <typename F>
-    void for_each(F&& f) const {
-        for (auto const& write : writes_) f(write);
-    }
     /// The root has given a node another lease than the replica had. Updates the queued writes of that node, and calls
     /// `f(write)` for each that has changed.
     template <typename F>
@@ -156,7 +152,7 @@ public:
     /// The root has accepted the write.
     PEERKIT_DECL void confirm(queued_write const& write, lease_id const& lease, std::uint64_t version,
                               node_table const& table);
-    /// The root has refused the write.
+    /// Stops showing the write, for example because the root has refused it.
     PEERKIT_DECL void drop(queued_write const& write);
     /// The table has reached this version, so it contains all writes that the root confirmed up to there. After a
     /// change of the epoch all confirmed writes count as contained, because versions of different epochs cannot be
@@ -316,7 +312,7 @@ public:
             pending_.drop(write);
         }
         for (auto at_ticket = waiting_.begin(); at_ticket != waiting_.end(); ++at_ticket) {
-            if (at_ticket->answer.number != number) continue;
+            if (at_ticket->number != number) continue;
             out.answers.push_back({write_ticket{number}, answer});
             waiting_.erase(at_ticket);
             break;
@@ -348,21 +344,14 @@ public:
     }
 
 private:
-    /// What the answer "queued" needs, when the write itself may no longer exist.
-    struct brief_write {
-        std::uint64_t number = 0;
-        write_answer::kind what{};
-        node_id id{};
-        lease_id lease{};
-    };
+    /// A writer that waits for the root.
     struct waiting {
-        brief_write answer;
+        std::uint64_t number = 0; ///< of the write
+        write_answer queued{};    ///< the answer if the root takes too long; the write itself may no longer exist then
         time_point until{};
     };
 
-    [[nodiscard]] PEERKIT_DECL static brief_write brief(queued_write const& write);
-    [[nodiscard]] PEERKIT_DECL write_answer queued_answer_of(brief_write const& w) const noexcept;
-    [[nodiscard]] write_answer queued_answer(queued_write const& w) const { return queued_answer_of(brief(w)); }
+    [[nodiscard]] PEERKIT_DECL write_answer queued_answer(queued_write const& write) const;
 
     PEERKIT_DECL void lay_over(queued_write const& write, node_table const& table, moment const& at);
     PEERKIT_DECL result<submitted> submit(std::variant<registration, deregistration>&& what, std::uint64_t source,
@@ -371,7 +360,7 @@ private:
     [[nodiscard]] PEERKIT_DECL std::uint64_t wait_for_room(time_point now) const noexcept;
 
     /// Returns whether a long poll is pending. It may have begun before the root stopped answering.
-    [[nodiscard]] PEERKIT_DECL bool waits_long() const noexcept;
+    [[nodiscard]] bool waits_long() const noexcept { return fetching_ && fetch_wait_ != duration::zero(); }
 
     template <Rng R>
     result<void> failed(error const& why, time_point now, R& rng, registry_counters& count) {

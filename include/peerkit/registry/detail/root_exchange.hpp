@@ -58,10 +58,6 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> read_beats(result<discovery::http_reply> const& reply);
 
 private:
-    PEERKIT_DECL static void fill(fetch_changes const& wanted, discovery::http_request& request);
-    PEERKIT_DECL static void fill(forward_write const& wanted, discovery::http_request& request);
-    PEERKIT_DECL static void fill(forward_beats const& wanted, discovery::http_request& request);
-
     /// Fills `said_`, or says why not.
     [[nodiscard]] PEERKIT_DECL result<void> read(result<discovery::http_reply> const& reply);
 

@@ -43,11 +43,7 @@ PEERKIT_DECL void pending_writes::confirm(queued_write const& write, lease_id co
                                           node_table const& table) {
     auto const at = entries_.find(write.id());
     if (at == entries_.end() || at->second.write != write.number) return;
-    if (version <= table.version()) {
-        entries_.erase(at);
-        ++edits_;
-        return;
-    }
+    if (version <= table.version()) return drop(write); // the table has it already
     at->second.confirmed = version;
     if (at->second.row) at->second.row->lease = lease;
 }
@@ -60,10 +56,9 @@ PEERKIT_DECL void pending_writes::drop(queued_write const& write) {
 }
 
 PEERKIT_DECL void pending_writes::arrived(std::uint64_t version, bool other_epoch) {
-    for (auto at = entries_.begin(); at != entries_.end();) {
-        bool const in = at->second.confirmed != 0 && (other_epoch || at->second.confirmed <= version);
-        at = in ? entries_.erase(at) : std::next(at);
-    }
+    std::erase_if(entries_, [&](auto const& one) {
+        return one.second.confirmed != 0 && (other_epoch || one.second.confirmed <= version);
+    });
 }
 
 PEERKIT_DECL node_listing pending_writes::list(node_query const& query, node_table const& table) const {
@@ -118,8 +113,7 @@ PEERKIT_DECL result<write_answer> replica::beat(heartbeat const& asked, node_tab
 
 PEERKIT_DECL void replica::poll(node_table const& table, moment const& at, registry_outbox& out) {
     while (!waiting_.empty() && (waiting_.front().until <= at.now || !contact_.there())) {
-        waiting const& w = waiting_.front();
-        out.answers.push_back({write_ticket{w.answer.number}, queued_answer_of(w.answer)});
+        out.answers.push_back({write_ticket{waiting_.front().number}, waiting_.front().queued});
         waiting_.pop_front();
     }
     if (!fetching_ && contact_.may_try(at.now) && (at.now >= fetch_at_ || !contact_.there())) {
@@ -162,14 +156,10 @@ PEERKIT_DECL time_point replica::next_deadline() const noexcept {
     return next;
 }
 
-PEERKIT_DECL replica::brief_write replica::brief(queued_write const& write) {
+PEERKIT_DECL write_answer replica::queued_answer(queued_write const& write) const {
     bool const registers = std::holds_alternative<registration>(write.what);
-    return {write.number, registers ? write_answer::kind::registered : write_answer::kind::removed, write.id(),
-            registers ? write.lease() : lease_id{}};
-}
-
-PEERKIT_DECL write_answer replica::queued_answer_of(brief_write const& w) const noexcept {
-    return {w.what, true, w.id, w.lease, 0, options_.heartbeat_interval};
+    auto const what = registers ? write_answer::kind::registered : write_answer::kind::removed;
+    return {what, true, write.id(), registers ? write.lease() : lease_id{}, 0, options_.heartbeat_interval};
 }
 
 PEERKIT_DECL void replica::lay_over(queued_write const& write, node_table const& table, moment const& at) {
@@ -200,7 +190,7 @@ PEERKIT_DECL result<submitted> replica::submit(std::variant<registration, deregi
     out.changes.push_back(write_queued{write->number, write->encode()});
     lay_over(*write, table, at);
     if (!contact_.there()) return queued_answer(*write);
-    waiting_.push_back({brief(*write), saturating_add(at.now, options_.answer_wait)});
+    waiting_.push_back({write->number, queued_answer(*write), saturating_add(at.now, options_.answer_wait)});
     return write_ticket{write->number};
 }
 
@@ -208,8 +198,6 @@ PEERKIT_DECL std::uint64_t replica::wait_for_room(time_point now) const noexcept
     duration const wait = contact_.there() ? duration{std::chrono::seconds{1}} : contact_.retry_at() - now;
     return static_cast<std::uint64_t>(std::clamp<std::int64_t>(wait / std::chrono::seconds{1} + 1, 1, 60));
 }
-
-PEERKIT_DECL bool replica::waits_long() const noexcept { return fetching_ && fetch_wait_ != duration::zero(); }
 
 PEERKIT_DECL void replica::begin_again(time_point now) {
     everything_ = true;
@@ -232,14 +220,12 @@ PEERKIT_DECL void replica::take_over(node_table& table, registry_outbox& out, re
 PEERKIT_DECL void replica::schedule(bool more, bool nothing, time_point now) {
     more_ = more;
     bool const waited = fetch_wait_ == duration::zero() || now - fetched_at_ >= fetch_wait_ / 2;
-    if (more || (!nothing && options_.long_poll != duration::zero())) {
+    bool const polls_long = options_.long_poll != duration::zero();
+    if (more || (polls_long && (!nothing || waited))) {
         early_ = duration::zero();
         fetch_at_ = now;
-    } else if (options_.long_poll == duration::zero()) {
+    } else if (!polls_long) {
         fetch_at_ = saturating_add(now, options_.refresh_interval);
-    } else if (waited) {
-        early_ = duration::zero();
-        fetch_at_ = now;
     } else {
         early_ = early_ == duration::zero() ? options_.retry_first : std::min(early_ * 2, options_.refresh_interval);
         fetch_at_ = saturating_add(now, early_);

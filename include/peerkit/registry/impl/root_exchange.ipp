@@ -22,7 +22,30 @@ PEERKIT_DECL discovery::http_request root_exchange::encode(root_request const& w
     discovery::http_request request;
     request.headers = headers_;
     request.max_bytes = max_answer_body;
-    std::visit([&request](auto const& one) { fill(one, request); }, wanted);
+    if (auto const* const fetch = std::get_if<fetch_changes>(&wanted)) {
+        request.target = fetch->everything ? "/api/snapshot" : "/api/changes";
+        request.timeout = fetch->timeout;
+        if (fetch->everything && fetch->cursor == change_cursor{}) return request; // the beginning
+        request.target += "?epoch=" + to_hex(detail::bytes_of(fetch->cursor.epoch));
+        request.target += "&since=" + std::to_string(fetch->cursor.since);
+        request.target += "&base=" + std::to_string(fetch->cursor.base);
+        auto const seconds = std::chrono::duration_cast<std::chrono::seconds>(fetch->wait).count();
+        if (seconds > 0) request.target += "&wait=" + std::to_string(seconds);
+        return request;
+    }
+    request.method = discovery::http_method::post;
+    request.headers.push_back({"content-type", "application/json"});
+    if (auto const* const beats = std::get_if<forward_beats>(&wanted)) {
+        request.timeout = beats->timeout;
+        request.target = "/api/heartbeats";
+        request.body = to_json(heartbeats_request{{}, beats->nodes});
+        return request;
+    }
+    auto const& [write, timeout] = std::get<forward_write>(wanted);
+    auto const* const gone = std::get_if<deregistration>(&write.what);
+    request.timeout = timeout;
+    request.target = gone != nullptr ? "/api/deregister" : "/api/register";
+    request.body = gone != nullptr ? to_json(*gone) : to_json(std::get<registration>(write.what));
     return request;
 }
 
@@ -54,38 +77,6 @@ PEERKIT_DECL result<void> root_exchange::read_beats(result<discovery::http_reply
     if (auto const ok = read(reply); !ok) return fail(ok.error());
     if (said_.status != "ok") return fail(registry_error::root_unavailable, 0, "status");
     return {};
-}
-
-PEERKIT_DECL void root_exchange::fill(fetch_changes const& wanted, discovery::http_request& request) {
-    auto const add = [&request](std::string_view name, std::string_view value) {
-        request.target += request.target.find('?') == std::string::npos ? '?' : '&';
-        ((request.target += name) += '=') += value;
-    };
-    request.target = wanted.everything ? "/api/snapshot" : "/api/changes";
-    request.timeout = wanted.timeout;
-    if (wanted.everything && wanted.cursor == change_cursor{}) return; // the beginning
-    add("epoch", to_hex(detail::bytes_of(wanted.cursor.epoch)));
-    add("since", std::to_string(wanted.cursor.since));
-    add("base", std::to_string(wanted.cursor.base));
-    auto const seconds = std::chrono::duration_cast<std::chrono::seconds>(wanted.wait).count();
-    if (seconds > 0) add("wait", std::to_string(seconds));
-}
-
-PEERKIT_DECL void root_exchange::fill(forward_write const& wanted, discovery::http_request& request) {
-    request.method = discovery::http_method::post;
-    request.timeout = wanted.timeout;
-    bool const registers = std::holds_alternative<registration>(wanted.write.what);
-    request.target = registers ? "/api/register" : "/api/deregister";
-    request.body = std::visit([](auto const& one) { return to_json(one); }, wanted.write.what);
-    request.headers.push_back({"content-type", "application/json"});
-}
-
-PEERKIT_DECL void root_exchange::fill(forward_beats const& wanted, discovery::http_request& request) {
-    request.method = discovery::http_method::post;
-    request.timeout = wanted.timeout;
-    request.target = "/api/heartbeats";
-    request.body = to_json(heartbeats_request{{}, wanted.nodes});
-    request.headers.push_back({"content-type", "application/json"});
 }
 
 PEERKIT_DECL result<void> root_exchange::read(result<discovery::http_reply> const& reply) {
