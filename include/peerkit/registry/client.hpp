@@ -254,7 +254,7 @@ private:
             },
             meant);
         bool const again = std::holds_alternative<more>(meant) || std::holds_alternative<challenged>(meant);
-        if (!fits || (again && ++requests_ > most_requests)) return refused{discovery_error::bad_reply, {}, {}, true};
+        if (!fits || (again && ++requests_ > most_requests)) return refused{.elsewhere = true};
         return meant;
     }
     /// Records that `which` has failed, so that it is asked last for a while.

@@ -84,10 +84,6 @@ private:
     static_assert(base64_size(limits::described) <= part_size * most_parts);
     static constexpr std::string_view part_key = "peerkit-record-";
 
-    [[nodiscard]] PEERKIT_DECL static discovery::http_request ask(discovery::http_method method, std::string target,
-                                                                  registrant const& who);
-    /// The domain is a host name, and needs no escapes.
-    [[nodiscard]] PEERKIT_DECL std::string instances(registrant const& who) const;
     [[nodiscard]] PEERKIT_DECL std::string registration(wire::record_view record, std::string const& id,
                                                         registrant const& who) const;
 
@@ -100,7 +96,6 @@ private:
 
     static constexpr std::size_t most_told = 3, longest_told = 60; ///< instances in a message, characters of each
     static constexpr duration least_behind = std::chrono::seconds{1};
-    [[nodiscard]] PEERKIT_DECL static duration milliseconds_in(std::string_view text) noexcept;
 
     struct instance;
 

@@ -77,11 +77,7 @@ public:
 private:
     static constexpr std::size_t longest_token = 4096;
 
-    [[nodiscard]] PEERKIT_DECL static discovery::http_request ask(std::string target, json_writer body,
-                                                                  std::string_view token);
-    [[nodiscard]] PEERKIT_DECL discovery::http_request ask_to_keep(json_writer body, std::string_view token) const;
     [[nodiscard]] PEERKIT_DECL std::string prefix_of(registrant const& who) const;
-    [[nodiscard]] PEERKIT_DECL std::string key_of(registrant const& who) const;
     /// Every key that begins with the prefix: up to the same with its last byte one higher.
     PEERKIT_DECL void write_range(json_writer& body, registrant const& who) const;
 
@@ -90,17 +86,10 @@ private:
     /// Errors of the gateway are {"error":text,"code":number} up to etcd 3.5 and {"message":text,"code":number} since;
     /// in streams all of that is inside `error`. Errors from before the gateway are plain text. The codes are gRPC's.
     [[nodiscard]] PEERKIT_DECL client_answer refusal(client_task task, discovery::http_reply const& reply);
-    /// Adds advice to errors that a user can fix, where etcd gives none.
-    PEERKIT_DECL static void advise(std::string& said, bool no_gateway);
     [[nodiscard]] PEERKIT_DECL client_answer take_token(std::string_view body);
     [[nodiscard]] PEERKIT_DECL client_answer take_lease(std::string_view body);
-    /// A put does not renew the lease of its key, so an existing lease is renewed with it. Otherwise frequent updates
-    /// would delay the renewal until the lease expires.
-    [[nodiscard]] PEERKIT_DECL client_answer answer_of_put();
     /// If the lease has expired, the answer has no time to live. A stream can have an error after status 200.
     [[nodiscard]] PEERKIT_DECL client_answer take_renewal(discovery::http_reply const& reply);
-    [[nodiscard]] PEERKIT_DECL bool read_lease(std::string_view body, std::uint64_t& id, std::uint64_t& seconds);
-    [[nodiscard]] PEERKIT_DECL static duration seconds_of(std::uint64_t count) noexcept;
 
     [[nodiscard]] PEERKIT_DECL client_answer take_range(std::string_view body, registrant const& who);
 

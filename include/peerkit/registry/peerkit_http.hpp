@@ -74,12 +74,6 @@ private:
     struct decoder;
 
     [[nodiscard]] PEERKIT_DECL registration registration_of(registrant const& who) const;
-    PEERKIT_DECL static void show(discovery::http_request& made, registrant const& who);
-    [[nodiscard]] PEERKIT_DECL static discovery::http_request post(char const* target, std::string body,
-                                                                   registrant const& who);
-    [[nodiscard]] PEERKIT_DECL static discovery::http_request get(std::string target, registrant const& who);
-    /// The domain is a host name, and needs no escapes.
-    [[nodiscard]] PEERKIT_DECL static std::string page_target(registrant const& who, std::size_t rows);
     PEERKIT_DECL void begin_list() noexcept;
     [[nodiscard]] PEERKIT_DECL client_answer list_anew() noexcept;
     /// Where the list is, as parameters of a query.
@@ -90,13 +84,6 @@ private:
 
     [[nodiscard]] PEERKIT_DECL client_answer take_page(registry::answer const& said, discovery::http_reply const& reply,
                                                        registrant const& who);
-    [[nodiscard]] PEERKIT_DECL static std::vector<discovery::candidate> candidates(registry::answer const& said);
-    [[nodiscard]] PEERKIT_DECL static std::optional<discovery::candidate> candidate_of(node_view const& row);
-    /// Checks a text of the registry that becomes part of a later request.
-    [[nodiscard]] PEERKIT_DECL static std::string_view one_line(std::string_view text, std::size_t most) noexcept;
-    [[nodiscard]] PEERKIT_DECL static std::string_view digits(std::string_view text) noexcept;
-    [[nodiscard]] PEERKIT_DECL static duration waiting(discovery::http_reply const& reply,
-                                                       std::uint32_t said_s) noexcept;
     [[nodiscard]] PEERKIT_DECL static client_answer refusal(error_answer const& said,
                                                             discovery::http_reply const& reply);
 

@@ -110,6 +110,11 @@ namespace detail {
     auto const [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), number);
     return wrong == std::errc{} && end == text.data() + text.size() ? number : 0;
 }
+/// Returns whether a text of a registry can be part of a later request: it has only visible ASCII characters.
+[[nodiscard]] inline bool is_one_word(std::string_view text) noexcept {
+    return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < '\x7f'; });
+}
+
 /// Seconds since 1970 of a date as HTTP writes it (RFC 9110, 5.6.7): "Sun, 06 Nov 1994 08:49:37 GMT". None for another
 /// text, the obsolete forms among them.
 [[nodiscard]] inline std::optional<std::int64_t> http_date(std::string_view text) noexcept {

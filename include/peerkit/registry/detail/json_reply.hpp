@@ -38,14 +38,12 @@ public:
     /// @returns false if `text` is not a JSON object, or if `use` returned false
     template <typename Use>
     [[nodiscard]] bool read_object(std::string_view text, Use use) {
-        return read_document<simdjson::ondemand::object>(
-            text, [&](simdjson::ondemand::object& all) { return each_field(all, use); });
+        return read_document<simdjson::ondemand::object>(text, use);
     }
     /// The same for the elements of a document that is an array: `use(value)`.
     template <typename Use>
     [[nodiscard]] bool read_array(std::string_view text, Use use) {
-        return read_document<simdjson::ondemand::array>(
-            text, [&](simdjson::ondemand::array& all) { return each_element(all, use); });
+        return read_document<simdjson::ondemand::array>(text, use);
     }
 
     /// Calls `use(key, value)` for each field of a value that is an object. Returns true for null and other types.
@@ -53,15 +51,14 @@ public:
     [[nodiscard]] static bool object_in(value& v, Use use) {
         simdjson::ondemand::object all;
         discovery::json_reading const state = discovery::read_json(v, all);
-        return state == discovery::json_reading::got ? each_field(all, use) : state != discovery::json_reading::broken;
+        return state == discovery::json_reading::got ? each(all, use) : state != discovery::json_reading::broken;
     }
     /// The same for the elements of a value that is an array: `use(value)`.
     template <typename Use>
     [[nodiscard]] static bool array_in(value& v, Use use) {
         simdjson::ondemand::array all;
         discovery::json_reading const state = discovery::read_json(v, all);
-        return state == discovery::json_reading::got ? each_element(all, use)
-                                                     : state != discovery::json_reading::broken;
+        return state == discovery::json_reading::got ? each(all, use) : state != discovery::json_reading::broken;
     }
 
     // These functions return false if the document is broken. They ignore a value of another type.
@@ -89,26 +86,20 @@ public:
         if (wrong == std::errc{} && end == digits.data() + digits.size()) into = number;
         return true;
     }
-    [[nodiscard]] static bool read(value& v, bool& into) {
-        bool is = false;
-        discovery::json_reading const state = discovery::read_json(v, is);
-        if (state == discovery::json_reading::got) into = is;
-        return state != discovery::json_reading::broken;
-    }
 
 private:
     template <typename Outer, typename Use>
-    [[nodiscard]] bool read_document(std::string_view text, Use use) {
+    [[nodiscard]] bool read_document(std::string_view text, Use& use) {
         text_.reserve(text.size() + simdjson::SIMDJSON_PADDING);
         text_.assign(text);
         simdjson::ondemand::document document;
         if (parser_.iterate(text_.data(), text_.size(), text_.capacity()).get(document) != simdjson::SUCCESS)
             return false;
         Outer all;
-        return document.get(all) == simdjson::SUCCESS && use(all);
+        return document.get(all) == simdjson::SUCCESS && each(all, use);
     }
     template <typename Use>
-    [[nodiscard]] static bool each_field(simdjson::ondemand::object& all, Use& use) {
+    [[nodiscard]] static bool each(simdjson::ondemand::object& all, Use& use) {
         for (auto item : all) {
             if (item.error()) return false;
             simdjson::ondemand::field&& field = std::move(item).value_unsafe();
@@ -123,7 +114,7 @@ private:
         return true;
     }
     template <typename Use>
-    [[nodiscard]] static bool each_element(simdjson::ondemand::array& all, Use& use) {
+    [[nodiscard]] static bool each(simdjson::ondemand::array& all, Use& use) {
         for (auto item : all) {
             if (item.error()) return false;
             value&& element = std::move(item).value_unsafe();

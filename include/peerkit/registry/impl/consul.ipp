@@ -16,29 +16,32 @@ PEERKIT_DECL consul& consul::operator=(consul&&) noexcept = default;
 PEERKIT_DECL consul::~consul() = default;
 
 PEERKIT_DECL std::optional<discovery::http_request> consul::request(client_task task, registrant const& who) {
-    using discovery::http_method;
-    switch (task) {
-    case client_task::list: return ask(http_method::get, instances(who), who);
-    case client_task::watch: {
+    discovery::http_request made;
+    if (!who.token.empty()) made.headers.push_back({"X-Consul-Token", std::string{who.token}});
+    if (task == client_task::list || task == client_task::watch) {
+        // Stale: any server answers, though there is no leader now.
+        made.target = "/v1/health/service/" + options_.service + "?passing=1&stale";
+        if (!who.domain.empty()) made.target.append("&tag=").append(who.domain); // a host name needs no escapes
+        if (task == client_task::list) return made;
         if (index_ == 0) return std::nullopt;
-        auto made = ask(http_method::get, instances(who) + "&index=" + std::to_string(index_) + "&wait=55s", who);
+        made.target += "&index=" + std::to_string(index_) + "&wait=55s";
         made.timeout = std::chrono::seconds{65}; // the agent adds up to a sixteenth
         return made;
-    }
-    case client_task::enroll:
-    case client_task::renew:
-    case client_task::leave: break;
     }
     auto const record = wire::record_view::parse(who.record);
     if (!record) return std::nullopt;
     std::string const id = "peerkit-" + record->id().to_string();
     if (who.begins) registered_ = false;
-    if (task == client_task::renew || (task == client_task::enroll && registered_))
-        return ask(http_method::put, "/v1/agent/check/pass/service:" + id, who);
-    if (task == client_task::leave) return ask(http_method::put, "/v1/agent/service/deregister/" + id, who);
-    auto made = ask(http_method::put, "/v1/agent/service/register", who);
-    made.headers.push_back({"Content-Type", "application/json"});
-    made.body = registration(*record, id, who);
+    made.method = discovery::http_method::put;
+    if (task == client_task::leave) {
+        made.target = "/v1/agent/service/deregister/" + id;
+    } else if (task == client_task::renew || registered_) {
+        made.target = "/v1/agent/check/pass/service:" + id;
+    } else {
+        made.target = "/v1/agent/service/register";
+        made.headers.push_back({"Content-Type", "application/json"});
+        made.body = registration(*record, id, who);
+    }
     return made;
 }
 
@@ -54,20 +57,6 @@ PEERKIT_DECL client_answer consul::answer(client_task task, discovery::http_repl
     case client_task::watch: break;
     }
     return refused{};
-}
-
-PEERKIT_DECL discovery::http_request consul::ask(discovery::http_method method, std::string target,
-                                                 registrant const& who) {
-    discovery::http_request made{.method = method, .target = std::move(target)};
-    if (!who.token.empty()) made.headers.push_back({"X-Consul-Token", std::string{who.token}});
-    return made;
-}
-
-PEERKIT_DECL std::string consul::instances(registrant const& who) const {
-    // Stale: any server answers, though there is no leader now.
-    std::string made = "/v1/health/service/" + options_.service + "?passing=1&stale";
-    if (!who.domain.empty()) made.append("&tag=").append(who.domain);
-    return made;
 }
 
 PEERKIT_DECL std::string consul::registration(wire::record_view record, std::string const& id,
@@ -112,9 +101,48 @@ struct consul::instance {
     std::uint64_t port = 0;
     std::array<std::string_view, most_parts> parts{};
 
-    [[nodiscard]] PEERKIT_DECL bool read_service(json_reply::value& v);
+    [[nodiscard]] bool read_service(json_reply::value& v) {
+        return json_reply::object_in(v, [&](std::string_view key, json_reply::value& field) {
+            if (key == "Address") return json_reply::read(field, address);
+            if (key == "ID") return json_reply::read(field, id);
+            if (key == "Port") return json_reply::read(field, port);
+            if (key != "Meta") return true;
+            return json_reply::object_in(field, [&](std::string_view name, json_reply::value& text) {
+                if (!name.starts_with(part_key) || name.size() != part_key.size() + 1) return true;
+                auto const part = static_cast<std::size_t>(name.back() - '0');
+                return part >= most_parts || json_reply::read(text, parts[part]);
+            });
+        });
+    }
+
     /// False if there is no way to reach it. An announcement that is damaged, or of a node that left, is no loss.
-    [[nodiscard]] PEERKIT_DECL bool add_to(listed& all) const;
+    [[nodiscard]] bool add_to(listed& all) const {
+        if (!parts[0].empty()) {
+            std::string text;
+            for (std::string_view const part : parts) text += part.substr(0, part_size);
+            std::array<std::byte, limits::described> record{};
+            auto const size = from_base64(text, record);
+            auto known = size ? candidate_of(byte_view{record}.first(*size)) : std::nullopt;
+            if (known) all.found.push_back(std::move(*known));
+            return true;
+        }
+        if (port == 0 || port > 65535) return false;
+        std::string_view const text = address.empty() ? node_address : address;
+        discovery::candidate found;
+        found.name = found.name.cut(id);
+        found.source = discovery::provenance::registry;
+        auto const gossip = static_cast<std::uint16_t>(port);
+        if (auto const there = ip_address::parse(text)) {
+            if (!discovery::is_unicast(*there)) return false;
+            found.addresses = {{*there, gossip}};
+            all.found.push_back(std::move(found));
+            return true;
+        }
+        auto const host = endpoint::parse(text, gossip);
+        if (!host || !host->is_host_name() || host->port() != gossip) return false;
+        all.names.push_back({std::move(found), std::string{host->host_name()}, gossip});
+        return true;
+    }
 };
 
 PEERKIT_DECL client_answer consul::take_list(discovery::http_reply const& reply, registrant const& who) {
@@ -139,7 +167,7 @@ PEERKIT_DECL client_answer consul::take_list(discovery::http_reply const& reply,
         }
         return true;
     });
-    if (!sound) return refused{discovery_error::bad_reply, {}, {}, true};
+    if (!sound) return refused{.elsewhere = true};
     if (unusable > most_told) all.missing += " and " + std::to_string(unusable - most_told) + " more";
     if (reply.header("x-consul-results-filtered-by-acls") == "true") {
         std::string said =
@@ -153,62 +181,13 @@ PEERKIT_DECL client_answer consul::take_list(discovery::http_reply const& reply,
                       " a token needs node:read and service:read";
         all.why_missing = discovery_error::not_permitted;
     }
-    std::string_view const text = reply.header("x-consul-index");
-    std::uint64_t index = 0;
-    auto const [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), index);
     // None, or 0, counts as 1: with 0 a query does not wait.
-    index_ = wrong == std::errc{} && end == text.data() + text.size() && index != 0 ? index : 1;
-    if (reply.header("x-consul-knownleader") == "false")
-        all.behind = std::max<duration>(milliseconds_in(reply.header("x-consul-lastcontact")), least_behind);
+    index_ = std::max<std::uint64_t>(detail::number_in(reply.header("x-consul-index")), 1);
+    if (reply.header("x-consul-knownleader") == "false") {
+        std::uint64_t const ms = detail::number_in(reply.header("x-consul-lastcontact"));
+        all.behind = std::max<duration>(std::chrono::milliseconds{ms <= UINT32_MAX ? ms : 0}, least_behind);
+    }
     return all;
-}
-
-PEERKIT_DECL duration consul::milliseconds_in(std::string_view text) noexcept {
-    std::uint32_t count = 0;
-    auto const [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), count);
-    return std::chrono::milliseconds{wrong == std::errc{} && end == text.data() + text.size() ? count : 0};
-}
-
-PEERKIT_DECL bool consul::instance::add_to(listed& all) const {
-    if (!parts[0].empty()) {
-        std::string text;
-        for (std::string_view const part : parts) text += part.substr(0, part_size);
-        std::array<std::byte, limits::described> record{};
-        auto const size = from_base64(text, record);
-        auto known = size ? candidate_of(byte_view{record}.first(*size)) : std::nullopt;
-        if (known) all.found.push_back(std::move(*known));
-        return true;
-    }
-    if (port == 0 || port > 65535) return false;
-    std::string_view const text = address.empty() ? node_address : address;
-    discovery::candidate found;
-    found.name = found.name.cut(id);
-    found.source = discovery::provenance::registry;
-    auto const gossip = static_cast<std::uint16_t>(port);
-    if (auto const there = ip_address::parse(text)) {
-        if (!discovery::is_unicast(*there)) return false;
-        found.addresses = {{*there, gossip}};
-        all.found.push_back(std::move(found));
-        return true;
-    }
-    auto const host = endpoint::parse(text, gossip);
-    if (!host || !host->is_host_name() || host->port() != gossip) return false;
-    all.names.push_back({std::move(found), std::string{host->host_name()}, gossip});
-    return true;
-}
-
-PEERKIT_DECL bool consul::instance::read_service(json_reply::value& v) {
-    return json_reply::object_in(v, [&](std::string_view key, json_reply::value& field) {
-        if (key == "Address") return json_reply::read(field, address);
-        if (key == "ID") return json_reply::read(field, id);
-        if (key == "Port") return json_reply::read(field, port);
-        if (key != "Meta") return true;
-        return json_reply::object_in(field, [&](std::string_view name, json_reply::value& text) {
-            if (!name.starts_with(part_key) || name.size() != part_key.size() + 1) return true;
-            auto const part = static_cast<std::size_t>(name.back() - '0');
-            return part >= most_parts || json_reply::read(text, parts[part]);
-        });
-    });
 }
 
 } // namespace registry

@@ -19,6 +19,16 @@ PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task ta
     std::size_t const colon = who.token.find(':'); // tokens of etcd have none
     bool const in_token = options_.user.empty() && colon != who.token.npos;
     logs_in_ = in_token || !options_.user.empty();
+    std::string_view const token = logs_in_ ? std::string_view{token_} : who.token;
+    json_writer body;
+    body.open('{');
+    auto const ask = [&](char const* target) {
+        discovery::http_request made{.method = discovery::http_method::post, .target = target};
+        made.headers = {{"Content-Type", "application/json"}};
+        if (!token.empty()) made.headers.push_back({"Authorization", std::string{token}});
+        made.body = std::move(body.close('}')).text();
+        return made;
+    };
     if (logs_in_ && token_.empty()) {
         std::string_view user = options_.user, password = options_.password;
         if (password.empty()) password = who.token;
@@ -26,35 +36,30 @@ PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task ta
             user = who.token.substr(0, colon);
             password = who.token.substr(colon + 1);
         }
-        json_writer body;
-        body.open('{').field("name", user).field("password", password).close('}');
-        return ask("/v3/auth/authenticate", std::move(body), {});
+        body.field("name", user).field("password", password);
+        return ask("/v3/auth/authenticate");
     }
-    std::string_view const token = logs_in_ ? std::string_view{token_} : who.token;
-    json_writer body;
-    body.open('{');
     switch (task) {
     case client_task::enroll:
         if (lease_.empty()) {
             auto const seconds = std::chrono::duration_cast<std::chrono::seconds>(who.time_to_live).count();
-            body.field("TTL", std::to_string(seconds)).close('}');
-            return ask("/v3/lease/grant", std::move(body), token);
+            body.field("TTL", std::to_string(seconds));
+            return ask("/v3/lease/grant");
         }
-        if (put_) return ask_to_keep(std::move(body), token);
-        body.key("key").base64(as_bytes(key_of(who))).key("value").base64(who.record);
-        body.field("lease", lease_).close('}');
-        return ask("/v3/kv/put", std::move(body), token);
-    case client_task::renew: return ask_to_keep(std::move(body), token);
-    case client_task::list:
-        write_range(body, who);
-        body.close('}');
-        return ask("/v3/kv/range", std::move(body), token);
+        if (!put_) {
+            auto const record = wire::record_view::parse(who.record);
+            std::string const key = prefix_of(who) + (record ? record->id().to_string() : std::string{});
+            body.key("key").base64(as_bytes(key)).key("value").base64(who.record).field("lease", lease_);
+            return ask("/v3/kv/put");
+        }
+        [[fallthrough]];
+    case client_task::renew: body.field("ID", lease_); return ask("/v3/lease/keepalive");
+    case client_task::list: write_range(body, who); return ask("/v3/kv/range");
     case client_task::watch: {
         if (revision_ == 0) return std::nullopt;
-        body.key("create_request").open('{');
-        write_range(body, who);
-        body.field("start_revision", std::to_string(revision_ + 1)).close('}').close('}');
-        auto made = ask("/v3/watch", std::move(body), token);
+        write_range(body.key("create_request").open('{'), who);
+        body.field("start_revision", std::to_string(revision_ + 1)).close('}');
+        auto made = ask("/v3/watch");
         made.timeout = std::chrono::minutes{5};
         made.max_bytes = std::size_t{1} << 20U;
         made.enough_lines = 2; // that it has begun, then what happened
@@ -62,8 +67,8 @@ PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task ta
     }
     case client_task::leave:
         if (lease_.empty()) return std::nullopt;
-        body.field("ID", lease_).close('}');
-        return ask("/v3/lease/revoke", std::move(body), token); // its key goes with it
+        body.field("ID", lease_);
+        return ask("/v3/lease/revoke"); // its key goes with it
     }
     return std::nullopt;
 }
@@ -74,7 +79,12 @@ PEERKIT_DECL client_answer etcd::answer(client_task task, discovery::http_reply 
     switch (task) {
     case client_task::enroll:
         if (lease_.empty()) return take_lease(reply.body);
-        return put_ ? take_renewal(reply) : answer_of_put();
+        if (put_) return take_renewal(reply);
+        if (granted_) return known{.time_to_live = life_};
+        // A put does not renew the lease of its key, so an existing lease is renewed with it. Otherwise frequent
+        // updates would delay the renewal until the lease expires.
+        put_ = true;
+        return more{};
     case client_task::renew: return take_renewal(reply);
     case client_task::list: return take_range(reply.body, who);
     case client_task::leave: return gone{};
@@ -83,28 +93,10 @@ PEERKIT_DECL client_answer etcd::answer(client_task task, discovery::http_reply 
     return refused{};
 }
 
-PEERKIT_DECL discovery::http_request etcd::ask(std::string target, json_writer body, std::string_view token) {
-    discovery::http_request made{.method = discovery::http_method::post, .target = std::move(target)};
-    made.headers = {{"Content-Type", "application/json"}};
-    if (!token.empty()) made.headers.push_back({"Authorization", std::string{token}});
-    made.body = std::move(body).text();
-    return made;
-}
-
-PEERKIT_DECL discovery::http_request etcd::ask_to_keep(json_writer body, std::string_view token) const {
-    body.field("ID", lease_).close('}');
-    return ask("/v3/lease/keepalive", std::move(body), token);
-}
-
 PEERKIT_DECL std::string etcd::prefix_of(registrant const& who) const {
     std::string made = options_.prefix;
     if (!who.domain.empty()) made.append(who.domain) += '/';
     return made;
-}
-
-PEERKIT_DECL std::string etcd::key_of(registrant const& who) const {
-    auto const record = wire::record_view::parse(who.record);
-    return prefix_of(who) + (record ? record->id().to_string() : std::string{});
 }
 
 PEERKIT_DECL void etcd::write_range(json_writer& body, registrant const& who) const {
@@ -151,24 +143,21 @@ PEERKIT_DECL client_answer etcd::refusal(client_task task, discovery::http_reply
     // A member without a leader, one that is full or too busy, no etcd, or one without a gateway: another may do.
     no.elsewhere =
         reply.status >= 500 || reply.status == 429 || reply.status == 404 || code == exhausted || code == unavailable;
-    advise(no.said, !json && reply.status == 404);
-    return no;
-}
-
-PEERKIT_DECL void etcd::advise(std::string& said, bool no_gateway) {
+    // etcd gives no advice for errors that a user can fix.
     std::string_view advice;
-    if (no_gateway) {
+    if (!json && reply.status == 404) {
         advice = "no etcd, or its JSON gateway is off: in etcd's configuration file set enable-grpc-gateway: true";
-    } else if (said.find("CommonName of client") != std::string::npos) {
-        said = "etcd with authentication refuses client certificates that have a CommonName";
+    } else if (says("CommonName of client")) {
+        no.said = "etcd with authentication refuses client certificates that have a CommonName";
         advice = "use one without, and the options user and password";
-    } else if (said.find("user name is empty") != std::string::npos) {
+    } else if (says("user name is empty")) {
         advice = "etcd wants the options user and password";
-    } else if (said.find("Host header was unrecognized") != std::string::npos) {
+    } else if (says("Host header was unrecognized")) {
         advice = "start etcd with --host-whitelist, or use TLS";
     }
-    if (!advice.empty()) said.append(said.empty() ? "" : "; ").append(advice);
-    if (said.size() > refused::most_words) said.resize(refused::most_words);
+    if (!advice.empty()) no.said.append(no.said.empty() ? "" : "; ").append(advice);
+    if (no.said.size() > refused::most_words) no.said.resize(refused::most_words);
+    return no;
 }
 
 PEERKIT_DECL client_answer etcd::take_token(std::string_view body) {
@@ -176,58 +165,53 @@ PEERKIT_DECL client_answer etcd::take_token(std::string_view body) {
     bool const sound = json_->read_object(body, [&](std::string_view key, json_reply::value& v) {
         return key != "token" || json_reply::read(v, token, longest_token);
     });
-    bool const one_word = std::all_of(token.begin(), token.end(), [](char c) { return c > ' ' && c < '\x7f'; });
-    if (!sound || token.empty() || token.size() == longest_token || !one_word)
-        return refused{discovery::discovery_error::bad_reply, {}, {}, true};
+    if (!sound || token.empty() || token.size() == longest_token || !detail::is_one_word(token))
+        return refused{.elsewhere = true};
     token_ = std::move(token);
     return more{};
 }
 
+namespace detail {
+
+/// What etcd answers when it grants or renews a lease.
+struct etcd_lease {
+    std::uint64_t id = 0;
+    std::uint64_t seconds = 0;
+
+    [[nodiscard]] bool read(std::string_view key, json_reply::value& v) {
+        if (key == "ID") return json_reply::read(v, id);
+        return key != "TTL" || json_reply::read(v, seconds);
+    }
+    /// Returns the time to live, at most a day.
+    [[nodiscard]] duration life() const { return std::chrono::seconds{std::min<std::uint64_t>(seconds, 86'400)}; }
+};
+
+} // namespace detail
+
 PEERKIT_DECL client_answer etcd::take_lease(std::string_view body) {
-    std::uint64_t id = 0, seconds = 0;
-    if (!read_lease(body, id, seconds) || id == 0 || seconds == 0)
-        return refused{discovery::discovery_error::bad_reply, {}, {}, true};
-    lease_ = std::to_string(id);
-    life_ = seconds_of(seconds);
+    detail::etcd_lease got;
+    bool const sound = json_->read_object(body, [&](auto key, auto& v) { return got.read(key, v); });
+    if (!sound || got.id == 0 || got.seconds == 0) return refused{.elsewhere = true};
+    lease_ = std::to_string(got.id);
+    life_ = got.life();
     granted_ = true;
     return more{};
 }
 
-PEERKIT_DECL client_answer etcd::answer_of_put() {
-    if (granted_) return known{.time_to_live = life_};
-    put_ = true;
-    return more{};
-}
-
 PEERKIT_DECL client_answer etcd::take_renewal(discovery::http_reply const& reply) {
-    std::uint64_t id = 0, seconds = 0;
+    detail::etcd_lease got;
     bool failed = false;
     std::string_view const body = reply.body;
     bool const whole =
         json_->read_object(body.substr(0, body.find('\n')), [&](std::string_view key, json_reply::value& v) {
             failed = failed || key == "error";
-            return key != "result" || json_reply::object_in(v, [&](std::string_view inner, json_reply::value& field) {
-                       if (inner == "ID") return json_reply::read(field, id);
-                       return inner != "TTL" || json_reply::read(field, seconds);
-                   });
+            return key != "result" || json_reply::object_in(v, [&](auto name, auto& in) { return got.read(name, in); });
         });
     if (whole && failed) return refusal(client_task::renew, reply);
-    if (!whole || id == 0) return refused{discovery::discovery_error::bad_reply, {}, {}, true};
-    if (seconds == 0) return lost{};
-    life_ = seconds_of(seconds);
+    if (!whole || got.id == 0) return refused{.elsewhere = true};
+    if (got.seconds == 0) return lost{};
+    life_ = got.life();
     return known{.time_to_live = life_};
-}
-
-PEERKIT_DECL bool etcd::read_lease(std::string_view body, std::uint64_t& id, std::uint64_t& seconds) {
-    return json_->read_object(body, [&](std::string_view key, json_reply::value& v) {
-        if (key == "ID") return json_reply::read(v, id);
-        return key != "TTL" || json_reply::read(v, seconds);
-    });
-}
-
-PEERKIT_DECL duration etcd::seconds_of(std::uint64_t count) noexcept {
-    constexpr std::uint64_t day = 86'400;
-    return std::chrono::seconds{static_cast<std::int64_t>(std::min(count, day))};
 }
 
 namespace detail {
@@ -274,7 +258,7 @@ PEERKIT_DECL client_answer etcd::take_range(std::string_view body, registrant co
             return detail::take_row(row, prefix, newest, all.found);
         });
     });
-    if (!sound || revision == 0) return refused{discovery::discovery_error::bad_reply, {}, {}, true};
+    if (!sound || revision == 0) return refused{.elsewhere = true};
     bool const same = revision_ != 0 && prefix == listed_prefix_ && newest == newest_ && count == count_;
     revision_ = revision;
     newest_ = newest;

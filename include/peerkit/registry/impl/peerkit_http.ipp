@@ -9,6 +9,26 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
 
+namespace detail {
+
+[[nodiscard]] inline std::optional<discovery::candidate> candidate_of_row(node_view const& row) {
+    auto one = registry::candidate_of(row.record);
+    if (!one || one->id != row.id) return std::nullopt;
+    one->state = row.status == node_status::online ? discovery::presence::online : discovery::presence::offline;
+    return one;
+}
+
+[[nodiscard]] inline std::vector<discovery::candidate> candidates_in(registry::answer const& said) {
+    std::vector<discovery::candidate> all;
+    all.reserve(said.nodes.size());
+    for (node_view const& row : said.nodes) {
+        if (auto one = candidate_of_row(row)) all.push_back(std::move(*one));
+    }
+    return all;
+}
+
+} // namespace detail
+
 struct peerkit_http::decoder {
     answer_reader reader{};
     registry::answer said{};
@@ -20,31 +40,45 @@ PEERKIT_DECL peerkit_http& peerkit_http::operator=(peerkit_http&&) noexcept = de
 PEERKIT_DECL peerkit_http::~peerkit_http() = default;
 
 PEERKIT_DECL std::optional<discovery::http_request> peerkit_http::request(client_task task, registrant const& who) {
+    discovery::http_request made;
+    auto const post = [&made](char const* target, std::string body) {
+        made.method = discovery::http_method::post;
+        made.target = target;
+        made.headers.insert(made.headers.begin(), discovery::http_header{"Content-Type", "application/json"});
+        made.body = std::move(body);
+        made.max_bytes = std::size_t{1} << 20U;
+        return std::move(made);
+    };
+    auto const page = [&who](std::size_t rows) { // the domain is a host name, and needs no escapes
+        std::string target = "/api/nodes?form=compact&status=online&limit=" + std::to_string(rows);
+        if (!who.domain.empty()) target.append("&domain=").append(who.domain);
+        return target;
+    };
+    if (!who.token.empty()) made.headers.push_back({"Authorization", "Bearer " + std::string{who.token}});
     switch (task) {
-    case client_task::enroll: return post("/api/register", to_json(registration_of(who)), who);
-    case client_task::renew: return post("/api/heartbeat", to_json(heartbeat{id_, lease_}), who);
+    case client_task::enroll: return post("/api/register", to_json(registration_of(who)));
+    case client_task::renew: return post("/api/heartbeat", to_json(heartbeat{id_, lease_}));
     case client_task::leave:
         if (!lease_) return std::nullopt;
-        return post("/api/deregister", to_json(deregistration{id_, lease_}), who);
-    case client_task::list: {
+        return post("/api/deregister", to_json(deregistration{id_, lease_}));
+    case client_task::list:
         if (who.begins) {
             if (who.anew) tag_.clear();
             follows_ = whole_ && !who.anew && domain_ == who.domain;
             changed_ = false;
             if (!follows_) begin_list();
         }
-        if (follows_) return get("/api/changes?" + place("since"), who);
-        auto made = get(page_target(who, rows_per_page), who);
+        made.target = follows_ ? "/api/changes?" + place("since") : page(rows_per_page);
+        if (follows_) return made;
         if (!cursor_.empty())
             made.target += "&cursor=" + cursor_;
         else if (!tag_.empty() && domain_ == who.domain)
             made.headers.push_back({"If-None-Match", tag_});
         return made;
-    }
-    case client_task::watch: {
+    case client_task::watch:
         if (!whole_ && tag_.empty()) return std::nullopt;
         // Only that something has changed counts.
-        auto made = get(page_target(who, 1) + "&wait=55", who);
+        made.target = page(1) + "&wait=55";
         if (whole_)
             made.target += '&' + place("version");
         else
@@ -52,7 +86,6 @@ PEERKIT_DECL std::optional<discovery::http_request> peerkit_http::request(client
         made.timeout = std::chrono::seconds{70};
         made.max_bytes = std::size_t{1} << 20U;
         return made;
-    }
     }
     return std::nullopt;
 }
@@ -62,7 +95,7 @@ PEERKIT_DECL client_answer peerkit_http::answer(client_task task, discovery::htt
     if (reply.status == 304 && task == client_task::list && who.begins) return unchanged{};
     registry::answer& said = state_->said;
     if (auto const sound = state_->reader.read(reply.body, said); !sound)
-        return refused{discovery::discovery_error::bad_reply, {}, waiting(reply, 0), true};
+        return refused{discovery::discovery_error::bad_reply, {}, retry_after(reply), true};
     if (said.error && error_of(said.error->code) == registry_error::challenge && said.challenge) {
         challenge_ = *said.challenge;
         return challenged{{challenge_.begin(), challenge_.end()}, subject_of(registration_of(who))};
@@ -70,19 +103,18 @@ PEERKIT_DECL client_answer peerkit_http::answer(client_task task, discovery::htt
     bool const follows = task == client_task::list && follows_;
     if (follows && said.error && error_of(said.error->code) == registry_error::snapshot_needed) return list_anew();
     if (said.error) return refusal(*said.error, reply);
-    if (reply.status != 200 && reply.status != 202) return refused{discovery::discovery_error::bad_reply, {}, {}, true};
+    if (reply.status != 200 && reply.status != 202) return refused{.elsewhere = true};
     std::chrono::seconds const interval{said.heartbeat_interval_s};
     switch (task) {
     case client_task::enroll: {
         auto const record = wire::record_view::parse(who.record);
-        if (!record || said.id != record->id() || !said.lease)
-            return refused{discovery::discovery_error::bad_reply, {}, {}, true};
+        if (!record || said.id != record->id() || !said.lease) return refused{.elsewhere = true};
         id_ = said.id;
         lease_ = said.lease;
-        return known{interval * 3, interval, candidates(said)};
+        return known{interval * 3, interval, detail::candidates_in(said)};
     }
     case client_task::renew:
-        if (said.status.empty()) return refused{discovery::discovery_error::bad_reply, {}, {}, true};
+        if (said.status.empty()) return refused{.elsewhere = true};
         return known{interval * 3, interval, {}};
     case client_task::leave: return gone{};
     case client_task::list: return follows ? take_changes(said) : take_page(said, reply, who);
@@ -113,31 +145,6 @@ PEERKIT_DECL registration peerkit_http::registration_of(registrant const& who) c
     return made;
 }
 
-PEERKIT_DECL void peerkit_http::show(discovery::http_request& made, registrant const& who) {
-    if (!who.token.empty()) made.headers.push_back({"Authorization", "Bearer " + std::string{who.token}});
-}
-
-PEERKIT_DECL discovery::http_request peerkit_http::post(char const* target, std::string body, registrant const& who) {
-    discovery::http_request made{.method = discovery::http_method::post, .target = target};
-    made.headers = {{"Content-Type", "application/json"}};
-    made.body = std::move(body);
-    made.max_bytes = std::size_t{1} << 20U;
-    show(made, who);
-    return made;
-}
-
-PEERKIT_DECL discovery::http_request peerkit_http::get(std::string target, registrant const& who) {
-    discovery::http_request made{.target = std::move(target)};
-    show(made, who);
-    return made;
-}
-
-PEERKIT_DECL std::string peerkit_http::page_target(registrant const& who, std::size_t rows) {
-    std::string made = "/api/nodes?form=compact&status=online&limit=" + std::to_string(rows);
-    if (!who.domain.empty()) made.append("&domain=").append(who.domain);
-    return made;
-}
-
 PEERKIT_DECL void peerkit_http::begin_list() noexcept {
     cursor_.clear();
     first_tag_.clear();
@@ -161,7 +168,7 @@ PEERKIT_DECL client_answer peerkit_http::take_changes(registry::answer const& sa
     version_ = said.to;
     for (node_view const& row : said.nodes) {
         bool const here = row.status == node_status::online && (domain_.empty() || row.domain == domain_);
-        put(row.id, here ? candidate_of(row) : std::nullopt);
+        put(row.id, here ? detail::candidate_of_row(row) : std::nullopt);
     }
     for (tombstone const& gone : said.removed) put(gone.id, std::nullopt);
     if (said.more) return more{};
@@ -185,7 +192,9 @@ PEERKIT_DECL void peerkit_http::put(node_id const& id, std::optional<discovery::
 
 PEERKIT_DECL client_answer peerkit_http::take_page(registry::answer const& said, discovery::http_reply const& reply,
                                                    registrant const& who) {
-    std::string_view const tag = one_line(reply.header("etag"), longest_tag);
+    // Tag and cursor become part of later requests.
+    std::string_view tag = reply.header("etag");
+    if (tag.size() > longest_tag || !detail::is_one_word(tag)) tag = {};
     if (cursor_.empty()) {
         first_tag_ = tag;
         // What changes from page to page is in the changes since the first.
@@ -195,10 +204,11 @@ PEERKIT_DECL client_answer peerkit_http::take_page(registry::answer const& said,
         first_tag_.clear();
     }
     if (tag.empty()) epoch_ = 0; // a registry that cannot store: the version may come to mean something else
-    std::vector<discovery::candidate> page = candidates(said);
+    std::vector<discovery::candidate> page = detail::candidates_in(said);
     std::move(page.begin(), page.end(), std::back_inserter(found_));
-    std::string_view const next = digits(said.next);
-    if (!next.empty() && next != cursor_ && found_.size() < most_rows) {
+    std::string_view const next = said.next;
+    bool const fine = next.size() <= longest_cursor && next.find_first_not_of("0123456789abcdefABCDEF") == next.npos;
+    if (fine && !next.empty() && next != cursor_ && found_.size() < most_rows) {
         cursor_ = next;
         return more{};
     }
@@ -214,38 +224,6 @@ PEERKIT_DECL client_answer peerkit_http::take_page(registry::answer const& said,
     return all;
 }
 
-PEERKIT_DECL std::vector<discovery::candidate> peerkit_http::candidates(registry::answer const& said) {
-    std::vector<discovery::candidate> all;
-    all.reserve(said.nodes.size());
-    for (node_view const& row : said.nodes) {
-        if (auto one = candidate_of(row)) all.push_back(std::move(*one));
-    }
-    return all;
-}
-
-PEERKIT_DECL std::optional<discovery::candidate> peerkit_http::candidate_of(node_view const& row) {
-    auto one = registry::candidate_of(row.record);
-    if (!one || one->id != row.id) return std::nullopt;
-    one->state = row.status == node_status::online ? discovery::presence::online : discovery::presence::offline;
-    return one;
-}
-
-PEERKIT_DECL std::string_view peerkit_http::one_line(std::string_view text, std::size_t most) noexcept {
-    bool const fine =
-        text.size() <= most && std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < '\x7f'; });
-    return fine ? text : std::string_view{};
-}
-
-PEERKIT_DECL std::string_view peerkit_http::digits(std::string_view text) noexcept {
-    bool const fine =
-        text.size() <= longest_cursor && text.find_first_not_of("0123456789abcdefABCDEF") == std::string_view::npos;
-    return fine ? text : std::string_view{};
-}
-
-PEERKIT_DECL duration peerkit_http::waiting(discovery::http_reply const& reply, std::uint32_t said_s) noexcept {
-    return said_s != 0 ? duration{std::chrono::seconds{said_s}} : retry_after(reply);
-}
-
 PEERKIT_DECL client_answer peerkit_http::refusal(error_answer const& said, discovery::http_reply const& reply) {
     auto const known_as = error_of(said.code);
     if (known_as == registry_error::unknown_node) return lost{};
@@ -253,8 +231,9 @@ PEERKIT_DECL client_answer peerkit_http::refusal(error_answer const& said, disco
     bool const elsewhere = !known_as || foreign || is_transient(*known_as) || *known_as == registry_error::not_found ||
                            *known_as == registry_error::wrong_registry || *known_as == registry_error::unauthorized ||
                            reply.status >= 500 || reply.status == 429;
-    return refused{said.to_error(), said.message.substr(0, refused::most_words),
-                   foreign ? foreign_rests : waiting(reply, said.retry_after_s), elsewhere};
+    duration const wait = said.retry_after_s != 0 ? std::chrono::seconds{said.retry_after_s} : retry_after(reply);
+    return refused{said.to_error(), said.message.substr(0, refused::most_words), foreign ? foreign_rests : wait,
+                   elsewhere};
 }
 
 } // namespace registry

@@ -14,7 +14,6 @@ using peerkit::registry::json_reply;
 TEST_CASE("fields are read in any order, and unknown ones are skipped") {
     json_reply reader;
     std::uint64_t number = 0, text_number = 0;
-    bool flag = false;
     std::string name;
     std::vector<std::uint64_t> list;
     std::string_view const document =
@@ -23,7 +22,6 @@ TEST_CASE("fields are read in any order, and unknown ones are skipped") {
     CHECK(reader.read_object(document, [&](std::string_view key, json_reply::value& v) {
         if (key == "n") return json_reply::read(v, number);
         if (key == "t") return json_reply::read(v, text_number);
-        if (key == "f") return json_reply::read(v, flag);
         if (key == "name") return json_reply::read(v, name, 100);
         return key != "l" || json_reply::array_in(v, [&](json_reply::value& each) {
                    std::uint64_t one = 0;
@@ -34,7 +32,6 @@ TEST_CASE("fields are read in any order, and unknown ones are skipped") {
     }));
     CHECK(number == 7);
     CHECK(text_number == ~std::uint64_t{0});
-    CHECK(flag);
     CHECK(name == "db1");
     CHECK(list == std::vector<std::uint64_t>{1, 2, 0, 3});
 }
