@@ -109,8 +109,7 @@ public:
         case phase::listing: return said(on_list(which, std::move(got), now));
         case phase::naming: return said(on_name(which, got, now));
         case phase::telling: return said(on_told(which, std::move(got), now));
-        case phase::enrolling:
-        case phase::renewing: return said(on_written(which, std::move(got), now));
+        case phase::writing: return said(on_written(which, std::move(got), now));
         case phase::leaving: return said(on_left(std::move(got), now));
         case phase::idle: break;
         }
@@ -145,7 +144,7 @@ private:
         error what = discovery::discovery_error::unavailable;
         std::string text{}; ///< empty: there is none
     };
-    enum class phase : std::uint8_t { idle, preparing, listing, naming, telling, enrolling, renewing, leaving };
+    enum class phase : std::uint8_t { idle, preparing, listing, naming, telling, writing, leaving };
     static constexpr ticket announcement_ticket = 0, token_ticket = 1, lookup_ticket = 2, main_ticket = 3,
                             hedge_ticket = 4, hedge_timer = 5, tell_ticket = 6, first_name = 7;
     static constexpr unsigned most_requests = 256; ///< of one task in one run: pages, challenges
@@ -231,29 +230,21 @@ private:
     /// Returns what a reply means. A missing or unsuitable reply counts as a refusal, and another registry is asked:
     /// except for a list that is too large, because it would be too large there as well.
     [[nodiscard]] client_answer meaning(client_task task, outcome got, server_address const& which) {
-        using discovery::discovery_error;
         auto* const reply = std::get_if<discovery::http_reply>(&got);
         if (reply == nullptr) {
             error const why = discovery::why_not(got);
-            return refused{why, {}, {}, why != discovery_error::too_large};
+            return refused{why, {}, {}, why != discovery::discovery_error::too_large};
         }
         client_answer meant = protocol_.answer(task, std::move(*reply), who(which));
-        bool const fits = std::visit(
-            [&]<typename Answer>(Answer const&) {
-                using std::is_same_v;
-                if constexpr (is_same_v<Answer, listed> || is_same_v<Answer, unchanged>)
-                    return task == client_task::list;
-                else if constexpr (is_same_v<Answer, known> || is_same_v<Answer, challenged>)
-                    return task == client_task::enroll || task == client_task::renew;
-                else if constexpr (is_same_v<Answer, lost>)
-                    return task != client_task::list;
-                else if constexpr (is_same_v<Answer, gone>)
-                    return task == client_task::leave;
-                else
-                    return true;
-            },
-            meant);
-        bool const again = std::holds_alternative<more>(meant) || std::holds_alternative<challenged>(meant);
+        bool const lists = std::holds_alternative<listed>(meant) || std::holds_alternative<unchanged>(meant);
+        bool const asks = std::holds_alternative<challenged>(meant);
+        bool fits = true;
+        if (lists) fits = task == client_task::list;
+        if (asks || std::holds_alternative<known>(meant))
+            fits = task == client_task::enroll || task == client_task::renew;
+        if (std::holds_alternative<lost>(meant)) fits = task != client_task::list;
+        if (std::holds_alternative<gone>(meant)) fits = task == client_task::leave;
+        bool const again = asks || std::holds_alternative<more>(meant);
         if (!fits || (again && ++requests_ > most_requests)) return refused{.elsewhere = true};
         return meant;
     }
@@ -405,21 +396,15 @@ private:
         return finish(now);
     }
     [[nodiscard]] step write(client_task task, time_point now) {
-        phase_ = task == client_task::enroll  ? phase::enrolling
-                 : task == client_task::renew ? phase::renewing
-                                              : phase::leaving;
+        phase_ = task == client_task::leave ? phase::leaving : phase::writing;
+        written_ = task;
         requests_ = 0;
         proof_.reset();
         if (task == client_task::enroll) enrollment_.begins(own_->incarnation);
         return send(now);
     }
-    [[nodiscard]] client_task written() const noexcept {
-        return phase_ == phase::enrolling  ? client_task::enroll
-               : phase_ == phase::renewing ? client_task::renew
-                                           : client_task::leave;
-    }
     [[nodiscard]] step send(time_point now) {
-        auto asked = request_for(written(), round_[at_]);
+        auto asked = request_for(written_, round_[at_]);
         if (asked) return step::ask(std::move(*asked), main_ticket);
         if (phase_ == phase::leaving) return left();
         enrollment_.succeeded({}, now, rng_);
@@ -435,7 +420,7 @@ private:
             return writing_failed({discovery::discovery_error::unsupported, "no answer to the challenge", {}, false},
                                   now);
         }
-        client_answer meant = meaning(written(), std::move(got), round_[at_]);
+        client_answer meant = meaning(written_, std::move(got), round_[at_]);
         if (auto* yes = std::get_if<known>(&meant)) {
             answered(round_[at_]);
             if (!listed_ && !yes->others.empty() && !nodes_.good(now)) {
@@ -563,6 +548,7 @@ private:
 
     // The run.
     phase phase_ = phase::idle;
+    client_task written_ = client_task::enroll; ///< while writing or leaving
     unsigned awaited_ = 0;
     std::vector<server_address> round_; ///< registries to ask, in this order
     std::size_t at_ = 0;                ///< of `round_`

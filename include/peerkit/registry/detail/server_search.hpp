@@ -51,11 +51,14 @@ struct server_address {
                                                                    bool tls, server_source source,
                                                                    std::uint16_t tls_port = 0);
     /// Returns the address as in "https://[2001:db8::7]:8000".
-    [[nodiscard]] PEERKIT_DECL std::string url() const;
+    [[nodiscard]] std::string url() const { return (tls ? "https://" : "http://") + where.to_string(); }
     /// Returns the address as in "[2001:db8::7]:8000".
     [[nodiscard]] std::string text() const { return where.to_string(); }
+
     /// Returns whether both are the same registry, however it was found.
-    [[nodiscard]] PEERKIT_DECL bool same(server_address const& other) const noexcept;
+    [[nodiscard]] bool same(server_address const& other) const noexcept {
+        return tls == other.tls && where == other.where;
+    }
 };
 
 /// The registries, by source. A registry that has answered is asked first from then on. One that has failed is not
@@ -85,7 +88,6 @@ public:
     PEERKIT_DECL void closed(server_address const& which, duration pause, time_point now);
     /// The registry to ask first; it need not be in the list yet.
     void prefer(server_address which) { preferred_ = std::move(which); }
-    [[nodiscard]] server_address const& preferred() const noexcept { return preferred_; }
 
     /// Returns when the first of the requested pauses ends; `never` if there are none.
     [[nodiscard]] PEERKIT_DECL time_point opens(time_point now) const noexcept;
@@ -101,14 +103,6 @@ private:
         time_point rests_until = time_point::min();
         time_point closed_until = time_point::min();
     };
-
-    PEERKIT_DECL void add(row one);
-    /// Returns the place of the registry that has answered last. An announced one comes after those of other sources,
-    /// because otherwise one member could lead all nodes to its own registry and keep them there.
-    [[nodiscard]] PEERKIT_DECL static std::vector<server_address>::iterator front(std::vector<server_address>& all,
-                                                                                  server_source source) noexcept;
-    [[nodiscard]] PEERKIT_DECL static bool contains(std::vector<server_address> const& all,
-                                                    server_address const& which) noexcept;
 
     std::vector<row> rows_; ///< sorted by source; entries of one registry have the same state
     server_address preferred_{};

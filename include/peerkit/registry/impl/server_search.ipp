@@ -23,22 +23,19 @@ PEERKIT_DECL result<server_address> server_address::parse(std::string_view text,
     return server_address{*where, tls, source};
 }
 
-PEERKIT_DECL std::string server_address::url() const { return (tls ? "https://" : "http://") + where.to_string(); }
-
-PEERKIT_DECL bool server_address::same(server_address const& other) const noexcept {
-    return tls == other.tls && where == other.where;
-}
-
 PEERKIT_DECL void server_list::replace(server_source source, std::vector<server_address> with) {
     std::vector<row> before = std::move(rows_);
     rows_.clear();
     for (row const& r : before) {
         if (r.address.source < source) rows_.push_back(r);
     }
+    std::size_t const first = rows_.size();
     for (server_address& one : with) {
+        if (!one.where || rows_.size() - first == most || has(one, source)) continue;
         one.source = source;
         auto const was = std::find_if(before.begin(), before.end(), [&](row const& r) { return r.address.same(one); });
-        add(was != before.end() ? row{one, was->failures, was->rests_until, was->closed_until} : row{one, 0, {}, {}});
+        rows_.push_back(was != before.end() ? row{one, was->failures, was->rests_until, was->closed_until}
+                                            : row{one, 0, {}, {}});
     }
     for (row const& r : before) {
         if (r.address.source > source) rows_.push_back(r);
@@ -50,8 +47,14 @@ PEERKIT_DECL std::vector<server_address> server_list::order(time_point now) cons
     for (bool const resting : {false, true}) {
         for (row const& r : rows_) {
             if (r.closed_until > now || (r.rests_until > now && !resting)) continue;
-            if (contains(found, r.address)) continue; // of an earlier source
-            found.insert(r.address.same(preferred_) ? front(found, r.address.source) : found.end(), r.address);
+            auto const same = [&r](server_address const& one) { return one.same(r.address); };
+            if (std::any_of(found.begin(), found.end(), same)) continue; // of an earlier source
+            // The one that has answered last comes first, but an announced one stays behind those of other sources.
+            // Otherwise one member could lead all nodes to its own registry and keep them there.
+            auto at = same(preferred_) ? found.begin() : found.end();
+            while (r.address.source == server_source::announced && at != found.end() && at->source != r.address.source)
+                ++at;
+            found.insert(at, r.address);
         }
         if (!found.empty()) break;
     }
@@ -95,27 +98,6 @@ PEERKIT_DECL time_point server_list::opens(time_point now) const noexcept {
 PEERKIT_DECL bool server_list::has(server_address const& which, server_source source) const noexcept {
     return std::any_of(rows_.begin(), rows_.end(),
                        [&](row const& r) { return r.address.source == source && r.address.same(which); });
-}
-
-PEERKIT_DECL void server_list::add(row one) {
-    std::size_t of_source = 0;
-    for (row const& r : rows_) {
-        if (r.address.source != one.address.source) continue;
-        if (r.address.same(one.address)) return;
-        ++of_source;
-    }
-    if (of_source < most && one.address.where) rows_.push_back(std::move(one));
-}
-
-PEERKIT_DECL std::vector<server_address>::iterator server_list::front(std::vector<server_address>& all,
-                                                                      server_source source) noexcept {
-    return std::find_if(all.begin(), all.end(), [&](server_address const& one) {
-        return source != server_source::announced || one.source == source;
-    });
-}
-
-PEERKIT_DECL bool server_list::contains(std::vector<server_address> const& all, server_address const& which) noexcept {
-    return std::any_of(all.begin(), all.end(), [&](server_address const& one) { return one.same(which); });
 }
 
 PEERKIT_DECL result<server_search> server_search::make(client_options const& o, std::string_view protocol,
