@@ -157,12 +157,10 @@ private:
         for (api_route const& one : api_routes) (all += all.empty() ? "there are " : ", ") += one.path;
         return all;
     }
-    [[nodiscard]] static std::string_view token_of(api_request const& request) noexcept {
-        return peerkit::detail::bearer_token(request.header("authorization")).value_or(std::string_view{});
-    }
     /// A replica names itself and shows the token. A token alone does not make a replica: a proxy may have added it.
     [[nodiscard]] result<caller> caller_of(api_request const& request) const {
-        caller from{.source = request.source, .called = request.called, .token = token_of(request)};
+        auto const token = peerkit::detail::bearer_token(request.header("authorization"));
+        caller from{.source = request.source, .called = request.called, .token = token.value_or(std::string_view{})};
         std::string_view const name = request.header("peerkit-replica");
         if (name.empty()) return from;
         if (!logic_->is_token(from.token)) return fail(registry_error::unauthorized, 0, "authorization");
@@ -323,18 +321,10 @@ private:
 
     /// Names what a reader would see; without the figures of heartbeats.
     [[nodiscard]] std::string entity_tag(registry_state const& state) const {
-        std::string tag{"\""};
-        tag += to_hex(detail::bytes_of(state.epoch));
-        tag += '-';
-        tag += std::to_string(state.version);
+        std::string tag = '"' + to_hex(detail::bytes_of(state.epoch)) + '-' + std::to_string(state.version);
         // Edits are counted from 0 in every replica.
-        if (state.edits != 0) {
-            tag += '-';
-            tag += to_hex(detail::bytes_of(logic_->life()));
-            tag += '-';
-            tag += std::to_string(state.edits);
-        }
-        return tag += '"';
+        if (state.edits != 0) tag += '-' + to_hex(detail::bytes_of(logic_->life())) + '-' + std::to_string(state.edits);
+        return tag + '"';
     }
     /// Whether the list of If-None-Match (RFC 9110, 13.1.2) has the tag.
     [[nodiscard]] static bool has_tag(std::string_view list, std::string_view tag) noexcept {

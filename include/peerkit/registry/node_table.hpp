@@ -78,7 +78,7 @@ public:
     /// Returns the number of nodes.
     [[nodiscard]] std::size_t size() const noexcept { return rows_.size(); }
     /// Returns true if no further node can be added.
-    [[nodiscard]] PEERKIT_DECL bool full() const noexcept;
+    [[nodiscard]] bool full() const noexcept { return rows_.size() >= caps_.max_rows; }
     /// Returns the epoch. Versions can be compared only within the same epoch.
     [[nodiscard]] std::uint64_t epoch() const noexcept { return epoch_; }
     /// Returns the version, which is the number of the last change.
@@ -193,11 +193,14 @@ private:
     /// A name and its domain.
     using full_name = std::pair<std::string_view, std::string_view>;
 
-    [[nodiscard]] PEERKIT_DECL static full_name name_of(node_row const& row) noexcept;
+    [[nodiscard]] static full_name name_of(node_row const& row) noexcept { return {row.name(), row.domain}; }
+
     /// Rows by name, which they hold themselves.
     struct by_name {
         using is_transparent = void;
-        [[nodiscard]] PEERKIT_DECL static full_name of(row_map::const_iterator at) noexcept;
+
+        [[nodiscard]] static full_name of(row_map::const_iterator at) noexcept { return name_of(at->second.row); }
+
         [[nodiscard]] static full_name of(full_name const& name) noexcept { return name; }
         template <typename A, typename B>
         [[nodiscard]] bool operator()(A const& a, B const& b) const noexcept {

@@ -52,9 +52,6 @@ struct heartbeats_request {
 
 /// Returns the body of `POST /api/register`.
 [[nodiscard]] PEERKIT_DECL std::string to_json(registration const& said);
-namespace detail {
-[[nodiscard]] PEERKIT_DECL std::string lease_json(node_id const& id, lease_id const& lease);
-} // namespace detail
 /// Returns the body of `POST /api/heartbeat`.
 ///
 /// @par Example

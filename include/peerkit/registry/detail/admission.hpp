@@ -140,8 +140,14 @@ public:
     }
 
 private:
-    [[nodiscard]] PEERKIT_DECL static std::size_t word_of(std::uint64_t number) noexcept;
-    [[nodiscard]] PEERKIT_DECL static std::uint64_t bit_of(std::uint64_t number) noexcept;
+    [[nodiscard]] static std::size_t word_of(std::uint64_t number) noexcept {
+        return static_cast<std::size_t>(number % most / 64);
+    }
+
+    [[nodiscard]] static std::uint64_t bit_of(std::uint64_t number) noexcept {
+        return std::uint64_t{1} << (number % 64);
+    }
+
     [[nodiscard]] PEERKIT_DECL std::uint64_t seal(node_id const& id, std::uint64_t number) const noexcept;
     /// Ends the challenges of the step before the last one.
     PEERKIT_DECL void turn_to(time_point now) noexcept;
@@ -153,14 +159,6 @@ private:
     time_point turns_at_ = time_point::min();
     std::vector<std::uint64_t> answered_; ///< one bit each; empty until there is one
 };
-
-namespace detail {
-
-/// Returns whether the announcement has this address, or none at all.
-[[nodiscard]] PEERKIT_DECL bool may_be_at(wire::record_view record, ip_address const& address) noexcept;
-[[nodiscard]] PEERKIT_DECL bool has_port(wire::record_view record, std::uint16_t port) noexcept;
-
-} // namespace detail
 
 /// Returns whether `text`, the "host:port" that a node has used, is the address `own` or one of `names`.
 [[nodiscard]] PEERKIT_DECL bool is_called(std::string_view text, ip_endpoint const& own,

@@ -18,14 +18,6 @@ PEERKIT_DECL challenge_bytes challenge_book::make(node_id const& id, time_point 
     return made;
 }
 
-PEERKIT_DECL std::size_t challenge_book::word_of(std::uint64_t number) noexcept {
-    return static_cast<std::size_t>(number % most / 64);
-}
-
-PEERKIT_DECL std::uint64_t challenge_book::bit_of(std::uint64_t number) noexcept {
-    return std::uint64_t{1} << (number % 64);
-}
-
 PEERKIT_DECL std::uint64_t challenge_book::seal(node_id const& id, std::uint64_t number) const noexcept {
     crypto::siphash hash{secret_};
     hash.bytes(id.bytes);
@@ -40,26 +32,6 @@ PEERKIT_DECL void challenge_book::turn_to(time_point now) noexcept {
     of_this_step_ = next_;
     turns_at_ = now < next ? next : saturating_add(now, step);
 }
-
-namespace detail {
-
-PEERKIT_DECL bool may_be_at(wire::record_view record, ip_address const& address) noexcept {
-    if (record.address_count() == 0) return true;
-    for (typed_address const& a : record.addresses()) {
-        if (a.address == address) return true;
-    }
-    return false;
-}
-
-PEERKIT_DECL bool has_port(wire::record_view record, std::uint16_t port) noexcept {
-    if (record.gossip_port() == port) return true;
-    for (typed_address const& a : record.addresses()) {
-        if (a.port == port) return true;
-    }
-    return false;
-}
-
-} // namespace detail
 
 PEERKIT_DECL bool is_called(std::string_view text, ip_endpoint const& own, std::span<endpoint const> names) {
     auto const said = endpoint::parse(text, default_api_port);
@@ -93,10 +65,15 @@ PEERKIT_DECL result<wire::record_view> check_registration(registration& asked, n
         return fail(registry_error::malformed, ok.error().position(), "found_by");
     }
     if (asked.name && *asked.name != record->name()) return fail(registry_error::mismatch, 0, "node_name");
-    if (asked.address && *asked.address && !detail::may_be_at(*record, *asked.address)) {
-        return fail(registry_error::mismatch, 0, "ipv6_address");
+    // An announcement without addresses fits any address.
+    bool address_fits = !asked.address || !*asked.address || record->address_count() == 0;
+    bool port_fits = !asked.port || asked.port == record->gossip_port();
+    for (typed_address const& a : record->addresses()) {
+        address_fits = address_fits || asked.address == a.address;
+        port_fits = port_fits || asked.port == a.port;
     }
-    if (asked.port && !detail::has_port(*record, *asked.port)) return fail(registry_error::mismatch, 0, "port");
+    if (!address_fits) return fail(registry_error::mismatch, 0, "ipv6_address");
+    if (!port_fits) return fail(registry_error::mismatch, 0, "port");
     if (!asked.proof.empty() && asked.proof.size() != sizeof(crypto::signature)) {
         return fail(registry_error::bad_proof, asked.proof.size(), "proof");
     }

@@ -8,8 +8,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
 
-PEERKIT_DECL bool node_table::full() const noexcept { return rows_.size() >= caps_.max_rows; }
-
 PEERKIT_DECL node_row const* node_table::find(node_id const& id) const noexcept {
     auto const at = rows_.find(id);
     return at != rows_.end() ? &at->second.row : nullptr;
@@ -217,14 +215,6 @@ PEERKIT_DECL table_fault node_table::check_invariants() const {
     }
     if (removed_.size() != removed_ids_.size()) return table_fault::removal_index;
     return sum == hash_ ? table_fault::none : table_fault::wrong_hash;
-}
-
-PEERKIT_DECL node_table::full_name node_table::name_of(node_row const& row) noexcept {
-    return {row.name(), row.domain};
-}
-
-PEERKIT_DECL node_table::full_name node_table::by_name::of(row_map::const_iterator at) noexcept {
-    return name_of(at->second.row);
 }
 
 PEERKIT_DECL std::string node_table::name_key(std::string_view domain, std::string_view name) {

@@ -30,19 +30,13 @@ PEERKIT_DECL std::string to_json(registration const& said) {
     return std::move(out).text();
 }
 
-namespace detail {
-
-PEERKIT_DECL std::string lease_json(node_id const& id, lease_id const& lease) {
+PEERKIT_DECL std::string to_json(heartbeat const& said) {
     json_writer out;
-    out.open('{').key("node_id").hex(id.bytes).key("lease").hex(lease.bytes).close('}');
+    out.open('{').key("node_id").hex(said.id.bytes).key("lease").hex(said.lease.bytes).close('}');
     return std::move(out).text();
 }
 
-} // namespace detail
-
-PEERKIT_DECL std::string to_json(heartbeat const& said) { return detail::lease_json(said.id, said.lease); }
-
-PEERKIT_DECL std::string to_json(deregistration const& said) { return detail::lease_json(said.id, said.lease); }
+PEERKIT_DECL std::string to_json(deregistration const& said) { return to_json(heartbeat{said.id, said.lease}); }
 
 PEERKIT_DECL std::string to_json(heartbeats_request const& said) {
     json_writer out;
