@@ -5,6 +5,7 @@
 
 #include <peerkit/core/base64.hpp>
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <array>
@@ -38,31 +39,27 @@ public:
 
     /// Begins an array with '[' or an object with '{'.
     json_writer& open(char bracket) {
-        append([&] { (text_ += bracket), first_ = true; });
-        return *this;
+        return append([&] { (text_ += bracket), first_ = true; });
     }
     /// Ends an array with ']' or an object with '}'.
     json_writer& close(char bracket) {
         first_ = true; // no comma
-        append([&] { text_ += bracket; });
-        return *this;
+        return append([&] { text_ += bracket; });
     }
     /// Writes the key of the next value of an object.
     json_writer& key(std::string_view name) {
         value(name);
         first_ = true;
-        append([&] { (text_ += ':'), first_ = true; });
-        return *this;
+        return append([&] { (text_ += ':'), first_ = true; });
     }
     /// Writes a text in quotes, a number, or `true` or `false`.
     /// @{
     json_writer& value(std::string_view text) {
-        append([&] {
+        return append([&] {
             text_ += '"';
             for (std::size_t i = 0; i < text.size();) i += plain(text, i);
             text_ += '"';
         });
-        return *this;
     }
     json_writer& value(char const* text) { return value(std::string_view{text}); }
     template <std::integral T>
@@ -78,7 +75,7 @@ public:
     /// @}
     /// Writes bytes as a text of hexadecimal digits.
     json_writer& hex(byte_view bytes) {
-        append([&] {
+        return append([&] {
             text_ += '"';
             for (std::byte const b : bytes) {
                 text_ += digit(std::to_integer<unsigned>(b) >> 4U);
@@ -86,21 +83,18 @@ public:
             }
             text_ += '"';
         });
-        return *this;
     }
     /// Writes bytes as Base64 text.
     json_writer& base64(byte_view bytes) {
-        append([&] {
+        return append([&] {
             text_ += '"';
             append_base64(bytes, text_);
             text_ += '"';
         });
-        return *this;
     }
     /// Writes a value that is JSON text already.
     json_writer& raw(std::string_view json) {
-        append([&] { text_ += json; });
-        return *this;
+        return append([&] { text_ += json; });
     }
     /// Writes a key and its value.
     template <typename Value>
@@ -119,15 +113,15 @@ public:
 
 private:
     template <typename Write>
-    void append(Write write) {
-        if (full_) return;
+    json_writer& append(Write write) {
+        if (full_) return *this;
         std::size_t const before = text_.size();
         if (!first_) text_ += ',';
         first_ = false;
         write();
-        if (text_.size() <= limit_) return;
-        text_.resize(before);
-        full_ = true;
+        full_ = text_.size() > limit_;
+        if (full_) text_.resize(before);
+        return *this;
     }
     [[nodiscard]] static constexpr char digit(unsigned value) noexcept { return "0123456789abcdef"[value]; }
 
@@ -148,30 +142,13 @@ private:
             }
             return 1;
         }
-        std::size_t const size = sequence(text.substr(at));
-        if (size == 0) {
-            text_ += "\\ufffd";
-            return 1;
-        }
-        text_ += text.substr(at, size);
-        return size;
+        utf8_character const wide = utf8_at(text, at);
+        text_ += wide.valid ? text.substr(at, wide.size) : "\\ufffd";
+        return wide.size;
     }
     [[nodiscard]] static constexpr bool is_plain(char c) noexcept {
         auto const value = static_cast<unsigned char>(c);
         return value >= 0x20 && value < 0x80 && c != '"' && c != '\\';
-    }
-    /// Bytes of the UTF-8 sequence of more than one byte that the text begins with (RFC 3629); 0 if it is none.
-    [[nodiscard]] static std::size_t sequence(std::string_view text) noexcept {
-        auto const at = [text](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-        unsigned char const c = at(0);
-        std::size_t const size = c >= 0xc2 && c <= 0xdf ? 2 : (c & 0xf0U) == 0xe0 ? 3 : c >= 0xf0 && c <= 0xf4 ? 4 : 0;
-        if (size == 0 || text.size() < size) return 0;
-        for (std::size_t i = 1; i < size; ++i) {
-            if ((at(i) & 0xc0U) != 0x80) return 0;
-        }
-        bool const bad = (c == 0xe0 && at(1) < 0xa0) || (c == 0xed && at(1) > 0x9f) || (c == 0xf0 && at(1) < 0x90) ||
-                         (c == 0xf4 && at(1) > 0x8f);
-        return bad ? 0 : size;
     }
 
     std::string text_;

@@ -74,9 +74,9 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string text() &&;
 
 private:
-    PEERKIT_DECL void family(std::string_view name, std::string_view suffix, std::string_view type,
-                             std::string_view help);
-    PEERKIT_DECL void put(std::string_view suffix, std::string_view value, labels with);
+    PEERKIT_DECL metrics_writer& family(std::string_view name, std::string_view suffix, std::string_view type,
+                                        std::string_view help);
+    PEERKIT_DECL metrics_writer& put(std::string_view suffix, std::string_view value, labels with);
 
     std::string prefix_;
     metrics_format format_;

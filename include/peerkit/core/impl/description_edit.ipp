@@ -8,8 +8,26 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace detail {
 
-PEERKIT_DECL result<void> add_name(std::vector<std::string>& to, std::string_view name, std::size_t longest,
-                                   std::size_t most, char const* one, char const* list) {
+/// The entry of that name; the position behind the last if there is none.
+template <typename Entry>
+[[nodiscard]] std::size_t index_named(std::vector<Entry> const& in, std::string Entry::* name,
+                                      std::string_view wanted) noexcept {
+    std::size_t i = 0;
+    while (i < in.size() && in[i].*name != wanted) ++i;
+    return i;
+}
+template <typename Entry>
+[[nodiscard]] result<void> erase_named(std::vector<Entry>& from, std::string Entry::* name, std::string_view wanted,
+                                       char const* field) {
+    std::size_t const at = index_named(from, name, wanted);
+    if (at == from.size()) return fail(core_error::not_found, 0, field);
+    from.erase(from.begin() + static_cast<std::ptrdiff_t>(at));
+    return {};
+}
+
+/// Adds a name to a set of names.
+[[nodiscard]] inline result<void> add_name(std::vector<std::string>& to, std::string_view name, std::size_t longest,
+                                           std::size_t most, char const* one, char const* list) {
     if (auto ok = check_name(name, longest, one); !ok) return ok;
     if (std::find(to.begin(), to.end(), name) != to.end()) return {};
     if (to.size() >= most) return fail(core_error::too_long, to.size() + 1, list);
@@ -17,7 +35,8 @@ PEERKIT_DECL result<void> add_name(std::vector<std::string>& to, std::string_vie
     return {};
 }
 
-PEERKIT_DECL result<void> remove_name(std::vector<std::string>& from, std::string_view name, char const* field) {
+[[nodiscard]] inline result<void> remove_name(std::vector<std::string>& from, std::string_view name,
+                                              char const* field) {
     auto const found = std::find(from.begin(), from.end(), name);
     if (found == from.end()) return fail(core_error::not_found, 0, field);
     from.erase(found);

@@ -62,13 +62,11 @@ PEERKIT_DECL metrics_writer::metrics_writer(std::string_view prefix, metrics_for
     : prefix_{prefix}, format_{format} {}
 
 PEERKIT_DECL metrics_writer& metrics_writer::gauge(std::string_view name, std::string_view help) {
-    family(name, "", "gauge", help);
-    return *this;
+    return family(name, "", "gauge", help);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::counter(std::string_view name, std::string_view help) {
-    family(name, "_total", "counter", help);
-    return *this;
+    return family(name, "_total", "counter", help);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::info(std::string_view help, labels with) {
@@ -87,18 +85,15 @@ PEERKIT_DECL metrics_writer& metrics_writer::histogram(std::string_view name, st
         put("_bucket", std::to_string(all), {{"le", bound}});
     }
     put("_sum", detail::seconds_text(sum), {});
-    put("_count", std::to_string(all), {});
-    return *this;
+    return put("_count", std::to_string(all), {});
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::sample(std::uint64_t value, labels with) {
-    put(suffix_, std::to_string(value), with);
-    return *this;
+    return put(suffix_, std::to_string(value), with);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::seconds(duration value, labels with) {
-    put(suffix_, detail::seconds_text(value), with);
-    return *this;
+    return put(suffix_, detail::seconds_text(value), with);
 }
 
 PEERKIT_DECL metrics_writer& metrics_writer::set_prefix(std::string_view prefix) {
@@ -111,8 +106,8 @@ PEERKIT_DECL std::string metrics_writer::text() && {
     return std::move(text_);
 }
 
-PEERKIT_DECL void metrics_writer::family(std::string_view name, std::string_view suffix, std::string_view type,
-                                         std::string_view help) {
+PEERKIT_DECL metrics_writer& metrics_writer::family(std::string_view name, std::string_view suffix,
+                                                    std::string_view type, std::string_view help) {
     name_ = prefix_;
     if (!name.empty()) (name_ += '_') += name;
     suffix_ = suffix;
@@ -120,9 +115,10 @@ PEERKIT_DECL void metrics_writer::family(std::string_view name, std::string_view
     std::string const called = format_ == metrics_format::open_metrics ? name_ : name_ + suffix_;
     ((((text_ += "# HELP ") += called) += ' ') += help) += '\n';
     ((((text_ += "# TYPE ") += called) += ' ') += type) += '\n';
+    return *this;
 }
 
-PEERKIT_DECL void metrics_writer::put(std::string_view suffix, std::string_view value, labels with) {
+PEERKIT_DECL metrics_writer& metrics_writer::put(std::string_view suffix, std::string_view value, labels with) {
     (text_ += name_) += suffix;
     char before = '{';
     for (label const& one : with) {
@@ -133,6 +129,7 @@ PEERKIT_DECL void metrics_writer::put(std::string_view suffix, std::string_view 
     }
     if (before == ',') text_ += '}';
     ((text_ += ' ') += value) += '\n';
+    return *this;
 }
 
 PEERKIT_END_NAMESPACE
