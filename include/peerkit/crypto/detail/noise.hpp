@@ -75,7 +75,7 @@ private:
 /// @endcode
 class noise_handshake {
 public:
-    enum class side : std::uint8_t { dials, accepts };
+    using side = stream_side;
 
     /// What one message takes beside its payload, at most.
     static constexpr std::size_t overhead = 32 + 32 + 2 * message_cipher::tag;
@@ -152,36 +152,15 @@ private:
     std::size_t count_ = 0;
 };
 
-/// The keys of one stream between nodes that share a network key.
-class noise_stream final : public stream_keys {
-public:
-    /// @param prologue what both sides know before: the head of the first message, and the network
-    /// @param shared follows from the network key
-    /// @param home of this node
-    /// @param once a new secret for this stream
-    [[nodiscard]] PEERKIT_DECL static std::unique_ptr<stream_keys> make(stream_side side, byte_view prologue,
-                                                                        secret_bytes<32> const& shared,
-                                                                        std::shared_ptr<stream_home> home,
-                                                                        secret_bytes<32> once);
-    /// Wipes the keys and gives the memory back to the node.
-    PEERKIT_DECL static void operator delete(noise_stream* ended, std::destroying_delete_t) noexcept;
-
-    [[nodiscard]] PEERKIT_DECL result<std::size_t> write(byte_view payload, byte_span room) noexcept override;
-    [[nodiscard]] PEERKIT_DECL result<byte_view> read(byte_span message) noexcept override;
-    [[nodiscard]] PEERKIT_DECL proven_key ours() const noexcept override;
-    [[nodiscard]] PEERKIT_DECL proven_key theirs() const noexcept override;
-    PEERKIT_DECL void seal(byte_span text) noexcept override;
-    [[nodiscard]] PEERKIT_DECL bool open(byte_span text) noexcept override;
-
-private:
-    PEERKIT_DECL noise_stream(stream_side side, byte_view prologue, secret_bytes<32> const& shared,
-                              std::shared_ptr<stream_home> home, secret_bytes<32> once) noexcept;
-    PEERKIT_DECL void finish() noexcept;
-
-    std::shared_ptr<stream_home> home_;
-    noise_handshake handshake_;
-    noise_handshake::ciphers frames_{};
-};
+/// Returns the keys of one stream between nodes that share a network key.
+/// @param prologue what both sides know before: the head of the first message, and the network
+/// @param shared follows from the network key
+/// @param home of this node
+/// @param once a new secret for this stream
+[[nodiscard]] PEERKIT_DECL std::unique_ptr<stream_keys> make_noise_stream(stream_side side, byte_view prologue,
+                                                                          secret_bytes<32> const& shared,
+                                                                          std::shared_ptr<stream_home> home,
+                                                                          secret_bytes<32> once);
 
 static_assert(noise_handshake::overhead <= stream_keys::overhead && message_cipher::tag == stream_keys::tag);
 

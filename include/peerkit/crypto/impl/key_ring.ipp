@@ -100,7 +100,7 @@ PEERKIT_DECL result<std::unique_ptr<stream_keys>> xchacha_sealing::key_stream(st
     secret_bytes<exchange_keys::size> once;
     randombytes_buf(once.data(), exchange_keys::size);
     slot const& held = id == primary_.id ? primary_ : other_;
-    return noise_stream::make(side, prologue, held.stream_key, streams_, std::move(once));
+    return make_noise_stream(side, prologue, held.stream_key, streams_, std::move(once));
 }
 
 PEERKIT_DECL xchacha_sealing::slot::slot(network_key const& from) noexcept

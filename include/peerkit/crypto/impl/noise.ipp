@@ -211,47 +211,50 @@ PEERKIT_DECL void stream_home::give_back(void* memory) noexcept {
     free_[count_++] = memory;
 }
 
-PEERKIT_DECL std::unique_ptr<stream_keys> noise_stream::make(stream_side side, byte_view prologue,
-                                                             secret_bytes<32> const& shared,
-                                                             std::shared_ptr<stream_home> home, secret_bytes<32> once) {
+/// The handshake of one stream, and then the keys of its frames.
+class noise_stream final : public stream_keys {
+public:
+    noise_stream(stream_side side, byte_view prologue, secret_bytes<32> const& shared,
+                 std::shared_ptr<stream_home> home, secret_bytes<32> once) noexcept
+        : home_{std::move(home)}, handshake_{side, prologue, shared, home_->own(), std::move(once)} {}
+
+    /// Wipes the keys and gives the memory back to the node.
+    static void operator delete(noise_stream* ended, std::destroying_delete_t) noexcept {
+        std::shared_ptr<stream_home> const home = ended->home_;
+        std::destroy_at(ended);
+        home->give_back(ended);
+    }
+
+    [[nodiscard]] result<std::size_t> write(byte_view payload, byte_span room) noexcept override {
+        auto const size = handshake_.write(payload, room);
+        if (handshake_.done()) frames_ = handshake_.finish();
+        return size;
+    }
+
+    [[nodiscard]] result<byte_view> read(byte_span message) noexcept override {
+        auto const payload = handshake_.read(message);
+        if (handshake_.done()) frames_ = handshake_.finish();
+        return payload;
+    }
+
+    [[nodiscard]] proven_key ours() const noexcept override { return home_->own().open(); }
+    [[nodiscard]] proven_key theirs() const noexcept override { return handshake_.theirs(); }
+    void seal(byte_span text) noexcept override { frames_.sends.seal({}, text); }
+    [[nodiscard]] bool open(byte_span text) noexcept override { return frames_.receives.open({}, text); }
+
+private:
+    std::shared_ptr<stream_home> home_;
+    noise_handshake handshake_;
+    noise_handshake::ciphers frames_{};
+};
+
+PEERKIT_DECL std::unique_ptr<stream_keys> make_noise_stream(stream_side side, byte_view prologue,
+                                                            secret_bytes<32> const& shared,
+                                                            std::shared_ptr<stream_home> home, secret_bytes<32> once) {
     void* const memory = home->take(sizeof(noise_stream));
     return std::unique_ptr<stream_keys>{::new (memory)
                                             noise_stream{side, prologue, shared, std::move(home), std::move(once)}};
 }
-
-PEERKIT_DECL void noise_stream::operator delete(noise_stream* ended, std::destroying_delete_t) noexcept {
-    std::shared_ptr<stream_home> const home = ended->home_;
-    std::destroy_at(ended);
-    home->give_back(ended);
-}
-
-PEERKIT_DECL noise_stream::noise_stream(stream_side side, byte_view prologue, secret_bytes<32> const& shared,
-                                        std::shared_ptr<stream_home> home, secret_bytes<32> once) noexcept
-    : home_{std::move(home)},
-      handshake_{side == stream_side::dials ? noise_handshake::side::dials : noise_handshake::side::accepts, prologue,
-                 shared, home_->own(), std::move(once)} {}
-
-PEERKIT_DECL result<std::size_t> noise_stream::write(byte_view payload, byte_span room) noexcept {
-    auto const size = handshake_.write(payload, room);
-    finish();
-    return size;
-}
-
-PEERKIT_DECL result<byte_view> noise_stream::read(byte_span message) noexcept {
-    auto const payload = handshake_.read(message);
-    finish();
-    return payload;
-}
-
-PEERKIT_DECL void noise_stream::finish() noexcept {
-    if (handshake_.done()) frames_ = handshake_.finish();
-}
-
-PEERKIT_DECL stream_keys::proven_key noise_stream::ours() const noexcept { return home_->own().open(); }
-PEERKIT_DECL stream_keys::proven_key noise_stream::theirs() const noexcept { return handshake_.theirs(); }
-
-PEERKIT_DECL void noise_stream::seal(byte_span text) noexcept { frames_.sends.seal({}, text); }
-PEERKIT_DECL bool noise_stream::open(byte_span text) noexcept { return frames_.receives.open({}, text); }
 
 } // namespace crypto
 PEERKIT_END_NAMESPACE

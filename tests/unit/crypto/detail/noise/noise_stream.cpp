@@ -11,7 +11,6 @@
 
 using namespace peerkit;
 using crypto::exchange_keys;
-using crypto::noise_stream;
 using crypto::stream_keys;
 using crypto::stream_side;
 using tests::bytes;
@@ -22,12 +21,12 @@ struct pair {
     explicit pair(std::string_view prologue = "same") : of_acceptor{make(stream_side::accepts, prologue)} {}
 
     static std::unique_ptr<stream_keys> make(stream_side side, std::string_view prologue) {
-        return noise_stream::make(side, as_bytes(prologue), crypto::secret_bytes<32>{},
-                                  std::make_shared<crypto::stream_home>(exchange_keys::generate().value()),
-                                  crypto::secret_bytes<32>{exchange_keys::generate().value().open()});
+        return crypto::make_noise_stream(side, as_bytes(prologue), crypto::secret_bytes<32>{},
+                                         std::make_shared<crypto::stream_home>(exchange_keys::generate().value()),
+                                         crypto::secret_bytes<32>{exchange_keys::generate().value().open()});
     }
     static bool carry(stream_keys& from, stream_keys& to) {
-        bytes room(noise_stream::overhead);
+        bytes room(stream_keys::overhead);
         return to.read(byte_span{room}.first(from.write({}, room).value())).has_value();
     }
     bool shake() { return carry(dials, accepts) && carry(accepts, dials) && carry(dials, accepts); }
@@ -37,7 +36,7 @@ struct pair {
 };
 
 bytes sealed(stream_keys& by, unsigned value) {
-    bytes frame(1 + noise_stream::tag, static_cast<std::byte>(value));
+    bytes frame(1 + stream_keys::tag, static_cast<std::byte>(value));
     by.seal(frame);
     return frame;
 }
