@@ -9,7 +9,6 @@
 #include <peerkit/detail/config.hpp>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>

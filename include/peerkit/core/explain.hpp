@@ -6,7 +6,6 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/endpoint_hint.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 

@@ -15,7 +15,6 @@
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/record_block.hpp>
 
-#include <algorithm>
 #include <array>
 #include <concepts>
 #include <cstddef>

@@ -10,7 +10,6 @@
 #include <peerkit/wire/envelope.hpp>
 
 #include <concepts>
-#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <utility>

@@ -11,7 +11,6 @@
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/registry/change.hpp>
 #include <peerkit/registry/detail/api_format.hpp>
 #include <peerkit/registry/error.hpp>
 #include <peerkit/registry/http_message.hpp>

@@ -4,16 +4,13 @@
 #define PEERKIT_REGISTRY_CLIENT_HPP
 
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/crypto/signing.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
-#include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>

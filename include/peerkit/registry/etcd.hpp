@@ -9,7 +9,6 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/limits.hpp>
-#include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/effect.hpp>

@@ -4,15 +4,11 @@
 #define PEERKIT_REGISTRY_HTTP_MESSAGE_HPP
 
 #include <peerkit/core/endpoint.hpp>
-#include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/request_target.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/registry/error.hpp>
 
-#include <algorithm>
-#include <cstddef>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>

@@ -16,7 +16,6 @@
 #include <peerkit/registry/etcd.hpp>
 #include <peerkit/registry/peerkit_http.hpp>
 
-#include <chrono>
 #include <string>
 #include <string_view>
 #include <utility>

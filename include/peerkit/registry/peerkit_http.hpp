@@ -6,7 +6,6 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
-#include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -22,7 +21,6 @@
 #include <peerkit/wire/record.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>

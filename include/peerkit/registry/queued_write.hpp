@@ -12,7 +12,6 @@
 #include <peerkit/registry/request.hpp>
 #include <peerkit/wire/record.hpp>
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <utility>

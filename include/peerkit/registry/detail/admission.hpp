@@ -22,7 +22,6 @@
 #include <peerkit/wire/record.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>

@@ -17,7 +17,6 @@
 #include <peerkit/registry/node_row.hpp>
 #include <peerkit/registry/payload.hpp>
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>

@@ -3,16 +3,12 @@
 #ifndef PEERKIT_REGISTRY_DETAIL_JSON_REPLY_HPP
 #define PEERKIT_REGISTRY_DETAIL_JSON_REPLY_HPP
 
-#include <peerkit/core/base64.hpp>
-#include <peerkit/core/bytes.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/json_values.hpp>
 
-#include <array>
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <simdjson.h>
 #include <string>
 #include <string_view>

@@ -4,7 +4,6 @@
 #define PEERKIT_REGISTRY_DETAIL_ROOT_EXCHANGE_HPP
 
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/effect.hpp>
@@ -15,15 +14,9 @@
 #include <peerkit/registry/registry_options.hpp>
 #include <peerkit/registry/request.hpp>
 
-#include <algorithm>
-#include <array>
 #include <chrono>
-#include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <string>
-#include <string_view>
-#include <utility>
 #include <variant>
 #include <vector>
 
