@@ -152,7 +152,7 @@ public:
     /// The root has accepted the write.
     PEERKIT_DECL void confirm(queued_write const& write, lease_id const& lease, std::uint64_t version,
                               node_table const& table);
-    /// Stops showing the write, for example because the root has refused it.
+    /// The root has refused the write.
     PEERKIT_DECL void drop(queued_write const& write);
     /// The table has reached this version, so it contains all writes that the root confirmed up to there. After a
     /// change of the epoch all confirmed writes count as contained, because versions of different epochs cannot be
