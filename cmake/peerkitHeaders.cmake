@@ -166,6 +166,7 @@ set(peerkit_core_headers
     peerkit/membership/detail/entry_store.hpp
     peerkit/membership/detail/eviction.hpp
     peerkit/membership/detail/hash_index.hpp
+    peerkit/membership/detail/plain_vector.hpp
     peerkit/membership/detail/slot_column.hpp
     peerkit/membership/detail/slot_index.hpp
     peerkit/membership/detail/table_comparison.hpp

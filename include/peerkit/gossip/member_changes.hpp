@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -84,7 +85,7 @@ private:
     };
 
     options options_;
-    std::vector<entry> entries_; ///< by id
+    membership::plain_vector<entry> entries_; ///< by id
     time_point first_{};
     time_point last_{};
 };
@@ -99,7 +100,7 @@ PEERKIT_INLINE void member_changes::add(event const& e, time_point now) {
     auto const found = std::lower_bound(entries_.begin(), entries_.end(), e.subject,
                                         [](entry const& one, node_id const& id) { return one.latest.subject < id; });
     if (found == entries_.end() || found->latest.subject != e.subject) {
-        entries_.insert(found, {e, !up, !gone});
+        entries_.insert(static_cast<std::size_t>(found - entries_.begin()), {e, !up, !gone});
     } else {
         found->latest = e;
         found->is = !gone;

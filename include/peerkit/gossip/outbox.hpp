@@ -9,6 +9,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -82,7 +83,7 @@ public:
         return {e.kind, e.to, e.stream, bytes};
     }
     /// Returns the events of all `notify` actions, in order.
-    [[nodiscard]] std::span<event const> events() const noexcept { return {events_.data(), events_.size()}; }
+    [[nodiscard]] std::span<event const> events() const noexcept { return {events_.begin(), events_.size()}; }
     /// Removes all actions. Everything that they point to becomes invalid.
     void clear() noexcept {
         entries_.clear();
@@ -130,9 +131,9 @@ private:
     void commit(action_kind kind, ip_endpoint const& to, stream_id stream, std::size_t size);
     void grow(std::size_t needed);
 
-    std::vector<entry> entries_;
-    std::vector<event> events_;
-    std::vector<delivery> deliveries_;
+    membership::plain_vector<entry> entries_;
+    membership::plain_vector<event> events_;
+    membership::plain_vector<delivery> deliveries_;
     std::unique_ptr<std::byte[]> arena_;
     std::size_t capacity_ = 0;
     std::size_t used_ = 0;

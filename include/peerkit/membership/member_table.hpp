@@ -13,6 +13,7 @@
 #include <peerkit/crypto/replay_window.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/digest_tree.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/shared_records.hpp>
 #include <peerkit/wire/record.hpp>
@@ -201,7 +202,7 @@ public:
         expect_blocks();
         prefetch(&index_[home(hash_of(key))]);
     }
-    void expect_blocks() const noexcept { prefetch(blocks_.data()); }
+    void expect_blocks() const noexcept { prefetch(blocks_.begin()); }
     /// @}
     /// Loads the row of a member into the cache of the processor. The first function returns its slot, or `no_slot`; in
     /// rare cases it is that of another member.
@@ -322,7 +323,7 @@ private:
     std::uint64_t hash_key_;
     std::array<std::uint32_t, 16> likeness_keys_{};
     shared_records* shared_;
-    std::vector<std::unique_ptr<block>> blocks_;
+    plain_vector<std::unique_ptr<block>> blocks_;
     std::vector<std::uint32_t> index_; ///< a slot, and above `slot_mask` as many bits of the key's hash
     std::array<std::size_t, 4> counts_{};
     std::size_t size_ = 0;

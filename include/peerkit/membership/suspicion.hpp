@@ -7,6 +7,7 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
 
 #include <algorithm>
@@ -177,7 +178,7 @@ private:
     PEERKIT_DECL void refresh() noexcept;
 
     std::size_t max_;
-    std::vector<suspicion> running_;
+    plain_vector<suspicion> running_;
     time_point next_ = never;
 };
 

@@ -15,6 +15,7 @@
 #include <peerkit/gossip/detail/probing.hpp>
 #include <peerkit/gossip/detail/ring.hpp>
 #include <peerkit/gossip/tunables.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/message.hpp>
 
 #include <algorithm>
@@ -22,7 +23,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -114,7 +114,7 @@ public:
     PEERKIT_DECL void clear() noexcept;
 
 private:
-    std::vector<accusation> running_;
+    membership::plain_vector<accusation> running_;
 };
 
 /// What a node does about a member that it does not reach.

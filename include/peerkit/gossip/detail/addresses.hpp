@@ -10,6 +10,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/crypto/detail/siphash.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 
 #include <algorithm>
 #include <array>
@@ -17,7 +18,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -95,9 +95,9 @@ private:
         time_point changed{};
     };
 
-    [[nodiscard]] place const* find(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] place* find(ip_endpoint const& where) const noexcept;
 
-    std::vector<place> places_;
+    membership::plain_vector<place> places_;
 };
 
 #ifdef PEERKIT_ENGINE_BODIES
@@ -111,7 +111,7 @@ PEERKIT_INLINE bool double_addresses::called(ip_endpoint const& where, node cons
 }
 
 PEERKIT_INLINE bool double_addresses::heard(ip_endpoint const& where, node const& by, time_point now) noexcept {
-    auto* const at = const_cast<place*>(find(where));
+    place* const at = find(where);
     if (at == nullptr) return false;
     auto const known = std::find_if(at->nodes.begin(), at->nodes.end(), [&](node const& n) { return n.id == by.id; });
     bool const returns = known != at->nodes.end();
@@ -128,7 +128,7 @@ PEERKIT_INLINE bool double_addresses::heard(ip_endpoint const& where, node const
 }
 
 PEERKIT_INLINE void double_addresses::expire(time_point now) noexcept {
-    std::erase_if(places_, [&](place const& p) { return now - p.changed >= memory; });
+    places_.erase_if([&](place const& p) { return now - p.changed >= memory; });
 }
 
 PEERKIT_INLINE std::array<double_addresses::node, 2> double_addresses::nodes_at(
@@ -137,9 +137,8 @@ PEERKIT_INLINE std::array<double_addresses::node, 2> double_addresses::nodes_at(
     return at == nullptr ? std::array<node, 2>{} : std::array<node, 2>{at->nodes[0], at->nodes[1]};
 }
 
-PEERKIT_INLINE double_addresses::place const* double_addresses::find(ip_endpoint const& where) const noexcept {
-    auto const at = std::find_if(places_.begin(), places_.end(), [&](place const& p) { return p.where == where; });
-    return at == places_.end() ? nullptr : &*at;
+PEERKIT_INLINE double_addresses::place* double_addresses::find(ip_endpoint const& where) const noexcept {
+    return places_.find_if([&](place const& p) { return p.where == where; });
 }
 #endif
 

@@ -14,6 +14,7 @@
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/message_store.hpp>
 #include <peerkit/gossip/tunables.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/message.hpp>
 #include <peerkit/wire/user_message.hpp>
@@ -162,8 +163,8 @@ private:
     std::uint64_t order_version_ = 0; ///< of the members, when `next_in_order_` was found
     wire::broadcast_range offered_{}; ///< the last one of the latest offer
 
-    std::vector<fetch_job> fetching_;
-    std::vector<missing> missing_; ///< at most `most_missing`
+    membership::plain_vector<fetch_job> fetching_;
+    membership::plain_vector<missing> missing_; ///< at most `most_missing`
     std::size_t missing_at_ = 0;
     std::array<reported_old, 32> reported_old_{};
     std::size_t reported_old_at_ = 0;
@@ -172,7 +173,7 @@ private:
 #ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE void broadcasts::forget(short_id key) noexcept {
     store_.forget(key);
-    std::erase_if(missing_, [&](missing const& m) { return m.origin == key; });
+    missing_.erase_if([&](missing const& m) { return m.origin == key; });
 }
 #endif
 

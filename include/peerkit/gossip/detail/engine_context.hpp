@@ -40,6 +40,7 @@
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/contact_log.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/slot_index.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/membership/member_table.hpp>
@@ -494,7 +495,7 @@ protected:
     pair_keys pairs_;
     address_proofs proofs_;
     verify_budget verifies_;
-    std::vector<stream_state> streams_;
+    membership::plain_vector<stream_state> streams_;
     std::uint32_t last_stream_ = 0;
     time_point next_stream_ = never; ///< when the first of them times out
     time_point now_{};
@@ -511,8 +512,8 @@ protected:
     struct heir {
         node_id id, former;
     };
-    std::vector<heir> heirs_;  ///< nodes that take the place of a revoked one
-    detail::name_index names_; ///< empty where names need not be unique
+    membership::plain_vector<heir> heirs_; ///< nodes that take the place of a revoked one
+    detail::name_index names_;             ///< empty where names need not be unique
     membership::place_index places_;
     evidence evidence_;                                             ///< of the state that is being left
     std::array<std::pair<short_id, std::uint64_t>, 8> conflicts_{}; ///< subjects and versions reported lately

@@ -7,9 +7,9 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 
 #include <cstddef>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -50,7 +50,7 @@ public:
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
 
 private:
-    std::vector<journal_entry> entries_;
+    membership::plain_vector<journal_entry> entries_;
     std::size_t next_ = 0; ///< the oldest, once the ring is full
 };
 

@@ -8,6 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <algorithm>
@@ -19,7 +20,6 @@
 #include <span>
 #include <tuple>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -113,7 +113,7 @@ private:
     duration keep_;
     std::uint32_t rate_;
     std::uint32_t burst_;
-    std::vector<entry> entries_;
+    membership::plain_vector<entry> entries_;
 };
 
 /// Signed broadcasts in one block of memory, which grows by doubling up to `max_bytes` and is then reused. Each is told
@@ -267,9 +267,9 @@ private:
     short_id self_;
     std::unique_ptr<std::byte[]> arena_;
     std::size_t capacity_ = 0;
-    std::uint32_t used_ = 0;     ///< bytes up to the end of the last entry
-    std::vector<entry> entries_; ///< in the order they came in, which is that of their bytes
-    std::size_t first_ = 0;      ///< those before are forgotten
+    std::uint32_t used_ = 0;                  ///< bytes up to the end of the last entry
+    membership::plain_vector<entry> entries_; ///< in the order they came in, which is that of their bytes
+    std::size_t first_ = 0;                   ///< those before are forgotten
     std::uint64_t dropped_ = 0;
 };
 

@@ -6,12 +6,12 @@
 #include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/crypto/pairing.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
 
 #include <array>
 #include <cstddef>
 #include <memory>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -36,7 +36,7 @@ private:
     static constexpr std::size_t rows = 128;
     using block = std::array<crypto::pair_key, rows>;
 
-    std::vector<std::unique_ptr<block>> blocks_;
+    membership::plain_vector<std::unique_ptr<block>> blocks_;
 };
 
 /// Overwrites a secret, also where the compiler sees that nobody reads it any more.
@@ -62,7 +62,7 @@ PEERKIT_INLINE pair_keys::~pair_keys() {
 }
 
 PEERKIT_INLINE crypto::pair_key const* pair_keys::set(membership::slot at, crypto::pair_key const& key) {
-    if (at / rows >= blocks_.size()) blocks_.resize(at / rows + 1);
+    while (at / rows >= blocks_.size()) blocks_.emplace_back();
     if (!blocks_[at / rows]) blocks_[at / rows] = std::make_unique<block>();
     crypto::pair_key& held = (*blocks_[at / rows])[at % rows];
     held = key;

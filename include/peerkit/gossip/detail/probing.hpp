@@ -15,6 +15,7 @@
 #include <peerkit/gossip/detector.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/message.hpp>
 
 #include <algorithm>
@@ -96,7 +97,7 @@ public:
 
 private:
     std::size_t most_relays_;
-    std::vector<running_probe> running_;
+    membership::plain_vector<running_probe> running_;
     time_point next_ = never;
 };
 

@@ -12,6 +12,7 @@
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/outbox.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <algorithm>
@@ -77,7 +78,7 @@ private:
     std::uint64_t low_;
     std::uint64_t end_;
     std::vector<value> values_; ///< as many as a power of two; those outside of `low_` to `end_` are 0
-    std::vector<left> behind_;
+    membership::plain_vector<left> behind_;
 };
 
 /// One request that waits for its answer.
@@ -216,7 +217,7 @@ private:
 
     std::size_t capacity_;
     std::size_t count_ = 0;
-    std::vector<pending_request> entries_;
+    membership::plain_vector<pending_request> entries_;
     std::vector<std::uint16_t> free_;
     std::unordered_map<short_id, request_route> routes_;
     time_point next_ = never;
@@ -225,8 +226,8 @@ private:
 #ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE number_window::value number_window::operator[](std::uint64_t number) const noexcept {
     if (number >= low_) return number < end_ ? values_[place(number)] : value{0};
-    auto const found = std::find_if(behind_.begin(), behind_.end(), [&](left const& l) { return l.number == number; });
-    return found == behind_.end() ? value{0} : found->what;
+    left* const found = behind_.find_if([&](left const& l) { return l.number == number; });
+    return found == nullptr ? value{0} : found->what;
 }
 
 PEERKIT_INLINE void number_window::set(std::uint64_t number, value what) {
@@ -241,8 +242,8 @@ PEERKIT_INLINE std::size_t number_window::place(std::uint64_t number) const noex
 }
 
 PEERKIT_INLINE void number_window::set_behind(std::uint64_t number, value what) {
-    auto const found = std::find_if(behind_.begin(), behind_.end(), [&](left const& l) { return l.number == number; });
-    if (found == behind_.end()) {
+    left* const found = behind_.find_if([&](left const& l) { return l.number == number; });
+    if (found == nullptr) {
         if (what != 0) behind_.push_back({number, what});
     } else if (what != 0) {
         found->what = what;
@@ -288,7 +289,7 @@ PEERKIT_INLINE duration request_route::patience(duration usual) const noexcept {
 }
 
 PEERKIT_INLINE std::uint16_t request_table::place_of(pending_request const& r) const noexcept {
-    return static_cast<std::uint16_t>(&r - entries_.data());
+    return static_cast<std::uint16_t>(&r - entries_.begin());
 }
 
 /// As TCP does (RFC 6298).

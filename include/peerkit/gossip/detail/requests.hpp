@@ -12,6 +12,7 @@
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/request_table.hpp>
 #include <peerkit/gossip/tunables.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/message.hpp>
 #include <peerkit/wire/user_message.hpp>
@@ -103,8 +104,8 @@ private:
                           byte_view payload);
 
     request_table pending_;
-    std::uint64_t first_ids_ = 0; ///< counts members that were sent requests
-    std::vector<short_id> ready_; ///< members with something in `request_route::ready`
+    std::uint64_t first_ids_ = 0;              ///< counts members that were sent requests
+    membership::plain_vector<short_id> ready_; ///< members with something in `request_route::ready`
     time_point ready_since_{};
     std::vector<std::uint16_t> over_stream_; ///< while `send_ready` runs
 };

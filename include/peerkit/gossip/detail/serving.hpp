@@ -14,6 +14,7 @@
 #include <peerkit/gossip/detail/request_table.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/tunables.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <algorithm>
@@ -126,7 +127,7 @@ private:
 
     std::size_t capacity_;
     std::size_t max_bytes_;
-    std::vector<served_request> entries_;
+    membership::plain_vector<served_request> entries_;
     std::vector<std::uint16_t> free_;
     std::unordered_map<short_id, request_source> sources_;
     std::size_t held_ = 0; ///< requests that must be remembered
@@ -196,13 +197,13 @@ private:
                                                         wire::packet_writer& packet);
 
     served_requests served_;
-    std::vector<short_id> ready_; ///< members with something in `request_source::ready`
+    membership::plain_vector<short_id> ready_; ///< members with something in `request_source::ready`
     time_point ready_since_{};
 };
 
 #ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE std::uint16_t served_requests::place_of(served_request const& of) const noexcept {
-    return static_cast<std::uint16_t>(&of - entries_.data());
+    return static_cast<std::uint16_t>(&of - entries_.begin());
 }
 
 PEERKIT_INLINE bool served_requests::yields(served_request const& of) noexcept {

@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/wire/message.hpp>
 
@@ -14,7 +15,6 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -100,9 +100,9 @@ private:
     time_point last_death_{};
     farewell farewell_;
     time_point leave_by_ = never;
-    time_point began_{};          ///< to leave
-    std::size_t left_before_ = 0; ///< members that had left when this node began to leave
-    std::vector<short_id> ended_; ///< members whose programs have ended since this node began to leave
+    time_point began_{};                       ///< to leave
+    std::size_t left_before_ = 0;              ///< members that had left when this node began to leave
+    membership::plain_vector<short_id> ended_; ///< members whose programs have ended since this node began to leave
 };
 
 #ifdef PEERKIT_ENGINE_BODIES

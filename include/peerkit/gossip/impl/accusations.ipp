@@ -47,31 +47,25 @@ PEERKIT_DECL bool accusation::widen(time_point now) noexcept {
 PEERKIT_DECL accusation_list::accusation_list() { running_.reserve(most / 2); }
 
 PEERKIT_DECL accusation* accusation_list::find(short_id subject) noexcept {
-    for (accusation& a : running_) {
-        if (a.subject() == subject) return &a;
-    }
-    return nullptr;
+    return running_.find_if([&](accusation const& a) { return a.subject() == subject; });
 }
 
 PEERKIT_DECL bool accusation_list::contains(short_id subject) const noexcept {
-    return std::any_of(running_.begin(), running_.end(), [&](accusation const& a) { return a.subject() == subject; });
+    return running_.find_if([&](accusation const& a) { return a.subject() == subject; }) != nullptr;
 }
 
 PEERKIT_DECL accusation* accusation_list::by_nonce(std::uint64_t nonce) noexcept {
-    for (accusation& a : running_) {
-        if (a.nonce() == nonce) return &a;
-    }
-    return nullptr;
+    return running_.find_if([&](accusation const& a) { return a.nonce() == nonce; });
 }
 
 PEERKIT_DECL void accusation_list::add(accusation const& made) { running_.push_back(made); }
 
 PEERKIT_DECL void accusation_list::remove(short_id subject) noexcept {
-    std::erase_if(running_, [&](accusation const& a) { return a.subject() == subject; });
+    running_.erase_if([&](accusation const& a) { return a.subject() == subject; });
 }
 
 PEERKIT_DECL void accusation_list::forget(short_id key) noexcept {
-    std::erase_if(running_, [&](accusation const& a) {
+    running_.erase_if([&](accusation const& a) {
         auto const by = a.witnesses();
         return a.subject() == key || std::find(by.begin(), by.end(), key) != by.end();
     });

@@ -30,8 +30,8 @@ PEERKIT_DECL bool engine_context::inherits(node_id const& id) const noexcept {
     for (std::size_t steps = 0; steps <= heirs_.size(); ++steps) {
         std::span<node_id const> const banned = access().banned();
         if (std::binary_search(banned.begin(), banned.end(), at)) return false;
-        auto const found = std::find_if(heirs_.begin(), heirs_.end(), [&](heir const& h) { return h.id == at; });
-        if (found == heirs_.end()) return false;
+        heir const* const found = heirs_.find_if([&](heir const& h) { return h.id == at; });
+        if (found == nullptr) return false;
         at = found->former;
         if (access().admits(at) && (!traits_.selective || admits(at))) return true;
     }
@@ -39,8 +39,7 @@ PEERKIT_DECL bool engine_context::inherits(node_id const& id) const noexcept {
 }
 
 PEERKIT_DECL bool engine_context::inherits(short_id key) const noexcept {
-    return std::any_of(heirs_.begin(), heirs_.end(),
-                       [&](heir const& h) { return h.id.short_id() == key && inherits(h.id); });
+    return heirs_.find_if([&](heir const& h) { return h.id.short_id() == key && inherits(h.id); }) != nullptr;
 }
 
 PEERKIT_DECL void engine_context::find_heirs() {
@@ -162,7 +161,9 @@ PEERKIT_DECL membership::announced_address engine_context::announced(slot at,
     return found;
 }
 
-PEERKIT_DECL std::span<detail::stream_state const> engine_context::streams() const noexcept { return streams_; }
+PEERKIT_DECL std::span<detail::stream_state const> engine_context::streams() const noexcept {
+    return {streams_.begin(), streams_.size()};
+}
 
 PEERKIT_DECL detail::stream_state* engine_context::find_stream(stream_id id) noexcept {
     for (stream_state& s : streams_) {

@@ -31,14 +31,15 @@ PEERKIT_DECL bool probe_list::room_for(probe_reason why, short_id asker) const n
 }
 
 PEERKIT_DECL bool probe_list::holds(probe_reason why, short_id asker, short_id subject) const noexcept {
-    return std::any_of(running_.begin(), running_.end(), [&](running_probe const& r) {
+    auto const same = [&](running_probe const& r) {
         return r.why == why && r.asker == asker && r.probe.active() && r.probe.subject_key() == subject;
-    });
+    };
+    return running_.find_if(same) != nullptr;
 }
 
 PEERKIT_DECL bool probe_list::holds_turn() const noexcept {
-    return std::any_of(running_.begin(), running_.end(),
-                       [](running_probe const& r) { return r.why == probe_reason::turn && r.probe.active(); });
+    auto const in_turn = [](running_probe const& r) { return r.why == probe_reason::turn && r.probe.active(); };
+    return running_.find_if(in_turn) != nullptr;
 }
 
 PEERKIT_DECL void probe_list::add(running_probe const& made) {
@@ -63,12 +64,12 @@ PEERKIT_DECL void probe_list::remove(std::size_t i) noexcept {
 }
 
 PEERKIT_DECL void probe_list::forget(short_id key) noexcept {
-    std::erase_if(running_, [&](running_probe const& r) { return r.asker == key || r.probe.subject_key() == key; });
+    running_.erase_if([&](running_probe const& r) { return r.asker == key || r.probe.subject_key() == key; });
     refresh();
 }
 
 PEERKIT_DECL void probe_list::keep_relays() noexcept {
-    std::erase_if(running_, [&](running_probe const& r) { return r.why != probe_reason::relay; });
+    running_.erase_if([&](running_probe const& r) { return r.why != probe_reason::relay; });
     refresh();
 }
 

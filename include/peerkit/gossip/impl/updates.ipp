@@ -105,7 +105,7 @@ PEERKIT_DECL void updates::write_leave(engine_context& node, wire::packet_writer
 }
 
 PEERKIT_DECL void updates::on_unreachable(short_id key) {
-    if (std::find(ended_.begin(), ended_.end(), key) == ended_.end()) ended_.push_back(key);
+    if (ended_.find_if([&](short_id ended) { return ended == key; }) == nullptr) ended_.push_back(key);
 }
 
 PEERKIT_DECL std::size_t updates::confirming(engine_context const& node) const noexcept {

@@ -7,6 +7,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/record.hpp>
 
@@ -162,7 +163,7 @@ private:
         bool barred = false; ///< the host does not let this node send there
     };
 
-    std::vector<path> paths_;
+    plain_vector<path> paths_;
 };
 
 } // namespace membership

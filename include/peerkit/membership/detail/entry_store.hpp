@@ -8,6 +8,7 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/digest_tree.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/slot_column.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/membership/member_table.hpp>
@@ -201,9 +202,9 @@ private:
     PEERKIT_DECL void release(id at) noexcept;
 
     std::size_t max_bytes_;
-    std::vector<row> rows_;
+    plain_vector<row> rows_;
     slot_column<std::uint32_t> column_; ///< by slot: 1 + index in `owners_`
-    std::vector<owner_row> owners_;
+    plain_vector<owner_row> owners_;
     std::vector<std::uint32_t> free_owners_;
     id free_ = none;
     std::size_t size_ = 0;

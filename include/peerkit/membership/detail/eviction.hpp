@@ -10,6 +10,7 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/entry_store.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/record.hpp>
@@ -20,7 +21,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
@@ -119,7 +119,7 @@ private:
     };
     [[nodiscard]] static std::size_t place_of(short_id key) noexcept;
 
-    std::vector<entry> held_;
+    plain_vector<entry> held_;
 };
 
 #ifdef PEERKIT_ENGINE_BODIES
@@ -208,7 +208,8 @@ PEERKIT_INLINE slot entry_eviction::victim_for(slot owner, std::size_t bytes) co
 }
 
 PEERKIT_INLINE void forgotten::add(short_id key, std::uint64_t incarnation) {
-    if (held_.empty()) held_.resize(places);
+    held_.reserve(places);
+    while (held_.size() < places) held_.emplace_back();
     held_[place_of(key)] = {key, incarnation};
 }
 

@@ -7,6 +7,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/digest_tree.hpp>
 #include <peerkit/membership/detail/entry_store.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/detail/digest.hpp>
 
@@ -91,10 +92,10 @@ private:
 
     key_ranges ranges_;
     std::vector<std::uint32_t> sums_;
-    std::vector<found> found_;
+    plain_vector<found> found_;
     std::vector<slot> tell_;
     std::vector<slot> differing_;
-    std::vector<wire::pulled> pull_;
+    plain_vector<wire::pulled> pull_;
 };
 
 } // namespace membership

@@ -214,10 +214,8 @@ PEERKIT_DECL void address_book::use(member& row, std::size_t index) noexcept {
 }
 
 PEERKIT_DECL ip_endpoint return_paths::find(slot at) const noexcept {
-    for (path const& p : paths_) {
-        if (p.at == at) return p.barred ? ip_endpoint{} : p.where;
-    }
-    return {};
+    path const* const known = paths_.find_if([&](path const& p) { return p.at == at; });
+    return known == nullptr || known->barred ? ip_endpoint{} : known->where;
 }
 
 PEERKIT_DECL void return_paths::heard(member_table& table, slot at, ip_endpoint const& where,
@@ -240,19 +238,17 @@ PEERKIT_DECL void return_paths::heard(member_table& table, slot at, ip_endpoint 
 }
 
 PEERKIT_DECL bool return_paths::answered(member_table& table, slot at, ip_endpoint const& where) noexcept {
-    for (path& p : paths_) {
-        if (p.at != at) continue;
-        if (table[at].record().index_of(where)) {
-            p.answers = 0;
-            table[at].elsewhere = false;
-        } else if (where == p.where) {
-            if (p.answers < needed) ++p.answers;
-            table[at].elsewhere = p.answers == needed;
-            return p.answers == needed && !std::exchange(p.told, true);
-        }
+    path* const known = paths_.find_if([&](path const& p) { return p.at == at; });
+    if (known == nullptr) return false;
+    if (table[at].record().index_of(where)) {
+        known->answers = 0;
+        table[at].elsewhere = false;
         return false;
     }
-    return false;
+    if (where != known->where) return false;
+    if (known->answers < needed) ++known->answers;
+    table[at].elsewhere = known->answers == needed;
+    return known->answers == needed && !std::exchange(known->told, true);
 }
 
 PEERKIT_DECL void return_paths::add_to(address_book::endpoints& ways, member const& row, slot at,
@@ -267,7 +263,7 @@ PEERKIT_DECL void return_paths::add_to(address_book::endpoints& ways, member con
 
 PEERKIT_DECL void return_paths::forget(member& row, slot at) noexcept {
     row.elsewhere = false;
-    std::erase_if(paths_, [&](path const& p) { return p.at == at; });
+    paths_.erase_if([&](path const& p) { return p.at == at; });
 }
 
 } // namespace membership

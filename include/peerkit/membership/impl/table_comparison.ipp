@@ -60,7 +60,7 @@ PEERKIT_DECL std::span<table_comparison::found const> table_comparison::list(mem
             found_.push_back({place, row.key, at});
     });
     std::sort(found_.begin(), found_.end(), [](found const& a, found const& b) { return a.key < b.key; });
-    return found_;
+    return {found_.begin(), found_.size()};
 }
 
 PEERKIT_DECL wire::listed table_comparison::entry_of(member_table const& table, entry_store const& entries, slot at,
@@ -110,7 +110,9 @@ PEERKIT_DECL void table_comparison::look_up(member_table const& table, wire::pul
 
 PEERKIT_DECL std::span<slot const> table_comparison::to_tell() const noexcept { return tell_; }
 
-PEERKIT_DECL std::span<wire::pulled const> table_comparison::to_pull() const noexcept { return pull_; }
+PEERKIT_DECL std::span<wire::pulled const> table_comparison::to_pull() const noexcept {
+    return {pull_.begin(), pull_.size()};
+}
 
 PEERKIT_DECL std::span<slot const> table_comparison::differing() const noexcept { return differing_; }
 

@@ -1,0 +1,132 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// A growing array that costs little to compile.
+#ifndef PEERKIT_MEMBERSHIP_DETAIL_PLAIN_VECTOR_HPP
+#define PEERKIT_MEMBERSHIP_DETAIL_PLAIN_VECTOR_HPP
+
+#include <peerkit/detail/config.hpp>
+
+#include <cstddef>
+#include <new>
+#include <span>
+#include <type_traits>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace membership {
+
+/// The part of `std::vector` that the private lists of the engine need. Each `std::vector` of one more type makes the
+/// compiler generate about a hundred functions, and this class about ten. It grows by doubling, and a failed allocation
+/// changes nothing. Like `std::vector`, it checks indexes if `_GLIBCXX_ASSERTIONS` is defined.
+template <typename T>
+class plain_vector {
+public:
+    plain_vector() noexcept = default;
+    plain_vector(plain_vector const& other) : plain_vector{} {
+        reserve(other.size_);
+        for (T const& value : other) push_back(value);
+    }
+    plain_vector(plain_vector&& other) noexcept
+        : values_{other.values_}, size_{other.size_}, capacity_{other.capacity_} {
+        other.values_ = nullptr;
+        other.size_ = other.capacity_ = 0;
+    }
+    plain_vector& operator=(plain_vector other) noexcept {
+        std::swap(values_, other.values_);
+        std::swap(size_, other.size_);
+        std::swap(capacity_, other.capacity_);
+        return *this;
+    }
+    ~plain_vector() {
+        clear();
+        ::operator delete(values_);
+    }
+
+    [[nodiscard]] std::size_t size() const noexcept { return size_; }
+    [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
+    [[nodiscard]] std::size_t capacity() const noexcept { return capacity_; }
+    [[nodiscard]] T* begin() noexcept { return values_; }
+    [[nodiscard]] T* end() noexcept { return values_ + size_; }
+    [[nodiscard]] T const* begin() const noexcept { return values_; }
+    [[nodiscard]] T const* end() const noexcept { return values_ + size_; }
+    [[nodiscard]] T& operator[](std::size_t i) noexcept { return values_[checked(i)]; }
+    [[nodiscard]] T const& operator[](std::size_t i) const noexcept { return values_[checked(i)]; }
+    [[nodiscard]] T& back() noexcept { return (*this)[size_ - 1]; }
+
+    /// The first value for which `fits(value)` is true; null if there is none.
+    template <typename Fits>
+    [[nodiscard]] T* find_if(Fits fits) const {
+        for (std::size_t i = 0; i < size_; ++i) {
+            if (fits(values_[i])) return values_ + i;
+        }
+        return nullptr;
+    }
+
+    void reserve(std::size_t count) {
+        static_assert(std::is_nothrow_move_constructible_v<T> && alignof(T) <= alignof(std::max_align_t));
+        if (count <= capacity_) return;
+        T* const larger = static_cast<T*>(::operator new(count * sizeof(T)));
+        for (std::size_t i = 0; i < size_; ++i) {
+            ::new (larger + i) T(std::move(values_[i]));
+            values_[i].~T();
+        }
+        ::operator delete(values_);
+        values_ = larger;
+        capacity_ = count;
+    }
+    T& emplace_back() {
+        ::new (next_place()) T();
+        return values_[size_++];
+    }
+    void push_back(T value) {
+        ::new (next_place()) T(std::move(value));
+        ++size_;
+    }
+    /// Inserts in front of the value with index `at`.
+    T& insert(std::size_t at, T value) {
+        push_back(value);
+        for (std::size_t i = size_ - 1; i > at; --i) values_[i] = values_[i - 1];
+        return (*this)[at] = value;
+    }
+
+    void clear() noexcept { keep(0); }
+    void pop_back() noexcept { keep(checked(size_ - 1)); }
+    /// Removes `count` values from `first` on. The others keep their order.
+    void erase(T* first, std::size_t count = 1) noexcept {
+        for (; first + count != end(); ++first) *first = first[count];
+        keep(size_ - count);
+    }
+    /// Calls `goes(value)` once for each value, in order, and removes those for which it is true.
+    template <typename Goes>
+    void erase_if(Goes goes) {
+        std::size_t kept = 0;
+        for (std::size_t i = 0; i < size_; ++i) {
+            if (!goes(values_[i])) values_[kept++] = values_[i];
+        }
+        keep(kept);
+    }
+
+private:
+    [[nodiscard]] std::size_t checked(std::size_t i) const noexcept {
+#ifdef _GLIBCXX_ASSERTIONS
+        (void)std::span<T>{values_, size_}[i]; // the standard library checks it
+#endif
+        return i;
+    }
+    void keep(std::size_t count) noexcept {
+        for (std::size_t i = count; i < size_; ++i) values_[i].~T();
+        size_ = count;
+    }
+    [[nodiscard]] void* next_place() {
+        if (size_ == capacity_) reserve(size_ == 0 ? 1 : 2 * size_);
+        return values_ + size_;
+    }
+
+    T* values_ = nullptr;
+    std::size_t size_ = 0;
+    std::size_t capacity_ = 0;
+};
+
+} // namespace membership
+PEERKIT_END_NAMESPACE
+
+#endif
