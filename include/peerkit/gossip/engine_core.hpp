@@ -68,6 +68,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple> // programs have always got it from here
 #include <utility>
 #include <vector>
 

@@ -13,12 +13,12 @@
 
 #include <algorithm>
 #include <array>
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
 #include <memory>
 #include <span>
-#include <tuple>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -243,7 +243,14 @@ private:
     };
 
     /// Those of one block can be one range.
-    using block = std::tuple<short_id, std::uint64_t, std::uint64_t, bool>;
+    struct block {
+        short_id origin;
+        std::uint64_t session;
+        std::uint64_t number;
+        bool large;
+
+        friend constexpr auto operator<=>(block const&, block const&) noexcept = default;
+    };
     [[nodiscard]] PEERKIT_DECL static block block_of(wire::broadcast_range const& r) noexcept;
     [[nodiscard]] PEERKIT_DECL std::span<entry const> held() const noexcept;
     [[nodiscard]] PEERKIT_DECL static bool spreading(entry const& e, time_point now, unsigned limit) noexcept;

@@ -344,8 +344,10 @@ PEERKIT_INLINE pending_request* request_table::find(request_route const& by, std
 }
 
 PEERKIT_INLINE pending_request* request_table::find(request_id id) noexcept {
-    auto const found = std::find_if(entries_.begin(), entries_.end(), [&](auto const& r) { return r.id == id; });
-    return id == request_id{} || found == entries_.end() ? nullptr : &*found;
+    for (pending_request& r : entries_) {
+        if (r.id == id && id != request_id{}) return &r;
+    }
+    return nullptr;
 }
 
 PEERKIT_INLINE void request_table::erase(pending_request& gone) noexcept {

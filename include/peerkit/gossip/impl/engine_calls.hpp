@@ -186,14 +186,14 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
 
 PEERKIT_DECL std::vector<node_id> engine_core::probing_order() const {
     if (traits_.detector.watch != watching::ring) return {};
-    std::vector<std::pair<std::uint64_t, node_id>> places;
-    table_.for_each([&](slot, member const& row) {
-        if (row.state == member_state::alive) places.emplace_back(ring_.place(row.key), row.record().id());
+    membership::plain_vector<std::pair<std::uint64_t, slot>> places;
+    table_.for_each([&](slot at, member const& row) {
+        if (row.state == member_state::alive) places.push_back({ring_.place(row.key), at});
     });
     std::sort(places.begin(), places.end());
     std::vector<node_id> order;
     order.reserve(places.size());
-    for (auto const& [place, id] : places) order.push_back(id);
+    for (auto const& [place, at] : places) order.push_back(table_[at].record().id());
     return order;
 }
 

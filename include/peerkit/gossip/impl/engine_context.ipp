@@ -173,9 +173,10 @@ PEERKIT_DECL detail::stream_state* engine_context::find_stream(stream_id id) noe
 }
 
 PEERKIT_DECL detail::stream_state* engine_context::connection_to(short_id partner) noexcept {
-    auto const found = std::find_if(streams_.begin(), streams_.end(),
-                                    [&](stream_state const& s) { return s.shared && s.partner == partner; });
-    return found == streams_.end() ? nullptr : &*found;
+    for (stream_state& s : streams_) {
+        if (s.shared && s.partner == partner) return &s;
+    }
+    return nullptr;
 }
 
 PEERKIT_DECL bool engine_context::drop_idlest() {

@@ -264,13 +264,13 @@ PEERKIT_DECL void probing::on_unreachable(engine_context& node, slot at, ip_endp
 
 /// A firewall may reject the datagrams to a member that answers over TCP. Each of them then leads to a report.
 PEERKIT_DECL bool probing::take_report(engine_context const& node, short_id subject) noexcept {
-    time_point const now = node.now();
-    auto const earlier = [](report const& a, report const& b) { return a.until < b.until; };
-    report& oldest = *std::min_element(reports_.begin(), reports_.end(), earlier);
-    bool const held = std::any_of(reports_.begin(), reports_.end(),
-                                  [&](report const& r) { return r.subject == subject && r.until > now; });
-    if (held || oldest.until > now) return false;
-    oldest = {subject, now + node.numbers().contact_period};
+    report* oldest = &reports_[0];
+    for (report& r : reports_) {
+        if (r.subject == subject && r.until > node.now()) return false;
+        if (r.until < oldest->until) oldest = &r;
+    }
+    if (oldest->until > node.now()) return false;
+    *oldest = {subject, node.now() + node.numbers().contact_period};
     return true;
 }
 
