@@ -276,8 +276,7 @@ public:
     /// Calls `f(wire::entry_view)` for each entry of a member, in ascending order of the keys.
     template <typename F>
     void for_each_entry(node_id const& owner, F&& f) const {
-        slot const at = table_.find(owner.short_id());
-        if (at != no_slot && table_[at].record().id() == owner) entries_.held().for_each(at, {}, f);
+        if (slot const at = row_of(owner); at != no_slot) entries_.held().for_each(at, {}, f);
     }
     /// Calls `f(member_view const&, wire::entry_view)` for the entries of all members whose key begins with `prefix`.
     template <typename F>

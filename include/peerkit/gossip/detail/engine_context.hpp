@@ -151,6 +151,8 @@ public:
     void count_news() noexcept { ++news_; }
     /// Counts something that was not accepted.
     PEERKIT_DECL void refuse(gossip_error why) noexcept;
+    /// Counts something that cannot be decrypted or decoded.
+    void refuse_malformed() noexcept { ++counters_.malformed; }
     [[nodiscard]] policy_calls& rng() noexcept { return *this; }
 
     // Signatures.
@@ -199,6 +201,12 @@ public:
     [[nodiscard]] membership::member_table const& table() const noexcept { return table_; }
     /// The row of the member that sent a message; `no_slot` if it is not known.
     [[nodiscard]] slot sender_row(origin const& from) const noexcept { return table_.find(from.sender, from.row); }
+    /// The row of the member with that id; `no_slot` if it is not known.
+    [[nodiscard]] PEERKIT_DECL slot row_of(node_id const& id) const noexcept;
+    /// Whether there is a row, and its member is alive or suspected.
+    [[nodiscard]] bool lives(slot at) const noexcept {
+        return at != no_slot && table_[at].state <= member_state::suspect;
+    }
     /// A random alive member but this node and `except`. Falls back to a scan, so that it finds one if there is one.
     [[nodiscard]] PEERKIT_DECL slot random_alive(short_id except) noexcept;
     /// Accuses a member, as each of `accusers` does.
@@ -378,6 +386,9 @@ public:
     PEERKIT_DECL void subject_answered(probe const& p, std::size_t address, bool over_stream, bool through_helper);
 
     // Events.
+    /// Makes an event about the member in row `at`, which may be this node.
+    [[nodiscard]] PEERKIT_DECL event event_about(slot at, event_kind kind, cause why, short_id by,
+                                                 ip_endpoint const& where, std::size_t count = 0) const noexcept;
     PEERKIT_DECL void notify(event const& e);
     /// A change of the member in row `at`, which `by` caused.
     PEERKIT_DECL void notify(event_kind kind, cause why, slot at, short_id by, std::uint32_t count = 0);
@@ -432,6 +443,8 @@ protected:
     PEERKIT_DECL void note_path(slot at, ip_endpoint const& where);
     PEERKIT_DECL void note_blocked(slot at);
     PEERKIT_DECL void arm_streams() noexcept;
+    /// Adds a stream that ends after `timeout`. It counts as accepted until the caller sets its `use`.
+    PEERKIT_DECL stream_state& add_stream(ip_endpoint const& where, duration timeout);
     /// The head of the next frame of this node.
     [[nodiscard]] wire::envelope next_head() noexcept {
         wire::envelope head = next_frame();

@@ -46,8 +46,6 @@ public:
     // Of this node's host. Errors are those of the functions of `engine_core` with the same names.
     [[nodiscard]] PEERKIT_DECL result<void> put(engine_context& node, std::string_view key, byte_view value);
     [[nodiscard]] PEERKIT_DECL result<void> erase(engine_context& node, std::string_view key);
-    [[nodiscard]] PEERKIT_DECL std::optional<wire::entry_view> get(engine_context const& node, node_id const& owner,
-                                                                   std::string_view key) const noexcept;
 
     /// An entry arrived.
     PEERKIT_DECL void on_entry(engine_context& node, byte_view body, origin const& from, reply& answer);

@@ -45,8 +45,8 @@ PEERKIT_DECL result<void> engine_core::unban(node_id const& id, time_point now, 
 PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point now, outbox& out) {
     if (!active()) return fail(gossip_error::not_running, 0, "force_leave");
     if (id == id_) return fail(contact_error::is_this_node, 0, "force_leave");
-    slot const at = table_.find(id.short_id());
-    if (at == no_slot || table_[at].record().id() != id) return fail(gossip_error::unknown_subject, 0, "force_leave");
+    slot const at = row_of(id);
+    if (at == no_slot) return fail(gossip_error::unknown_subject, 0, "force_leave");
     if (table_[at].state == member_state::left) return {};
     enter(now, &out);
     if (table_[at].state != member_state::dead) {
@@ -70,8 +70,8 @@ PEERKIT_DECL std::size_t engine_core::count(member_state state) const noexcept {
 PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now, outbox& out) {
     if (!active()) return fail(gossip_error::not_running, 0, "measure");
     if (id == id_) return fail(contact_error::is_this_node, 0, "measure");
-    slot const at = table_.find(id.short_id());
-    if (at == no_slot || table_[at].record().id() != id) return fail(gossip_error::unknown_subject, 0, "measure");
+    slot const at = row_of(id);
+    if (at == no_slot) return fail(gossip_error::unknown_subject, 0, "measure");
     if (table_[at].state > member_state::suspect) return fail(gossip_error::not_reachable, 0, "measure");
     enter(now, &out);
     if (!probing_.measure(*this, at)) return fail(gossip_error::too_many_requests, 0, "measure");
@@ -93,7 +93,7 @@ PEERKIT_DECL void engine_core::drop_refused(bool ask_about_records) {
 PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announcement_context const& how, slot at) {
     if (on_announcement(record, how) == verdict::accept) return true;
     refuse(gossip_error::refused_by_handler);
-    if (at == no_slot || table_[at].state > member_state::suspect || accepts_somehow(record, at)) return false;
+    if (!lives(at) || accepts_somehow(record, at)) return false;
     std::uint64_t const accepted = table_[at].incarnation();
     exclude(at);
     forgotten_.add(record.short_id(), accepted); // other members may still send the record that was accepted

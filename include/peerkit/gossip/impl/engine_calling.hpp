@@ -102,8 +102,7 @@ PEERKIT_DECL void engine_core::on_called_back(contact const& said, wire::envelop
             call(source, same);
         return;
     }
-    slot const before = table_.find(from.sender);
-    bool const was_alive = before != no_slot && table_[before].state <= member_state::suspect;
+    bool const was_alive = lives(table_.find(from.sender));
     on_record(said.record, from, answer);
     if (held() == no_slot) {
         // It began again below the incarnation that this node remembers, and continues above it once it knows.
@@ -127,10 +126,7 @@ PEERKIT_DECL bool engine_core::older_than_held(byte_view record) const noexcept 
 PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const& head, byte_view frame,
                                        ip_endpoint const& from) {
     auto const record = wire::record_view::parse(said.record);
-    if (!record || record->short_id() != head.sender) {
-        ++counters_.malformed;
-        return;
-    }
+    if (!record || record->short_id() != head.sender) return refuse_malformed();
     if (!admitted(record->id())) return refuse(gossip_error::not_admitted);
     bool const understood = shares_version(*record);
     if (!understood) refuse_version(*record, from);
@@ -154,11 +150,8 @@ PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const
         return ask_back(before, head, said.nonce, from);
     }
 
-    origin source{from, head.sender};
-    source.row = before;
-    source.called = true;
     reply answer;
-    on_record(said.record, source, answer);
+    on_record(said.record, {.source = from, .sender = head.sender, .called = true, .row = before}, answer);
     slot const at = table_.find(head.sender);
     if (at == no_slot) return;
     if (!equal(table_[at].record().run_key(), record->run_key())) {

@@ -90,7 +90,10 @@ PEERKIT_DECL result<void> engine_core::erase(std::string_view key, time_point no
 
 PEERKIT_DECL std::optional<wire::entry_view> engine_core::get(node_id const& owner,
                                                               std::string_view key) const noexcept {
-    return entries_.get(*this, owner, key);
+    slot const at = row_of(owner);
+    auto const held = at == no_slot ? membership::entry_store::none : entries_.held().find(at, key);
+    if (held == membership::entry_store::none || entries_.held()[held].erased()) return std::nullopt;
+    return entries_.held()[held];
 }
 
 PEERKIT_DECL result<crypto::signature> engine_core::sign_challenge(byte_view challenge, byte_view subject) const {
@@ -137,8 +140,8 @@ PEERKIT_DECL std::optional<member_view> engine_core::find(node_id const& id) con
 }
 
 PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, time_point now) const {
-    slot const at = table_.find(id.short_id());
-    if (at == no_slot || table_[at].record().id() != id) return std::nullopt;
+    slot const at = row_of(id);
+    if (at == no_slot) return std::nullopt;
     member const& row = table_[at];
     wire::record_view const record = row.record();
     explanation made;

@@ -76,6 +76,11 @@ PEERKIT_DECL void engine_context::charge_forgery(origin const& from) noexcept {
     detail::with_source(from, [&](byte_view source) { verifies_.forged(source, now()); });
 }
 
+PEERKIT_DECL membership::slot engine_context::row_of(node_id const& id) const noexcept {
+    slot const at = table_.find(id.short_id());
+    return at != no_slot && table_[at].record().id() == id ? at : no_slot;
+}
+
 PEERKIT_DECL membership::slot engine_context::random_alive(short_id except) noexcept {
     slot const end = table_.end();
     bool const any_other = except == key_ && table_.count(member_state::alive) == table_.end();
@@ -188,19 +193,23 @@ PEERKIT_DECL bool engine_context::drop_idlest() {
     return idlest != nullptr;
 }
 
+PEERKIT_DECL detail::stream_state& engine_context::add_stream(ip_endpoint const& where, duration timeout) {
+    stream_state& made = streams_.emplace_back();
+    made.id = stream_id{++last_stream_};
+    made.where = where;
+    made.deadline = now() + timeout;
+    next_stream_ = std::min(next_stream_, made.deadline);
+    return made;
+}
+
 PEERKIT_DECL result<stream_id> engine_context::dial(ip_endpoint const& where, purpose use, exchange_reason reason) {
     if (std::size_t const open = proven_streams(); open >= numbers().max_streams) {
         refuse(gossip_error::too_many_streams);
         return fail(gossip_error::too_many_streams, open, "streams");
     }
-    stream_state made;
-    made.id = stream_id{++last_stream_};
+    stream_state& made = add_stream(where, numbers().stream_timeout);
     made.use = use;
     made.reason = reason;
-    made.where = where;
-    made.deadline = now() + numbers().stream_timeout;
-    streams_.push_back(made);
-    next_stream_ = std::min(next_stream_, made.deadline);
     out().open_stream(made.id, where);
     return made.id;
 }
@@ -350,6 +359,13 @@ PEERKIT_DECL void engine_context::measured(slot at, duration round_trip) {
     counters_.round_trips.add(round_trip);
 }
 
+PEERKIT_DECL event engine_context::event_about(slot at, event_kind kind, cause why, short_id by,
+                                               ip_endpoint const& where, std::size_t count) const noexcept {
+    event made{kind, why, table_[at].record().id(), table_[at].incarnation(), by, where};
+    made.count = static_cast<std::uint32_t>(count);
+    return made;
+}
+
 PEERKIT_DECL void engine_context::notify(event const& e) {
     journal_.note(now(), e.subject.short_id(), e.by, e.kind, e.why);
     out().notify(e);
@@ -357,15 +373,7 @@ PEERKIT_DECL void engine_context::notify(event const& e) {
 
 PEERKIT_DECL void engine_context::tell_joined(cause why, short_id by, ip_endpoint const& where) {
     joined_ = true;
-    event e;
-    e.kind = event_kind::joined;
-    e.why = why;
-    e.subject = id_;
-    e.incarnation = incarnation_;
-    e.by = by;
-    e.where = where;
-    e.count = static_cast<std::uint32_t>(table_.reachable());
-    out().notify(e);
+    out().notify(event_about(self_, event_kind::joined, why, by, where, table_.reachable()));
 }
 
 PEERKIT_DECL cause engine_context::learnt(origin const& from, short_id subject) noexcept {

@@ -154,13 +154,8 @@ PEERKIT_DECL void engine_context::note_blocked(slot at) {
     // Nothing has arrived since the probe began. The next ones show whether that is so for all members.
     if (!nothing_comes && now() - last_received_ >= numbers().helpers_after) return;
     blocked_told_ = now();
-    event e;
-    e.kind = event_kind::datagrams_blocked;
-    e.why = cause::contacted;
-    e.by = table_[at].key;
-    e.subject = table_[at].record().id();
-    e.incarnation = table_[at].incarnation();
-    e.where = view(at, table_[at]).endpoint();
+    event e = event_about(at, event_kind::datagrams_blocked, cause::contacted, table_[at].key,
+                          view(at, table_[at]).endpoint());
     e.what = error{nothing_comes ? contact_error::no_datagrams : contact_error::datagrams_blocked};
     notify(e);
 }

@@ -30,10 +30,7 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     if (at != no_slot && key.incarnation < table_[at].incarnation()) return refuse(gossip_error::stale);
     auto const record = wire::record_view::parse(bytes);
     // A member without an address can be neither probed nor informed.
-    if (!record || (record->address_count() == 0 && !record->revoked())) {
-        ++counters_.malformed;
-        return;
-    }
+    if (!record || (record->address_count() == 0 && !record->revoked())) return refuse_malformed();
     if (!record->revoked() && !membership::can_be_reached(*record)) return refuse(gossip_error::unusable_address);
     if (at != no_slot && table_[at].record().id() != record->id()) return refuse(gossip_error::short_id_taken);
     if (at == no_slot && key.left && !record->revoked() && forgotten_.covers(key.subject, key.incarnation))
@@ -146,8 +143,7 @@ inline void forget_foreign(contact_notes& notes, ip_endpoint const& member, time
 PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late, origin const& from) {
     if (table_.size() >= table_.max_size()) {
         slot const victim = membership::eviction{table_, self_, rng()}.victim_for(record);
-        bool const lives = victim != no_slot && table_[victim].state <= member_state::suspect;
-        if (victim == no_slot || (lives && (late || record.left()))) return refuse(gossip_error::table_full);
+        if (victim == no_slot || (lives(victim) && (late || record.left()))) return refuse(gossip_error::table_full);
         drop(victim, cause::evicted, key_);
     }
     member_state const state = late ? member_state::dead : record.left() ? member_state::left : member_state::alive;
@@ -211,8 +207,7 @@ PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now
     ++counters_.signatures_checked;
     if (!accepts(*record, {{}, false, false, at != no_slot}, at))
         return fail(gossip_error::refused_by_handler, 0, "introduce");
-    origin from;
-    from.introduced = true;
+    origin const from{.introduced = true};
     if (at == no_slot) {
         insert(*record, is_late(*record, from), from);
         if (table_.find(record->short_id()) == no_slot) return fail(gossip_error::table_full, 0, "introduce");
@@ -235,8 +230,7 @@ PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view co
         return fail(gossip_error::short_id_taken, 0, "revocation");
     if (!admitted(record.id())) return fail(gossip_error::not_admitted, 0, "revocation");
     if (at != no_slot && table_[at].revoked()) return {};
-    origin from;
-    from.introduced = true;
+    origin const from{.introduced = true};
     if (at == no_slot)
         insert(record, is_late(record, from), from);
     else

@@ -168,8 +168,7 @@ PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
     }
     if (failed.session.proven() || failed.tried == 0) return;
     slot const at = table_.find(failed.partner);
-    if (at == no_slot || table_[at].state > member_state::suspect) return;
-    if (!table_[at].several && !table_[at].elsewhere) return;
+    if (!lives(at) || (!table_[at].several && !table_[at].elsewhere)) return;
     stream_id const next = dial_member(at, failed.use, failed.tried);
     if (failed.use == purpose::fetch) broadcasts_.redialled(failed.id, next);
 }
@@ -190,13 +189,7 @@ PEERKIT_DECL result<stream_id> engine_core::on_stream_accepted(ip_endpoint const
     if (!running()) return fail(gossip_error::not_running, 0, "stream");
     enter(now, &out);
     make_place(from.address);
-    stream_state made;
-    made.id = stream_id{++last_stream_};
-    made.where = from;
-    made.deadline = now + std::min(handshake_time, numbers().stream_timeout);
-    streams_.push_back(made);
-    next_stream_ = std::min(next_stream_, made.deadline);
-    return made.id;
+    return add_stream(from, std::min(handshake_time, numbers().stream_timeout)).id;
 }
 
 PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, outbox& out) {

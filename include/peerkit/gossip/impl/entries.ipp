@@ -37,15 +37,6 @@ PEERKIT_DECL result<void> entries::erase(engine_context& node, std::string_view 
     return sign(node, key, {}, true);
 }
 
-PEERKIT_DECL std::optional<wire::entry_view> entries::get(engine_context const& node, node_id const& owner,
-                                                          std::string_view key) const noexcept {
-    slot const at = node.table().find(owner.short_id());
-    if (at == no_slot || node.table()[at].record().id() != owner) return std::nullopt;
-    auto const held = store_.find(at, key);
-    if (held == membership::entry_store::none || store_[held].erased()) return std::nullopt;
-    return store_[held];
-}
-
 PEERKIT_DECL result<void> entries::sign(engine_context& node, std::string_view key, byte_view value, bool erased) {
     std::array<std::byte, wire::entry_view::most> room;
     std::uint64_t const version = std::max(version_, first_) + 1;
@@ -64,10 +55,7 @@ PEERKIT_DECL result<void> entries::sign(engine_context& node, std::string_view k
 
 PEERKIT_DECL void entries::on_entry(engine_context& node, byte_view body, origin const& from, reply& answer) {
     auto const what = wire::entry_view::parse(body);
-    if (!what) {
-        ++node.counted().malformed;
-        return;
-    }
+    if (!what) return node.refuse_malformed();
     slot const owner = node.table().find(what->owner());
     if (owner == no_slot) {
         answer.want(what->owner(), 0);
@@ -181,12 +169,8 @@ PEERKIT_DECL void entries::forget(engine_context& node, slot owner) noexcept {
 
 PEERKIT_DECL void entries::notify_change(engine_context& node, wire::entry_view const& what, origin const& from,
                                          slot owner) {
-    event e;
-    e.kind = what.erased() ? event_kind::entry_erased : event_kind::entry_changed;
-    e.why = node.learnt(from, what.owner());
-    e.by = from.sender;
-    e.subject = node.table()[owner].record().id();
-    e.incarnation = node.table()[owner].incarnation();
+    event_kind const kind = what.erased() ? event_kind::entry_erased : event_kind::entry_changed;
+    event e = node.event_about(owner, kind, node.learnt(from, what.owner()), from.sender, {});
     e.key = bounded_text<limits::entry_key>::cut(what.key());
     e.version = what.version();
     node.out().notify(e);

@@ -116,12 +116,7 @@ PEERKIT_DECL void exchanges::finish(engine_context& node, stream_state const& s)
 /// Who asked to join is told that it failed.
 PEERKIT_DECL void exchanges::lost(engine_context const& node, stream_state const& s, error why) {
     if (s.use != purpose::exchange || s.reason != exchange_reason::join) return;
-    event e;
-    e.kind = event_kind::join_failed;
-    e.why = cause::requested;
-    e.subject = node.id();
-    e.incarnation = node.incarnation();
-    e.where = s.where;
+    event e = node.event_about(node.self_row(), event_kind::join_failed, cause::requested, {}, s.where);
     e.what = why;
     node.out().notify(e);
 }
@@ -129,22 +124,14 @@ PEERKIT_DECL void exchanges::lost(engine_context const& node, stream_state const
 /// Whether a member came up in the last ten seconds.
 PEERKIT_DECL bool exchanges::just_came(engine_context const& node, short_id key) noexcept {
     slot const at = node.table().find(key);
-    return at != no_slot && at != node.self_row() && node.table()[at].state <= member_state::suspect &&
-           node.now() - node.table()[at].since < std::chrono::seconds{10};
+    return node.lives(at) && at != node.self_row() && node.now() - node.table()[at].since < std::chrono::seconds{10};
 }
 
 /// One new member is a join. A new member that brings others, to a node that was not alone, comes from another cluster.
 PEERKIT_DECL void exchanges::notice_merge(engine_context const& node, stream_state const& s) {
     if (s.brought == 0 || s.alive_before < 2 || !node.active() || !just_came(node, s.partner)) return;
-    event e;
-    e.kind = event_kind::cluster_merged;
-    e.why = cause::state_exchange;
-    e.subject = node.id();
-    e.incarnation = node.incarnation();
-    e.by = s.partner;
-    e.where = s.where;
-    e.count = s.brought + 1;
-    node.out().notify(e);
+    node.out().notify(node.event_about(node.self_row(), event_kind::cluster_merged, cause::state_exchange, s.partner,
+                                       s.where, s.brought + 1));
 }
 
 } // namespace gossip

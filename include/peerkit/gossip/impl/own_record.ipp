@@ -27,10 +27,7 @@ PEERKIT_DECL void own_record::on_record(engine_context& node, byte_view bytes, w
     }
     if (!node.active()) return;
     auto const record = wire::record_view::parse(bytes);
-    if (!record) {
-        ++node.counted().malformed;
-        return;
-    }
+    if (!record) return node.refuse_malformed();
     if (record->id() != node.id()) return node.refuse(gossip_error::short_id_taken);
     // A member knows this node by the record that registries get.
     if (key.incarnation == node.incarnation() && record->run_key().empty()) return answer.announce(node.self_row());
@@ -90,13 +87,8 @@ PEERKIT_DECL bool own_record::yields_to(engine_context& node, wire::record_view 
 PEERKIT_DECL void own_record::notify_conflict(engine_context& node, ip_endpoint const& where) {
     if (notified_ != time_point{} && node.now() - notified_ < std::chrono::seconds{10}) return;
     notified_ = node.now();
-    event e;
-    e.kind = event_kind::conflict;
-    e.why = cause::announced;
-    e.subject = node.id();
-    e.incarnation = node.incarnation();
-    e.by = node.key();
-    e.where = where ? where : node.table()[node.self_row()].endpoint();
+    event e = node.event_about(node.self_row(), event_kind::conflict, cause::announced, node.key(),
+                               where ? where : node.table()[node.self_row()].endpoint());
     e.what = error{contact_error::identity_in_use};
     node.notify(e);
 }
@@ -156,9 +148,7 @@ PEERKIT_DECL void own_addresses::on_observed(engine_context& node, wire::message
     if (!from.over_stream && answer.ack_count != 0) return on_unreached(node, m.where(), from);
     // Otherwise only what answers a question of this node counts.
     if (from.over_stream || !answer.answered) return node.refuse(gossip_error::message_out_of_place);
-    slot const at = node.sender_row(from);
-    if (at == no_slot || node.table()[at].state > member_state::suspect)
-        return node.refuse(gossip_error::unknown_subject);
+    if (!node.lives(node.sender_row(from))) return node.refuse(gossip_error::unknown_subject);
     ip_endpoint const where = m.where();
     if (!where || !observed_addresses::plausible(where.address, from.source.address))
         return node.refuse(gossip_error::implausible_address);
@@ -178,15 +168,8 @@ PEERKIT_DECL bool own_addresses::on_left_out(engine_context& node, ip_endpoint c
     bool const known = std::find(left_out_.begin(), left_out_.end(), where.address) != left_out_.end();
     if (known || left_out_.size() == most_left_out) return known;
     left_out_.push_back(where.address);
-    event e;
-    e.kind = event_kind::address_observed;
-    e.why = cause::contacted;
-    e.subject = node.id();
-    e.incarnation = node.incarnation();
-    e.by = from.sender;
-    e.where = where;
-    e.count = 1;
-    node.out().notify(e);
+    node.out().notify(
+        node.event_about(node.self_row(), event_kind::address_observed, cause::contacted, from.sender, where, 1));
     return true;
 }
 
@@ -209,14 +192,8 @@ PEERKIT_DECL void own_addresses::on_unreached(engine_context& node, ip_endpoint 
 PEERKIT_DECL void own_addresses::adopt(engine_context& node) {
     for (ip_family const family : {ip_family::v4, ip_family::v6}) {
         if (!seen_.changed(family)) continue;
-        event e;
-        e.kind = event_kind::address_observed;
-        e.why = cause::contacted;
-        e.subject = node.id();
-        e.incarnation = node.incarnation();
-        e.where = seen_.believed(family);
-        e.count = static_cast<std::uint32_t>(seen_.observers(family));
-        node.out().notify(e);
+        node.out().notify(node.event_about(node.self_row(), event_kind::address_observed, cause::contacted, {},
+                                           seen_.believed(family), seen_.observers(family)));
     }
     if (node.chosen().advertise_observed && node.active()) (void)node.announce_self(node.incarnation() + 1, false);
 }

@@ -209,7 +209,7 @@ PEERKIT_DECL void probing::beat(engine_context& node) {
         watched_.for_each_silent(node.numbers().probe_period * node.traits().silence, node.now(), [&](short_id silent) {
             ++node.counted().probes_failed;
             slot const at = node.table().find(silent);
-            if (at != no_slot && node.table()[at].state <= member_state::suspect) node.accusations().accuse(node, at);
+            if (node.lives(at)) node.accusations().accuse(node, at);
         });
     }
 }
@@ -360,7 +360,7 @@ PEERKIT_DECL void probing::conclude(engine_context& node, running_probe const& o
     bool const turn = over.why == probe_reason::turn;
     if (turn) ++node.counted().probes_failed;
     slot const at = subject(node, over.probe);
-    if (at == no_slot || node.table()[at].state > member_state::suspect) return;
+    if (!node.lives(at)) return;
     if (turn) node.note_silent(at);
     bool const sure = turn ? node.probe_failed(over.probe.failure()) : node.sound();
     node.accusations().walk_on(node, node.table()[at].key);

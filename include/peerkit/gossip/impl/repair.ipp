@@ -109,7 +109,7 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
     if (!node.affords(from, to.budget)) return node.refuse(gossip_error::comparison_over_budget);
     if (!theirs.sums.empty()) {
         auto const sums = wire::sums_view::parse(theirs.sums);
-        if (!sums) return void(++node.counted().malformed);
+        if (!sums) return node.refuse_malformed();
         compare_.find_differing(node.table(), *sums);
         if (compare_.ranges().empty()) return;
         if (!membership::table_comparison::listable(members, sums->bits())) return send_parts(node, to);
@@ -120,12 +120,12 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
     }
     if (!theirs.listing.empty()) {
         auto const listing = wire::listing_view::parse(theirs.listing);
-        if (!listing) return void(++node.counted().malformed);
+        if (!listing) return node.refuse_malformed();
         compare_.sort_out(node.table(), node.entries().held(), *listing, theirs.salt);
         send_records(node, to);
     } else if (!theirs.pull.empty()) {
         auto const pull = wire::pull_view::parse(theirs.pull);
-        if (!pull) return void(++node.counted().malformed);
+        if (!pull) return node.refuse_malformed();
         compare_.look_up(node.table(), *pull);
         send_records(node, to);
     }
@@ -271,7 +271,7 @@ PEERKIT_DECL void repair::send_entries(engine_context& node, byte_view body, std
     entries& maps = node.entries();
     using store = membership::entry_store;
     auto const marks = wire::entry_marks_view::parse(body);
-    if (!marks) return void(++node.counted().malformed);
+    if (!marks) return node.refuse_malformed();
     slot const at = node.table().find(marks->owner());
     if (at == no_slot) {
         send(node, wire::digest_kind::repair, to, [&](wire::packet_writer& packet) {
@@ -355,8 +355,7 @@ PEERKIT_DECL void repair::tick(engine_context& node) {
     if (partners_.end(node.news(), now, period * 16)) {
         // The digests stay different. Exchange everything once, then leave this partner alone for a while.
         node.refuse(gossip_error::never_agrees);
-        if (slot const who = node.table().find(last);
-            who != no_slot && node.table()[who].state <= member_state::suspect)
+        if (slot const who = node.table().find(last); node.lives(who))
             (void)node.dial_member(who, purpose::exchange, 0);
     }
     slot const at = choose_partner(node);

@@ -22,8 +22,8 @@ PEERKIT_DECL result<membership::slot> requests::receiver(engine_context const& n
                                                          std::size_t most) noexcept {
     if (!node.active()) return fail(gossip_error::not_running, 0, "message");
     if (auto const ok = engine_context::check_sendable(topic, payload, most); !ok) return fail(ok.error());
-    slot const at = node.table().find(to.short_id());
-    if (at == no_slot || node.table()[at].record().id() != to) return fail(gossip_error::unknown_subject, 0, "member");
+    slot const at = node.row_of(to);
+    if (at == no_slot) return fail(gossip_error::unknown_subject, 0, "member");
     if (node.table()[at].state > member_state::suspect) return fail(gossip_error::not_reachable, 0, "member");
     return at;
 }
@@ -107,10 +107,7 @@ PEERKIT_DECL void requests::cancel(engine_context& node, request_id which) {
 
 PEERKIT_DECL void requests::on_response(engine_context& node, byte_view body, origin const& from) {
     auto const what = wire::response_view::parse(body);
-    if (!what) {
-        ++node.counted().malformed;
-        return;
-    }
+    if (!what) return node.refuse_malformed();
     on_outcome(node, from.sender, *what);
 }
 

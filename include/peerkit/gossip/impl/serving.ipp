@@ -255,10 +255,7 @@ PEERKIT_DECL request_source* serving::source(engine_context& node, origin const&
 
 PEERKIT_DECL void serving::on_message(engine_context& node, byte_view body, origin const& from, reply& answer) {
     auto const what = wire::user_message_view::parse(body);
-    if (!what) {
-        ++node.counted().malformed;
-        return;
-    }
+    if (!what) return node.refuse_malformed();
     slot const at = sender(node, what->life, from, answer);
     if (at == no_slot) return;
     ++node.counted().messages_delivered;
@@ -277,7 +274,7 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
                                       reply& answer) {
     auto const what = wire::request_view::parse(body);
     if (!what) {
-        ++node.counted().malformed;
+        node.refuse_malformed();
         return false;
     }
     slot const at = sender(node, what->life, from, answer);

@@ -109,10 +109,7 @@ PEERKIT_DECL void updates::on_unreachable(short_id key) {
 }
 
 PEERKIT_DECL std::size_t updates::confirming(engine_context const& node) const noexcept {
-    auto const counts = [&](short_id key) {
-        slot const at = node.table().find(key);
-        return at != no_slot && node.table()[at].state <= member_state::suspect;
-    };
+    auto const counts = [&](short_id key) { return node.lives(node.table().find(key)); };
     return node.table().reachable() - static_cast<std::size_t>(std::count_if(ended_.begin(), ended_.end(), counts));
 }
 
