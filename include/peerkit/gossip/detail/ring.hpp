@@ -4,6 +4,7 @@
 #define PEERKIT_GOSSIP_DETAIL_RING_HPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/member_state.hpp>
@@ -20,10 +21,7 @@ namespace gossip {
 
 /// Where a member stands in an order. Everybody computes the same.
 [[nodiscard]] constexpr std::uint64_t ring_place(short_id key, std::uint32_t order) noexcept {
-    std::uint64_t word = static_cast<std::uint64_t>(key) + (order + 1ULL) * 0x9e3779b97f4a7c15ULL;
-    word = (word ^ word >> 30U) * 0xbf58476d1ce4e5b9ULL;
-    word = (word ^ word >> 27U) * 0x94d049bb133111ebULL;
-    return word ^ word >> 31U;
+    return word_hash::mixed(static_cast<std::uint64_t>(key) + (order + 1ULL) * 0x9e3779b97f4a7c15ULL);
 }
 
 /// The period the cluster is at, which travels in pings and acks; every `lifetime` periods the ring has another order.
@@ -116,16 +114,25 @@ private:
     std::array<nearest, orders> next_{};
 };
 
-/// The `most` members alive that come first in an order of the subject's: whom to ask about it. Everybody draws the
-/// same ones, no accuser chooses them, and the order changes only when the subject has refuted some hundred times, so
-/// that it cannot draw again until it likes the jury.
-class jury {
+/// Of all members that it is shown, the `Most` with the lowest ranks, in ascending order.
+template <std::size_t Most>
+class lowest_ranked {
 public:
-    static constexpr std::size_t most = 12;
+    static constexpr std::size_t most = Most;
 
-    jury(membership::member_table const& table, short_id self, short_id subject, std::uint64_t incarnation) noexcept;
     [[nodiscard]] std::size_t size() const noexcept { return size_; }
     [[nodiscard]] short_id operator[](std::size_t i) const noexcept { return members_[i]; }
+
+    void show(short_id key, std::uint64_t rank) noexcept {
+        if (size_ == most && rank >= ranks_[most - 1]) return;
+        std::size_t place = size_ < most ? size_++ : most - 1;
+        for (; place != 0 && ranks_[place - 1] > rank; --place) {
+            ranks_[place] = ranks_[place - 1];
+            members_[place] = members_[place - 1];
+        }
+        ranks_[place] = rank;
+        members_[place] = key;
+    }
 
 private:
     std::size_t size_ = 0;
@@ -133,16 +140,18 @@ private:
     std::array<std::uint64_t, most> ranks_{};
 };
 
+/// The `most` members alive that come first in an order of the subject's: whom to ask about it. Everybody draws the
+/// same ones, no accuser chooses them, and the order changes only when the subject has refuted some hundred times, so
+/// that it cannot draw again until it likes the jury.
+struct jury : lowest_ranked<12> {
+    jury(membership::member_table const& table, short_id self, short_id subject, std::uint64_t incarnation) noexcept;
+};
+
 /// The three members before this node on the ring, whom it sends heartbeats, and the three behind it, with the time
 /// each was last heard. In a cluster of up to four everybody watches everybody. Suspects beat and are listened to.
 class watch_list {
 public:
     static constexpr std::size_t most = 3;
-    struct watched {
-        short_id key{};
-        time_point heard{};
-    };
-
     /// Members came or went; to be rebuilt with the next period.
     void stale() noexcept { known_ = false; }
     [[nodiscard]] bool known() const noexcept { return known_; }
@@ -155,31 +164,22 @@ public:
     /// Calls `f(key)` for everybody to send a heartbeat to.
     template <typename F>
     void for_each_watcher(F&& f) const {
-        for (std::size_t i = 0; i < watcher_count_; ++i) f(watchers_[i]);
+        for (std::size_t i = 0; i < watchers_.size(); ++i) f(watchers_[i]);
     }
     /// Calls `f(key)` for everybody unheard for longer than `silence`; each is given as much time again.
     template <typename F>
     void for_each_silent(duration silence, time_point now, F&& f) {
-        for (std::size_t i = 0; i < watched_count_; ++i) {
-            if (now - watched_[i].heard <= silence) continue;
-            watched_[i].heard = now;
-            f(watched_[i].key);
+        for (std::size_t i = 0; i < watched_.size(); ++i) {
+            if (now - heard_[i] <= silence) continue;
+            heard_[i] = now;
+            f(watched_[i]);
         }
     }
 
 private:
-    /// Where `distance` belongs among the nearest so far, which are moved for it; `most` if nowhere.
-    static std::size_t take(std::array<std::uint64_t, most>& nearest, std::size_t& count,
-                            std::uint64_t distance) noexcept;
-    template <typename T>
-    static void shift(std::array<T, most>& list, std::size_t at) noexcept {
-        for (std::size_t i = most - 1; i > at; --i) list[i] = list[i - 1];
-    }
-
-    std::array<short_id, most> watchers_{};
-    std::array<watched, most> watched_{};
-    std::size_t watcher_count_ = 0;
-    std::size_t watched_count_ = 0;
+    lowest_ranked<most> watchers_;
+    lowest_ranked<most> watched_;
+    std::array<time_point, most> heard_{}; ///< of each of `watched_`
     bool known_ = false;
 };
 
@@ -198,50 +198,28 @@ PEERKIT_INLINE void ring::went(membership::slot at) noexcept {
 }
 
 PEERKIT_INLINE void watch_list::rebuild(membership::member_table const& table, short_id self, time_point now) noexcept {
-    std::array<watched, most> const before = watched_;
-    std::size_t const listened = watched_count_;
-    std::array<std::uint64_t, most> ahead{}, behind{};
-    watcher_count_ = watched_count_ = 0;
+    watch_list const before = *this;
+    *this = {};
     std::uint64_t const own = ring_place(self, 0);
     table.for_each([&](membership::slot, membership::member const& row) {
         if (row.key == self || row.state > membership::member_state::suspect) return;
         std::uint64_t const place = ring_place(row.key, 0);
-        if (std::size_t const at = take(behind, watcher_count_, own - place); at != most) {
-            shift(watchers_, at);
-            watchers_[at] = row.key;
-        }
-        if (std::size_t const at = take(ahead, watched_count_, place - own); at != most) {
-            shift(watched_, at);
-            watched_[at] = {row.key, now};
-        }
+        watchers_.show(row.key, own - place);
+        watched_.show(row.key, place - own);
     });
-    for (std::size_t i = 0; i < watched_count_; ++i) {
-        for (std::size_t k = 0; k < listened; ++k) {
-            if (before[k].key == watched_[i].key) watched_[i].heard = before[k].heard;
-        }
-    }
+    heard_.fill(now);
+    for (std::size_t i = 0; i < before.watched_.size(); ++i) heard(before.watched_[i], before.heard_[i]);
     known_ = true;
 }
 
 PEERKIT_INLINE void watch_list::heard(short_id key, time_point now) noexcept {
-    for (std::size_t i = 0; i < watched_count_; ++i) {
-        if (watched_[i].key == key) watched_[i].heard = now;
+    for (std::size_t i = 0; i < watched_.size(); ++i) {
+        if (watched_[i] == key) heard_[i] = now;
     }
 }
 
 PEERKIT_INLINE void watch_list::postpone(duration gap) noexcept {
-    for (watched& w : watched_) w.heard = saturating_add(w.heard, gap);
-}
-
-PEERKIT_INLINE std::size_t watch_list::take(std::array<std::uint64_t, most>& nearest, std::size_t& count,
-                                            std::uint64_t distance) noexcept {
-    std::size_t at = 0;
-    while (at < count && nearest[at] < distance) ++at;
-    if (at == most) return most;
-    if (count < most) ++count;
-    shift(nearest, at);
-    nearest[at] = distance;
-    return at;
+    for (time_point& last : heard_) last = saturating_add(last, gap);
 }
 
 PEERKIT_INLINE void ring_epoch::hear(std::uint32_t theirs) noexcept {
@@ -310,15 +288,7 @@ PEERKIT_INLINE jury::jury(membership::member_table const& table, short_id self, 
         membership::member const& row = table[at];
         if (!row.used || row.state != membership::member_state::alive) continue;
         if (row.key == self || row.key == subject) continue;
-        std::uint64_t const rank = ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ order), 0);
-        if (size_ == most && rank >= ranks_[most - 1]) continue;
-        std::size_t place = size_ < most ? size_++ : most - 1;
-        for (; place != 0 && ranks_[place - 1] > rank; --place) {
-            ranks_[place] = ranks_[place - 1];
-            members_[place] = members_[place - 1];
-        }
-        ranks_[place] = rank;
-        members_[place] = row.key;
+        show(row.key, ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ order), 0));
     }
 }
 #endif

@@ -4,6 +4,7 @@
 #define PEERKIT_MEMBERSHIP_DETAIL_DIGEST_TREE_HPP
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/crypto/detail/siphash.hpp>
 #include <peerkit/detail/config.hpp>
@@ -22,10 +23,7 @@ namespace detail {
 
 /// The step and the final function of SplitMix64 (Steele, Lea, Flood 2014).
 [[nodiscard]] constexpr std::uint64_t mixed(std::uint64_t z) noexcept {
-    z += 0x9e3779b97f4a7c15ULL;
-    z = (z ^ (z >> 30U)) * 0xbf58476d1ce4e5b9ULL;
-    z = (z ^ (z >> 27U)) * 0x94d049bb133111ebULL;
-    return z ^ (z >> 31U);
+    return word_hash::mixed(z + 0x9e3779b97f4a7c15ULL);
 }
 
 } // namespace detail
