@@ -158,6 +158,15 @@ private:
     /// With so many witnesses a suspicion is as short as it gets.
     static constexpr unsigned witnesses = 3;
 
+    /// Times from the beginning of an accusation.
+    struct timetable {
+        duration again;    ///< the questions are repeated
+        duration patience; ///< the node stops waiting for answers
+    };
+
+    [[nodiscard]] PEERKIT_DECL static timetable times(engine_context const& node) noexcept;
+    /// The subject has refuted, has died, or is not known any more.
+    [[nodiscard]] PEERKIT_DECL static bool is_outdated(engine_context const& node, accusation const& a) noexcept;
     PEERKIT_DECL static void ask_jury(engine_context& node, accusation const& a);
     PEERKIT_DECL void publish(engine_context& node, accusation& a);
     PEERKIT_DECL void arm(engine_context& node) noexcept;

@@ -184,8 +184,8 @@ private:
     PEERKIT_DECL void beat(engine_context& node);
     [[nodiscard]] PEERKIT_DECL bool take_report(engine_context const& node, short_id subject) noexcept;
 
-    PEERKIT_DECL void answer_question(engine_context& node, slot at, running_probe& made, probe_plan const& plan,
-                                      membership::address_book::endpoints const& where);
+    PEERKIT_DECL void start(engine_context& node, slot at, running_probe made, probe_plan const& plan,
+                            membership::address_book::endpoints const& where);
     PEERKIT_DECL static void ask_helpers(engine_context& node, probe& p);
     PEERKIT_DECL void conclude(engine_context& node, running_probe const& over);
     PEERKIT_DECL static void report_outcome(engine_context& node, running_probe const& over, bool alive,

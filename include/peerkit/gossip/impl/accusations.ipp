@@ -74,26 +74,23 @@ PEERKIT_DECL void accusation_list::forget(short_id key) noexcept {
 PEERKIT_DECL void accusation_list::clear() noexcept { running_.clear(); }
 
 PEERKIT_DECL void accusations::accuse(engine_context& node, slot at) {
-    if (node.traits().detector.accuse == accusing::quietly) {
-        member const& row = node.table()[at];
-        if (row.state == member_state::alive && !node.lonely()) {
-            if (list_.find(row.key) != nullptr) return;
-            jury const asked{node.table(), node.key(), row.key, row.incarnation()};
-            if (asked.size() != 0) {
-                if (list_.full()) {
-                    ++node.counted().probes_unsure;
-                    return;
-                }
-                ++node.counted().accusations;
-                accusation const made{row.key, row.incarnation(), node.draw() | 1U, asked, node.now()};
-                list_.add(made);
-                ask_jury(node, made);
-                return arm(node);
-            }
-        }
-    }
+    member const& row = node.table()[at];
     short_id const self = node.key();
-    node.suspect(at, std::span{&self, 1}, cause::probe_failed);
+    auto const openly = [&] { node.suspect(at, std::span{&self, 1}, cause::probe_failed); };
+    if (node.traits().detector.accuse != accusing::quietly || row.state != member_state::alive || node.lonely())
+        return openly();
+    if (list_.contains(row.key)) return;
+    jury const asked{node.table(), self, row.key, row.incarnation()};
+    if (asked.size() == 0) return openly();
+    if (list_.full()) {
+        ++node.counted().probes_unsure;
+        return;
+    }
+    ++node.counted().accusations;
+    accusation const made{row.key, row.incarnation(), node.draw() | 1U, asked, node.now()};
+    list_.add(made);
+    ask_jury(node, made);
+    arm(node);
 }
 
 PEERKIT_DECL void accusations::ask_jury(engine_context& node, accusation const& a) {
@@ -125,10 +122,19 @@ PEERKIT_DECL void accusations::publish(engine_context& node, accusation& a) {
     node.suspect(at, std::span{names}.first(count), cause::probe_failed);
 }
 
-PEERKIT_DECL void accusations::arm(engine_context& node) noexcept {
+PEERKIT_DECL accusations::timetable accusations::times(engine_context const& node) noexcept {
     probe_plan const whole = node.plan_for(no_slot);
     duration const again = std::max(whole.helpers_again - whole.helpers_after, node.answer_time(no_slot));
-    duration const patience = hurried(whole).verdict_after + again;
+    return {again, hurried(whole).verdict_after + again};
+}
+
+PEERKIT_DECL bool accusations::is_outdated(engine_context const& node, accusation const& a) noexcept {
+    slot const at = node.table().find(a.subject());
+    return !node.lives(at) || node.table()[at].incarnation() != a.incarnation();
+}
+
+PEERKIT_DECL void accusations::arm(engine_context& node) noexcept {
+    auto const [again, patience] = times(node);
     next_ = never;
     for (std::size_t i = 0; i < list_.size(); ++i)
         next_ = std::min(next_, list_[i].begun() + (list_[i].repeated() ? patience : again));
@@ -139,14 +145,10 @@ PEERKIT_DECL void accusations::arm(engine_context& node) noexcept {
 PEERKIT_DECL void accusations::tick_accusations(engine_context& node) {
     time_point const now = node.now();
     if (next_ > now) return;
-    probe_plan const whole = node.plan_for(no_slot);
-    duration const again = std::max(whole.helpers_again - whole.helpers_after, node.answer_time(no_slot));
-    duration const patience = hurried(whole).verdict_after + again;
+    auto const [again, patience] = times(node);
     for (std::size_t i = 0; i < list_.size();) {
         accusation& a = list_[i];
-        slot const at = node.table().find(a.subject());
-        if (at == no_slot || node.table()[at].state > member_state::suspect ||
-            node.table()[at].incarnation() != a.incarnation()) {
+        if (is_outdated(node, a)) {
             list_.remove(a.subject());
             continue;
         }
@@ -163,18 +165,12 @@ PEERKIT_DECL void accusations::tick_accusations(engine_context& node) {
         --i;
         if (!a.witnesses().empty() && !a.is_published()) {
             publish(node, a);
-            continue;
-        }
-        if (a.is_published() && a.widen(now)) {
+        } else if (a.is_published() && a.widen(now)) {
             ask_jury(node, a);
-            continue;
-        }
-        if (a.is_published()) {
+        } else {
+            if (!a.answered()) ++node.counted().probes_unsure;
             list_.remove(a.subject());
-            continue;
         }
-        if (!a.answered()) ++node.counted().probes_unsure;
-        list_.remove(a.subject());
     }
     arm(node);
 }
@@ -190,9 +186,7 @@ PEERKIT_DECL void accusations::on_verdict(engine_context& node, wire::message co
     if (!a->answer(from.sender, what)) return node.refuse(gossip_error::unexpected_ack);
     answer.answered = true;
     if (what == finding::unheard) node.accusation_confirmed(subject);
-    slot const at = node.table().find(subject);
-    if (at == no_slot || node.table()[at].state > member_state::suspect ||
-        node.table()[at].incarnation() != a->incarnation()) {
+    if (is_outdated(node, *a)) {
         list_.remove(subject);
     } else if (a->is_published()) {
         if (what == finding::unheard) publish(node, *a);
@@ -217,17 +211,16 @@ PEERKIT_DECL void accusations::tick(engine_context& node) {
 }
 
 PEERKIT_DECL void accusations::walk_on(engine_context& node, short_id silent) {
-    if (node.traits().detector.watch == watching::ring) {
-        std::uint64_t from = node.ring().distance(node.key(), silent);
-        for (int begun = 0; begun < 2 && node.probing().can_doubt();) {
-            slot const at = node.ring().after(node.table(), node.key(), from);
-            if (at == no_slot) return;
-            short_id const key = node.table()[at].key;
-            from = node.ring().distance(node.key(), key);
-            if (concerns(node, key) || node.probing().probes(key)) continue;
-            node.probing().doubt(node, at);
-            ++begun;
-        }
+    if (node.traits().detector.watch != watching::ring) return;
+    std::uint64_t from = node.ring().distance(node.key(), silent);
+    for (int begun = 0; begun < 2 && node.probing().can_doubt();) {
+        slot const at = node.ring().after(node.table(), node.key(), from);
+        if (at == no_slot) return;
+        short_id const key = node.table()[at].key;
+        from = node.ring().distance(node.key(), key);
+        if (concerns(node, key) || node.probing().probes(key)) continue;
+        node.probing().doubt(node, at);
+        ++begun;
     }
 }
 

@@ -129,11 +129,7 @@ PEERKIT_DECL void probing::probe_next(engine_context& node) {
     if (target == no_slot) return;
     ++node.counted().probes;
     bool const look = node.wants_look(target);
-    running_probe made;
-    made.why = probe_reason::turn;
-    made.probe.begin(target, node.table()[target].key, node.draw() | 1U, node.ways_to(target, look),
-                     node.plan_for(target), node.now());
-    running_.add(made);
+    start(node, target, {.why = probe_reason::turn}, node.plan_for(target), node.ways_to(target, look));
 }
 
 /// On the ring a node probes the same member for a while, and does not learn which addresses of the others work. So it
@@ -196,22 +192,20 @@ PEERKIT_DECL void probing::add(engine_context& node, slot at) {
 }
 
 PEERKIT_DECL void probing::beat(engine_context& node) {
-    if (node.traits().detector.watch == watching::heartbeats) {
-        if (!watched_.known()) watched_.rebuild(node.table(), node.key(), node.now());
-        watched_.for_each_watcher([&](short_id watcher) {
-            slot const at = node.table().find(watcher);
-            if (at == no_slot) return;
-            node.send(at, [&](wire::packet_writer& packet) {
-                packet.heartbeat(node.incarnation(), node.ring().epoch());
-                node.updates().fill(node, packet);
-            });
+    if (!watched_.known()) watched_.rebuild(node.table(), node.key(), node.now());
+    watched_.for_each_watcher([&](short_id watcher) {
+        slot const at = node.table().find(watcher);
+        if (at == no_slot) return;
+        node.send(at, [&](wire::packet_writer& packet) {
+            packet.heartbeat(node.incarnation(), node.ring().epoch());
+            node.updates().fill(node, packet);
         });
-        watched_.for_each_silent(node.numbers().probe_period * node.traits().silence, node.now(), [&](short_id silent) {
-            ++node.counted().probes_failed;
-            slot const at = node.table().find(silent);
-            if (node.lives(at)) node.accusations().accuse(node, at);
-        });
-    }
+    });
+    watched_.for_each_silent(node.numbers().probe_period * node.traits().silence, node.now(), [&](short_id silent) {
+        ++node.counted().probes_failed;
+        slot const at = node.table().find(silent);
+        if (node.lives(at)) node.accusations().accuse(node, at);
+    });
 }
 
 /// Address translation lets in only packets from where this node has sent something lately. So the node asks something
@@ -227,23 +221,14 @@ PEERKIT_DECL void probing::greet_watchers(engine_context& node) {
 PEERKIT_DECL void probing::doubt(engine_context& node, slot at) {
     ++node.counted().inquiries;
     bool const look = node.wants_look(at);
-    running_probe made;
-    made.probe.begin(at, node.table()[at].key, node.draw() | 1U, node.ways_to(at, look), hurried(node.plan_for(at)),
-                     node.now());
-    running_.add(made);
+    start(node, at, {.why = probe_reason::doubt}, hurried(node.plan_for(at)), node.ways_to(at, look));
 }
 
 PEERKIT_DECL bool probing::measure(engine_context& node, slot at) {
     if (!running_.room_for(probe_reason::measure)) return false;
-    probe_plan plan{};
-    plan.waves = 0;
-    plan.verdict_after = node.numbers().verdict_after;
-    running_probe made;
-    made.why = probe_reason::measure;
     auto where = node.ways_to(at);
     where.size = std::min<std::uint8_t>(where.size, 1);
-    made.probe.begin(at, node.table()[at].key, node.draw() | 1U, where, plan, node.now());
-    running_.add(made);
+    start(node, at, {.why = probe_reason::measure}, {.waves = 0, .verdict_after = node.numbers().verdict_after}, where);
     return true;
 }
 
@@ -403,14 +388,10 @@ PEERKIT_DECL void probing::on_indirect_ping(engine_context& node, wire::message 
     plan.verdict_after = std::max(node.numbers().helper_patience, node.answer_time(at));
     auto where = node.ways_to(at);
     where.size = std::min(where.size, plan.tries);
-    running_probe made;
-    made.why = probe_reason::relay;
+    running_probe made{.why = probe_reason::relay, .asker = from.sender, .asked_nonce = m.nonce, .where = from.source};
     made.proven = node.proven_at(asker, from.source);
     made.reports = whole.nacks;
-    made.asker = from.sender;
-    made.asked_nonce = m.nonce;
-    made.where = from.source;
-    answer_question(node, at, made, plan, where);
+    start(node, at, made, plan, where);
 }
 
 PEERKIT_DECL void probing::on_check(engine_context& node, wire::message const& m, origin const& from, reply& answer) {
@@ -436,21 +417,19 @@ PEERKIT_DECL void probing::on_check(engine_context& node, wire::message const& m
     if (!running_.room_for(probe_reason::check, from.sender)) return node.refuse(gossip_error::too_many_relays);
     if (!node.may_ping_for_other(at)) return;
     ++node.counted().inquiries;
-    running_probe made;
-    made.why = probe_reason::check;
-    made.asker = from.sender;
-    made.asked_nonce = m.nonce;
-    made.where = from.source;
+    running_probe made{.why = probe_reason::check, .asker = from.sender, .asked_nonce = m.nonce, .where = from.source};
     bool const look = node.wants_look(at);
-    answer_question(node, at, made, hurried(node.plan_for(at)), node.ways_to(at, look));
+    start(node, at, made, hurried(node.plan_for(at)), node.ways_to(at, look));
 }
 
-/// Begins a probe for another member. Its first ping goes out now.
-PEERKIT_DECL void probing::answer_question(engine_context& node, slot at, running_probe& made, probe_plan const& plan,
-                                           membership::address_book::endpoints const& where) {
+/// Begins a probe. The first ping goes out now if another member waits for it, and otherwise with the next tick.
+PEERKIT_DECL void probing::start(engine_context& node, slot at, running_probe made, probe_plan const& plan,
+                                 membership::address_book::endpoints const& where) {
     made.probe.begin(at, node.table()[at].key, node.draw() | 1U, where, plan, node.now());
-    made.probe.question = {made.asked_nonce, made.asker};
-    take_step(node, made, made.probe.due(node.now()));
+    if (made.why == probe_reason::relay || made.why == probe_reason::check) {
+        made.probe.question = {made.asked_nonce, made.asker};
+        take_step(node, made, made.probe.due(node.now()));
+    }
     running_.add(made);
 }
 
