@@ -455,7 +455,8 @@ private:
     /// @param late see `is_late`
     PEERKIT_DECL void insert(wire::record_view const& record, bool late, origin const& from);
     /// Puts a record in place of the one held. If it names another run, nothing of the old one counts any more.
-    PEERKIT_DECL void replace(slot at, wire::record_view const& record);
+    /// True if its first address is another one.
+    PEERKIT_DECL bool replace(slot at, wire::record_view const& record);
     PEERKIT_DECL void renew(slot at, wire::record_view const& record, origin const& from);
     PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
     PEERKIT_DECL void force_out(slot at);

@@ -100,6 +100,8 @@ private:
                                                wire::packet_writer& packet);
     PEERKIT_DECL static void write_ended(request_route& by, wire::packet_writer& packet);
     [[nodiscard]] PEERKIT_DECL stream_id dial(engine_context& node, request_route& by, slot to);
+    PEERKIT_DECL void give_up(engine_context& node, pending_request& r, gossip_error why);
+    PEERKIT_DECL void erase(engine_context& node, pending_request& r);
     PEERKIT_DECL void end(engine_context& node, pending_request& r, delivery_kind how, std::optional<error> why,
                           byte_view payload);
 

@@ -163,7 +163,7 @@ public:
     /// Sends the answers that wait for each other.
     PEERKIT_DECL void tick(engine_context& node);
     /// Whether requests that came over the stream are still to be answered.
-    [[nodiscard]] PEERKIT_DECL bool uses(stream_id stream) noexcept;
+    [[nodiscard]] bool uses(stream_id stream) const noexcept { return served_.awaits_answer_on(stream); }
 
     /// A member is not admitted any more: its requests are not answered.
     void forget(short_id key) noexcept { served_.forget(key); }
@@ -186,9 +186,8 @@ private:
                                                   reply& answer) noexcept;
     [[nodiscard]] PEERKIT_DECL request_source* source(engine_context& node, origin const& from, stream_id stream,
                                                       bool numbered);
-    PEERKIT_DECL void deliver(engine_context& node, node_id const& from, wire::request_view const& what,
-                              served_request& made);
-    PEERKIT_DECL void confirm(engine_context& node, request_source& by, served_request& of);
+    PEERKIT_DECL void deliver(engine_context& node, request_source& by, node_id const& from,
+                              wire::request_view const& what, served_request& made);
     PEERKIT_DECL void note_ready(engine_context& node, short_id key);
     PEERKIT_DECL void send_ready(engine_context& node, request_source& to);
     [[nodiscard]] PEERKIT_DECL static stream_id way_of(engine_context& node, request_source const& to,

@@ -37,12 +37,9 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
         return refuse(gossip_error::stale);
     if (!trustworthy(*record, from, answer, at)) return;
     bool const late = is_late(*record, from);
-    if (late) {
-        // A dead member has no claim to a name that a live one uses.
-        if (at != no_slot && name_holder(*record, at) != no_slot) return;
-    } else if (!claim_name(*record, at)) {
-        return;
-    }
+    // A dead member has no claim to a name that a live one uses.
+    if (late && at != no_slot && name_holder(*record, at) != no_slot) return;
+    if (!late && !claim_name(*record, at)) return;
     answer.source.reset(); // it was that of the record held so far
     if (at == no_slot) return insert(*record, late, from);
     if (record->incarnation() > table_[at].incarnation()) return renew(at, *record, from);
@@ -62,8 +59,6 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
         member_state const held = table_[at].state;
         remember(at);
         replace(at, *record);
-        addresses_.learn(table_[at]);
-        (void)places_.note(at, *record);
         if (record->left() && held != member_state::left) {
             suspicions_.stop(table_, at);
             set_state(at, member_state::left);
@@ -171,16 +166,19 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     displace(at, from);
 }
 
-PEERKIT_DECL void engine_core::replace(slot at, wire::record_view const& record) {
+PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record) {
     bool const same_run = equal(table_[at].record().run_key(), record.run_key());
     bool const named = table_[at].revoked();
     table_.replace(at, record);
     if (named || record.revoked()) find_heirs();
     sources_known_.forget(at);
-    if (same_run) return;
-    pairs_.forget(at);
-    table_[at].met = 0;
-    requests_.on_gone(*this, table_[at].key); // the run that they were sent to is over
+    if (!same_run) {
+        pairs_.forget(at);
+        table_[at].met = 0;
+        requests_.on_gone(*this, table_[at].key); // the run that they were sent to is over
+    }
+    addresses_.learn(table_[at]);
+    return places_.note(at, record);
 }
 
 PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now, outbox& out) {
@@ -246,17 +244,13 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
         // It came back and died again, and this node received neither.
         row.suspicion = member::no_suspicion;
         replace(at, record);
-        addresses_.learn(row);
-        (void)places_.note(at, record);
         return set_state(at, member_state::dead);
     }
     bool const changed = !equal(row.record().said(), record.said());
     remember(at);
     if (changed && !paths_.empty() && !membership::covers(record, row.record())) paths_.forget(row, at);
     suspicions_.stop(table_, at);
-    replace(at, record);
-    addresses_.learn(row);
-    bool const moved = places_.note(at, record);
+    bool const moved = replace(at, record);
     if (row.several && row.proven == 0) note_shared(at);
     note_name(at);
     ++news_;
@@ -270,22 +264,15 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
         return;
     }
     set_state(at, member_state::alive);
-    switch (before) {
-    case member_state::alive:
-        if (changed) notify(event_kind::member_updated, learnt(from, row.key), at, from.sender);
-        break;
-    case member_state::suspect:
-        notify(event_kind::member_refuted, cause::refuted, at, from.sender);
-        if (changed) notify(event_kind::member_updated, learnt(from, row.key), at, from.sender);
-        break;
-    case member_state::dead:
-    case member_state::left:
+    if (before == member_state::suspect) notify(event_kind::member_refuted, cause::refuted, at, from.sender);
+    if (before >= member_state::dead) {
         row.reported = true;
         if (from.in_exchange && from.sender != row.key) exchanges_.on_newcomer();
         probing_.add(*this, at);
         forget_foreign(other_networks_, row.endpoint(), now());
         notify(event_kind::member_up, learnt(from, row.key), at, from.sender);
-        break;
+    } else if (changed) {
+        notify(event_kind::member_updated, learnt(from, row.key), at, from.sender);
     }
     if (moved || before >= member_state::dead) displace(at, from);
 }

@@ -144,9 +144,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case ping:
         own_record_.on_ping(now());
         ring_.hear(m.epoch);
-        answer.ack(m.nonce);
-        meet(m.incarnation, from, answer);
-        break;
+        [[fallthrough]];
     case hello:
         answer.ack(m.nonce);
         meet(m.incarnation, from, answer);
@@ -230,26 +228,21 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
     answer.has_ack = true;
     if (probing_.on_ack(*this, m.nonce, from, answer)) return;
     if (updates_.on_ack(m.nonce, from.sender)) return;
-    if (called(m.nonce, from.source)) {
-        answer.answered = answer.contact_made = true;
-        if (slot const at = sender_row(from); at != no_slot && !from.over_stream) {
-            addresses_.prove(table_[at], from.source);
-            note_path(at, from.source);
-        }
-        return;
-    }
+    slot const at = sender_row(from);
+    bool const is_call = called(m.nonce, from.source);
     // A suspected member answers the last pings. The same packet refutes the accusation.
-    if (slot const at = sender_row(from); at != no_slot && accusations_.answers_look(*this, m, table_[at])) {
+    if (!is_call && at != no_slot && accusations_.answers_look(*this, m, table_[at])) {
         answer.answered = true;
         return suspicions_.answered(table_, at, now());
     }
-    if (slot const at = sender_row(from);
-        at != no_slot && !from.over_stream && proofs_.proves(m.nonce, from.sender, from.source, now())) {
-        answer.answered = true;
-        addresses_.prove(table_[at], from.source);
-        return note_path(at, from.source);
-    }
-    refuse(gossip_error::unexpected_ack);
+    bool const direct = at != no_slot && !from.over_stream;
+    if (!is_call && !(direct && proofs_.proves(m.nonce, from.sender, from.source, now())))
+        return refuse(gossip_error::unexpected_ack);
+    answer.answered = true;
+    if (is_call) answer.contact_made = true;
+    if (!direct) return;
+    addresses_.prove(table_[at], from.source);
+    note_path(at, from.source);
 }
 
 /// Notes where a member was heard that asks something. @returns which of its addresses that is

@@ -141,7 +141,7 @@ bool repair::send(engine_context& node, wire::digest_kind kind, recipient& to, F
         fill(*to.frame);
         return to.frame->size() != before;
     }
-    constexpr std::size_t around = wire::envelope::head + wire::envelope::tail;
+    constexpr std::size_t around = engine_context::around;
     if (to.left == 0 || to.allowed < around + digest_size) return false;
     --to.left;
     if (!node.affords(to.from, to.budget)) {
@@ -162,7 +162,7 @@ bool repair::send(engine_context& node, wire::digest_kind kind, recipient& to, F
 PEERKIT_DECL bool repair::send_all_sums(engine_context& node, wire::digest_kind kind, std::size_t members,
                                         recipient& to) {
     unsigned const bits = membership::table_comparison::opening_bits(members);
-    constexpr std::size_t around = wire::envelope::head + wire::envelope::tail + wire::message_head + digest_size;
+    constexpr std::size_t around = engine_context::around + wire::message_head + digest_size;
     if (to.allowed < around + wire::sums_view::head + 4 + (std::size_t{4} << bits)) return false;
     auto const sums = compare_.all(node.table(), bits);
     return send(node, kind, to, [&](wire::packet_writer& packet) {
@@ -301,7 +301,7 @@ PEERKIT_DECL void repair::send_entries(engine_context& node, byte_view body, std
     bool more = skip();
     for (bool first = true; more || (first && (tells || answers)); first = false) {
         std::size_t const least = first && (tells || answers) ? 0 : maps.held()[next].bytes().size();
-        constexpr std::size_t around = wire::envelope::head + wire::envelope::tail + wire::message_head + digest_size;
+        constexpr std::size_t around = engine_context::around + wire::message_head + digest_size;
         if (to.allowed < around + least) return;
         bool const sent = send(node, wire::digest_kind::repair, to, [&](wire::packet_writer& packet) {
             if (first && tells && packet.remaining() >= node.member_size(at)) node.write_member(at, packet);

@@ -79,13 +79,11 @@ PEERKIT_DECL result<request_id> requests::begin(engine_context& node, kind what,
     made.next = never;
     pending_.sooner(made);
     if (*at == node.self_row()) return id; // the engine hands it over
-    duration const usual = std::max(node.numbers().probe_retry, node.answer_time(*at));
-    if (duration const early = by.patience(usual); early < usual) {
+    made.wait = std::max(node.numbers().probe_retry, node.answer_time(*at));
+    if (duration const early = by.patience(made.wait); early < made.wait) {
         made.next = now + early;
         made.sent = now;
-        made.wait = usual;
     } else {
-        made.wait = usual;
         made.tried(now);
     }
     pending_.sooner(made);
@@ -95,12 +93,7 @@ PEERKIT_DECL result<request_id> requests::begin(engine_context& node, kind what,
 }
 
 PEERKIT_DECL void requests::cancel(engine_context& node, request_id which) {
-    pending_request* const found = pending_.find(which);
-    if (found == nullptr) return;
-    stream_id const stream = found->stream;
-    pending_.erase(*found);
-    stream_state const* const s = node.find_stream(stream);
-    if (s != nullptr && !s->lasting) node.drop_stream(stream, std::nullopt, true);
+    if (pending_request* const found = pending_.find(which)) erase(node, *found);
 }
 
 // ---- Outcomes ------------------------------------------------------------------------------------------------------
@@ -121,7 +114,7 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
     if (r->stream == stream_id{}) by->answered = std::max(by->answered, r->datagram);
     auto const failed = [&](gossip_error why) {
         node.refuse(why);
-        end(node, *r, delivery_kind::failed, error{why, 0, "request"}, {});
+        give_up(node, *r, why);
     };
     switch (what.status) {
     case wire::response_status::answered:
@@ -168,11 +161,20 @@ PEERKIT_DECL void requests::end(engine_context& node, pending_request& r, delive
         node.refuse(gossip_error::not_reachable);
         return pending_.erase(r);
     }
-    stream_id const stream = r.stream;
     delivery outcome{how, r.to, r.topic, r.id};
     outcome.why = why;
     if (why && *why == gossip_error::request_timed_out) node.refuse(gossip_error::request_timed_out);
     node.out().deliver(outcome, payload);
+    erase(node, r);
+}
+
+PEERKIT_DECL void requests::give_up(engine_context& node, pending_request& r, gossip_error why) {
+    end(node, r, delivery_kind::failed, error{why, 0, "request"}, {});
+}
+
+/// Forgets a request, and closes its stream if that carries only one.
+PEERKIT_DECL void requests::erase(engine_context& node, pending_request& r) {
+    stream_id const stream = r.stream;
     pending_.erase(r);
     stream_state const* const s = node.find_stream(stream);
     if (s != nullptr && !s->lasting) node.drop_stream(stream, std::nullopt, true);
@@ -180,15 +182,12 @@ PEERKIT_DECL void requests::end(engine_context& node, pending_request& r, delive
 
 PEERKIT_DECL void requests::forget(engine_context& node, short_id key, gossip_error why) {
     if (pending_.route(key) == nullptr) return;
-    pending_.for_each_to(
-        key, [&](pending_request& r) { end(node, r, delivery_kind::failed, error{why, 0, "request"}, {}); });
+    pending_.for_each_to(key, [&](pending_request& r) { give_up(node, r, why); });
     pending_.drop_route(key);
 }
 
 PEERKIT_DECL void requests::fail_all(engine_context& node) {
-    pending_.for_each([&](pending_request& r) {
-        end(node, r, delivery_kind::failed, error{gossip_error::not_running, 0, "request"}, {});
-    });
+    pending_.for_each([&](pending_request& r) { give_up(node, r, gossip_error::not_running); });
 }
 
 PEERKIT_DECL void requests::on_gone(engine_context& node, short_id key) {
@@ -221,9 +220,9 @@ PEERKIT_DECL void requests::tick(engine_context& node) {
         pending_.for_each([&](pending_request& r) {
             if (std::min(r.next, r.deadline) > now) return;
             if (r.over)
-                end(node, r, delivery_kind::failed, error{*r.over, 0, "request"}, {});
+                give_up(node, r, *r.over);
             else if (r.deadline <= now)
-                end(node, r, delivery_kind::failed, error{gossip_error::request_timed_out, 0, "request"}, {});
+                give_up(node, r, gossip_error::request_timed_out);
             else if (r.unconfirmed)
                 send_held(node, r);
             else

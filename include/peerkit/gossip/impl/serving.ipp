@@ -322,9 +322,7 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
         return respond(numbered ? wire::response_status::overloaded : wire::response_status::busy);
     }
     made->stream = stream;
-    ++node.counted().messages_delivered;
-    deliver(node, node.table()[at].record().id(), *what, *made);
-    if (made->confirms) confirm(node, *by, *made);
+    deliver(node, *by, node.table()[at].record().id(), *what, *made);
     return false;
 }
 
@@ -336,24 +334,21 @@ PEERKIT_DECL bool serving::on_own_request(engine_context& node, wire::request_vi
     time_point const until = node.now() + std::chrono::milliseconds{what.patience};
     served_request* const made = served_.add(*by, what.id, until, node.now());
     if (made == nullptr) return false;
-    ++node.counted().messages_delivered;
-    deliver(node, node.id(), what, *made);
-    if (made->confirms) confirm(node, *by, *made);
+    deliver(node, *by, node.id(), what, *made);
     return true;
 }
 
-PEERKIT_DECL void serving::deliver(engine_context& node, node_id const& from, wire::request_view const& what,
-                                   served_request& made) {
+PEERKIT_DECL void serving::deliver(engine_context& node, request_source& by, node_id const& from,
+                                   wire::request_view const& what, served_request& made) {
+    ++node.counted().messages_delivered;
     made.confirms = (what.flags & wire::request_view::confirm_only) != 0;
     delivery told{made.confirms ? delivery_kind::message : delivery_kind::request, from,
                   bounded_text<limits::topic>::cut(what.topic), made.confirms ? request_id{} : made.handle};
     if (made.confirms) told.confirms = made.handle;
     node.out().deliver(told, what.payload);
-}
-
-/// A reliable message is confirmed at the next tick: until then the host can refuse it.
-PEERKIT_DECL void serving::confirm(engine_context& node, request_source& by, served_request& of) {
-    served_.make_ready(by, of);
+    if (!made.confirms) return;
+    // A reliable message is confirmed at the next tick: until then the host can refuse it.
+    served_.make_ready(by, made);
     note_ready(node, by.key);
 }
 
@@ -460,8 +455,6 @@ PEERKIT_DECL bool serving::write_answer(request_source& to, served_request& of, 
     }
     return true;
 }
-
-PEERKIT_DECL bool serving::uses(stream_id stream) noexcept { return served_.awaits_answer_on(stream); }
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

@@ -192,7 +192,6 @@ private:
     /// The lowest version above `floor` among the erased entries or the others.
     [[nodiscard]] PEERKIT_DECL id lowest(owner_row const& of, bool erased, id except,
                                          std::uint64_t floor) const noexcept;
-    PEERKIT_DECL void add_free_row();
     /// Puts a free row, which there is, at its place in the order.
     [[nodiscard]] PEERKIT_DECL id link(owner_row& of, std::string_view key) noexcept;
     /// How much memory the row needs in place of what it has; 0 if it keeps that.

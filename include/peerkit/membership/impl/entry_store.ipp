@@ -56,7 +56,10 @@ PEERKIT_DECL entry_store::id entry_store::put(slot owner, wire::entry_view const
     // All memory is taken before anything is evicted or counted.
     std::size_t const room = at == none ? room_for(said.bytes().size()) : new_room(rows_[at], said.bytes().size());
     std::unique_ptr<std::byte[]> memory{room != 0 ? new std::byte[room] : nullptr};
-    if (at == none && free_ == none) add_free_row();
+    if (at == none && free_ == none) {
+        rows_.emplace_back();
+        free_ = static_cast<id>(rows_.size() - 1);
+    }
     owner_row& of = make(owner);
     if (!make_room(of, at, said)) {
         if (of.first == none) drop_owner(owner);
@@ -239,11 +242,6 @@ PEERKIT_DECL entry_store::id entry_store::lowest(owner_row const& of, bool erase
         if (found == none || e.version() < (*this)[found].version()) found = at;
     }
     return found;
-}
-
-PEERKIT_DECL void entry_store::add_free_row() {
-    rows_.emplace_back();
-    free_ = static_cast<id>(rows_.size() - 1);
 }
 
 PEERKIT_DECL entry_store::id entry_store::link(owner_row& of, std::string_view key) noexcept {
