@@ -41,17 +41,6 @@ struct stream_owner {
 /// Where the sealing policy has no keys for single streams, frames are sealed as datagrams are, and bound to random
 /// numbers of both sides. After an error the stream ends.
 class stream_session {
-    /// A copy of a session has no keys: it tells what became of a stream.
-    class owned_keys : public std::unique_ptr<crypto::stream_keys> {
-    public:
-        owned_keys() noexcept = default;
-        owned_keys(owned_keys const&) noexcept : std::unique_ptr<crypto::stream_keys>{} {}
-        owned_keys(owned_keys&&) noexcept = default;
-        owned_keys& operator=(owned_keys const&) noexcept;
-        owned_keys& operator=(owned_keys&&) noexcept = default;
-        using std::unique_ptr<crypto::stream_keys>::operator=;
-    };
-
 public:
     /// The plaintext of a handshake message begins with this byte, which is no message type.
     static constexpr std::byte mark{41};
@@ -113,7 +102,7 @@ private:
                                                       std::size_t size) noexcept;
     [[nodiscard]] PEERKIT_DECL result<byte_span> open_whole(stream_owner const& node, byte_span frame) noexcept;
 
-    owned_keys keys_; ///< none: frames are sealed as datagrams are
+    std::unique_ptr<crypto::stream_keys> keys_; ///< none: frames are sealed as datagrams are
     wire::frame_binding sends_{.direction = wire::frame_binding::acceptor}; ///< without `keys_`, as `receives_`
     wire::frame_binding receives_{};
     nonce first_{};  ///< of the first message
@@ -123,13 +112,6 @@ private:
     bool other_key_ = false;
     std::uint32_t key_id_ = 0;
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE stream_session::owned_keys& stream_session::owned_keys::operator=(owned_keys const&) noexcept {
-    reset();
-    return *this;
-}
-#endif
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE

@@ -340,9 +340,9 @@ PEERKIT_DECL void engine_context::drop_stream(stream_id id, std::optional<error>
 PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<error> why, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
-    stream_state const* const found = find_stream(id);
+    stream_state* const found = find_stream(id);
     if (found == nullptr) return;
-    stream_state const s = *found;
+    stream_state const s = std::move(*found); // only its keys move; `drop_stream` reads the rest
     if (dial_with_other_key(s)) return drop_stream(id, std::nullopt, false);
     if (s.use == purpose::exchange) refuse(gossip_error::stream_refused);
     drop_stream(id, why ? *why : error{gossip_error::stream_refused, 0, "stream"}, false);
@@ -356,24 +356,21 @@ PEERKIT_DECL void engine_context::arm_streams() noexcept {
 
 PEERKIT_DECL void engine_core::tick_streams() {
     for (std::size_t i = 0; i < streams_.size();) {
-        if (streams_[i].deadline > now()) {
+        stream_state& s = streams_[i];
+        if (s.deadline > now()) {
             ++i;
-            continue;
-        }
-        if (streams_[i].shared && (requests_.uses(streams_[i].id) || serving_.uses(streams_[i].id))) {
-            streams_[i].deadline = now() + numbers().stream_timeout;
-            continue;
-        }
-        if (streams_[i].shared) {
-            drop_stream(streams_[i].id, std::nullopt, true); // idle
+        } else if (s.shared && (requests_.uses(s.id) || serving_.uses(s.id))) {
+            s.deadline = now() + numbers().stream_timeout;
+        } else if (s.shared) {
+            drop_stream(s.id, std::nullopt, true); // idle
             i = 0;
-            continue;
+        } else {
+            stream_state const failed = std::move(s); // only its keys move; `drop_stream` reads the rest
+            refuse(gossip_error::stream_timed_out);
+            drop_stream(failed.id, error{gossip_error::stream_timed_out, 0, "stream"}, true);
+            dial_elsewhere(failed);
+            i = 0;
         }
-        stream_state const s = streams_[i];
-        refuse(gossip_error::stream_timed_out);
-        drop_stream(s.id, error{gossip_error::stream_timed_out, 0, "stream"}, true);
-        dial_elsewhere(s);
-        i = 0;
     }
     arm_streams();
 }
