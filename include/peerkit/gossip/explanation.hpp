@@ -107,11 +107,9 @@ PEERKIT_INLINE explanation::change const* explanation::learnt() const noexcept {
     }
     return found;
 }
-#endif
 
 namespace detail {
 
-#ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE std::string short_duration(duration span) {
     using namespace std::chrono;
     auto const tenths = [](std::int64_t value, char const* unit) {
@@ -131,11 +129,9 @@ PEERKIT_INLINE std::string short_duration(duration span) {
 PEERKIT_INLINE std::string text_of(explanation::witness const& who) {
     return who.name.empty() ? to_string(who.id) : who.name + " (" + to_string(who.id) + ")";
 }
-#endif
 
 } // namespace detail
 
-#ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE std::string to_text(explanation const& e) {
     using detail::short_duration;
     std::string const age = short_duration(e.in_state);

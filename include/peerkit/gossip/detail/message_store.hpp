@@ -82,19 +82,19 @@ public:
     /// It is of a session that is over.
     [[nodiscard]] bool stale(short_id origin, std::uint64_t session) const noexcept;
     /// Whether `take` would succeed.
-    [[nodiscard]] PEERKIT_DECL bool ready(short_id origin, time_point now) const noexcept;
+    [[nodiscard]] bool ready(short_id origin, time_point now) const noexcept;
     /// Takes one broadcast from the origin's budget. False if that is used up, or there is no room for the origin.
-    [[nodiscard]] PEERKIT_DECL bool take(short_id origin, time_point now);
+    [[nodiscard]] bool take(short_id origin, time_point now);
     /// From now on it was heard. Only for origins that `take` has admitted.
     void mark(short_id origin, std::uint64_t session, std::uint64_t sequence) noexcept;
     /// What of an offer was not heard yet, as a bitmap of the same shape; 0 if nothing.
-    [[nodiscard]] PEERKIT_DECL std::uint64_t missing(wire::broadcast_range const& offered) const noexcept;
+    [[nodiscard]] std::uint64_t missing(wire::broadcast_range const& offered) const noexcept;
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
     [[nodiscard]] std::size_t memory() const noexcept { return entries_.capacity() * sizeof(entry); }
 
     /// 0, or: 61 over the capacity, 62 not sorted.
-    [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
+    [[nodiscard]] int check_invariants() const noexcept;
 
 private:
     struct entry {
@@ -104,10 +104,10 @@ private:
         time_point used{};
     };
 
-    [[nodiscard]] PEERKIT_DECL std::size_t place(short_id origin) const noexcept;
-    [[nodiscard]] PEERKIT_DECL entry const* find(short_id origin) const noexcept;
+    [[nodiscard]] std::size_t place(short_id origin) const noexcept;
+    [[nodiscard]] entry const* find(short_id origin) const noexcept;
     [[nodiscard]] entry* find(short_id origin) noexcept;
-    [[nodiscard]] PEERKIT_DECL entry* make(short_id origin, time_point now);
+    [[nodiscard]] entry* make(short_id origin, time_point now);
 
     std::size_t capacity_;
     duration keep_;
@@ -144,7 +144,7 @@ public:
         std::uint8_t told = 0; ///< times it was written into a packet for somebody new
     };
 
-    PEERKIT_DECL message_store(std::size_t max_bytes, short_id self) noexcept;
+    message_store(std::size_t max_bytes, short_id self) noexcept;
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size() - first_; }
     [[nodiscard]] bool empty() const noexcept { return size() == 0; }
@@ -157,26 +157,23 @@ public:
     [[nodiscard]] std::uint64_t dropped() const noexcept { return dropped_; }
 
     /// Whether there is room for `size` more bytes of that origin beside what is being spread.
-    [[nodiscard]] PEERKIT_DECL bool admits(short_id origin, std::size_t size, bool large, time_point now,
-                                           unsigned limit) const noexcept;
+    [[nodiscard]] bool admits(short_id origin, std::size_t size, bool large, time_point now,
+                              unsigned limit) const noexcept;
     /// The lowest sequence of this node's own session that is being spread; `none` if there is none.
-    [[nodiscard]] PEERKIT_DECL std::uint64_t lowest_spreading(time_point now, unsigned limit,
-                                                              std::uint64_t none) const noexcept;
+    [[nodiscard]] std::uint64_t lowest_spreading(time_point now, unsigned limit, std::uint64_t none) const noexcept;
     /// Keeps a broadcast that was said at `since`, and makes no room of it before `held`; not checked for being there
     /// already. False if it is not admitted.
-    PEERKIT_DECL bool push(wire::broadcast_view const& what, time_point since, time_point held, time_point now,
-                           unsigned limit);
+    bool push(wire::broadcast_view const& what, time_point since, time_point held, time_point now, unsigned limit);
     /// Null if it is not held (any more).
-    [[nodiscard]] PEERKIT_DECL entry const* find(short_id origin, std::uint64_t session,
-                                                 std::uint64_t sequence) const noexcept;
+    [[nodiscard]] entry const* find(short_id origin, std::uint64_t session, std::uint64_t sequence) const noexcept;
     /// Somebody else was heard telling it: one time less to tell it. Its age is not signed, so the smallest counts.
-    PEERKIT_DECL void count(short_id origin, std::uint64_t session, std::uint64_t sequence, time_point since) noexcept;
+    void count(short_id origin, std::uint64_t session, std::uint64_t sequence, time_point since) noexcept;
     /// Somebody took the `i`th: it is held until then at most.
-    PEERKIT_DECL void release(std::size_t i, time_point held) noexcept;
+    void release(std::size_t i, time_point held) noexcept;
     /// This node has slept, or its clock has leapt: what nobody else has yet is none the older.
-    PEERKIT_DECL void postpone(duration by) noexcept;
+    void postpone(duration by) noexcept;
     /// Forgets what was said at `before` or earlier, unless something newer came in ahead of it.
-    PEERKIT_DECL void expire(time_point before) noexcept;
+    void expire(time_point before) noexcept;
 
     /// Offers what was told less than `limit` times to `write(entry const&, byte_view) -> bool`, least told first and
     /// the oldest of those; what it takes counts as told `times` more. Gives up after a few that do not fit.
@@ -210,14 +207,14 @@ public:
 
     /// What is held and newer than `before`, as ranges for an offer: as many as `to` has room for, those that come
     /// behind `last` in the order of origins and around its end. Gives how many there are, and in `last` the last one.
-    [[nodiscard]] PEERKIT_DECL std::size_t ranges(std::span<wire::broadcast_range> to, wire::broadcast_range& last,
-                                                  time_point before) const noexcept;
+    [[nodiscard]] std::size_t ranges(std::span<wire::broadcast_range> to, wire::broadcast_range& last,
+                                     time_point before) const noexcept;
 
     /// Forgets all broadcasts of a member.
-    PEERKIT_DECL void forget(short_id origin) noexcept;
+    void forget(short_id origin) noexcept;
 
     /// 0, or: 63 an entry lies outside the memory, 64 two overlap or are out of order, 65 over a cap.
-    [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
+    [[nodiscard]] int check_invariants() const noexcept;
 
 private:
     static constexpr std::size_t most_per_packet = 24;
@@ -251,24 +248,23 @@ private:
 
         friend constexpr auto operator<=>(block const&, block const&) noexcept = default;
     };
-    [[nodiscard]] PEERKIT_DECL static block block_of(wire::broadcast_range const& r) noexcept;
-    [[nodiscard]] PEERKIT_DECL std::span<entry const> held() const noexcept;
-    [[nodiscard]] PEERKIT_DECL static bool spreading(entry const& e, time_point now, unsigned limit) noexcept;
+    [[nodiscard]] static block block_of(wire::broadcast_range const& r) noexcept;
+    [[nodiscard]] std::span<entry const> held() const noexcept;
+    [[nodiscard]] static bool spreading(entry const& e, time_point now, unsigned limit) noexcept;
     /// What is being spread of the member that has the most; this node does not count.
-    [[nodiscard]] PEERKIT_DECL share largest(time_point now, unsigned limit) const noexcept;
+    [[nodiscard]] share largest(time_point now, unsigned limit) const noexcept;
     /// Lets the members with the most yield until `size` more bytes fit.
-    PEERKIT_DECL void make_share(std::size_t size, bool large, time_point now, unsigned limit);
+    void make_share(std::size_t size, bool large, time_point now, unsigned limit);
     /// The least number of times, at least `from`, that something was told; `limit` if nothing was told less.
-    [[nodiscard]] PEERKIT_DECL unsigned lowest(unsigned limit, unsigned from) const noexcept;
+    [[nodiscard]] unsigned lowest(unsigned limit, unsigned from) const noexcept;
     /// Forgets the oldest that are spread, of this node or of others, until `kept` takes no more than so many eighths.
-    PEERKIT_DECL void thin(load kept, std::size_t capacity, std::size_t eighths, bool own, time_point now,
-                           unsigned limit);
-    PEERKIT_DECL void make_own_room(std::size_t size, time_point now, unsigned limit);
+    void thin(load kept, std::size_t capacity, std::size_t eighths, bool own, time_point now, unsigned limit);
+    void make_own_room(std::size_t size, time_point now, unsigned limit);
     /// `size` free bytes behind `used_` and a free entry: in a larger block, or where the oldest of others were. So
     /// many of these go that the next ones need not move anything.
-    PEERKIT_DECL void make_room(std::size_t size, time_point now, unsigned limit);
+    void make_room(std::size_t size, time_point now, unsigned limit);
     /// Everything held, without gaps, in a block of that size.
-    PEERKIT_DECL void move(std::size_t capacity);
+    void move(std::size_t capacity);
 
     std::size_t max_bytes_;
     short_id self_;
@@ -299,13 +295,295 @@ PEERKIT_INLINE void message_windows::mark(short_id origin, std::uint64_t session
 PEERKIT_INLINE message_windows::entry* message_windows::find(short_id origin) noexcept {
     return const_cast<entry*>(static_cast<message_windows const&>(*this).find(origin));
 }
+
+PEERKIT_INLINE bool message_windows::ready(short_id origin, time_point now) const noexcept {
+    if (entry const* const e = find(origin); e != nullptr) {
+        token_bucket trial = e->budget;
+        return trial.take(now);
+    }
+    return entries_.size() < capacity_ ||
+           entries_.find_if([&](entry const& e) { return now - e.used >= keep_; }) != nullptr;
+}
+
+PEERKIT_INLINE bool message_windows::take(short_id origin, time_point now) {
+    entry* const e = make(origin, now);
+    if (e == nullptr || !e->budget.take(now)) return false;
+    e->used = now;
+    return true;
+}
+
+PEERKIT_INLINE std::uint64_t message_windows::missing(wire::broadcast_range const& offered) const noexcept {
+    entry const* const e = find(offered.origin);
+    if (e == nullptr) return offered.bitmap;
+    std::uint64_t lacking = 0;
+    for (std::uint64_t i = 0; i < 64; ++i) {
+        std::uint64_t const bit = std::uint64_t{1} << i;
+        if ((offered.bitmap & bit) == 0) continue;
+        if (e->window.fresh(offered.session, offered.highest - i)) lacking |= bit;
+    }
+    return lacking;
+}
+
+PEERKIT_INLINE int message_windows::check_invariants() const noexcept {
+    if (entries_.size() > capacity_) return 61;
+    for (std::size_t i = 1; i < entries_.size(); ++i) {
+        if (entries_[i - 1].origin >= entries_[i].origin) return 62;
+    }
+    return 0;
+}
+
+PEERKIT_INLINE std::size_t message_windows::place(short_id origin) const noexcept {
+    auto const at = std::lower_bound(entries_.begin(), entries_.end(), origin,
+                                     [](entry const& e, short_id key) { return e.origin < key; });
+    return static_cast<std::size_t>(at - entries_.begin());
+}
+
+PEERKIT_INLINE message_windows::entry const* message_windows::find(short_id origin) const noexcept {
+    std::size_t const at = place(origin);
+    return at < entries_.size() && entries_[at].origin == origin ? &entries_[at] : nullptr;
+}
+
+PEERKIT_INLINE message_windows::entry* message_windows::make(short_id origin, time_point now) {
+    if (entry* const e = find(origin); e != nullptr) return e;
+    if (entries_.size() >= capacity_) {
+        auto const oldest = std::min_element(entries_.begin(), entries_.end(),
+                                             [](entry const& a, entry const& b) { return a.used < b.used; });
+        if (oldest == entries_.end() || now - oldest->used < keep_) return nullptr;
+        entries_.erase(oldest);
+    }
+    return &entries_.insert(place(origin), {origin, {}, token_bucket{rate_, burst_}, now});
+}
+
+PEERKIT_INLINE message_store::message_store(std::size_t max_bytes, short_id self) noexcept
+    : max_bytes_{std::min<std::size_t>(max_bytes, 1U << 31U)}, self_{self} {}
+
+PEERKIT_INLINE bool message_store::admits(short_id origin, std::size_t size, bool large, time_point now,
+                                          unsigned limit) const noexcept {
+    load of_origin{size, 1}, of_others{size, 1};
+    for (entry const& e : held()) {
+        if (!spreading(e, now, limit)) continue;
+        if (e.origin == origin) of_origin.add(e.size);
+        if (e.origin != self_) of_others.add(e.size);
+    }
+    std::size_t const most = large ? 4 : 5;
+    if (!of_origin.within(max_bytes_, origin == self_ ? 2 : most - 1)) return false;
+    if (of_others.within(max_bytes_, most)) return true;
+    of_origin.add(size); // the other one still has as much afterwards
+    return of_origin.weight(max_bytes_) <= largest(now, limit).weight(max_bytes_);
+}
+
+PEERKIT_INLINE message_store::share message_store::largest(time_point now, unsigned limit) const noexcept {
+    std::array<std::pair<std::uint64_t, std::uint32_t>, max_entries> all; // origin and size
+    std::size_t count = 0;
+    for (entry const& e : held()) {
+        if (e.origin != self_ && spreading(e, now, limit))
+            all[count++] = {static_cast<std::uint64_t>(e.origin), e.size};
+    }
+    std::sort(all.data(), all.data() + count);
+    share found, sum;
+    for (std::size_t i = 0; i < count; ++i) {
+        if (short_id const origin{all[i].first}; origin != sum.origin) sum = {{}, origin};
+        sum.add(all[i].second);
+        if (sum.weight(max_bytes_) > found.weight(max_bytes_)) found = sum;
+    }
+    return found;
+}
+
+PEERKIT_INLINE void message_store::make_share(std::size_t size, bool large, time_point now, unsigned limit) {
+    load of_others{size, 1};
+    for (entry const& e : held()) {
+        if (e.origin != self_ && spreading(e, now, limit)) of_others.add(e.size);
+    }
+    while (!of_others.within(max_bytes_, large ? 4 : 5)) {
+        short_id const yields = largest(now, limit).origin;
+        auto const later = [&](entry const& a, entry const& b) { // what was told most often is missed least
+            bool const first = a.origin == yields && spreading(a, now, limit);
+            bool const second = b.origin == yields && spreading(b, now, limit);
+            return first != second ? second : a.told < b.told;
+        };
+        auto const at = std::max_element(entries_.begin() + first_, entries_.end(), later);
+        if (at == entries_.end() || at->origin != yields) return;
+        of_others.bytes -= at->size;
+        --of_others.count;
+        ++dropped_;
+        entries_.erase(at);
+    }
+}
+
+PEERKIT_INLINE std::uint64_t message_store::lowest_spreading(time_point now, unsigned limit,
+                                                             std::uint64_t none) const noexcept {
+    for (entry const& e : held()) {
+        if (e.origin == self_ && spreading(e, now, limit)) return e.sequence;
+    }
+    return none;
+}
+
+PEERKIT_INLINE bool message_store::push(wire::broadcast_view const& what, time_point since, time_point held,
+                                        time_point now, unsigned limit) {
+    byte_view const bytes = what.bytes();
+    if (!admits(what.origin(), bytes.size(), !what.small(), now, limit)) return false;
+    if (what.origin() == self_)
+        make_own_room(bytes.size(), now, limit);
+    else
+        make_share(bytes.size(), !what.small(), now, limit);
+    make_room(bytes.size(), now, limit);
+    copy_bytes(bytes, {arena_.get() + used_, bytes.size()});
+    auto const size = static_cast<std::uint32_t>(bytes.size());
+    bool const known = what.origin() != self_;
+    entries_.push_back(
+        {what.origin(), what.session(), what.sequence(), since, now, held, used_, size, !what.small(), known, 0});
+    used_ += size;
+    return true;
+}
+
+PEERKIT_INLINE message_store::entry const* message_store::find(short_id origin, std::uint64_t session,
+                                                               std::uint64_t sequence) const noexcept {
+    for (std::size_t i = entries_.size(); i-- > first_;) {
+        entry const& e = entries_[i];
+        if (e.origin == origin && e.sequence == sequence && e.session == session) return &e;
+    }
+    return nullptr;
+}
+
+PEERKIT_INLINE void message_store::count(short_id origin, std::uint64_t session, std::uint64_t sequence,
+                                         time_point since) noexcept {
+    auto* const e = const_cast<entry*>(find(origin, session, sequence));
+    if (e == nullptr) return;
+    if (e->told != 0 && e->told < max_told) ++e->told;
+    e->since = std::min(std::max(e->since, since), e->received);
+}
+
+PEERKIT_INLINE void message_store::release(std::size_t i, time_point held) noexcept {
+    entry& e = entries_[first_ + i];
+    e.held = std::min(e.held, held);
+    e.known = true;
+}
+
+PEERKIT_INLINE void message_store::postpone(duration by) noexcept {
+    for (entry& e : entries_) {
+        if (e.known) continue;
+        for (time_point* const at : {&e.since, &e.received, &e.held}) *at = saturating_add(*at, by);
+    }
+}
+
+PEERKIT_INLINE void message_store::expire(time_point before) noexcept {
+    while (first_ != entries_.size() && entries_[first_].since <= before) ++first_;
+    if (first_ != entries_.size()) return;
+    entries_.clear();
+    first_ = 0;
+    used_ = 0;
+}
+
+PEERKIT_INLINE void message_store::forget(short_id origin) noexcept {
+    entries_.erase(entries_.begin(), std::exchange(first_, 0));
+    entries_.erase_if([&](entry const& e) { return e.origin == origin; });
+    if (entries_.empty()) used_ = 0;
+}
+
+PEERKIT_INLINE std::size_t message_store::ranges(std::span<wire::broadcast_range> to, wire::broadcast_range& last,
+                                                 time_point before) const noexcept {
+    // Blocks up to that of `last` come after all others.
+    auto const before_in_turn = [after = block_of(last)](block const& a, block const& b) {
+        return (a <= after) != (b <= after) ? b <= after : a < b;
+    };
+    std::size_t count = 0;
+    for (entry const& e : held()) {
+        if (e.since <= before) continue;
+        wire::broadcast_range const one{e.origin, e.session, e.sequence, 1, e.large};
+        auto const end = to.begin() + static_cast<std::ptrdiff_t>(count);
+        auto const at = std::partition_point(to.begin(), end,
+                                             [&](auto const& r) { return before_in_turn(block_of(r), block_of(one)); });
+        if (at != end && block_of(*at) == block_of(one)) {
+            std::uint64_t const highest = std::max(at->highest, e.sequence);
+            at->bitmap = at->bitmap << (highest - at->highest) | std::uint64_t{1} << (highest - e.sequence);
+            at->highest = highest;
+        } else if (at != to.end()) {
+            count = std::min(count + 1, to.size());
+            std::move_backward(at, to.begin() + static_cast<std::ptrdiff_t>(count) - 1,
+                               to.begin() + static_cast<std::ptrdiff_t>(count));
+            *at = one;
+        }
+    }
+    if (count != 0) last = to[count - 1];
+    return count;
+}
+
+PEERKIT_INLINE int message_store::check_invariants() const noexcept {
+    if (entries_.size() > max_entries || capacity_ > max_bytes_) return 65;
+    if (used_ > capacity_) return 63;
+    std::size_t end = 0;
+    for (entry const& e : held()) {
+        if (e.offset < end) return 64;
+        end = std::size_t{e.offset} + e.size;
+    }
+    return end > used_ ? 63 : 0;
+}
+
+PEERKIT_INLINE message_store::block message_store::block_of(wire::broadcast_range const& r) noexcept {
+    return {r.origin, r.session, r.highest / 64, r.large};
+}
+
+PEERKIT_INLINE std::span<message_store::entry const> message_store::held() const noexcept {
+    return {entries_.begin() + first_, size()};
+}
+
+PEERKIT_INLINE bool message_store::spreading(entry const& e, time_point now, unsigned limit) noexcept {
+    return e.told < limit || e.held > now;
+}
+
+PEERKIT_INLINE unsigned message_store::lowest(unsigned limit, unsigned from) const noexcept {
+    unsigned found = limit;
+    for (entry const& e : held()) {
+        if (unsigned const told = e.told; told >= from && told < found) found = told;
+    }
+    return found;
+}
+
+PEERKIT_INLINE void message_store::thin(load kept, std::size_t capacity, std::size_t eighths, bool own, time_point now,
+                                        unsigned limit) {
+    entries_.erase(entries_.begin(), std::exchange(first_, 0));
+    entries_.erase_if([&](entry const& e) {
+        if (kept.within(capacity, eighths) || (e.origin == self_) != own || spreading(e, now, limit)) return false;
+        kept.bytes -= e.size;
+        --kept.count;
+        ++dropped_;
+        return true;
+    });
+}
+
+PEERKIT_INLINE void message_store::make_own_room(std::size_t size, time_point now, unsigned limit) {
+    load kept{size, 1};
+    for (entry const& e : held()) {
+        if (e.origin == self_) kept.add(e.size);
+    }
+    if (!kept.within(max_bytes_, 2)) thin(kept, max_bytes_, 2, true, now, limit);
+}
+
+PEERKIT_INLINE void message_store::make_room(std::size_t size, time_point now, unsigned limit) {
+    if (entries_.size() < max_entries && capacity_ - used_ >= size) return;
+    load kept{size, 1};
+    for (entry const& e : held()) kept.add(e.size);
+    std::size_t const capacity =
+        kept.bytes <= capacity_ / 8 * 7 ? capacity_ : std::min(max_bytes_, std::max<std::size_t>(kept.bytes * 2, 4096));
+    thin(kept, capacity, 7, false, now, limit);
+    move(capacity);
+}
+
+PEERKIT_INLINE void message_store::move(std::size_t capacity) {
+    std::unique_ptr<std::byte[]> larger{capacity == capacity_ ? nullptr : new std::byte[capacity]};
+    std::byte* const to = larger ? larger.get() : arena_.get();
+    used_ = 0;
+    for (entry& e : entries_) {
+        std::memmove(to + used_, arena_.get() + e.offset, e.size);
+        e.offset = used_;
+        used_ += e.size;
+    }
+    if (larger) arena_ = std::move(larger);
+    capacity_ = capacity;
+}
 #endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/message_store.ipp>
-#endif
 
 #endif
