@@ -3,7 +3,6 @@
 #ifndef PEERKIT_GOSSIP_COUNTERS_HPP
 #define PEERKIT_GOSSIP_COUNTERS_HPP
 
-#include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/round_trip_counts.hpp>

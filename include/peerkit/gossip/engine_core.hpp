@@ -3,7 +3,6 @@
 #ifndef PEERKIT_GOSSIP_ENGINE_CORE_HPP
 #define PEERKIT_GOSSIP_ENGINE_CORE_HPP
 
-#include <peerkit/core/bounded_text.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/detail/service_versions.hpp>
@@ -11,7 +10,6 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/node_id.hpp>
-#include <peerkit/crypto/frame.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/access_lists.hpp>
 #include <peerkit/gossip/contact_error.hpp>
@@ -26,40 +24,27 @@
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/entries.hpp>
 #include <peerkit/gossip/detail/exchanges.hpp>
-#include <peerkit/gossip/detail/journal.hpp>
 #include <peerkit/gossip/detail/own_record.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detail/probe.hpp>
 #include <peerkit/gossip/detail/probing.hpp>
 #include <peerkit/gossip/detail/repair.hpp>
 #include <peerkit/gossip/detail/requests.hpp>
-#include <peerkit/gossip/detail/ring.hpp>
 #include <peerkit/gossip/detail/serving.hpp>
 #include <peerkit/gossip/detail/updates.hpp>
-#include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/explanation.hpp>
 #include <peerkit/gossip/member_query.hpp>
 #include <peerkit/gossip/member_view.hpp>
-#include <peerkit/gossip/name_policy.hpp>
 #include <peerkit/gossip/outbox.hpp>
-#include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
-#include <peerkit/membership/detail/contact_log.hpp>
-#include <peerkit/membership/detail/entry_store.hpp>
 #include <peerkit/membership/detail/eviction.hpp>
-#include <peerkit/membership/detail/slot_index.hpp>
 #include <peerkit/membership/member_table.hpp>
-#include <peerkit/membership/shared_records.hpp>
-#include <peerkit/membership/suspicion.hpp>
-#include <peerkit/wire/detail/digest.hpp>
 #include <peerkit/wire/entry.hpp>
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/message.hpp>
 #include <peerkit/wire/record.hpp>
-#include <peerkit/wire/user_message.hpp>
 
-#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -69,7 +54,6 @@
 #include <string>
 #include <string_view>
 #include <tuple> // programs have always got it from here
-#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE

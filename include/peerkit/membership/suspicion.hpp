@@ -17,7 +17,6 @@
 #include <cstdint>
 #include <span>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {

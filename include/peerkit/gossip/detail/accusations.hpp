@@ -5,7 +5,6 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/detail/prefetch.hpp>
-#include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -18,7 +17,6 @@
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/message.hpp>
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>

@@ -15,9 +15,7 @@
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/entry_store.hpp>
 #include <peerkit/membership/member_table.hpp>
-#include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/message.hpp>
-#include <peerkit/wire/user_message.hpp>
 
 #include <array>
 #include <cstddef>

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_GOSSIP_DETAIL_EXCHANGES_HPP
 #define PEERKIT_GOSSIP_DETAIL_EXCHANGES_HPP
 
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>

@@ -7,13 +7,8 @@
 #include <peerkit/membership/detail/eviction.hpp>
 
 #include <algorithm>
-#include <chrono>
-#include <cstddef>
 #include <cstdint>
-#include <optional>
-#include <string>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
