@@ -12,8 +12,8 @@
 #include <peerkit/discovery/impl/host_lookups.ipp>
 #include <peerkit/discovery/impl/nested.ipp>
 #include <peerkit/discovery/impl/peers_text.ipp>
-#include <peerkit/discovery/impl/static_list.ipp>
 #include <peerkit/discovery/impl/strategy.ipp>
+#include <peerkit/discovery/static_list.hpp>
 #include <peerkit/gossip/event_queue.hpp>
 #include <peerkit/gossip/impl/accusations.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
@@ -36,7 +36,7 @@
 #include <peerkit/node/impl/node_core.ipp>
 #include <peerkit/store/any_store.hpp>
 #include <peerkit/store/stored_state.hpp>
-#include <peerkit/wire/impl/digest.ipp>
-#include <peerkit/wire/impl/entry.ipp>
+#include <peerkit/wire/detail/digest.hpp>
+#include <peerkit/wire/entry.hpp>
 #include <peerkit/wire/impl/record.ipp>
-#include <peerkit/wire/impl/user_message.ipp>
+#include <peerkit/wire/user_message.hpp>
