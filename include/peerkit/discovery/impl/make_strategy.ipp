@@ -9,12 +9,58 @@ PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 namespace detail {
 
-PEERKIT_DECL address_families families(provider_values const& options) {
-    std::string const word = options.text("family");
-    return word == "v4" ? address_families::v4 : word == "v6" ? address_families::v6 : address_families::both;
+// ---- Keys ----------------------------------------------------------------------------------------------------------
+
+[[nodiscard]] constexpr provider_key time_key(char const* name, char const* help, std::uint64_t max = 600'000) {
+    return {.name = name, .kind = option_kind::time, .help = help, .min = 1, .max = max};
+}
+[[nodiscard]] constexpr provider_key number_key(char const* name, char const* help, std::uint64_t min,
+                                                std::uint64_t max) {
+    return {.name = name, .kind = option_kind::number, .help = help, .min = min, .max = max};
+}
+[[nodiscard]] constexpr provider_key choice_key(char const* name, char const* help, char const* choices) {
+    return {.name = name, .kind = option_kind::choice, .help = help, .choices = choices};
 }
 
-PEERKIT_DECL provider static_provider() {
+inline constexpr provider_key port_key{"port", option_kind::port, "port of peers that are listed without one"};
+inline constexpr auto resolve_timeout_key =
+    time_key("resolve_timeout", "time limit to look up a host name (default: 5s)");
+inline constexpr auto family_key = choice_key("family", "addresses to look for (default: both)", "both|v4|v6");
+inline constexpr auto query_timeout_key = time_key("query_timeout", "time limit of one lookup (default: 1s)");
+inline constexpr auto query_tries_key = number_key("query_tries", "tries for each lookup (default: 2)", 1, 100);
+inline constexpr auto bound_key = time_key("bound", "time limit for all lookups (default: 5s)");
+inline constexpr auto concurrency_key = number_key("concurrency", "lookups at the same time (default: 16)", 1, 1024);
+
+/// Sets the options that all strategies with written lists have.
+template <typename Options>
+void take_list_options(Options& into, provider_values const& options, strategy_context const& context) {
+    into.default_port = options.port("port", context.port);
+    into.resolve_timeout = options.duration_of("resolve_timeout", into.resolve_timeout);
+    into.self = context.self;
+}
+/// Sets the options that all strategies with DNS lookups have.
+template <typename Options>
+void take_lookups(Options& into, provider_values const& options, strategy_context const& context) {
+    std::string const family = options.text("family");
+    into.families = family == "v4"   ? address_families::v4
+                    : family == "v6" ? address_families::v6
+                                     : address_families::both;
+    into.timeout = options.duration_of("query_timeout", into.timeout);
+    into.tries = options.number("query_tries", into.tries);
+    into.self = context.self;
+}
+
+/// Converts the result of a strategy's `make`. The position of an error becomes the place of the option that it
+/// names, or that of the strategy.
+template <typename S>
+[[nodiscard]] result<any_strategy> made_or(result<S> made, provider_values const& options) {
+    if (made) return any_strategy{std::move(*made)};
+    return fail(options.place(made.error(), made.error().field().data(), false));
+}
+
+// ---- Providers -----------------------------------------------------------------------------------------------------
+
+[[nodiscard]] inline provider static_provider() {
     return {{.name = "static",
              .help = "a list of peers",
              .keys = {{.name = "peers", .help = "the list", .required = true}, port_key, resolve_timeout_key}},
@@ -33,7 +79,7 @@ PEERKIT_DECL provider static_provider() {
             }};
 }
 
-PEERKIT_DECL provider file_provider() {
+[[nodiscard]] inline provider file_provider() {
     return {{.name = "file",
              .help = "peers in a file, which is watched",
              .keys = {{.name = "path", .help = "its path", .required = true}, port_key, resolve_timeout_key}},
@@ -44,7 +90,7 @@ PEERKIT_DECL provider file_provider() {
             }};
 }
 
-PEERKIT_DECL provider environment_provider() {
+[[nodiscard]] inline provider environment_provider() {
     return {
         {.name = "environment",
          .help = "peers in an environment variable",
@@ -57,18 +103,14 @@ PEERKIT_DECL provider environment_provider() {
         }};
 }
 
-PEERKIT_DECL provider command_provider() {
+[[nodiscard]] inline provider command_provider() {
     return {{.name = "command",
              .help = "peers that a program prints",
              .keys = {{.name = "run",
                        .kind = option_kind::words,
                        .help = "the program and its arguments; no shell",
                        .required = true},
-                      {.name = "run_timeout",
-                       .kind = option_kind::time,
-                       .help = "a program that runs longer is killed (default: 8s)",
-                       .min = 1,
-                       .max = 600'000},
+                      time_key("run_timeout", "a program that runs longer is killed (default: 8s)"),
                       port_key,
                       resolve_timeout_key}},
             [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
@@ -79,69 +121,60 @@ PEERKIT_DECL provider command_provider() {
             }};
 }
 
-PEERKIT_DECL provider tailscale_provider() {
-    return {{.name = "tailscale",
-             .help = "machines of the local tailnet",
-             .keys = {{.name = "prefix", .help = "how the names of the machines begin, or a pattern with * and ?"},
-                      {.name = "tag", .help = "only machines with this tag"},
-                      port_key,
-                      {.name = "family",
-                       .kind = option_kind::choice,
-                       .help = "which addresses, and in which order (default: v4_first)",
-                       .choices = "v4_first|v6_first|v4|v6"},
-                      {.name = "offline",
-                       .kind = option_kind::choice,
-                       .help = "machines that are offline: only if no other is left, always, never (default: fallback)",
-                       .choices = "fallback|include|exclude"},
-                      {.name = "shared", .kind = option_kind::flag, .help = "also machines of other tailnets"},
-                      {.name = "expired", .kind = option_kind::flag, .help = "also machines with an expired key"},
-                      {.name = "sockets", .kind = option_kind::words, .help = "sockets of the daemon"},
-                      {.name = "commands", .kind = option_kind::words, .help = "paths of the tailscale program"},
-                      {.name = "file", .help = "file with the output of tailscale status --json"},
-                      {.name = "tries",
-                       .kind = option_kind::number,
-                       .help = "how often to ask until the tailnet is connected (default: 30, in lists 1)",
-                       .min = 1,
-                       .max = 100'000},
-                      {.name = "interval",
-                       .kind = option_kind::time,
-                       .help = "time between these tries (default: 2s)",
-                       .min = 1,
-                       .max = 3'600'000}}},
-            [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
-                tailscale_options made;
-                std::string prefix = options.text("prefix");
-                if (!prefix.empty() && prefix.find_first_of("*?") == std::string::npos) prefix += '*';
-                auto names = name_pattern::parse(prefix);
-                if (!names) return fail(options.place(names.error(), "prefix"));
-                made.filter.names = std::move(*names);
-                made.filter.required_tag = options.text("tag");
-                made.filter.port = options.port("port", context.port);
-                std::string const family = options.text("family"), offline = options.text("offline");
-                made.filter.family = family == "v6_first" ? address_preference::v6_first
-                                     : family == "v4"     ? address_preference::v4_only
-                                     : family == "v6"     ? address_preference::v6_only
-                                                          : address_preference::v4_first;
-                made.filter.offline = offline == "include"   ? offline_peers::include
-                                      : offline == "exclude" ? offline_peers::exclude
-                                                             : offline_peers::fallback;
-                made.filter.include_shared = options.flag("shared", made.filter.include_shared);
-                made.filter.include_expired = options.flag("expired", made.filter.include_expired);
-                if (options.has("sockets") || options.has("commands") || options.has("file")) {
-                    made.sockets = options.words("sockets");
-                    made.commands = options.words("commands");
-                    made.file = options.text("file");
-                } else if (!context.tailscale_sockets.empty()) {
-                    made.sockets = context.tailscale_sockets;
-                }
-                made.tries = options.number("tries", context.patient ? made.tries : 1U);
-                made.interval = options.duration_of("interval", made.interval);
-                made.self = context.self;
-                return made_or(tailscale::make(std::move(made)), options);
-            }};
+[[nodiscard]] inline provider tailscale_provider() {
+    return {
+        {.name = "tailscale",
+         .help = "machines of the local tailnet",
+         .keys = {{.name = "prefix", .help = "how the names of the machines begin, or a pattern with * and ?"},
+                  {.name = "tag", .help = "only machines with this tag"},
+                  port_key,
+                  choice_key("family", "which addresses, and in which order (default: v4_first)",
+                             "v4_first|v6_first|v4|v6"),
+                  choice_key("offline",
+                             "machines that are offline: only if no other is left, always, never (default: fallback)",
+                             "fallback|include|exclude"),
+                  {"shared", option_kind::flag, "also machines of other tailnets"},
+                  {"expired", option_kind::flag, "also machines with an expired key"},
+                  {.name = "sockets", .kind = option_kind::words, .help = "sockets of the daemon"},
+                  {.name = "commands", .kind = option_kind::words, .help = "paths of the tailscale program"},
+                  {.name = "file", .help = "file with the output of tailscale status --json"},
+                  number_key("tries", "how often to ask until the tailnet is connected (default: 30, in lists 1)", 1,
+                             100'000),
+                  time_key("interval", "time between these tries (default: 2s)", 3'600'000)}},
+        [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
+            tailscale_options made;
+            std::string prefix = options.text("prefix");
+            if (!prefix.empty() && prefix.find_first_of("*?") == std::string::npos) prefix += '*';
+            auto names = name_pattern::parse(prefix);
+            if (!names) return fail(options.place(names.error(), "prefix"));
+            made.filter.names = std::move(*names);
+            made.filter.required_tag = options.text("tag");
+            made.filter.port = options.port("port", context.port);
+            std::string const family = options.text("family"), offline = options.text("offline");
+            made.filter.family = family == "v6_first" ? address_preference::v6_first
+                                 : family == "v4"     ? address_preference::v4_only
+                                 : family == "v6"     ? address_preference::v6_only
+                                                      : address_preference::v4_first;
+            made.filter.offline = offline == "include"   ? offline_peers::include
+                                  : offline == "exclude" ? offline_peers::exclude
+                                                         : offline_peers::fallback;
+            made.filter.include_shared = options.flag("shared", made.filter.include_shared);
+            made.filter.include_expired = options.flag("expired", made.filter.include_expired);
+            if (options.has("sockets") || options.has("commands") || options.has("file")) {
+                made.sockets = options.words("sockets");
+                made.commands = options.words("commands");
+                made.file = options.text("file");
+            } else if (!context.tailscale_sockets.empty()) {
+                made.sockets = context.tailscale_sockets;
+            }
+            made.tries = options.number("tries", context.patient ? made.tries : 1U);
+            made.interval = options.duration_of("interval", made.interval);
+            made.self = context.self;
+            return made_or(tailscale::make(std::move(made)), options);
+        }};
 }
 
-PEERKIT_DECL provider dns_pattern_provider() {
+[[nodiscard]] inline provider dns_pattern_provider() {
     constexpr std::uint64_t most = 999'999'999;
     return {
         {.name = "dns_pattern",
@@ -149,30 +182,19 @@ PEERKIT_DECL provider dns_pattern_provider() {
          .keys = {{.name = "pattern", .help = "such as node*.example.org, in place of prefix and domain"},
                   {.name = "prefix", .help = "text before the number"},
                   {.name = "domain", .help = "domain after the number"},
-                  {.name = "first", .kind = option_kind::number, .help = "lowest number (default: 1)", .max = most},
-                  {.name = "last", .kind = option_kind::number, .help = "highest number (default: 99)", .max = most},
-                  {.name = "step",
-                   .kind = option_kind::number,
-                   .help = "difference between two numbers (default: 1)",
-                   .min = 1,
-                   .max = most},
-                  {.name = "width",
-                   .kind = option_kind::number,
-                   .help = "number of digits, with zeros in front (default: 2)",
-                   .max = 63},
+                  number_key("first", "lowest number (default: 1)", 0, most),
+                  number_key("last", "highest number (default: 99)", 0, most),
+                  number_key("step", "difference between two numbers (default: 1)", 1, most),
+                  number_key("width", "number of digits, with zeros in front (default: 2)", 0, 63),
                   port_key,
                   family_key,
                   concurrency_key,
                   query_timeout_key,
                   query_tries_key,
                   bound_key,
-                  {.name = "stop_after",
-                   .kind = option_kind::number,
-                   .help = "stops after so many names (default: 0, looks up all)",
-                   .max = most},
-                  {.name = "detect_wildcard",
-                   .kind = option_kind::flag,
-                   .help = "notices name servers that answer for every name (default: yes)"}}},
+                  number_key("stop_after", "stops after so many names (default: 0, looks up all)", 0, most),
+                  {"detect_wildcard", option_kind::flag,
+                   "notices name servers that answer for every name (default: yes)"}}},
         [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
             dns_pattern_options made{
                 .pattern = options.text("pattern"), .prefix = options.text("prefix"), .domain = options.text("domain")};
@@ -201,40 +223,39 @@ PEERKIT_DECL provider dns_pattern_provider() {
         }};
 }
 
-PEERKIT_DECL provider dns_name_provider() {
-    return {{.name = "dns_name",
-             .help = "all addresses of a host name: headless services, network aliases",
-             .keys = {{.name = "names",
-                       .kind = option_kind::list,
-                       .help = "host names, with or without port",
-                       .required = true},
-                      port_key,
-                      family_key,
-                      query_timeout_key,
-                      query_tries_key,
-                      {.name = "absolute",
-                       .kind = option_kind::flag,
-                       .help = "no: also tries the search domains of the system (default: yes)"}}},
-            [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
-                dns_name_options made{.names = options.list("names")};
-                made.port = options.port("port", context.port);
-                take_lookups(made, options, context);
-                made.absolute = options.flag("absolute", made.absolute);
-                auto names = dns_name::create(std::move(made));
-                if (names) return any_strategy{std::move(*names)};
-                error const placed = options.place(names.error(), "names", false);
-                if (names.error() == discovery_error::bad_entry) {
-                    return fail(placed.at(placed.position(), names.error().field().data()));
-                }
-                return made_or(std::move(names), options);
-            }};
+[[nodiscard]] inline provider dns_name_provider() {
+    return {
+        {.name = "dns_name",
+         .help = "all addresses of a host name: headless services, network aliases",
+         .keys = {{.name = "names",
+                   .kind = option_kind::list,
+                   .help = "host names, with or without port",
+                   .required = true},
+                  port_key,
+                  family_key,
+                  query_timeout_key,
+                  query_tries_key,
+                  {"absolute", option_kind::flag, "no: also tries the search domains of the system (default: yes)"}}},
+        [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
+            dns_name_options made{.names = options.list("names")};
+            made.port = options.port("port", context.port);
+            take_lookups(made, options, context);
+            made.absolute = options.flag("absolute", made.absolute);
+            auto names = dns_name::create(std::move(made));
+            if (names) return any_strategy{std::move(*names)};
+            error const placed = options.place(names.error(), "names", false);
+            if (names.error() == discovery_error::bad_entry) {
+                return fail(placed.at(placed.position(), names.error().field().data()));
+            }
+            return made_or(std::move(names), options);
+        }};
 }
 
-PEERKIT_DECL provider dns_service_provider() {
+[[nodiscard]] inline provider dns_service_provider() {
     return {{.name = "dns_service",
              .help = "SRV records of a service",
              .keys = {{.name = "service", .help = "such as _peerkit._udp.example.org", .required = true},
-                      {.name = "text", .kind = option_kind::flag, .help = "uses TXT records as labels"},
+                      {"text", option_kind::flag, "uses TXT records as labels"},
                       family_key,
                       concurrency_key,
                       query_timeout_key,
@@ -251,16 +272,12 @@ PEERKIT_DECL provider dns_service_provider() {
             }};
 }
 
-PEERKIT_DECL provider mdns_provider() {
+[[nodiscard]] inline provider mdns_provider() {
     return {{.name = "mdns",
              .help = "nodes on the local link",
              .keys = {{.name = "service", .help = "its type (default: _peerkit._udp)"},
                       {.name = "network", .help = "only nodes of the network with this name"},
-                      {.name = "listen",
-                       .kind = option_kind::time,
-                       .help = "how long to wait for answers (default: 2s)",
-                       .min = 1,
-                       .max = 600'000}}},
+                      time_key("listen", "how long to wait for answers (default: 2s)")}},
             [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
                 mdns_options made;
                 made.service = options.text("service", made.service);
