@@ -44,41 +44,6 @@ struct provider_limits {
     static constexpr std::size_t options = 32;                   ///< of one strategy
 };
 
-namespace detail {
-
-/// Recursive descent, as deep as `provider_limits::depth`.
-class provider_reader {
-public:
-    explicit provider_reader(std::string_view text) noexcept : text_{text} {}
-
-    [[nodiscard]] PEERKIT_DECL result<provider_text> read();
-
-private:
-    [[nodiscard]] static constexpr bool is_blank(char c) noexcept {
-        return c == ' ' || c == '\t' || c == '\r' || c == '\n';
-    }
-    [[nodiscard]] static constexpr bool is_name(char c) noexcept {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-    }
-    [[nodiscard]] PEERKIT_DECL bool next_is(char c) const noexcept;
-    PEERKIT_DECL void skip_blanks() noexcept;
-    [[nodiscard]] PEERKIT_DECL std::string_view read_name() noexcept;
-
-    /// name [ "(" strategy { "," strategy } ")" ] { key "=" value }, or the options alone, `provider` among them.
-    [[nodiscard]] PEERKIT_DECL result<provider_text> read_strategy(std::size_t depth);
-    [[nodiscard]] PEERKIT_DECL result<void> read_parts(provider_text& into, std::size_t depth);
-    [[nodiscard]] PEERKIT_DECL result<void> read_option(provider_text& into, bool in_list);
-    [[nodiscard]] PEERKIT_DECL result<void> read_value(provider_option& into, bool in_list);
-
-    std::string_view text_;
-    std::size_t at_ = 0;
-    std::size_t count_ = 0;
-};
-
-PEERKIT_DECL void print(provider_text const& from, std::string& into);
-
-} // namespace detail
-
 /// Splits a strategy written as text into its parts.
 ///
 /// ```text

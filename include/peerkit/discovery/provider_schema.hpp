@@ -84,14 +84,7 @@ inline constexpr std::array<provider_key, 5> provider_modifiers{{
 namespace detail {
 
 [[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> read_number(std::string_view text) noexcept;
-/// In milliseconds.
-[[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> read_time(std::string_view text) noexcept;
-[[nodiscard]] PEERKIT_DECL std::vector<std::string> read_list(std::string_view text);
-[[nodiscard]] PEERKIT_DECL bool is_choice(std::string_view all, std::string_view one) noexcept;
 [[nodiscard]] PEERKIT_DECL bool fits(provider_key const& key, std::string_view value);
-
-/// In the largest unit that fits: "5s", "90m".
-[[nodiscard]] PEERKIT_DECL std::string print_time(std::uint64_t ms);
 
 } // namespace detail
 

@@ -61,17 +61,6 @@ inline constexpr std::size_t registry_schema_with_network = 4;
 /// Directory and name of a file.
 [[nodiscard]] PEERKIT_DECL std::pair<std::string, std::string> split_path(std::string const& path);
 
-/// Has SQLite write a copy that needs nothing beside it, and waits for the disk.
-[[nodiscard]] PEERKIT_DECL result<void> copy_database(sqlite_connection& from, state_directory const& to,
-                                                      std::string const& name);
-
-/// `name`, or `name-2` and so on: the first that no database has, nor its log.
-[[nodiscard]] PEERKIT_DECL std::string unused_name(state_directory const& in, std::string const& name);
-
-/// The number in "registry-<number>.sqlite"; 0 for any other name.
-[[nodiscard]] PEERKIT_DECL std::uint64_t snapshot_number(std::string_view name) noexcept;
-[[nodiscard]] PEERKIT_DECL std::string snapshot_name(std::uint64_t number);
-
 /// Whether a database says that it is of this network; one that says nothing may be of any.
 /// @par Errors `not_ours` (field "network"); those of SQLite
 [[nodiscard]] PEERKIT_DECL result<bool> check_network(sqlite_connection& db, network_id const& network);

@@ -16,7 +16,8 @@ PEERKIT_DECL std::optional<std::uint64_t> read_number(std::string_view text) noe
     return value;
 }
 
-PEERKIT_DECL std::optional<std::uint64_t> read_time(std::string_view text) noexcept {
+/// In milliseconds.
+[[nodiscard]] inline std::optional<std::uint64_t> read_time(std::string_view text) noexcept {
     std::size_t const unit = std::min(text.find_first_not_of("0123456789"), text.size());
     auto const value = read_number(text.substr(0, unit));
     std::string_view const name = text.substr(unit);
@@ -29,7 +30,7 @@ PEERKIT_DECL std::optional<std::uint64_t> read_time(std::string_view text) noexc
     return *value * scale;
 }
 
-PEERKIT_DECL std::vector<std::string> read_list(std::string_view text) {
+[[nodiscard]] inline std::vector<std::string> read_list(std::string_view text) {
     constexpr std::string_view separators = ", \t\r\n";
     std::vector<std::string> all;
     for (std::size_t at = text.find_first_not_of(separators); at != std::string_view::npos;) {
@@ -40,7 +41,7 @@ PEERKIT_DECL std::vector<std::string> read_list(std::string_view text) {
     return all;
 }
 
-PEERKIT_DECL bool is_choice(std::string_view all, std::string_view one) noexcept {
+[[nodiscard]] inline bool is_choice(std::string_view all, std::string_view one) noexcept {
     while (!all.empty()) {
         std::string_view const word = all.substr(0, all.find('|'));
         if (word == one) return true;
@@ -69,7 +70,8 @@ PEERKIT_DECL bool fits(provider_key const& key, std::string_view value) {
     return false;
 }
 
-PEERKIT_DECL std::string print_time(std::uint64_t ms) {
+/// In the largest unit that fits: "5s", "90m".
+[[nodiscard]] inline std::string print_time(std::uint64_t ms) {
     if (ms % 3'600'000 == 0) return std::to_string(ms / 3'600'000) + "h";
     if (ms % 60'000 == 0) return std::to_string(ms / 60'000) + "m";
     return ms % 1000 == 0 ? std::to_string(ms / 1000) + "s" : std::to_string(ms) + "ms";

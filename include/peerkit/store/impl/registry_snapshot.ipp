@@ -15,7 +15,9 @@ PEERKIT_DECL std::pair<std::string, std::string> split_path(std::string const& p
     return {slash == 0 ? "/" : path.substr(0, slash), path.substr(slash + 1)};
 }
 
-PEERKIT_DECL result<void> copy_database(sqlite_connection& from, state_directory const& to, std::string const& name) {
+/// Has SQLite write a copy that needs nothing beside it, and waits for the disk.
+[[nodiscard]] inline result<void> copy_database(sqlite_connection& from, state_directory const& to,
+                                                std::string const& name) {
     if (auto const done = to.remove(name); !done) return done;
     // SQLite would make it readable for everybody; it holds the nodes' leases.
     if (auto const done = to.make(name.c_str()); !done) return done;
@@ -29,7 +31,8 @@ PEERKIT_DECL result<void> copy_database(sqlite_connection& from, state_directory
     return to.sync(name);
 }
 
-PEERKIT_DECL std::string unused_name(state_directory const& in, std::string const& name) {
+/// `name`, or `name-2` and so on: the first that no database has, nor its log.
+[[nodiscard]] inline std::string unused_name(state_directory const& in, std::string const& name) {
     std::string one = name;
     for (unsigned i = 2; in.has(one.c_str()) || in.has((one + "-wal").c_str()); ++i) {
         one = name + "-" + std::to_string(i);
@@ -37,7 +40,8 @@ PEERKIT_DECL std::string unused_name(state_directory const& in, std::string cons
     return one;
 }
 
-PEERKIT_DECL std::uint64_t snapshot_number(std::string_view name) noexcept {
+/// The number in "registry-<number>.sqlite"; 0 for any other name.
+[[nodiscard]] inline std::uint64_t snapshot_number(std::string_view name) noexcept {
     constexpr std::string_view before = "registry-", after = ".sqlite";
     if (name.size() > 40 || !name.starts_with(before) || !name.ends_with(after)) return 0;
     std::uint64_t number = 0;
@@ -48,7 +52,7 @@ PEERKIT_DECL std::uint64_t snapshot_number(std::string_view name) noexcept {
     return number;
 }
 
-PEERKIT_DECL std::string snapshot_name(std::uint64_t number) {
+[[nodiscard]] inline std::string snapshot_name(std::uint64_t number) {
     std::string const digits = std::to_string(number);
     return "registry-" + std::string(digits.size() < 6 ? 6 - digits.size() : 0, '0') + digits + ".sqlite";
 }

@@ -54,131 +54,116 @@ namespace detail {
 
 class snapshot_reader {
 public:
-    [[nodiscard]] PEERKIT_DECL result<loaded_state> read(simdjson::dom::object const& from);
+    [[nodiscard]] result<loaded_state> read(simdjson::dom::object const& from) {
+        loaded_state found;
+        std::string_view format;
+        if (from["format"].get(format) != simdjson::SUCCESS) return missing("format");
+        if (format != snapshot_format) return fail(store_error::not_ours, 0, "format");
+        std::uint64_t version = 0;
+        if (from["version"].get(version) != simdjson::SUCCESS || version == 0) return missing("version");
+        if (version > snapshot_version) return fail(store_error::newer_format, version, "version");
+        if (from["generation"].get(found.generation) != simdjson::SUCCESS) return missing("generation");
+        stored_state& state = found.state;
+        if (!hex(from["owner"], state.owner.bytes)) return missing("owner");
+        if (!hex(from["network"], state.network.bytes)) return missing("network");
+        if (from["incarnation"].get(state.incarnation) != simdjson::SUCCESS || state.incarnation >= limits::incarnation)
+            return missing("incarnation");
+        if (!settings(from["settings"], state)) return missing("settings");
+        if (!registries(from["registries"], state)) return missing("registries");
+        simdjson::dom::array peers;
+        if (from["peers"].get(peers) != simdjson::SUCCESS) return missing("peers");
+        for (simdjson::dom::element const one : peers) {
+            if (stored_peer peer; state.peers.size() < max_peers && read_peer(one, peer)) {
+                state.peers.push_back(std::move(peer));
+            } else {
+                ++found.left_out;
+            }
+        }
+        if (auto const fits = check_bounds(state); !fits) return missing(fits.error().field().data());
+        found.added = added(from);
+        return found;
+    }
 
 private:
     using maybe = simdjson::simdjson_result<simdjson::dom::element>;
 
-    [[nodiscard]] PEERKIT_DECL static tl::unexpected<error> missing(char const* field) noexcept;
-    [[nodiscard]] PEERKIT_DECL static bool hex(maybe const& from, byte_span to);
-    [[nodiscard]] PEERKIT_DECL static bool settings(maybe const& from, stored_state& to);
+    [[nodiscard]] static tl::unexpected<error> missing(char const* field) noexcept {
+        return fail(store_error::bad_field, 0, field);
+    }
+    [[nodiscard]] static bool hex(maybe const& from, byte_span to) {
+        std::string_view text;
+        return from.get(text) == simdjson::SUCCESS && from_hex(text, to);
+    }
+    [[nodiscard]] static bool settings(maybe const& from, stored_state& to) {
+        simdjson::dom::object object;
+        if (from.get(object) != simdjson::SUCCESS) return false;
+        for (auto const& field : object) {
+            std::string_view value;
+            if (field.value.get(value) != simdjson::SUCCESS) return false;
+            to.settings.insert_or_assign(std::string{field.key}, std::string{value});
+            if (to.settings.size() > max_settings) return false;
+        }
+        return true;
+    }
     /// What is none of the fields above.
-    [[nodiscard]] PEERKIT_DECL static std::string added(simdjson::dom::object const& from);
-    [[nodiscard]] PEERKIT_DECL static bool registries(maybe const& from, stored_state& to);
-    [[nodiscard]] PEERKIT_DECL bool read_peer(simdjson::dom::element const& from, stored_peer& to);
+    [[nodiscard]] static std::string added(simdjson::dom::object const& from) {
+        constexpr std::array<std::string_view, 10> known{"checksum", "format",     "version",  "generation",
+                                                         "owner",    "network",    "settings", "registries",
+                                                         "peers",    "incarnation"};
+        std::string all;
+        for (auto const& field : from) {
+            if (std::find(known.begin(), known.end(), field.key) != known.end()) continue;
+            json_writer one;
+            one.key(field.key).raw(simdjson::minify(field.value));
+            std::string const text = std::move(one).text();
+            if (all.size() + 1 + text.size() > max_added) continue;
+            if (!all.empty()) all += ',';
+            all += text;
+        }
+        return all;
+    }
+    [[nodiscard]] static bool registries(maybe const& from, stored_state& to) {
+        simdjson::dom::array array;
+        if (from.get(array) != simdjson::SUCCESS || array.size() > max_registries) return false;
+        for (simdjson::dom::element const one : array) {
+            std::string_view text;
+            if (one.get(text) != simdjson::SUCCESS) return false;
+            to.registries.emplace_back(text);
+        }
+        return true;
+    }
+    [[nodiscard]] bool read_peer(simdjson::dom::element const& from, stored_peer& to) {
+        std::string_view text;
+        if (from["record"].get(text) != simdjson::SUCCESS) return false;
+        auto const size = from_base64(text, record_);
+        if (!size || !wire::record_view::parse(byte_view{record_}.first(*size))) return false;
+        to.record.assign(record_.begin(), record_.begin() + static_cast<std::ptrdiff_t>(*size));
+        simdjson::dom::array sources;
+        if (from["sources"].get(sources) != simdjson::SUCCESS) return false;
+        for (simdjson::dom::element const one : sources) {
+            if (one.get(text) != simdjson::SUCCESS) return false;
+            to.sources.insert(source_of(text));
+        }
+        if (from["last_heard_ms"].get(to.last_heard_ms) != simdjson::SUCCESS) return false;
+        maybe const endpoint_text = from["endpoint"];
+        if (endpoint_text.error() == simdjson::NO_SUCH_FIELD) return true;
+        if (endpoint_text.get(text) != simdjson::SUCCESS) return false;
+        auto const parsed = endpoint::parse(text, 0);
+        if (!parsed || !*parsed || parsed->is_host_name()) return false;
+        to.last_endpoint = parsed->ip();
+        return true;
+    }
     /// None for a name that means nothing here, as a later version may have written.
-    [[nodiscard]] PEERKIT_DECL static node::provenance_set source_of(std::string_view name) noexcept;
+    [[nodiscard]] static node::provenance_set source_of(std::string_view name) noexcept {
+        node::provenance_set found;
+        node::provenance_set::from_bits(~std::uint32_t{0}).for_each([&](discovery::provenance one) {
+            if (discovery::to_string(one) == name) found.insert(one);
+        });
+        return found;
+    }
 
     std::array<std::byte, limits::record> record_{};
 };
-
-PEERKIT_DECL result<loaded_state> snapshot_reader::read(simdjson::dom::object const& from) {
-    loaded_state found;
-    std::string_view format;
-    if (from["format"].get(format) != simdjson::SUCCESS) return missing("format");
-    if (format != snapshot_format) return fail(store_error::not_ours, 0, "format");
-    std::uint64_t version = 0;
-    if (from["version"].get(version) != simdjson::SUCCESS || version == 0) return missing("version");
-    if (version > snapshot_version) return fail(store_error::newer_format, version, "version");
-    if (from["generation"].get(found.generation) != simdjson::SUCCESS) return missing("generation");
-    stored_state& state = found.state;
-    if (!hex(from["owner"], state.owner.bytes)) return missing("owner");
-    if (!hex(from["network"], state.network.bytes)) return missing("network");
-    if (from["incarnation"].get(state.incarnation) != simdjson::SUCCESS || state.incarnation >= limits::incarnation)
-        return missing("incarnation");
-    if (!settings(from["settings"], state)) return missing("settings");
-    if (!registries(from["registries"], state)) return missing("registries");
-    simdjson::dom::array peers;
-    if (from["peers"].get(peers) != simdjson::SUCCESS) return missing("peers");
-    for (simdjson::dom::element const one : peers) {
-        if (stored_peer peer; state.peers.size() < max_peers && read_peer(one, peer)) {
-            state.peers.push_back(std::move(peer));
-        } else {
-            ++found.left_out;
-        }
-    }
-    if (auto const fits = check_bounds(state); !fits) return missing(fits.error().field().data());
-    found.added = added(from);
-    return found;
-}
-
-PEERKIT_DECL std::string snapshot_reader::added(simdjson::dom::object const& from) {
-    constexpr std::array<std::string_view, 10> known{"checksum", "format",   "version",    "generation", "owner",
-                                                     "network",  "settings", "registries", "peers",      "incarnation"};
-    std::string all;
-    for (auto const& field : from) {
-        if (std::find(known.begin(), known.end(), field.key) != known.end()) continue;
-        json_writer one;
-        one.key(field.key).raw(simdjson::minify(field.value));
-        std::string const text = std::move(one).text();
-        if (all.size() + 1 + text.size() > max_added) continue;
-        if (!all.empty()) all += ',';
-        all += text;
-    }
-    return all;
-}
-
-PEERKIT_DECL tl::unexpected<error> snapshot_reader::missing(char const* field) noexcept {
-    return fail(store_error::bad_field, 0, field);
-}
-
-PEERKIT_DECL bool snapshot_reader::hex(maybe const& from, byte_span to) {
-    std::string_view text;
-    return from.get(text) == simdjson::SUCCESS && from_hex(text, to);
-}
-
-PEERKIT_DECL bool snapshot_reader::settings(maybe const& from, stored_state& to) {
-    simdjson::dom::object object;
-    if (from.get(object) != simdjson::SUCCESS) return false;
-    for (auto const& field : object) {
-        std::string_view value;
-        if (field.value.get(value) != simdjson::SUCCESS) return false;
-        to.settings.insert_or_assign(std::string{field.key}, std::string{value});
-        if (to.settings.size() > max_settings) return false;
-    }
-    return true;
-}
-
-PEERKIT_DECL bool snapshot_reader::registries(maybe const& from, stored_state& to) {
-    simdjson::dom::array array;
-    if (from.get(array) != simdjson::SUCCESS || array.size() > max_registries) return false;
-    for (simdjson::dom::element const one : array) {
-        std::string_view text;
-        if (one.get(text) != simdjson::SUCCESS) return false;
-        to.registries.emplace_back(text);
-    }
-    return true;
-}
-
-PEERKIT_DECL bool snapshot_reader::read_peer(simdjson::dom::element const& from, stored_peer& to) {
-    std::string_view text;
-    if (from["record"].get(text) != simdjson::SUCCESS) return false;
-    auto const size = from_base64(text, record_);
-    if (!size || !wire::record_view::parse(byte_view{record_}.first(*size))) return false;
-    to.record.assign(record_.begin(), record_.begin() + static_cast<std::ptrdiff_t>(*size));
-    simdjson::dom::array sources;
-    if (from["sources"].get(sources) != simdjson::SUCCESS) return false;
-    for (simdjson::dom::element const one : sources) {
-        if (one.get(text) != simdjson::SUCCESS) return false;
-        to.sources.insert(source_of(text));
-    }
-    if (from["last_heard_ms"].get(to.last_heard_ms) != simdjson::SUCCESS) return false;
-    maybe const endpoint_text = from["endpoint"];
-    if (endpoint_text.error() == simdjson::NO_SUCH_FIELD) return true;
-    if (endpoint_text.get(text) != simdjson::SUCCESS) return false;
-    auto const parsed = endpoint::parse(text, 0);
-    if (!parsed || !*parsed || parsed->is_host_name()) return false;
-    to.last_endpoint = parsed->ip();
-    return true;
-}
-
-PEERKIT_DECL node::provenance_set snapshot_reader::source_of(std::string_view name) noexcept {
-    node::provenance_set found;
-    node::provenance_set::from_bits(~std::uint32_t{0}).for_each([&](discovery::provenance one) {
-        if (discovery::to_string(one) == name) found.insert(one);
-    });
-    return found;
-}
 
 } // namespace detail
 
