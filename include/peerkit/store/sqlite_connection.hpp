@@ -20,6 +20,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -257,6 +258,25 @@ inline constexpr std::size_t first_incompatible_schema = 100;
     return version;
 }
 
+namespace detail {
+
+/// Opens a database, runs `pragmas`, and updates its tables.
+[[nodiscard]] PEERKIT_DECL result<sqlite_connection> open_database(std::string const& path, sqlite_schema const& schema,
+                                                                   char const* pragmas);
+
+/// Runs a statement with these values as its parameters. Integers of any type are stored with 64 bits.
+template <typename... Values>
+[[nodiscard]] result<void> run_with(sqlite_statement& statement, Values const&... values) {
+    int index = 0;
+    auto const bind = [&]<typename T>(T const& value) {
+        using stored = std::conditional_t<std::is_integral_v<T>, std::int64_t, T const&>;
+        statement.bind(++index, static_cast<stored>(value));
+    };
+    (bind(values), ...);
+    return statement.run();
+}
+
+} // namespace detail
 } // namespace store
 PEERKIT_END_NAMESPACE
 

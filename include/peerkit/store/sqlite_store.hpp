@@ -99,18 +99,6 @@ private:
     [[nodiscard]] PEERKIT_DECL result<void> set_aside(error why);
 
     [[nodiscard]] PEERKIT_DECL result<loaded_state> read();
-    [[nodiscard]] PEERKIT_DECL static tl::unexpected<error> odd(char const* table) noexcept;
-    [[nodiscard]] PEERKIT_DECL result<void> read_own(loaded_state& to);
-    [[nodiscard]] PEERKIT_DECL result<void> read_settings(loaded_state& to);
-    [[nodiscard]] PEERKIT_DECL result<void> read_registries(loaded_state& to);
-    [[nodiscard]] PEERKIT_DECL result<void> read_peers(loaded_state& to);
-
-    [[nodiscard]] PEERKIT_DECL result<void> write(stored_state const& state);
-    [[nodiscard]] PEERKIT_DECL result<void> write_own(stored_state const& state);
-    [[nodiscard]] PEERKIT_DECL result<void> write_settings(stored_state const& state);
-    [[nodiscard]] PEERKIT_DECL result<void> write_registries(stored_state const& state);
-    /// A page whose rows are as they were is not written again, SQLite sees to that: most of a large state.
-    [[nodiscard]] PEERKIT_DECL result<void> write_peers(stored_state const& state);
 
     std::string path_;
     std::optional<state_directory> place_;

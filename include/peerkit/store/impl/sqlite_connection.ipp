@@ -139,6 +139,17 @@ PEERKIT_DECL result<void> sqlite_transaction::commit() {
     return done;
 }
 
+PEERKIT_DECL result<sqlite_connection> detail::open_database(std::string const& path, sqlite_schema const& schema,
+                                                             char const* pragmas) {
+    auto db = sqlite_connection::open(path);
+    if (!db) return db;
+    // Before anything is written: what is not ours, or of a later version, stays as it is.
+    if (auto const known = schema_version(*db, schema); !known) return fail(known.error());
+    if (auto const ready = db->execute(pragmas, "open"); !ready) return fail(ready.error());
+    if (auto const done = migrate(*db, schema); !done) return fail(done.error());
+    return db;
+}
+
 } // namespace store
 
 PEERKIT_END_NAMESPACE
