@@ -67,24 +67,17 @@ struct node_memory {
     bool const same_node = state.owner == self;
     state.owner = self; // removes this node from the peers
     made.left_out = found.left_out + keep_verified(state, verify);
-    for (stored_peer& peer : state.peers) {
-        made.peers.push_back({std::move(peer.record), peer.sources, peer.last_endpoint, peer.last_heard_ms});
-    }
+    made.peers = std::move(state.peers);
     made.registries = std::move(state.registries);
     if (!same_node) return made;
     if (state.incarnation <= max_incarnation)
         made.incarnation = state.incarnation;
     else if (!made.damage)
         made.damage = error{store_error::bad_field, state.incarnation, "incarnation"};
-    auto const setting = [&](char const* key) {
-        auto const at = state.settings.find(key);
-        return at == state.settings.end() ? std::string{} : at->second;
-    };
-    made.name = setting("name");
+    made.name = state.settings["name"];
     if (!check_name(made.name, limits::name, "name")) made.name.clear();
-    std::string const port = setting("gossip_port");
-    if (std::from_chars(port.data(), port.data() + port.size(), made.gossip_port).ec != std::errc{})
-        made.gossip_port = 0;
+    std::string const& port = state.settings["gossip_port"];
+    (void)std::from_chars(port.data(), port.data() + port.size(), made.gossip_port); // stays 0 if it is not a port
     return made;
 }
 
@@ -142,11 +135,7 @@ template <typename Logic>
     state.settings["advertised"] = std::move(advertised);
     state.registries = known_registries(logic, before);
     auto const& peers = logic.recollect(now, clock_ms);
-    std::size_t const count = std::min(peers.size(), max_peers);
-    state.peers.reserve(count);
-    for (std::size_t i = 0; i < count; ++i) {
-        state.peers.push_back({peers[i].record, peers[i].sources, peers[i].last_endpoint, peers[i].last_heard_ms});
-    }
+    state.peers.assign(peers.data(), peers.data() + std::min(peers.size(), max_peers));
     return state;
 }
 
