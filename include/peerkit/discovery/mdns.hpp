@@ -99,7 +99,6 @@ private:
     /// The value of the first string with this key (RFC 6763, 6.4); empty if there is none.
     [[nodiscard]] PEERKIT_DECL static std::string_view value_of(service_instance const& one,
                                                                 std::string_view key) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool is_elsewhere(service_instance const& one) const noexcept;
     [[nodiscard]] PEERKIT_DECL candidate make_candidate(service_instance const& one) const;
 
     mdns_options options_;

@@ -52,8 +52,9 @@ PEERKIT_DECL step mdns::resume(ticket, outcome got, time_point) {
     std::string first_unusable;
     for (service_instance const& one : heard->instances) {
         if (found.size() == options_.max_instances) break;
+        std::string_view const network = value_of(one, "net");
+        if (!options_.network.empty() && !network.empty() && network != options_.network) continue;
         candidate c = make_candidate(one);
-        if (is_elsewhere(one)) continue;
         if (c.addresses.empty()) {
             if (unusable++ == 0) first_unusable = printable(one.instance);
             continue;
@@ -86,11 +87,6 @@ PEERKIT_DECL std::string_view mdns::value_of(service_instance const& one, std::s
         }
     }
     return {};
-}
-
-PEERKIT_DECL bool mdns::is_elsewhere(service_instance const& one) const noexcept {
-    std::string_view const network = value_of(one, "net");
-    return !options_.network.empty() && !network.empty() && network != options_.network;
 }
 
 PEERKIT_DECL candidate mdns::make_candidate(service_instance const& one) const {

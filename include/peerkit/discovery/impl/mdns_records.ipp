@@ -55,8 +55,7 @@ PEERKIT_DECL result<void> mdns_records::name_as(std::string_view instance, std::
 }
 
 PEERKIT_DECL mdns_record_mask mdns_records::all(std::span<ip_address const> addresses) noexcept {
-    auto mask =
-        static_cast<mdns_record_mask>(shared | mask_of(mdns_record_set::service) | mask_of(mdns_record_set::text));
+    mdns_record_mask mask = shared | instance_sets;
     for (ip_address const& a : addresses) mask |= mask_of(set_of(a));
     return mask;
 }
@@ -66,10 +65,9 @@ PEERKIT_DECL mdns_record_mask mdns_records::answer(wire::dns_question const& q,
     using wire::dns_type;
     if (q.record_class() != wire::dns_class_in && q.record_class() != wire::dns_class_any) return 0;
     bool const any = q.type == dns_type::any;
-    if (q.name == service_)
-        return any || q.type == dns_type::ptr ? mask_of(mdns_record_set::pointer) : mdns_record_mask{0};
-    if (q.name == catalogue_) {
-        return any || q.type == dns_type::ptr ? mask_of(mdns_record_set::catalogue) : mdns_record_mask{0};
+    if (q.name == service_ || q.name == catalogue_) {
+        if (!any && q.type != dns_type::ptr) return 0;
+        return mask_of(q.name == service_ ? mdns_record_set::pointer : mdns_record_set::catalogue);
     }
     mdns_record_mask wanted = 0;
     if (q.name == instance_) {
@@ -88,10 +86,7 @@ PEERKIT_DECL mdns_record_mask mdns_records::answer(wire::dns_question const& q,
 
 PEERKIT_DECL mdns_record_mask mdns_records::additional(mdns_record_mask answers,
                                                        std::span<ip_address const> addresses) noexcept {
-    mdns_record_mask more = 0;
-    if (contains(answers, mdns_record_set::pointer)) {
-        more |= instance_sets;
-    }
+    mdns_record_mask more = contains(answers, mdns_record_set::pointer) ? instance_sets : mdns_record_mask{0};
     mdns_record_mask const leads_to_host = mask_of(mdns_record_set::service) | address_sets;
     if (((answers | more) & leads_to_host) != 0) {
         auto const there = static_cast<mdns_record_mask>(all(addresses) & address_sets);
@@ -178,11 +173,8 @@ PEERKIT_DECL std::string mdns_records::comparable(wire::dns_type type,
 }
 
 PEERKIT_DECL result<void> mdns_records::check_size() const {
-    std::vector<ip_address> addresses;
-    for (std::size_t i = 0; i < max_addresses; ++i) {
-        addresses.push_back(mdns_group_v4);
-        addresses.push_back(mdns_group_v6);
-    }
+    std::vector<ip_address> addresses(max_addresses, mdns_group_v4);
+    addresses.resize(2 * max_addresses, mdns_group_v6);
     std::vector<std::byte> room(4 * mdns_send_limit);
     wire::dns_writer out{room, {}, wire::dns_srv_targets::whole};
     bool const asked = out.question(service_, wire::dns_type::ptr).has_value();
