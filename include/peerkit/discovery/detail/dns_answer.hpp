@@ -20,6 +20,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -95,13 +96,6 @@ inline bool keep(wire::dns_record const& record, duration, named& into) {
     return true;
 }
 
-/// Only addresses say so for the whole answer.
-inline void note_ttl(duration shortest, resolved& into) {
-    into.time_to_live = into.time_to_live ? std::min(*into.time_to_live, shortest) : shortest;
-}
-template <typename Outcome>
-void note_ttl(duration, Outcome&) noexcept {}
-
 /// Each address once, in the order they came: also from a server that repeats itself four thousand times.
 inline void tidy(resolved& into) {
     std::vector<ip_address> once = into.addresses;
@@ -114,25 +108,19 @@ inline void tidy(resolved& into) {
         return std::exchange(seen[at], char{1}) != 0;
     });
 }
-template <typename Outcome>
-void tidy(Outcome&) noexcept {}
 
 /// The name of the last alias, if the reply holds aliases of `asked`.
 [[nodiscard]] inline result<void> follow_aliases(wire::dns_message_view const& reply, dns_asking& asked) noexcept {
-    for (;;) {
-        std::optional<wire::dns_record> alias;
-        auto records = reply.records();
-        for (wire::dns_record one; !alias && records.next(one);) {
-            if (one.section == wire::dns_section::answer && one.type == wire::dns_type::cname && one.target() &&
-                one.name == asked.name) {
-                alias = one;
-            }
-        }
-        if (!alias) return {};
+    auto records = reply.records();
+    for (wire::dns_record one; records.next(one);) {
+        bool const is_alias = one.section == wire::dns_section::answer && one.type == wire::dns_type::cname;
+        if (!is_alias || !one.target() || !(one.name == asked.name)) continue;
         if (++asked.aliases > dns_alias_limit) return fail(discovery_error::bad_reply, asked.aliases, "alias");
-        asked.alias_ttl = std::min(asked.alias_ttl, dns_ttl(alias->time_to_live));
-        asked.name = wire::dns_name{*alias->target()};
+        asked.alias_ttl = std::min(asked.alias_ttl, dns_ttl(one.time_to_live));
+        asked.name = wire::dns_name{*one.target()};
+        records = reply.records(); // the next alias may be in front of this one
     }
+    return {};
 }
 
 } // namespace dns_detail
@@ -179,8 +167,10 @@ template <typename Outcome>
         if (asked.aliases != aliases) return false;
         return fail(discovery_error::unresolved, 0, "record");
     }
-    dns_detail::note_ttl(shortest, into);
-    dns_detail::tidy(into);
+    if constexpr (std::is_same_v<Outcome, resolved>) { // only addresses have one time to live for the whole answer
+        into.time_to_live = std::min(into.time_to_live.value_or(shortest), shortest);
+        dns_detail::tidy(into);
+    }
     return true;
 }
 

@@ -9,8 +9,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace wire {
 
 PEERKIT_DECL bool dns_string_reader::next(std::string_view& text) noexcept {
-    if (!rest_) return false;
-    if (rest_.remaining() == 0) return false;
+    if (!rest_ || rest_.remaining() == 0) return false;
     text = as_text(rest_.short_bytes());
     return static_cast<bool>(rest_);
 }
@@ -27,12 +26,8 @@ PEERKIT_DECL std::optional<dns_name_view> dns_record::target() const noexcept {
 PEERKIT_DECL std::optional<dns_service> dns_record::service() const noexcept {
     if (!is(dns_type::srv)) return std::nullopt;
     byte_reader in{data()};
-    dns_service made;
-    made.priority = in.u16();
-    made.weight = in.u16();
-    made.port = in.u16();
-    made.target = *dns_name_view::parse(message_, data_at_ + 6);
-    return made;
+    dns_name_view const host = *dns_name_view::parse(message_, data_at_ + 6);
+    return dns_service{.priority = in.u16(), .weight = in.u16(), .port = in.u16(), .target = host};
 }
 
 PEERKIT_DECL dns_string_reader dns_record::strings() const noexcept {
@@ -40,9 +35,8 @@ PEERKIT_DECL dns_string_reader dns_record::strings() const noexcept {
 }
 
 PEERKIT_DECL bool dns_record::asserts(dns_type wanted) const noexcept {
-    if (!is(dns_type::nsec)) return false;
     auto const number = static_cast<std::uint16_t>(wanted);
-    byte_reader in{data().subspan(dns_name_view::parse(message_, data_at_)->stored_size())};
+    byte_reader in{type_bitmaps()};
     while (in.remaining() != 0) {
         unsigned const window = in.u8();
         byte_view const bits = in.short_bytes();

@@ -50,20 +50,41 @@ enum class text_rule : std::uint8_t { name, free };
     return {};
 }
 
-/// A list of names in ascending order; `rest` reads what follows each name.
-template <typename Rest>
-[[nodiscard]] result<void> check_named_list(byte_reader& in, std::size_t count_limit, std::size_t name_limit,
-                                            char const* list, char const* name, Rest rest) noexcept {
-    auto const count = read_count(in, count_limit, list);
+/// A list of a record whose elements begin with a name, in ascending order.
+struct named_list {
+    char const* field;
+    std::size_t limit;
+    char const* name_field;
+    std::size_t name_limit;
+    char const* text_field = nullptr; ///< of a text at the end of each element; null: there is none
+    std::size_t text_limit = 0;
+    bool is_service = false; ///< port, health and version are in front of that text
+};
+inline constexpr named_list named_lists[]{
+    {"roles", limits::roles, "role", limits::role},
+    {"capabilities", limits::capabilities, "capability", limits::capability},
+    {"labels", limits::labels, "label key", limits::label_key, "label value", limits::label_value},
+    {"services", limits::services, "service name", limits::service_name, "service info", limits::service_info, true},
+};
+
+[[nodiscard]] inline result<void> check_named_list(byte_reader& in, named_list const& list) noexcept {
+    auto const count = read_count(in, list.limit, list.field);
     if (!count) return fail(count.error());
     std::string_view before;
     for (std::size_t i = 0; i < *count; ++i) {
         std::size_t const start = in.position();
-        auto const now = read_text(in, text_rule::name, name_limit, name);
+        auto const now = read_text(in, text_rule::name, list.name_limit, list.name_field);
         if (!now) return fail(now.error());
-        if (i != 0 && !(before < *now)) return fail(wire_error::not_canonical, start, list);
+        if (i != 0 && !(before < *now)) return fail(wire_error::not_canonical, start, list.field);
         before = *now;
-        if (auto const ok = rest(in); !ok) return ok;
+        if (list.is_service) {
+            (void)in.u16();
+            (void)in.u8(); // a health of later versions counts as unknown
+            (void)in.u32();
+        }
+        if (list.text_field == nullptr) continue;
+        auto const text = read_text(in, text_rule::free, list.text_limit, list.text_field);
+        if (!text) return fail(text.error());
     }
     return {};
 }
@@ -91,34 +112,8 @@ PEERKIT_DECL result<void> check_unsigned_record(byte_view bytes) noexcept {
     if (auto const ok = read_text(in, text_rule::name, limits::name, "name"); !ok) return fail(ok.error());
     if (auto const ok = read_text(in, text_rule::free, limits::version_text, "version"); !ok) return fail(ok.error());
     if (auto const ok = check_addresses(in); !ok) return ok;
-
-    auto const nothing = [](byte_reader&) noexcept -> result<void> { return {}; };
-    auto const value = [](byte_reader& from) noexcept -> result<void> {
-        if (auto const ok = read_text(from, text_rule::free, limits::label_value, "label value"); !ok)
-            return fail(ok.error());
-        return {};
-    };
-    auto const about_service = [](byte_reader& from) noexcept -> result<void> {
-        (void)from.u16();
-        (void)from.u8(); // a health of later versions counts as unknown
-        (void)from.u32();
-        if (auto const ok = read_text(from, text_rule::free, limits::service_info, "service info"); !ok) {
-            return fail(ok.error());
-        }
-        return {};
-    };
-    if (auto const ok = check_named_list(in, limits::roles, limits::role, "roles", "role", nothing); !ok) return ok;
-    if (auto const ok =
-            check_named_list(in, limits::capabilities, limits::capability, "capabilities", "capability", nothing);
-        !ok) {
-        return ok;
-    }
-    if (auto const ok = check_named_list(in, limits::labels, limits::label_key, "labels", "label key", value); !ok)
-        return ok;
-    if (auto const ok =
-            check_named_list(in, limits::services, limits::service_name, "services", "service name", about_service);
-        !ok) {
-        return ok;
+    for (named_list const& list : named_lists) {
+        if (auto const ok = check_named_list(in, list); !ok) return ok;
     }
     if (format == layout::format_with_blocks) return check_blocks(in, layout::run_size);
     if (in.remaining() != 0) return fail(wire_error::trailing_bytes, in.position(), "record");
