@@ -89,13 +89,8 @@ public:
 private:
     explicit peers_command(peers_command_options&& options)
         : command_{std::move(options.argv), options.timeout, options.max_bytes},
-          source_{{.self = std::move(options.self),
-                   .resolve_timeout = options.resolve_timeout,
-                   .source = provenance::command,
-                   .strategy = "command"},
-                  {.default_port = options.default_port,
-                   .max_entries = options.max_entries,
-                   .max_bytes = options.max_bytes}} {}
+          source_{lookup_options_of(options, provenance::command),
+                  {options.default_port, options.max_entries, options.max_bytes}} {}
 
     /// Returns " says: ..." with the first line that is not blank, or an empty text.
     [[nodiscard]] static std::string first_line(std::string_view text) {

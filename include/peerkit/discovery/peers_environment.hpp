@@ -78,10 +78,7 @@ public:
 private:
     explicit peers_environment(peers_environment_options&& options)
         : variable_{std::move(options.variable)},
-          source_{{.self = std::move(options.self),
-                   .resolve_timeout = options.resolve_timeout,
-                   .source = provenance::environment,
-                   .strategy = "environment"},
+          source_{lookup_options_of(options, provenance::environment),
                   {.default_port = options.default_port, .max_entries = options.max_entries}} {}
 
     std::string variable_;

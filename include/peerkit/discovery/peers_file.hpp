@@ -84,13 +84,8 @@ public:
 private:
     explicit peers_file(peers_file_options&& options)
         : path_{std::move(options.path)}, max_bytes_{options.max_bytes},
-          source_{{.self = std::move(options.self),
-                   .resolve_timeout = options.resolve_timeout,
-                   .source = provenance::file,
-                   .strategy = "file"},
-                  {.default_port = options.default_port,
-                   .max_entries = options.max_entries,
-                   .max_bytes = options.max_bytes}} {}
+          source_{lookup_options_of(options, provenance::file),
+                  {options.default_port, options.max_entries, options.max_bytes}} {}
 
     [[nodiscard]] step take(outcome const& got, time_point now) {
         if (auto const* const file = std::get_if<file_text>(&got)) {

@@ -75,7 +75,6 @@ public:
 private:
     explicit static_list(static_list_options&& options);
 
-    [[nodiscard]] static peers_text_options limits_of(static_list_options const& options) noexcept;
     [[nodiscard]] static result<static_list> build(parsed_peers list, static_list_options options,
                                                    std::vector<refused_entry>* refused);
 
@@ -87,7 +86,7 @@ private:
 PEERKIT_INLINE result<static_list> static_list::parse(std::string_view text, static_list_options options,
                                                       std::vector<refused_entry>* refused) {
     if (refused != nullptr) refused->clear();
-    auto list = parse_peers(text, limits_of(options));
+    auto list = parse_peers(text, {.default_port = options.default_port, .max_entries = options.max_entries});
     if (!list) return fail(list.error());
     return build(std::move(*list), std::move(options), refused);
 }
@@ -98,7 +97,7 @@ PEERKIT_INLINE result<static_list> static_list::from(std::vector<std::string> co
     if (texts.size() > options.max_entries) return fail(discovery_error::too_large, texts.size(), "entries");
     parsed_peers all;
     for (std::size_t i = 0; i < texts.size(); ++i) {
-        auto one = parse_peers(texts[i], limits_of(options));
+        auto one = parse_peers(texts[i], {.default_port = options.default_port, .max_entries = options.max_entries});
         if (one && one->size() == 1 && one->refused.empty()) {
             all.entries.push_back(std::move(one->entries.front()));
             for (refused_entry& doubt : one->doubtful) all.doubtful.push_back(std::move(doubt));
@@ -125,14 +124,7 @@ PEERKIT_INLINE step static_list::resume(ticket which, outcome const& got, time_p
 }
 
 PEERKIT_INLINE static_list::static_list(static_list_options&& options)
-    : lookup_{{.self = std::move(options.self),
-               .resolve_timeout = options.resolve_timeout,
-               .source = provenance::static_list,
-               .strategy = "static"}} {}
-
-PEERKIT_INLINE peers_text_options static_list::limits_of(static_list_options const& options) noexcept {
-    return {.default_port = options.default_port, .max_entries = options.max_entries};
-}
+    : lookup_{lookup_options_of(options, provenance::static_list)} {}
 
 PEERKIT_INLINE result<static_list> static_list::build(parsed_peers list, static_list_options options,
                                                       std::vector<refused_entry>* refused) {

@@ -40,6 +40,12 @@ struct entry_lookup_options {
     std::string_view strategy{};                        ///< name of the strategy; lives as long as the program
 };
 
+/// Returns these options from those of a strategy that has the name of its source, such as "file".
+template <typename Options>
+[[nodiscard]] entry_lookup_options lookup_options_of(Options& options, provenance source) {
+    return {std::move(options.self), options.resolve_timeout, source, to_string(source)};
+}
+
 /// The part of a strategy that turns a list of entries into candidates.
 ///
 /// Addresses are candidates without a lookup. In each run, all host names are looked up at the same time. If a lookup

@@ -120,6 +120,13 @@ private:
     return {};
 }
 
+/// Returns the size of the character at `at` if it cannot be seen; 0 for any other.
+[[nodiscard]] constexpr std::size_t unseen_at(std::string_view text, std::size_t at) noexcept {
+    if (static_cast<unsigned char>(text[at]) < 0x80) return 0;
+    utf8_character const c = utf8_at(text, at);
+    return c.valid && is_unseen(c.code) ? c.size : 0;
+}
+
 /// Reads entries word by word. Linear in the text, whatever it holds.
 class peer_words {
 public:
@@ -146,7 +153,7 @@ public:
                 ++at_;
             } else if (c == '#') {
                 break; // a comment
-            } else if (std::size_t const unseen = unseen_at(at_); unseen != 0) {
+            } else if (std::size_t const unseen = unseen_at(text_, at_); unseen != 0) {
                 at_ += unseen;
             } else if ((c == '"' || c == '\'') && closing_ == std::string_view::npos) {
                 open_quote();
@@ -166,12 +173,6 @@ private:
 
     [[nodiscard]] static constexpr bool is_blank(char c) noexcept {
         return c == ' ' || c == '\t' || c == '\r' || c == ';';
-    }
-    /// Bytes of a character that cannot be seen; 0 for any other.
-    [[nodiscard]] constexpr std::size_t unseen_at(std::size_t at) const noexcept {
-        if (static_cast<unsigned char>(text_[at]) < 0x80) return 0;
-        utf8_character const c = utf8_at(text_, at);
-        return c.valid && is_unseen(c.code) ? c.size : 0;
     }
     [[nodiscard]] constexpr bool ends_word(std::size_t at) const noexcept {
         char const c = text_[at];
@@ -301,17 +302,12 @@ private:
     [[nodiscard]] result<void> read_plain_value(std::string& value) {
         std::size_t const begin = at_;
         while (at_ < text_.size() && !ends_value(at_)) ++at_;
-        std::size_t end = at_;
-        for (bool more = true; more && end > begin;) {
-            std::string_view const last = text_.substr(begin, end - begin);
-            std::size_t const size = last.ends_with(';') ? 1 : last.ends_with("\xc2\xa0") ? 2 : 0;
-            end -= size;
-            more = size != 0;
-        }
-        value = text_.substr(begin, end - begin);
-        for (std::size_t i = begin; i < end; ++i) {
+        value = text_.substr(begin, at_ - begin);
+        while (value.ends_with(';') || value.ends_with("\xc2\xa0"))
+            value.resize(value.size() - (value.back() == ';' ? 1 : 2));
+        for (std::size_t i = begin; i < begin + value.size(); ++i) {
             bool const first_quote = i == begin && text_[i] == '\'';
-            if (text_[i] == '"' || text_[i] == ';' || first_quote || unseen_at(i) != 0)
+            if (text_[i] == '"' || text_[i] == ';' || first_quote || unseen_at(text_, i) != 0)
                 return fail(core_error::bad_character, i - begin_, "quotes");
         }
         return {};

@@ -48,6 +48,10 @@ inline constexpr std::array<std::string_view, 3> names_of_hosts{"server", "node"
     return bare;
 }
 
+[[nodiscard]] inline bool has_capital(std::string_view text) noexcept {
+    return std::any_of(text.begin(), text.end(), [](char c) { return c >= 'A' && c <= 'Z'; });
+}
+
 /// How surely a name stands above hosts.
 enum class host_heading : std::uint8_t {
     no,
@@ -60,9 +64,8 @@ enum class host_heading : std::uint8_t {
     std::string const bare = bare_name(name);
     if (std::find(host_names.begin(), host_names.end(), bare) == host_names.end()) return host_heading::no;
     // Hosts are rarely written in capitals, and headings often.
-    bool const capital = std::any_of(name.begin(), name.end(), [](char c) { return c >= 'A' && c <= 'Z'; });
     bool const may_be_host = std::find(names_of_hosts.begin(), names_of_hosts.end(), bare) != names_of_hosts.end();
-    return may_be_host && !capital ? host_heading::maybe : host_heading::yes;
+    return may_be_host && !has_capital(name) ? host_heading::maybe : host_heading::yes;
 }
 /// Returns true for names that stand above several hosts, such as "peers".
 [[nodiscard]] inline bool heads_a_list(std::string_view name) {

@@ -110,11 +110,8 @@ PEERKIT_DECL step entry_source::read(std::string_view text, std::string_view abo
     std::vector<notice> told = tell(list->refused, about, many_lines);
     if (list->refused.empty()) {
         told = tell(list->doubtful, about, many_lines);
-        if (std::string doubt = told.empty() ? "" : told.front().text; doubt != doubt_) {
-            doubt_ = std::move(doubt);
-        } else {
-            told.clear();
-        }
+        std::string const doubt = told.empty() ? "" : told.front().text;
+        if (std::exchange(doubt_, doubt) == doubt) told.clear();
         has_list_ = whole_ = true;
         lookup_.assign(std::move(list->entries));
         return lookup_.begin(now, std::move(told));

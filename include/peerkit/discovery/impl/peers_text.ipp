@@ -39,10 +39,6 @@ namespace detail {
     return value;
 }
 
-[[nodiscard]] inline bool has_capital(std::string_view text) noexcept {
-    return std::any_of(text.begin(), text.end(), [](char c) { return c >= 'A' && c <= 'Z'; });
-}
-
 /// Reads a list that is no table. Linear in the text, whatever it holds.
 ///
 /// Comments, bullets and the marks of documents are passed over. A mapping (`host: db1`, `port: 9100`) is a peer,
@@ -82,20 +78,15 @@ private:
 
     // ---- Where something begins and ends -------------------------------------------------------------------------
 
-    [[nodiscard]] std::size_t line_end() const noexcept {
-        return std::min(text_.find_first_of("\r\n", at_), text_.size());
+    [[nodiscard]] std::size_t line_end(std::size_t at) const noexcept {
+        return std::min(text_.find_first_of("\r\n", at), text_.size());
     }
+    [[nodiscard]] std::size_t line_end() const noexcept { return line_end(at_); }
     [[nodiscard]] std::size_t past_blanks(std::size_t at) const noexcept {
         while (at < text_.size()) {
-            char const c = text_[at];
-            if (c != ' ' && c != '\t') {
-                utf8_character const wide =
-                    static_cast<unsigned char>(c) < 0x80 ? utf8_character{} : utf8_at(text_, at);
-                if (!wide.valid || !is_unseen(wide.code)) return at;
-                at += wide.size;
-            } else {
-                ++at;
-            }
+            std::size_t const size = text_[at] == ' ' || text_[at] == '\t' ? 1 : unseen_at(text_, at);
+            if (size == 0) break;
+            at += size;
         }
         return at;
     }
@@ -109,7 +100,7 @@ private:
         if (text_[at] == '#') return true;
         if (text_[at] != ';') return false;
         if (at != first_) return true;
-        std::size_t const end = std::min(text_.find_first_of("\r\n", at), text_.size());
+        std::size_t const end = line_end(at);
         bool const is_list = past_blanks(at + 1) == at + 1 && text_.find(';', at + 1) < end;
         return !is_list || text_.find_first_not_of(" \t\r\n", end) != text_.npos;
     }
@@ -136,7 +127,7 @@ private:
     }
     /// The key that begins at `at`, if one does: "host: db1", "\"host\":\"db1\"".
     [[nodiscard]] std::optional<key> key_at(std::size_t at) const noexcept {
-        std::size_t const begin = at, end = std::min(text_.find_first_of("\r\n", at), text_.size());
+        std::size_t const begin = at, end = line_end(at);
         if (text_[at] == '"' || text_[at] == '\'') {
             std::size_t const close = text_.find(text_[at], at + 1);
             if (close >= end) return std::nullopt;
@@ -160,7 +151,7 @@ private:
             std::size_t const content = past_blanks(at);
             if (content == text_.size()) break;
             std::size_t const its_column = content - at;
-            at = std::min(text_.find_first_of("\r\n", content), text_.size());
+            at = line_end(content);
             if (at == content || is_comment(content)) continue;
             if (is_bullet(content) && its_column >= column) return below::list;
             return its_column > column ? below::lines : below::nothing;
@@ -371,7 +362,7 @@ private:
         at_ = end;
     }
     [[nodiscard]] std::size_t flow_item_end(std::size_t at) const noexcept {
-        std::size_t const begin = at, line = std::min(text_.find_first_of("\r\n", at), text_.size());
+        std::size_t const begin = at, line = line_end(at);
         std::string_view const row = text_.substr(0, line);
         for (; at < line; ++at) {
             char const c = row[at];
