@@ -12,6 +12,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/bounded_list.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -39,22 +40,9 @@ enum class provenance : std::uint8_t {
 
 /// Returns the name of the source, such as "dns" or "static".
 [[nodiscard]] constexpr std::string_view to_string(provenance from) noexcept {
-    switch (from) {
-    case provenance::unknown: return "unknown";
-    case provenance::static_list: return "static";
-    case provenance::tailscale: return "tailscale";
-    case provenance::dns: return "dns";
-    case provenance::registry: return "registry";
-    case provenance::mdns: return "mdns";
-    case provenance::stored: return "stored";
-    case provenance::gossip: return "gossip";
-    case provenance::host: return "host";
-    case provenance::inbound: return "inbound";
-    case provenance::file: return "file";
-    case provenance::environment: return "environment";
-    case provenance::command: return "command";
-    }
-    return "unknown";
+    constexpr std::string_view names[]{"unknown", "static", "tailscale", "dns",  "registry",    "mdns",   "stored",
+                                       "gossip",  "host",   "inbound",   "file", "environment", "command"};
+    return names[from <= provenance::command ? static_cast<std::size_t>(from) : 0];
 }
 
 /// Whether the source reports the node as online. It affects only the order in which candidates are contacted.

@@ -136,10 +136,6 @@ private:
 
     [[nodiscard]] PEERKIT_DECL result<any_strategy> make_checked(provider_text const& strategy,
                                                                  strategy_context context, seeded_rng& rng) const;
-    [[nodiscard]] PEERKIT_DECL static result<any_strategy> make_one(provider const& known,
-                                                                    provider_values const& options,
-                                                                    provider_text const& strategy,
-                                                                    strategy_context const& context);
     [[nodiscard]] PEERKIT_DECL result<any_strategy> make_list(provider_text const& strategy,
                                                               strategy_context const& context, seeded_rng& rng) const;
     [[nodiscard]] PEERKIT_DECL static result<any_strategy> wrap(any_strategy made, provider_values const& options,

@@ -139,7 +139,6 @@ private:
     /// `own` candidates turned out to be this node.
     PEERKIT_DECL void tell_about_peers(std::size_t own);
 
-    [[nodiscard]] PEERKIT_DECL std::string state_name() const;
     /// Returns up to 120 printable characters without links: a login link in a log would let its readers log in.
     [[nodiscard]] PEERKIT_DECL static std::string one_line(std::string_view text);
     /// What stands where a document ought to begin, or after its end. Never text from inside, which may be secret.

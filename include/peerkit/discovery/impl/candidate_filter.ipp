@@ -37,11 +37,6 @@ PEERKIT_DECL std::size_t drop_unreachable(std::vector<candidate>& found) {
 }
 
 PEERKIT_DECL std::size_t merge_duplicates(std::vector<candidate>& found) {
-    struct entry {
-        ip_endpoint there;
-        std::size_t index;
-        [[nodiscard]] auto operator<=>(entry const&) const noexcept = default;
-    };
     std::vector<std::size_t> parent(found.size());
     for (std::size_t i = 0; i < parent.size(); ++i) parent[i] = i;
     auto const root = [&parent](std::size_t i) {
@@ -58,19 +53,19 @@ PEERKIT_DECL std::size_t merge_duplicates(std::vector<candidate>& found) {
     };
 
     std::vector<std::pair<node_id, std::size_t>> ids;
-    std::vector<entry> places;
+    std::vector<std::pair<ip_endpoint, std::size_t>> places;
     for (std::size_t i = 0; i < found.size(); ++i) {
         if (found[i].id) ids.emplace_back(found[i].id, i);
-        for (ip_endpoint const& there : found[i].addresses) places.push_back({there, i});
+        for (ip_endpoint const& there : found[i].addresses) places.emplace_back(there, i);
     }
-    std::sort(ids.begin(), ids.end());
-    for (std::size_t i = 1; i < ids.size(); ++i) {
-        if (ids[i].first == ids[i - 1].first) join(ids[i - 1].second, ids[i].second);
-    }
-    std::sort(places.begin(), places.end());
-    for (std::size_t i = 1; i < places.size(); ++i) {
-        if (places[i].there == places[i - 1].there) join(places[i - 1].index, places[i].index);
-    }
+    auto const join_equal = [&join](auto& keys) {
+        std::sort(keys.begin(), keys.end());
+        for (std::size_t i = 1; i < keys.size(); ++i) {
+            if (keys[i].first == keys[i - 1].first) join(keys[i - 1].second, keys[i].second);
+        }
+    };
+    join_equal(ids);
+    join_equal(places);
 
     std::size_t kept = 0;
     std::vector<std::size_t> place(found.size());

@@ -150,13 +150,11 @@ PEERKIT_DECL std::string provider_values::text(std::string_view key, std::string
 }
 
 PEERKIT_DECL std::vector<std::string> provider_values::list(std::string_view key) const {
-    provider_option const* const one = find(key);
-    return one != nullptr ? detail::read_list(one->value) : std::vector<std::string>{};
+    return detail::read_list(text(key));
 }
 
 PEERKIT_DECL std::vector<std::string> provider_values::words(std::string_view key) const {
-    provider_option const* const one = find(key);
-    return one != nullptr ? command_words(one->value).value_or(std::vector<std::string>{}) : std::vector<std::string>{};
+    return command_words(text(key)).value_or(std::vector<std::string>{});
 }
 
 PEERKIT_DECL duration provider_values::duration_of(std::string_view key, duration otherwise) const noexcept {

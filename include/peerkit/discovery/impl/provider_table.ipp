@@ -154,17 +154,10 @@ PEERKIT_DECL result<any_strategy> provider_table::make_checked(provider_text con
     provider const& known = *find(strategy.name);
     provider_values const options{strategy, known.schema};
     context.seed = rng();
-    auto made = known.schema.is_list ? make_list(strategy, context, rng) : make_one(known, options, strategy, context);
+    auto made = known.schema.is_list ? make_list(strategy, context, rng) : known.make(options, context);
     if (!made) return made;
+    if (!known.schema.is_list && context.around) *made = context.around(std::move(*made), strategy);
     return wrap(std::move(*made), options, rng);
-}
-
-PEERKIT_DECL result<any_strategy> provider_table::make_one(provider const& known, provider_values const& options,
-                                                           provider_text const& strategy,
-                                                           strategy_context const& context) {
-    auto made = known.make(options, context);
-    if (!made || !context.around) return made;
-    return context.around(std::move(*made), strategy);
 }
 
 PEERKIT_DECL result<any_strategy> provider_table::make_list(provider_text const& strategy,

@@ -101,7 +101,9 @@ PEERKIT_DECL step tailscale::end_try(time_point now) {
     // Without a state the error of the run says it all.
     if (!was_last || knows_state) {
         std::string text = "tailscale is not ready";
-        if (knows_state) text.append(": BackendState ").append(state_name());
+        bool const unreported = status_.state == backend_state::unreported;
+        if (knows_state)
+            text.append(": BackendState ").append(unreported ? "not reported" : one_line(status_.state_text));
         text.append(", try ").append(std::to_string(tried_)).append(" of ").append(std::to_string(options_.tries));
         told_.push_back({notice::severity::warning, why, std::move(text)});
     }
@@ -180,10 +182,6 @@ PEERKIT_DECL void tailscale::tell_about_peers(std::size_t own) {
         text.append(" ").append(std::to_string(dropped[i]));
     }
     told_.push_back({notice::severity::info, error{discovery_error::left_out, out}, std::move(text)});
-}
-
-PEERKIT_DECL std::string tailscale::state_name() const {
-    return status_.state == backend_state::unreported ? "not reported" : one_line(status_.state_text);
 }
 
 PEERKIT_DECL std::string tailscale::one_line(std::string_view text) {
