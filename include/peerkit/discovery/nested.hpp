@@ -252,7 +252,7 @@ enum class list_order : std::uint8_t {
 /// One run after the other of a list of strategies, whatever their types and number. Every call gets the same list.
 class list_run {
 public:
-    explicit list_run(list_order order) noexcept : order_{order} {}
+    PEERKIT_DECL explicit list_run(list_order order) noexcept;
 
     [[nodiscard]] PEERKIT_DECL std::string_view name() const noexcept;
     [[nodiscard]] PEERKIT_DECL step begin(list_view all, time_point now);
@@ -276,14 +276,9 @@ private:
 /// Keeps the strategies of a list whose length is known at run time; otherwise see `strategy_list`.
 class strategy_vector {
 protected:
-    explicit strategy_vector(std::vector<any_strategy> strategies)
-        : strategies_{std::move(strategies)}, attempts_(strategies_.size()) {}
+    PEERKIT_DECL explicit strategy_vector(std::vector<any_strategy> strategies);
 
-    [[nodiscard]] std::vector<strategy_ref> refs() {
-        std::vector<strategy_ref> all;
-        for (any_strategy& one : strategies_) all.emplace_back(&one);
-        return all;
-    }
+    [[nodiscard]] PEERKIT_DECL std::vector<strategy_ref> refs();
 
     std::vector<any_strategy> strategies_;
     std::vector<attempt> attempts_;

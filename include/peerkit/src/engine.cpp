@@ -7,12 +7,16 @@
 #include <peerkit/core/impl/description.ipp>
 #include <peerkit/core/impl/description_edit.ipp>
 #include <peerkit/core/impl/label_filter.ipp>
+#include <peerkit/discovery/dns_name.hpp>
 #include <peerkit/discovery/impl/candidate_filter.ipp>
 #include <peerkit/discovery/impl/entry_lookup.ipp>
 #include <peerkit/discovery/impl/host_lookups.ipp>
 #include <peerkit/discovery/impl/nested.ipp>
 #include <peerkit/discovery/impl/peers_text.ipp>
 #include <peerkit/discovery/impl/strategy.ipp>
+#include <peerkit/discovery/peers_command.hpp>
+#include <peerkit/discovery/peers_environment.hpp>
+#include <peerkit/discovery/peers_file.hpp>
 #include <peerkit/discovery/static_list.hpp>
 #include <peerkit/gossip/event_queue.hpp>
 #include <peerkit/gossip/impl/accusations.ipp>

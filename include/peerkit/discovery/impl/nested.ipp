@@ -158,6 +158,17 @@ PEERKIT_DECL step any_nested_runs::parted(step out) {
 
 namespace detail {
 
+PEERKIT_DECL strategy_vector::strategy_vector(std::vector<any_strategy> strategies)
+    : strategies_{std::move(strategies)}, attempts_(strategies_.size()) {}
+
+PEERKIT_DECL std::vector<strategy_ref> strategy_vector::refs() {
+    std::vector<strategy_ref> all;
+    for (any_strategy& one : strategies_) all.emplace_back(&one);
+    return all;
+}
+
+PEERKIT_DECL list_run::list_run(list_order order) noexcept : order_{order} {}
+
 PEERKIT_DECL std::string_view list_run::name() const noexcept {
     return order_ == list_order::first_of ? "first_of" : "all_of";
 }
