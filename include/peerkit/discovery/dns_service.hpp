@@ -7,7 +7,6 @@
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>

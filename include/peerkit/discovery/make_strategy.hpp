@@ -3,7 +3,6 @@
 #ifndef PEERKIT_DISCOVERY_MAKE_STRATEGY_HPP
 #define PEERKIT_DISCOVERY_MAKE_STRATEGY_HPP
 
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/any_strategy.hpp>
@@ -22,10 +21,8 @@
 #include <peerkit/discovery/static_list.hpp>
 #include <peerkit/discovery/tailscale.hpp>
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <string>
 #include <string_view>
 #include <utility>

@@ -12,7 +12,6 @@
 #include <peerkit/discovery/detail/entry_lookup.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/discovery/peers_text.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
 #include <chrono>

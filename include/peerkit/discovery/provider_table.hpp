@@ -4,7 +4,6 @@
 #define PEERKIT_DISCOVERY_PROVIDER_TABLE_HPP
 
 #include <peerkit/core/clock.hpp>
-#include <peerkit/core/description.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/limits.hpp>
@@ -29,7 +28,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>

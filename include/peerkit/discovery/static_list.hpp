@@ -15,7 +15,6 @@
 #include <peerkit/discovery/peers_text.hpp>
 #include <peerkit/discovery/strategy.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>

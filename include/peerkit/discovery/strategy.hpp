@@ -8,7 +8,6 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/effect.hpp>
-#include <peerkit/discovery/error.hpp>
 
 #include <concepts>
 #include <cstdint>

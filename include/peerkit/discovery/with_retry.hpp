@@ -13,10 +13,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstddef>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE

@@ -16,11 +16,9 @@
 #include <peerkit/store/sqlite_connection.hpp>
 #include <peerkit/wire/record.hpp>
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_STORE_STORED_STATE_HPP
 #define PEERKIT_STORE_STORED_STATE_HPP
 
-#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/network_id.hpp>
@@ -14,13 +13,11 @@
 #include <peerkit/store/error.hpp>
 #include <peerkit/wire/record.hpp>
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 

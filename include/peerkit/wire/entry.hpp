@@ -11,7 +11,6 @@
 #include <peerkit/wire/error.hpp>
 #include <peerkit/wire/message.hpp>
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>

@@ -13,7 +13,6 @@
 #include <peerkit/wire/packed_range.hpp>
 #include <peerkit/wire/record_block.hpp>
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_DISCOVERY_DETAIL_HOST_LOOKUPS_HPP
 #define PEERKIT_DISCOVERY_DETAIL_HOST_LOOKUPS_HPP
 
-#include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
