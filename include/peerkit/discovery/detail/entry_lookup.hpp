@@ -102,7 +102,7 @@ public:
     PEERKIT_DECL entry_source(entry_lookup_options lookup, peers_text_options limits);
 
     /// Begins a run with the effect that gets the text.
-    [[nodiscard]] step ask(effect for_text);
+    [[nodiscard]] PEERKIT_DECL step ask(effect for_text);
     /// Returns true for the outcome of that effect, after which the strategy calls `read` or `keep`. All other outcomes
     /// go to `resume`.
     [[nodiscard]] bool takes(ticket which) noexcept { return which == 0 && std::exchange(waits_for_text_, false); }
@@ -134,13 +134,6 @@ private:
     bool has_list_ = false;
     bool whole_ = false; ///< the list in use was read without a refused entry
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE step entry_source::ask(effect for_text) {
-    waits_for_text_ = true;
-    return step::ask(std::move(for_text));
-}
-#endif
 
 } // namespace discovery
 

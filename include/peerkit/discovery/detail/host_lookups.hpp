@@ -57,7 +57,7 @@ struct known_host {
 
     /// Returns true if this run has looked up the name, successfully or not.
     [[nodiscard]] bool ended() const noexcept { return end > lookup_end::asked; }
-    [[nodiscard]] bool has(ip_address const& address) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool has(ip_address const& address) const noexcept;
     /// Returns true if there are addresses, and not of this run.
     [[nodiscard]] bool remembered() const noexcept { return !addresses.empty() && end != lookup_end::found; }
 };
@@ -150,12 +150,6 @@ private:
 /// Returns a generator for one run. It is different for each seed, node and time, so that nodes with the same options
 /// do not all ask, and contact each other, in the same order.
 [[nodiscard]] PEERKIT_DECL seeded_rng rng_of_run(std::uint64_t seed, own_identity const& self, time_point now) noexcept;
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool known_host::has(ip_address const& address) const noexcept {
-    return std::find(addresses.begin(), addresses.end(), address) != addresses.end();
-}
-#endif
 
 } // namespace discovery
 

@@ -100,6 +100,11 @@ PEERKIT_DECL step entry_lookup::go_on() {
 PEERKIT_DECL entry_source::entry_source(entry_lookup_options lookup, peers_text_options limits)
     : lookup_{std::move(lookup)}, limits_{limits} {}
 
+PEERKIT_DECL step entry_source::ask(effect for_text) {
+    waits_for_text_ = true;
+    return step::ask(std::move(for_text));
+}
+
 PEERKIT_DECL step entry_source::read(std::string_view text, std::string_view about, time_point now) {
     auto list = parse_peers(text, limits_);
     if (!list) {

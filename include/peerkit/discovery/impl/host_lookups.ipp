@@ -8,6 +8,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
+PEERKIT_DECL bool known_host::has(ip_address const& address) const noexcept {
+    return std::find(addresses.begin(), addresses.end(), address) != addresses.end();
+}
+
 PEERKIT_DECL result<ip_address> host_lookups::address_in(std::string_view name) noexcept {
     if (name.ends_with('.')) name.remove_suffix(1);
     return ip_address::parse(name);
