@@ -3,7 +3,6 @@
 #include <peerkit/discovery/make_strategy.hpp>
 #include <peerkit/net/node.hpp>
 
-#include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
 #include <asio/signal_set.hpp>
@@ -32,7 +31,7 @@ int main(int argc, char** argv) {
 
     asio::signal_set signals{loop, SIGINT, SIGTERM};
     signals.async_wait([&](auto cancelled, int) {
-        if (!cancelled) asio::co_spawn(loop, node->leave(), asio::detached);
+        if (!cancelled) node->leave(asio::detached);
     });
     node->on_event([&](peerkit::gossip::event const& e) {
         std::cout << to_string(e.kind) << ' ' << to_string(e.subject.short_id()) << ": " << node->alive_count()
