@@ -15,6 +15,7 @@ set(peerkit_core_headers
     peerkit/core/command_words.hpp
     peerkit/core/description.hpp
     peerkit/core/description_edit.hpp
+    peerkit/core/detail/ascii.hpp
     peerkit/core/detail/glob.hpp
     peerkit/core/detail/http_fields.hpp
     peerkit/core/detail/parameter_reader.hpp

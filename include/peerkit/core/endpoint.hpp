@@ -4,6 +4,7 @@
 #define PEERKIT_CORE_ENDPOINT_HPP
 
 #include <peerkit/core/bounded_text.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/limits.hpp>
@@ -166,8 +167,7 @@ private:
                 continue;
             }
             bool const digit = c >= '0' && c <= '9';
-            bool const letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' || c == '_';
-            if (!digit && !letter) return fail(core_error::bad_host_name, i, "host name");
+            if (!detail::is_in_label(c)) return fail(core_error::bad_host_name, i, "host name");
             if (++label > 63) {
                 std::size_t end = i + 1;
                 while (end < name.size() && name[end] != '.') ++end;

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_CORE_ENDPOINT_HINT_HPP
 #define PEERKIT_CORE_ENDPOINT_HINT_HPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/utf8.hpp>
@@ -148,9 +149,7 @@ PEERKIT_INLINE std::string endpoint_hint(std::string_view text) {
     if (host.find_first_not_of("0123456789.-") == std::string_view::npos)
         return "it is a range: write each address of it";
     for (char const c : host) {
-        bool const fine = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-                          c == '_' || c == '.';
-        if (fine) continue;
+        if (detail::is_in_label(c) || c == '.') continue;
         auto const code = static_cast<unsigned char>(c);
         bool const seen = code > 0x20 && code != 0x7f;
         return (seen ? std::string{"'"} + c + "'" : detail::code_name(code)) + " cannot be in a host name";

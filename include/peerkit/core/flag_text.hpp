@@ -3,6 +3,7 @@
 #ifndef PEERKIT_CORE_FLAG_TEXT_HPP
 #define PEERKIT_CORE_FLAG_TEXT_HPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <array>
@@ -29,10 +30,7 @@ inline constexpr char const* flag_words = "yes or no (also true, false, on, off,
                                                      "enable", "disable", "enabled", "disabled"};
     for (std::size_t i = 0; i < words.size(); ++i) {
         bool same = text.size() == words[i].size();
-        for (std::size_t k = 0; same && k < text.size(); ++k) {
-            char const c = text[k] >= 'A' && text[k] <= 'Z' ? static_cast<char>(text[k] - 'A' + 'a') : text[k];
-            same = c == words[i][k];
-        }
+        for (std::size_t k = 0; same && k < text.size(); ++k) same = detail::to_lower(text[k]) == words[i][k];
         if (same) return i % 2 == 0;
     }
     return std::nullopt;

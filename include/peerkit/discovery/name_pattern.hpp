@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DISCOVERY_NAME_PATTERN_HPP
 #define PEERKIT_DISCOVERY_NAME_PATTERN_HPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/detail/glob.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
@@ -85,10 +86,7 @@ public:
 private:
     enum class kind : std::uint8_t { all, prefix, exact, glob };
 
-    [[nodiscard]] static constexpr char fold(char c) noexcept {
-        if (c >= 'A' && c <= 'Z') return static_cast<char>(c + ('a' - 'A'));
-        return c == '_' ? '-' : c;
-    }
+    [[nodiscard]] static constexpr char fold(char c) noexcept { return c == '_' ? '-' : peerkit::detail::to_lower(c); }
     [[nodiscard]] static bool equal(std::string_view folded, std::string_view label) noexcept {
         if (folded.size() != label.size()) return false;
         for (std::size_t i = 0; i < label.size(); ++i) {

@@ -99,9 +99,6 @@ private:
         return std::min(in_name, label_limit - head_size_ - label_rest_);
     }
 
-    [[nodiscard]] static constexpr bool in_label(char c) noexcept {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
-    }
     /// "{n}" or "{n:0W}" -> the width.
     [[nodiscard]] PEERKIT_DECL static result<unsigned> width_of(std::string_view text) noexcept;
     [[nodiscard]] PEERKIT_DECL static result<void> check_label(std::string_view text, std::size_t offset,

@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -111,7 +112,7 @@ public:
         members_ = std::move(members);
         name_counts_.clear();
         for (dns_member const& m : members_) {
-            if (m.state <= membership::member_state::suspect) ++name_counts_[lowered(m.about.name)];
+            if (m.state <= membership::member_state::suspect) ++name_counts_[peerkit::detail::to_lower(m.about.name)];
         }
     }
 
@@ -219,10 +220,6 @@ private:
 
     // ---- Names -----------------------------------------------------------------------------------------------------
 
-    [[nodiscard]] static std::string lowered(std::string text) {
-        for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-        return text;
-    }
     [[nodiscard]] static std::vector<std::string_view> labels_of(wire::dns_name_view name) {
         std::vector<std::string_view> all;
         auto reader = name.labels();
@@ -364,7 +361,7 @@ private:
     [[nodiscard]] wire::dns_name target_of(dns_member const& m) const {
         std::string const suffix = ".node." + domain_.to_string();
         if (m.about.name.find_first_of("/:") == std::string::npos &&
-            name_counts_.find(lowered(m.about.name))->second == 1) {
+            name_counts_.find(peerkit::detail::to_lower(m.about.name))->second == 1) {
             if (auto const named = wire::dns_name::parse(m.about.name + suffix)) return *named;
         }
         return wire::dns_name::parse(to_string(m.id.short_id()) + suffix).value_or(domain_);

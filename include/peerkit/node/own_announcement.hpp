@@ -7,6 +7,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/description_edit.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
@@ -47,11 +48,10 @@ inline constexpr std::size_t most_registries = 8;
 [[nodiscard]] inline bool is_registry_text(std::string_view text) noexcept {
     if (text.size() > limits::label_value) return false;
     if (std::size_t const at = text.find("://"); at != std::string_view::npos) {
-        auto const letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
         std::string_view const scheme = text.substr(0, at);
-        if (scheme.empty() || !letter(scheme.front())) return false;
+        if (scheme.empty() || !peerkit::detail::is_letter(scheme.front())) return false;
         for (char const c : scheme) {
-            if (!letter(c) && !(c >= '0' && c <= '9') && c != '+' && c != '-' && c != '.') return false;
+            if (!peerkit::detail::is_alphanumeric(c) && c != '+' && c != '-' && c != '.') return false;
         }
         text.remove_prefix(at + 3);
     }

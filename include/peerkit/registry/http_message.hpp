@@ -3,6 +3,7 @@
 #ifndef PEERKIT_REGISTRY_HTTP_MESSAGE_HPP
 #define PEERKIT_REGISTRY_HTTP_MESSAGE_HPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/request_target.hpp>
@@ -54,9 +55,7 @@ using request_target = peerkit::request_target;
 /// Appends a parameter value to a URL and escapes special characters.
 inline void append_escaped(std::string_view value, std::string& to) {
     for (char const c : value) {
-        bool const plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-                           c == '_' || c == '.' || c == '~';
-        if (plain) {
+        if (peerkit::detail::is_in_label(c) || c == '.' || c == '~') {
             to += c;
         } else {
             auto const byte = static_cast<unsigned char>(c);

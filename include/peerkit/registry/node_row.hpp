@@ -5,6 +5,7 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -33,11 +34,7 @@ namespace detail {
 /// Returns a domain as it is compared: in lower case, without a final dot.
 [[nodiscard]] inline std::string folded_domain(std::string_view text) {
     if (text.ends_with('.')) text.remove_suffix(1);
-    std::string made{text};
-    for (char& c : made) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return made;
+    return peerkit::detail::to_lower(std::string{text});
 }
 } // namespace detail
 

@@ -4,6 +4,7 @@
 #define PEERKIT_WIRE_DNS_NAME_HPP
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/wire/error.hpp>
@@ -45,10 +46,9 @@ private:
 
 /// Returns true if two labels are equal in DNS: upper and lower case of ASCII letters does not matter (RFC 4343).
 [[nodiscard]] constexpr bool same_label(std::string_view left, std::string_view right) noexcept {
-    auto const lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; };
     if (left.size() != right.size()) return false;
     for (std::size_t i = 0; i < left.size(); ++i) {
-        if (lower(left[i]) != lower(right[i])) return false;
+        if (peerkit::detail::to_lower(left[i]) != peerkit::detail::to_lower(right[i])) return false;
     }
     return true;
 }

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_CORE_DETAIL_HTTP_FIELDS_HPP
 #define PEERKIT_CORE_DETAIL_HTTP_FIELDS_HPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <algorithm>
@@ -15,9 +16,8 @@ namespace detail {
 
 /// @param lower in lower case
 [[nodiscard]] inline bool equals_folded(std::string_view text, std::string_view lower) noexcept {
-    return std::equal(text.begin(), text.end(), lower.begin(), lower.end(), [](char a, char b) {
-        return (a >= 'A' && a <= 'Z' ? static_cast<char>(a - 'A' + 'a') : a) == b;
-    });
+    return std::equal(text.begin(), text.end(), lower.begin(), lower.end(),
+                      [](char a, char b) { return to_lower(a) == b; });
 }
 
 /// Takes the part in front of the next separator off a list, without blanks around it.

@@ -4,6 +4,7 @@
 #define PEERKIT_DISCOVERY_DETAIL_PEERS_TABLE_HPP
 
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
@@ -42,8 +43,7 @@ inline constexpr std::array<std::string_view, 3> names_of_hosts{"server", "node"
 [[nodiscard]] inline std::string bare_name(std::string_view name) {
     std::string bare;
     for (char const c : name) {
-        if (c >= 'A' && c <= 'Z') bare += static_cast<char>(c - 'A' + 'a');
-        if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) bare += c;
+        if (peerkit::detail::is_alphanumeric(c)) bare += peerkit::detail::to_lower(c);
     }
     return bare;
 }

@@ -5,6 +5,8 @@
 
 #include <peerkit/discovery/candidate_filter.hpp>
 
+#include <peerkit/core/detail/ascii.hpp>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
@@ -22,9 +24,9 @@ PEERKIT_DECL bool own_identity::is_me(std::string_view host, std::uint16_t host_
 PEERKIT_DECL bool own_identity::same(std::string_view left, std::string_view right) noexcept {
     if (left.ends_with('.')) left.remove_suffix(1);
     if (right.ends_with('.')) right.remove_suffix(1);
-    auto const lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; };
+    using peerkit::detail::to_lower;
     return !left.empty() && std::equal(left.begin(), left.end(), right.begin(), right.end(),
-                                       [lower](char a, char b) { return lower(a) == lower(b); });
+                                       [](char a, char b) { return to_lower(a) == to_lower(b); });
 }
 
 PEERKIT_DECL std::size_t drop_self(std::vector<candidate>& found, own_identity const& me) {

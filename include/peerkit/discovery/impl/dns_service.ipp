@@ -5,6 +5,8 @@
 
 #include <peerkit/discovery/dns_service.hpp>
 
+#include <peerkit/core/detail/ascii.hpp>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
@@ -126,7 +128,7 @@ PEERKIT_DECL void dns_service::take_records(std::vector<service_record>& got) {
     std::vector<known_host> targets;
     for (service_record& r : records_) {
         if (!r.target.ends_with('.')) r.target.push_back('.');
-        for (char& c : r.target) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
+        r.target = peerkit::detail::to_lower(std::move(r.target));
         if (find(targets, r.target) == nullptr) targets.push_back({.name = r.target});
     }
     targets_.assign(std::move(targets));

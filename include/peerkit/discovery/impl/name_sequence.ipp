@@ -5,6 +5,8 @@
 
 #include <peerkit/discovery/name_sequence.hpp>
 
+#include <peerkit/core/detail/ascii.hpp>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
@@ -102,7 +104,7 @@ PEERKIT_DECL result<unsigned> name_sequence::width_of(std::string_view text) noe
 PEERKIT_DECL result<void> name_sequence::check_label(std::string_view text, std::size_t offset,
                                                      char const* field) noexcept {
     for (std::size_t i = 0; i < text.size(); ++i) {
-        if (!in_label(text[i])) return fail(discovery_error::bad_pattern, offset + i, field);
+        if (!peerkit::detail::is_in_label(text[i])) return fail(discovery_error::bad_pattern, offset + i, field);
     }
     return {};
 }
@@ -117,7 +119,8 @@ PEERKIT_DECL result<std::string_view> name_sequence::check_domain(std::string_vi
     bool digits_only = true;
     for (std::size_t i = 0; i < domain.size(); ++i) {
         char const c = domain[i];
-        if (c == '.' ? label == 0 : !in_label(c)) return fail(discovery_error::bad_pattern, offset + i, "domain");
+        if (c == '.' ? label == 0 : !peerkit::detail::is_in_label(c))
+            return fail(discovery_error::bad_pattern, offset + i, "domain");
         label = c == '.' ? 0 : label + 1;
         digits_only = c == '.' || (digits_only && c >= '0' && c <= '9');
         if (label > label_limit) return fail(discovery_error::bad_pattern, offset + i, "domain");

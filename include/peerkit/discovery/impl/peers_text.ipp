@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DISCOVERY_IMPL_PEERS_TEXT_IPP
 #define PEERKIT_DISCOVERY_IMPL_PEERS_TEXT_IPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint_hint.hpp>
 #include <peerkit/core/utf8.hpp>
 #include <peerkit/discovery/detail/peer_words.hpp>
@@ -137,9 +138,8 @@ private:
         }
         for (; at < end && text_[at] != ':'; ++at) {
             char const c = text_[at];
-            bool const is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-            bool const is_inner = (c >= '0' && c <= '9') || c == '_' || c == '-' || c == '.' || c == ' ';
-            if (!is_letter && (at == begin || !is_inner)) return std::nullopt;
+            bool const is_inner = peerkit::detail::is_in_label(c) || c == '.' || c == ' ';
+            if (at == begin ? !peerkit::detail::is_letter(c) : !is_inner) return std::nullopt;
         }
         if (at == end || (at + 1 < end && past_blanks(at + 1) == at + 1)) return std::nullopt;
         return key{text_.substr(begin, at - begin), at + 1};

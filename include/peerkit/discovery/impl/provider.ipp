@@ -5,6 +5,8 @@
 
 #include <peerkit/discovery/provider.hpp>
 
+#include <peerkit/core/detail/ascii.hpp>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 namespace detail {
@@ -24,16 +26,13 @@ private:
     [[nodiscard]] static constexpr bool is_blank(char c) noexcept {
         return c == ' ' || c == '\t' || c == '\r' || c == '\n';
     }
-    [[nodiscard]] static constexpr bool is_name(char c) noexcept {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-    }
     [[nodiscard]] bool next_is(char c) const noexcept { return at_ < text_.size() && text_[at_] == c; }
     void skip_blanks() noexcept {
         while (at_ < text_.size() && is_blank(text_[at_])) ++at_;
     }
     [[nodiscard]] std::string_view read_name() noexcept {
         std::size_t const begin = at_;
-        while (at_ < text_.size() && is_name(text_[at_])) ++at_;
+        while (at_ < text_.size() && peerkit::detail::is_in_label(text_[at_])) ++at_;
         return text_.substr(begin, at_ - begin);
     }
 
@@ -88,7 +87,8 @@ private:
         if (one.key == "provider") {
             if (!into.name.empty()) return fail(core_error::duplicate_key, one.offset, "provider");
             for (std::size_t i = 0; i < one.value.size(); ++i) {
-                if (!is_name(one.value[i])) return fail(core_error::bad_character, one.value_offset + i, "provider");
+                if (!peerkit::detail::is_in_label(one.value[i]))
+                    return fail(core_error::bad_character, one.value_offset + i, "provider");
             }
             if (one.value.empty()) return fail(core_error::empty, one.value_offset, "provider");
             into.name = std::move(one.value);

@@ -1,0 +1,24 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of the letters and digits of ASCII.
+#include <peerkit/core/detail/ascii.hpp>
+
+#include <doctest/doctest.h>
+
+#include <locale>
+#include <string>
+
+TEST_CASE("every byte is classified and lowered as in the classic locale") {
+    std::locale const& classic = std::locale::classic();
+    for (int byte = 0; byte < 256; ++byte) {
+        auto const c = static_cast<char>(byte);
+        CAPTURE(byte);
+        CHECK(peerkit::detail::is_letter(c) == std::isalpha(c, classic));
+        CHECK(peerkit::detail::is_alphanumeric(c) == std::isalnum(c, classic));
+        CHECK(peerkit::detail::is_in_label(c) == (std::isalnum(c, classic) || c == '-' || c == '_'));
+        CHECK(peerkit::detail::to_lower(c) == std::tolower(c, classic));
+    }
+}
+
+TEST_CASE("a text in lower case keeps its bytes above 127") {
+    CHECK(peerkit::detail::to_lower(std::string{"Db-1.\xc3\x84"}) == "db-1.\xc3\x84");
+}
