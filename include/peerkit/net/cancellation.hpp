@@ -194,15 +194,29 @@ private:
 /// A gate for any executor.
 using gate = basic_gate<asio::any_io_executor>;
 
+namespace detail {
+
+/// Waits until a point in time, or until one of two signals is stopped.
+template <typename Executor>
+[[nodiscard]] asio::awaitable<void> pause_until_either(Executor executor, std::shared_ptr<stop_state> stop,
+                                                       std::shared_ptr<stop_state> other,
+                                                       std::chrono::steady_clock::time_point until) {
+    if (stop->stopped() || other->stopped()) co_return;
+    timer_of<Executor> timer{executor, until};
+    auto const wake = [&timer] { timer.cancel(); };
+    stop_state::hook const at_stop{stop, wake};
+    stop_state::hook const at_other{other, wake};
+    asio::error_code ignored;
+    co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+}
+
+} // namespace detail
+
 /// Waits until a point in time, or until `stop` is stopped.
 template <typename Executor>
 [[nodiscard]] asio::awaitable<void> pause_until(Executor executor, std::shared_ptr<stop_state> stop,
                                                 std::chrono::steady_clock::time_point until) {
-    if (stop->stopped()) co_return;
-    timer_of<Executor> timer{executor, until};
-    stop_state::hook const hook{stop, [&timer] { timer.cancel(); }};
-    asio::error_code ignored;
-    co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+    return detail::pause_until_either(std::move(executor), stop, stop, until);
 }
 /// Waits for a duration, or until `stop` is stopped.
 template <typename Executor>

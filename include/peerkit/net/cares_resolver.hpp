@@ -15,6 +15,7 @@
 #include <peerkit/net/detail/cares_channel.hpp>
 #include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/resolver.hpp>
+#include <peerkit/net/system.hpp>
 #include <peerkit/wire/dns_message.hpp>
 #include <peerkit/wire/dns_name.hpp>
 
@@ -198,10 +199,7 @@ private:
         auto const begun = std::chrono::steady_clock::now();
         auto const all = std::make_shared<lookup_for<Outcome>>(self, std::move(questions));
         // Whichever way this ends, even by destruction, the lookup must not stay in line.
-        struct leaving {
-            lookup& of;
-            ~leaving() { of.leave(); }
-        } const leaves{*all};
+        detail::at_exit const leaves{[&] { all->leave(); }};
         watchdog guard{self->executor, stop, bound, [all] { all->leave(); }};
         stop_state::hook const closes{self->closing, [all] { all->leave(); }};
 

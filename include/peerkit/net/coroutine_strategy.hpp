@@ -16,6 +16,7 @@
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/convert.hpp>
 #include <peerkit/net/discovery_driver.hpp>
+#include <peerkit/net/system.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -56,7 +57,7 @@ public:
         auto const self = shared_from_this();
         auto const executor = co_await asio::this_coro::executor;
         if (auto const earlier = latest_) { // it was cancelled, but may need time to end
-            co_await wait_for(earlier, executor, stop, end);
+            co_await pause_until_either(executor, stop, earlier->ended, to_steady(end));
             if (stop->stopped() || !earlier->ended->stopped()) co_return;
         }
         auto const mine = latest_ = std::make_shared<call>();
@@ -67,7 +68,7 @@ public:
                 mine->got = e ? answer{thrown{text_of(e)}} : std::move(got);
                 mine->ended->stop();
             }));
-        co_await wait_for(mine, executor, stop, end);
+        co_await pause_until_either(executor, stop, mine->ended, to_steady(end));
         if (stop->stopped()) co_return;
         mine->cancel();
         found = std::exchange(mine->got, std::nullopt);
@@ -88,14 +89,6 @@ private:
 
     [[nodiscard]] virtual asio::awaitable<answer> find() = 0;
 
-    [[nodiscard]] static asio::awaitable<void> wait_for(std::shared_ptr<call> one, asio::any_io_executor executor,
-                                                        std::shared_ptr<stop_state> stop, time_point end) {
-        if (stop->stopped() || one->ended->stopped()) co_return;
-        auto const wake = std::make_shared<stop_state>();
-        stop_state::hook const at_stop{stop, [&wake] { wake->stop(); }};
-        stop_state::hook const at_end{one->ended, [&wake] { wake->stop(); }};
-        co_await pause_until(executor, wake, to_steady(end));
-    }
     [[nodiscard]] static std::string text_of(std::exception_ptr const& e) {
         try {
             std::rethrow_exception(e);
@@ -194,8 +187,7 @@ public:
         if (auto const* const why = std::get_if<error>(&got)) return step::failed(*why);
         auto found = std::exchange(task_->found, std::nullopt);
         if (!found) {
-            auto const limit = std::chrono::duration_cast<std::chrono::milliseconds>(timeout_).count();
-            return step::failed({discovery_error::timed_out, static_cast<std::uint64_t>(limit)});
+            return step::failed({discovery_error::timed_out, detail::in_milliseconds(timeout_)});
         }
         if (auto const* const text = std::get_if<std::string>(&*found)) return source_.read(*text, name(), now);
         if (auto* const list = std::get_if<std::vector<discovery::candidate>>(&*found))

@@ -19,6 +19,7 @@
 #include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/detail/http_exchange.hpp>
 #include <peerkit/net/resolver.hpp>
+#include <peerkit/net/system.hpp>
 #include <peerkit/net/system_resolver.hpp>
 #include <peerkit/node/own_announcement.hpp>
 
@@ -252,10 +253,7 @@ asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discover
     auto const round = std::make_shared<running>(executor_);
     std::erase_if(rounds_, [](auto const& one) { return one.expired(); });
     rounds_.push_back(round);
-    struct ending {
-        running& of;
-        ~ending() { of.cancel_all(); }
-    } const ends{*round};
+    detail::at_exit const ends{[&] { round->cancel_all(); }};
     // What is under way ends by itself at the stop; this is for the case that nothing is.
     stop_state::hook const woken{stop_, [round] { round->wake.cancel(); }};
 

@@ -119,10 +119,7 @@ private:
     struct connection {
         explicit connection(asio::ip::tcp::socket accepted)
             : socket{std::move(accepted)}, deadline{socket.get_executor()} {}
-        void close() noexcept {
-            asio::error_code ignored;
-            socket.close(ignored);
-        }
+        void close() noexcept { detail::close_quietly(socket); }
 
         asio::ip::tcp::socket socket;
         asio::steady_timer deadline;

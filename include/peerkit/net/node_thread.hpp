@@ -202,21 +202,13 @@ private:
             asio::awaitable<T> begun = [](F& call, Node& with) -> asio::awaitable<T> {
                 co_return co_await call(with); // so an exception of the call itself reaches the caller, too
             }(f, on);
-            if constexpr (std::is_void_v<T>) {
-                asio::co_spawn(on.executor(), std::move(begun), [to](std::exception_ptr thrown) {
-                    if (thrown)
-                        to->set_exception(thrown);
-                    else
-                        to->set_value();
-                });
-            } else {
-                asio::co_spawn(on.executor(), std::move(begun), [to](std::exception_ptr thrown, T value) {
-                    if (thrown)
-                        to->set_exception(thrown);
-                    else
-                        to->set_value(std::move(value));
-                });
-            }
+            asio::co_spawn(on.executor(), std::move(begun),
+                           [to](std::exception_ptr thrown, auto... value) { // none for void
+                               if (thrown)
+                                   to->set_exception(thrown);
+                               else
+                                   to->set_value(std::move(value)...);
+                           });
         }
     };
 

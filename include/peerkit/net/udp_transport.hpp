@@ -10,6 +10,7 @@
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/convert.hpp>
 #include <peerkit/net/datagram_transport.hpp>
+#include <peerkit/net/system.hpp>
 #include <peerkit/net/traffic.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -353,8 +354,7 @@ public:
     /// Closes the socket.
     void stop() {
         state_->stop->stop();
-        asio::error_code ignored;
-        state_->socket.close(ignored);
+        detail::close_quietly(state_->socket);
     }
 
 private:

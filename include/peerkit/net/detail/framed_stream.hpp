@@ -109,10 +109,7 @@ public:
     }
 
     /// Closes at once.
-    void abort() noexcept {
-        asio::error_code ignored;
-        socket_.close(ignored);
-    }
+    void abort() noexcept { detail::close_quietly(socket_); }
 
     [[nodiscard]] bool finishing() const noexcept { return finishing_; }
 
@@ -128,10 +125,7 @@ public:
             co_return std::nullopt;
         }
         watchdog watch{socket_.get_executor(), stop_, bounds_.idle, [this] { abort(); }};
-        struct watching {
-            basic_framed_stream& of;
-            ~watching() { of.watch_ = nullptr; }
-        } const watches{*this};
+        detail::at_exit const watches{[&] { watch_ = nullptr; }};
         watch_ = &watch;
 
         asio::error_code ec;
@@ -157,8 +151,7 @@ public:
         if (watch.stopped() || (finishing_ && !failure_)) co_return std::nullopt;
         if (failure_) co_return failure_;
         if (watch.timed_out()) {
-            auto const allowed = std::chrono::duration_cast<std::chrono::milliseconds>(bounds_.idle).count();
-            co_return error{net_error::connection_idle, static_cast<std::uint64_t>(allowed), "stream"};
+            co_return error{net_error::connection_idle, detail::in_milliseconds(bounds_.idle), "stream"};
         }
         if (ec != asio::error::eof) co_return error{net_error::connection_failed, system_code(ec), "stream"};
         if (!splitter_.at_boundary()) co_return error{net_error::connection_closed, 0, "frame"};

@@ -12,6 +12,7 @@
 #include <peerkit/net/any_resolver.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/http_message.hpp>
+#include <peerkit/net/system.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -117,8 +118,7 @@ template <typename Stream>
         if (used && on_part) on_part();
     }
     if (!sent->done) {
-        asio::error_code ignored;
-        stream->lowest_layer().close(ignored); // ends the writing
+        detail::close_quietly(stream->lowest_layer()); // ends the writing
     }
     co_return how;
 }

@@ -61,11 +61,8 @@ namespace http_syntax {
 }
 /// Compares without regard to case. @param lower_word in lower case
 [[nodiscard]] constexpr bool same_word(std::string_view text, std::string_view lower_word) noexcept {
-    if (text.size() != lower_word.size()) return false;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        if (lower(text[i]) != lower_word[i]) return false;
-    }
-    return true;
+    return std::equal(text.begin(), text.end(), lower_word.begin(), lower_word.end(),
+                      [](char a, char b) { return lower(a) == b; });
 }
 /// Without spaces and tabs at both ends.
 [[nodiscard]] constexpr std::string_view trimmed(std::string_view text) noexcept {

@@ -49,12 +49,6 @@ namespace net {
     return std::clamp<std::uint64_t>(std::max(stored + 1, clock), 1, limits::incarnation - 1);
 }
 
-/// Returns the wall clock as Unix time in milliseconds.
-[[nodiscard]] inline std::int64_t wall_clock_ms() noexcept {
-    auto const since = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
-}
-
 /// A store and what was found in it.
 struct opened_memory {
     store::any_store where;       ///< none: nothing is kept

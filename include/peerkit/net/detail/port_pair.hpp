@@ -76,9 +76,8 @@ public:
     [[nodiscard]] bool dual() const noexcept { return dual_; }
 
     void close() noexcept {
-        asio::error_code ignored;
-        datagrams_.close(ignored);
-        listener_.close(ignored);
+        detail::close_quietly(datagrams_);
+        detail::close_quietly(listener_);
     }
 
 private:

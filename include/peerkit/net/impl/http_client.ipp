@@ -152,10 +152,7 @@ PEERKIT_DECL bool http_client_connection::idle() {
            (errno == EAGAIN || errno == EWOULDBLOCK);
 }
 
-PEERKIT_DECL void http_client_connection::close() noexcept {
-    asio::error_code ignored;
-    socket_.close(ignored);
-}
+PEERKIT_DECL void http_client_connection::close() noexcept { detail::close_quietly(socket_); }
 
 // ---- The client ----------------------------------------------------------------------------------------------------
 

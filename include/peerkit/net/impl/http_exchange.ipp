@@ -151,8 +151,7 @@ PEERKIT_DECL error why_ended(watchdog const& guard, duration limit, error const&
     using enum discovery::discovery_error;
     if (guard.stopped()) return {unavailable, ECANCELED, "http"};
     if (!guard.timed_out() && otherwise != timed_out) return otherwise;
-    auto const allowed = std::chrono::duration_cast<std::chrono::milliseconds>(limit).count();
-    return {timed_out, static_cast<std::uint64_t>(allowed), "http"};
+    return {timed_out, detail::in_milliseconds(limit), "http"};
 }
 
 PEERKIT_DECL asio::awaitable<result<discovery::http_reply>> http_get(asio::any_io_executor executor,
@@ -176,10 +175,7 @@ PEERKIT_DECL asio::awaitable<result<discovery::http_reply>> http_get(asio::any_i
     socket->open(local{}, ec);
     if (ec) co_return fail(discovery_error::unavailable, system_code(ec), "socket");
     close_on_exec(socket->native_handle());
-    watchdog const guard{executor, stop, request.timeout, [socket] {
-                             asio::error_code ignored;
-                             socket->close(ignored);
-                         }};
+    watchdog const guard{executor, stop, request.timeout, [socket] { detail::close_quietly(*socket); }};
     local::endpoint const where{request.socket_path};
     co_await socket->async_connect(where, asio::redirect_error(asio::use_awaitable, ec));
     if (ec)

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_HTTP_MESSAGE_IPP
 #define PEERKIT_NET_IMPL_HTTP_MESSAGE_IPP
 
+#include <peerkit/core/detail/http_fields.hpp>
 #include <peerkit/net/detail/http_message.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -235,9 +236,7 @@ PEERKIT_DECL void http_parser::on_chunk_size(std::string_view line, std::uint64_
 
 PEERKIT_DECL bool http_parser::has_word(std::string_view list, std::string_view word) noexcept {
     while (!list.empty()) {
-        std::size_t const comma = list.find(',');
-        if (http_syntax::same_word(http_syntax::trimmed(list.substr(0, comma)), word)) return true;
-        list.remove_prefix(comma == list.npos ? list.size() : comma + 1);
+        if (http_syntax::same_word(peerkit::detail::take_part(list, ','), word)) return true;
     }
     return false;
 }

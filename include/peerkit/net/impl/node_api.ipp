@@ -21,6 +21,7 @@
 #include <peerkit/net/node_json.hpp>
 #include <peerkit/net/node_metrics.hpp>
 #include <peerkit/net/node_page.hpp>
+#include <peerkit/net/system.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/co_spawn.hpp>
@@ -42,13 +43,9 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     static constexpr std::size_t most_samples = 720; ///< an hour
 
     state(http_server server, api_guard guard, std::size_t most_followers, asio::any_io_executor const& executor)
-        : http{std::move(server)}, routes{std::move(guard)}, followers{most_followers, run_number()},
-          sampler{executor} {}
+        : http{std::move(server)}, routes{std::move(guard)},
+          followers{most_followers, static_cast<std::uint64_t>(detail::wall_clock_ms())}, sampler{executor} {}
 
-    [[nodiscard]] static std::uint64_t run_number() {
-        auto const now = std::chrono::system_clock::now().time_since_epoch();
-        return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
-    }
     [[nodiscard]] node_base& node() const noexcept { return **served; }
 
     // ---- Routes ----------------------------------------------------------------------------------------------------
@@ -425,8 +422,7 @@ PEERKIT_DECL void node_api::state::sample() {
     gossip::counters const& counted = node().counters();
     traffic const& sockets = node().sockets();
     json_writer out;
-    auto const now = std::chrono::system_clock::now().time_since_epoch();
-    out.open('{').field("time_ms", std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
+    out.open('{').field("time_ms", detail::wall_clock_ms());
     for (std::size_t i = 0; i < 4; ++i) {
         auto const one = static_cast<membership::member_state>(i);
         out.field(membership::to_string(one), node().count(one));

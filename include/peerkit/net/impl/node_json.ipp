@@ -25,41 +25,41 @@ inline std::int64_t microseconds(duration span) {
 } // namespace detail
 
 PEERKIT_DECL void write_json(json_writer& out, member_info const& m) {
-    out.open('{').key("name").value(m.name).key("id").value(m.id.to_string());
-    out.key("state").value(membership::to_string(m.state)).key("self").value(m.is_self);
-    out.key("in_state_s").value(std::chrono::duration_cast<std::chrono::seconds>(m.in_state).count());
-    out.key("incarnation").value(m.incarnation).key("endpoint").value(m.endpoint.to_string());
-    if (m.incarnation == limits::last_incarnation) out.key("revoked").value(true);
-    if (m.round_trip) out.key("round_trip_us").value(detail::microseconds(*m.round_trip));
-    if (m.heard_since) out.key("heard_since_ms").value(detail::milliseconds(*m.heard_since));
+    out.open('{').field("name", m.name).field("id", m.id.to_string());
+    out.field("state", membership::to_string(m.state)).field("self", m.is_self);
+    out.field("in_state_s", std::chrono::duration_cast<std::chrono::seconds>(m.in_state).count());
+    out.field("incarnation", m.incarnation).field("endpoint", m.endpoint.to_string());
+    if (m.incarnation == limits::last_incarnation) out.field("revoked", true);
+    if (m.round_trip) out.field("round_trip_us", detail::microseconds(*m.round_trip));
+    if (m.heard_since) out.field("heard_since_ms", detail::milliseconds(*m.heard_since));
     out.key("addresses").open('[');
     if (m.endpoint) out.value(m.endpoint.to_string());
     for (typed_address const& a : m.about.addresses) {
         ip_endpoint const announced{a.address, a.port != 0 ? a.port : m.about.gossip_port};
         if (announced != m.endpoint) out.value(announced.to_string());
     }
-    out.close(']').key("api_port").value(m.about.api_port).key("version").value(m.about.version);
+    out.close(']').field("api_port", m.about.api_port).field("version", m.about.version);
     out.key("roles").open('[');
     for (std::string const& role : m.about.roles) out.value(role);
     out.close(']').key("capabilities").open('[');
     for (std::string const& capability : m.about.capabilities) out.value(capability);
     out.close(']').key("labels").open('{');
-    for (label const& l : m.about.labels) out.key(l.key).value(l.value);
+    for (label const& l : m.about.labels) out.field(l.key, l.value);
     out.close('}').key("services").open('[');
     for (service const& s : m.about.services) {
-        out.open('{').key("name").value(s.name).key("port").value(s.port).key("info").value(s.info);
-        out.key("health").value(peerkit::to_string(s.health)).key("version").value(s.version).close('}');
+        out.open('{').field("name", s.name).field("port", s.port).field("info", s.info);
+        out.field("health", peerkit::to_string(s.health)).field("version", s.version).close('}');
     }
     out.close(']').close('}');
 }
 
 PEERKIT_DECL void write_json(json_writer& out, candidate_info const& c) {
-    out.open('{').key("name").value(c.name).key("sources").value(c.sources.to_string());
-    if (c.id) out.key("id").value(c.id.to_string());
+    out.open('{').field("name", c.name).field("sources", c.sources.to_string());
+    if (c.id) out.field("id", c.id.to_string());
     out.key("addresses").open('[');
     for (ip_endpoint const& there : c.addresses) out.value(there.to_string());
-    out.close(']').key("last").value(peerkit::node::to_string(c.last));
-    if (c.why) out.key("why").value(c.why->message());
+    out.close(']').field("last", peerkit::node::to_string(c.last));
+    if (c.why) out.field("why", c.why->message());
     out.close('}');
 }
 
@@ -72,43 +72,32 @@ PEERKIT_DECL std::string to_json(std::span<member_info const> members) {
 
 PEERKIT_DECL std::string to_json(gossip::explanation const& why) {
     json_writer out;
-    out.open('{').key("id").value(why.id.to_string()).key("name").value(why.name);
-    out.key("state")
-        .value(membership::to_string(why.state))
-        .key("in_state_ms")
-        .value(detail::milliseconds(why.in_state));
-    out.key("incarnation").value(why.incarnation).key("accusers").open('[');
+    out.open('{').field("id", why.id.to_string()).field("name", why.name);
+    out.field("state", membership::to_string(why.state)).field("in_state_ms", detail::milliseconds(why.in_state));
+    out.field("incarnation", why.incarnation).key("accusers").open('[');
     for (auto const& accuser : why.accusers)
-        out.open('{').key("id").value(peerkit::to_string(accuser.id)).key("name").value(accuser.name).close('}');
+        out.open('{').field("id", peerkit::to_string(accuser.id)).field("name", accuser.name).close('}');
     out.close(']');
-    if (why.left_to_refute) out.key("left_to_refute_ms").value(detail::milliseconds(*why.left_to_refute));
-    if (why.last_heard) out.key("last_heard_ms").value(detail::milliseconds(*why.last_heard));
-    if (why.round_trip) out.key("round_trip_us").value(detail::microseconds(why.round_trip->smoothed));
+    if (why.left_to_refute) out.field("left_to_refute_ms", detail::milliseconds(*why.left_to_refute));
+    if (why.last_heard) out.field("last_heard_ms", detail::milliseconds(*why.last_heard));
+    if (why.round_trip) out.field("round_trip_us", detail::microseconds(why.round_trip->smoothed));
     out.key("ways").open('[');
     for (auto const& way : why.ways)
-        out.open('{').key("endpoint").value(way.where.to_string()).key("proven").value(way.proven).close('}');
+        out.open('{').field("endpoint", way.where.to_string()).field("proven", way.proven).close('}');
     out.close(']').key("changes").open('[');
     for (auto const& change : why.changes) {
-        out.open('{')
-            .key("ago_ms")
-            .value(detail::milliseconds(change.ago))
-            .key("what")
-            .value(gossip::to_string(change.kind));
-        out.key("why")
-            .value(gossip::to_string(change.why))
-            .key("by")
-            .value(peerkit::to_string(change.by.id))
-            .close('}');
+        out.open('{').field("ago_ms", detail::milliseconds(change.ago)).field("what", gossip::to_string(change.kind));
+        out.field("why", gossip::to_string(change.why)).field("by", peerkit::to_string(change.by.id)).close('}');
     }
-    return std::move(out.close(']').key("text").value(gossip::to_text(why)).close('}')).text();
+    return std::move(out.close(']').field("text", gossip::to_text(why)).close('}')).text();
 }
 
 PEERKIT_DECL std::string to_json(std::span<entry_info const> entries) {
     json_writer out;
     out.open('{').key("entries").open('[');
     for (entry_info const& e : entries) {
-        out.open('{').key("member").value(e.owner.to_string()).key("key").value(e.key).key("value").value(e.text());
-        out.key("version").value(e.version).close('}');
+        out.open('{').field("member", e.owner.to_string()).field("key", e.key).field("value", e.text());
+        out.field("version", e.version).close('}');
     }
     return std::move(out.close(']').close('}')).text();
 }

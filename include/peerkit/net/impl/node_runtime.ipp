@@ -160,15 +160,11 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::join(std::shared_ptr<node_runti
 PEERKIT_DECL void node_runtime::carry_out() {
     if (carrying_out_) return;
     carrying_out_ = true;
-    struct cleaning {
-        node_runtime& of;
-        ~cleaning() {
-            of.out_.clear();
-            of.carrying_out_ = false;
-        }
-    };
     {
-        cleaning const cleans{*this};
+        detail::at_exit const cleans{[this] {
+            out_.clear();
+            carrying_out_ = false;
+        }};
         guarded([this] { carry_out_all(); });
     }
     if (stop_->stopped()) return;
@@ -328,7 +324,7 @@ PEERKIT_DECL void node_runtime::tell_troubles() {
 PEERKIT_DECL void node_runtime::keep_memory() {
     // The keeper forgets all three when the node stops.
     memory_->begin(
-        [this] { return store::write_down(*logic_, memory_->registries(), clock_.now(), wall_clock_ms()); },
+        [this] { return store::write_down(*logic_, memory_->registries(), clock_.now(), detail::wall_clock_ms()); },
         [this](discovery::notice const& told) { tell_notice(told); },
         [this] { ask([](logic_type& logic, time_point now, gossip::outbox& out) { logic.on_kept(now, out); }); });
 }
@@ -430,11 +426,10 @@ PEERKIT_DECL void node_runtime::close_link(gossip::stream_id id) {
     if (found == links_.end()) return;
     link const closing = std::move(found->second);
     links_.erase(found);
-    asio::error_code ignored;
     if (closing.stream)
         closing.stream->finish();
     else
-        closing.dialling->close(ignored);
+        detail::close_quietly(*closing.dialling);
 }
 
 PEERKIT_DECL asio::awaitable<void> node_runtime::dial(std::shared_ptr<node_runtime> self, gossip::stream_id id,
@@ -442,10 +437,8 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::dial(std::shared_ptr<node_runti
     asio::error_code ec;
     bool timed_out = false;
     {
-        watchdog guard{self->executor_, self->stop_, self->tunables_.stream_timeout, [socket] {
-                           asio::error_code ignored;
-                           socket->close(ignored);
-                       }};
+        watchdog guard{self->executor_, self->stop_, self->tunables_.stream_timeout,
+                       [socket] { detail::close_quietly(*socket); }};
         auto const where = to_asio<tcp>(to);
         socket->open(where.protocol(), ec);
         if (!ec) {
@@ -466,11 +459,10 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::dial(std::shared_ptr<node_runti
     if (ec || unasked || !socket->is_open()) {
         self->links_.erase(found);
         ++self->counted_->streams_dial_failed;
-        auto const allowed = std::chrono::duration_cast<std::chrono::milliseconds>(self->tunables_.stream_timeout);
-        error const why = unasked ? error{gossip::contact_error::closed_unasked}
-                          : timed_out
-                              ? error{net_error::dial_timed_out, static_cast<std::uint64_t>(allowed.count()), "dial"}
-                              : error{net_error::dial_failed, system_code(ec), "dial"};
+        error const why = unasked     ? error{gossip::contact_error::closed_unasked}
+                          : timed_out ? error{net_error::dial_timed_out,
+                                              detail::in_milliseconds(self->tunables_.stream_timeout), "dial"}
+                                      : error{net_error::dial_failed, system_code(ec), "dial"};
         self->logic_->on_stream_closed(id, why, self->clock_.now(), self->out_);
         self->carry_out();
         co_return;
@@ -486,11 +478,8 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::dial(std::shared_ptr<node_runti
 
 PEERKIT_DECL asio::awaitable<void> node_runtime::serve(std::shared_ptr<node_runtime> self, gossip::stream_id id,
                                                        std::shared_ptr<framed_stream> stream, ip_endpoint dialled) {
-    struct counting {
-        std::uint64_t& open;
-        explicit counting(std::uint64_t& number) : open{number} { ++open; }
-        ~counting() { --open; }
-    } const counts{self->counted_->streams_open};
+    ++self->counted_->streams_open;
+    detail::at_exit const counts{[&] { --self->counted_->streams_open; }};
     bool answered = !dialled;
     time_point const begun = self->clock_.now();
     auto why = co_await stream->run([&self, id, &answered, &dialled](byte_span frame) {
@@ -578,11 +567,7 @@ PEERKIT_DECL void node_runtime::tell_left_out(std::uint64_t left_out, std::size_
 }
 
 PEERKIT_DECL asio::awaitable<void> node_runtime::say_farewell(std::shared_ptr<node_runtime> self) {
-    auto const said = self->said_farewell_;
-    struct opening {
-        gate& of;
-        ~opening() { of.open(); }
-    } const opens{*said};
+    detail::at_exit const opens{[&] { self->said_farewell_->open(); }};
     co_await self->driver_->say_farewell(
         self->strategy_, [&self](discovery::notice const& told) { self->tell_notice(told); }, farewell_time);
 }

@@ -440,8 +440,7 @@ PEERKIT_DECL void registry_server::shared::tell_left_out() {
 }
 
 PEERKIT_DECL registry::moment registry_server::shared::read_clocks() noexcept {
-    auto const wall = std::chrono::system_clock::now().time_since_epoch();
-    return {detail::boot_clock{}.now(), std::chrono::duration_cast<std::chrono::milliseconds>(wall).count()};
+    return {detail::boot_clock{}.now(), detail::wall_clock_ms()};
 }
 
 PEERKIT_DECL void registry_server::shared::tell(discovery::notice::severity level, error const& what,
