@@ -109,8 +109,6 @@ private:
         };
 
         PEERKIT_DECL lookup(std::shared_ptr<engine> of, std::vector<discovery::dns_asking> ask);
-        lookup(lookup const&) = delete;
-        lookup& operator=(lookup const&) = delete;
         virtual ~lookup() = default;
 
         /// Adds what a reply says to the outcome; see `discovery::read_dns_reply`.

@@ -213,9 +213,6 @@ private:
     };
 
     struct running {
-        running() = default;
-        running(running const&) = delete;
-        running& operator=(running const&) = delete;
         ~running() {
             if (thread.joinable()) {
                 asio::post(loop, [this] {

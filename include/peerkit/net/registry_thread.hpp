@@ -63,9 +63,6 @@ public:
 
 private:
     struct running {
-        running() = default;
-        running(running const&) = delete;
-        running& operator=(running const&) = delete;
         ~running() {
             if (!thread.joinable()) return;
             asio::post(loop, [this] { server->stop(); });

@@ -68,8 +68,6 @@ public:
                                                                                   cares_options const& options,
                                                                                   detail::name_server const& server);
 
-    cares_channel(cares_channel const&) = delete;
-    cares_channel& operator=(cares_channel const&) = delete;
     /// Every query under way is answered with ARES_EDESTRUCTION.
     PEERKIT_DECL ~cares_channel();
 
@@ -87,8 +85,6 @@ private:
     /// A socket of c-ares, which opens and closes it; here it is only waited for.
     struct watched {
         watched(asio::any_io_executor const& executor, ares_socket_t socket) : descriptor{executor}, number{socket} {}
-        watched(watched const&) = delete;
-        watched& operator=(watched const&) = delete;
         ~watched() { give_back(); }
         PEERKIT_DECL void give_back() noexcept;
 

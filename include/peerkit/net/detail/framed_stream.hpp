@@ -72,8 +72,6 @@ public:
         socket_.set_option(asio::ip::tcp::no_delay{true}, ignored); // where it is TCP
     }
 
-    basic_framed_stream(basic_framed_stream const&) = delete;
-    basic_framed_stream& operator=(basic_framed_stream const&) = delete;
     ~basic_framed_stream() { counted_->stream_bytes_waiting -= queue_.size() + sending_.size() - written_; }
 
     /// Queues bytes for writing, frame prefix included. After `finish` or `abort` they are dropped.

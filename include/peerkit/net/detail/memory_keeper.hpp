@@ -117,8 +117,6 @@ public:
                                       std::to_string(earlier.left_out) + " stored peers were left out"});
         }
     }
-    memory_keeper(memory_keeper const&) = delete;
-    memory_keeper& operator=(memory_keeper const&) = delete;
     ~memory_keeper() { box_->leave(); }
 
     /// Call this once, when the node starts. `kept` is called when the first write has succeeded or failed.

@@ -171,8 +171,6 @@ struct http_client::shared {
     class place {
     public:
         PEERKIT_DECL explicit place(shared& of);
-        place(place const&) = delete;
-        place& operator=(place const&) = delete;
         PEERKIT_DECL ~place();
 
         gate turn; ///< open: the request may run
