@@ -22,6 +22,7 @@ ASIO_HAS_STD_COROUTINE for the whole program, as peerkit's CMake targets do"
 #include <asio/wait_traits.hpp>
 
 #include <chrono>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -195,6 +196,18 @@ private:
 using gate = basic_gate<asio::any_io_executor>;
 
 namespace detail {
+
+/// The completion handler of `co_spawn` that lets an exception leave `run()`. Asio compiles much code for each type of
+/// handler, so all coroutines of a node share this one.
+struct rethrow_in_run {
+    std::shared_ptr<stop_state> stop{}; ///< is stopped first; may be null
+
+    void operator()(std::exception_ptr const& thrown) const {
+        if (!thrown) return;
+        if (stop) stop->stop();
+        std::rethrow_exception(thrown);
+    }
+};
 
 /// Waits until a point in time, or until one of two signals is stopped.
 template <typename Executor>

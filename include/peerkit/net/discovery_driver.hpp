@@ -27,6 +27,7 @@
 #include <asio/awaitable.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/error_code.hpp>
+#include <asio/post.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/steady_timer.hpp>
 #include <asio/use_awaitable.hpp>
@@ -135,7 +136,7 @@ private:
     struct running;
 
     using stopping = std::shared_ptr<stop_state>;
-    using eventually = asio::awaitable<discovery::outcome>;
+    using outcome_handler = std::function<void(discovery::outcome&&)>;
 
     [[nodiscard]] asio::awaitable<discovery_end> run_from(discovery::strategy_ref strategy, discovery::step next,
                                                           discovery::notice_handler tell);
@@ -145,26 +146,10 @@ private:
     /// False if the ticket is in use.
     [[nodiscard]] bool begin(std::shared_ptr<running> const& round, discovery::request& wanted);
     /// Calls `done` with what became of the effect, which ends with its own stop or with the node's.
-    void spawn(stopping own, discovery::effect what, std::function<void(discovery::outcome&&)> done);
-    [[nodiscard]] static eventually until_stopped(std::shared_ptr<basic_discovery_driver> self, stopping own,
-                                                  discovery::effect what);
-
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::wait_until wait);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::http_get get);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::run_command command);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::read_file file);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::watch_file file);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::read_environment wanted);
-    template <typename Lookable>
-        requires requires(Lookup& lookup, std::shared_ptr<stop_state> stop, Lookable what) {
-            lookup.resolve(stop, what);
-        }
-    [[nodiscard]] eventually carry_out(stopping stop, Lookable what);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::browse_services wanted);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::http_request what);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::read_announcement what);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::watch_announcement what);
-    [[nodiscard]] eventually carry_out(stopping stop, discovery::use_registry what);
+    void spawn(stopping own, discovery::effect what, outcome_handler done);
+    [[nodiscard]] static asio::awaitable<void> report(std::shared_ptr<basic_discovery_driver> self, stopping own,
+                                                      discovery::effect what, outcome_handler done);
+    [[nodiscard]] asio::awaitable<discovery::outcome> carry_out(stopping stop, discovery::effect what);
 
     asio::any_io_executor executor_;
     std::shared_ptr<stop_state> stop_;
@@ -190,13 +175,11 @@ namespace detail {
     return found;
 }
 [[nodiscard]] inline discovery_end ended(tl::unexpected<error> const& why) { return {why, {}}; }
-[[nodiscard]] inline error no_node() noexcept { return {discovery::discovery_error::unsupported, 0, "announcement"}; }
 
 template <typename T>
-[[nodiscard]] asio::awaitable<discovery::outcome> outcome_of(asio::awaitable<result<T>> doing) {
-    result<T> got = co_await std::move(doing);
-    if (!got) co_return got.error();
-    co_return std::move(*got);
+[[nodiscard]] discovery::outcome outcome_of(result<T>&& got) {
+    if (!got) return got.error();
+    return std::move(*got);
 }
 
 } // namespace detail
@@ -204,26 +187,39 @@ template <typename T>
 /// What one run has under way, and which outcomes wait for the strategy.
 template <Resolver Lookup>
 struct basic_discovery_driver<Lookup>::running {
+    /// An effect that the strategy has asked for.
+    struct task {
+        discovery::ticket id;
+        stopping stop;            ///< while it is under way
+        discovery::outcome got{}; ///< when it is done
+    };
+
     /// Nothing is under way yet.
     explicit running(asio::any_io_executor const& executor)
         : wake{executor, std::chrono::steady_clock::time_point::max()} {}
 
+    /// Returns the effect with this ticket that is under way, or the end of the list.
+    [[nodiscard]] auto find(discovery::ticket id) {
+        auto at = under_way.begin();
+        while (at != under_way.end() && at->id != id) ++at;
+        return at;
+    }
     /// Ends an effect. Its outcome does not count any more.
     void cancel(discovery::ticket id) {
-        if (auto const found = under_way.find(id); found != under_way.end()) {
-            auto const ending = found->second;
+        if (auto const found = find(id); found != under_way.end()) {
+            auto const ending = found->stop;
             under_way.erase(found);
             ending->stop();
         }
-        done.remove_if([id](auto const& d) { return d.first == id; });
+        done.remove_if([id](task const& one) { return one.id == id; });
     }
     /// Ends all effects.
     void cancel_all() {
-        for (auto const& [id, ending] : std::exchange(under_way, {})) ending->stop();
+        while (!under_way.empty()) cancel(under_way.front().id);
     }
 
-    std::unordered_map<discovery::ticket, std::shared_ptr<stop_state>> under_way;
-    std::list<std::pair<discovery::ticket, discovery::outcome>> done;
+    std::list<task> under_way;
+    std::list<task> done;
     asio::steady_timer wake;
     bool abandoned = false;
 };
@@ -272,9 +268,9 @@ asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discover
         }
         if (round->abandoned || stop_->stopped())
             co_return detail::ended(fail(discovery_error::unavailable, ECANCELED, "discovery"));
-        auto [which, what] = std::move(round->done.front());
+        auto first = std::move(round->done.front());
         round->done.pop_front();
-        next = strategy.resume(which, std::move(what), clock_.now());
+        next = strategy.resume(first.id, std::move(first.got), clock_.now());
     }
     if (next.answer()) {
         for (discovery::candidate& c : *next.answer()) {
@@ -326,13 +322,14 @@ void basic_discovery_driver<Lookup>::unwatch() {
 
 template <Resolver Lookup>
 bool basic_discovery_driver<Lookup>::begin(std::shared_ptr<running> const& round, discovery::request& wanted) {
+    if (round->find(wanted.id) != round->under_way.end()) return false;
     auto const own = std::make_shared<stop_state>();
-    if (!round->under_way.try_emplace(wanted.id, own).second) return false;
+    round->under_way.push_back({wanted.id, own});
     spawn(own, std::move(wanted.what), [round, own, id = wanted.id](discovery::outcome&& what) {
-        auto const found = round->under_way.find(id);
-        if (found == round->under_way.end() || found->second != own) return; // cancelled meanwhile
+        auto const found = round->find(id);
+        if (found == round->under_way.end() || found->stop != own) return; // cancelled meanwhile
         round->under_way.erase(found);
-        round->done.emplace_back(id, std::move(what));
+        round->done.push_back({id, nullptr, std::move(what)});
         round->wake.cancel();
     });
     return true;
@@ -341,97 +338,72 @@ bool basic_discovery_driver<Lookup>::begin(std::shared_ptr<running> const& round
 // ---- Effects -------------------------------------------------------------------------------------------------------
 
 template <Resolver Lookup>
-void basic_discovery_driver<Lookup>::spawn(stopping own, discovery::effect what,
-                                           std::function<void(discovery::outcome&&)> done) {
-    asio::co_spawn(executor_, until_stopped(this->shared_from_this(), std::move(own), std::move(what)),
-                   [done = std::move(done), stop = stop_](std::exception_ptr e, discovery::outcome got) mutable {
-                       stop_on_exception(stop, [&] {
-                           // From lack of memory, or from a handler that was told of a changed announcement.
-                           if (e) std::rethrow_exception(e);
-                           done(std::move(got));
-                       });
-                   });
+void basic_discovery_driver<Lookup>::spawn(stopping own, discovery::effect what, outcome_handler done) {
+    // An exception comes from lack of memory, or from a handler that was told of a changed announcement.
+    asio::co_spawn(executor_, report(this->shared_from_this(), std::move(own), std::move(what), std::move(done)),
+                   detail::rethrow_in_run{stop_});
 }
 
 template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::until_stopped(std::shared_ptr<basic_discovery_driver> self, stopping own,
-                                                   discovery::effect what) -> eventually {
-    if (self->stop_->stopped() || own->stopped()) {
-        co_return error{discovery::discovery_error::unavailable, ECANCELED, "discovery"};
+asio::awaitable<void> basic_discovery_driver<Lookup>::report(std::shared_ptr<basic_discovery_driver> self, stopping own,
+                                                             discovery::effect what, outcome_handler done) {
+    discovery::outcome got = co_await self->carry_out(std::move(own), std::move(what));
+    co_await asio::post(self->executor_, asio::use_awaitable); // `done` is never called within `spawn`
+    done(std::move(got));
+}
+
+template <Resolver Lookup>
+asio::awaitable<discovery::outcome> basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::effect what) {
+    static_assert(std::variant_size_v<discovery::effect> == 15, "each effect needs a case here");
+    using detail::outcome_of, discovery::discovery_error;
+    if (stop_->stopped() || stop->stopped()) co_return error{discovery_error::unavailable, ECANCELED, "discovery"};
+    stop_state::hook const both{stop_, [stop] { stop->stop(); }};
+
+    if (auto const* const wait = std::get_if<discovery::wait_until>(&what)) {
+        if (wait->task)
+            co_await wait->task->run(stop, wait->at);
+        else
+            co_await pause_until(executor_, stop, to_steady(wait->at));
+        co_return discovery::elapsed{};
     }
-    stop_state::hook const both{self->stop_, [own] { own->stop(); }};
-    co_return co_await std::visit([&](auto& wanted) { return self->carry_out(own, std::move(wanted)); }, what);
-}
+    if (auto* const get = std::get_if<discovery::http_get>(&what))
+        co_return outcome_of(co_await http_get(executor_, stop, std::move(*get)));
+    if (auto* const request = std::get_if<discovery::http_request>(&what))
+        co_return outcome_of(co_await http_.request(stop, std::move(*request)));
+    if (auto* const command = std::get_if<discovery::run_command>(&what))
+        co_return outcome_of(co_await run_command(executor_, stop, std::move(*command)));
+    if (auto* const file = std::get_if<discovery::read_file>(&what))
+        co_return outcome_of(co_await read_file(executor_, stop, std::move(*file)));
+    if (auto* const file = std::get_if<discovery::watch_file>(&what))
+        co_return outcome_of(co_await watch_file(executor_, stop, std::move(*file)));
+    if (auto* const name = std::get_if<discovery::resolve_name>(&what))
+        co_return outcome_of(co_await lookup_.resolve(stop, std::move(*name)));
+    if (auto* const name = std::get_if<discovery::resolve_service>(&what))
+        co_return outcome_of(co_await lookup_.resolve(stop, std::move(*name)));
+    if (auto* const name = std::get_if<discovery::resolve_text>(&what))
+        co_return outcome_of(co_await lookup_.resolve(stop, std::move(*name)));
+    if (auto* const address = std::get_if<discovery::resolve_address>(&what))
+        co_return outcome_of(co_await lookup_.resolve(stop, std::move(*address)));
+    if (auto const* const variable = std::get_if<discovery::read_environment>(&what))
+        co_return detail::read_environment(*variable);
+    if (auto* const wanted = std::get_if<discovery::browse_services>(&what)) {
+        if (!browse_) co_return error{discovery_error::unsupported, 0, "multicast DNS"};
+        co_return outcome_of(co_await browse_(stop, std::move(*wanted)));
+    }
 
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::wait_until wait) -> eventually {
-    if (wait.task)
-        co_await wait.task->run(std::move(stop), wait.at);
-    else
-        co_await pause_until(executor_, std::move(stop), to_steady(wait.at));
-    co_return discovery::elapsed{};
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::http_get get) -> eventually {
-    return detail::outcome_of(http_get(executor_, std::move(stop), std::move(get)));
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::run_command command) -> eventually {
-    return detail::outcome_of(run_command(executor_, std::move(stop), std::move(command)));
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::read_file file) -> eventually {
-    return detail::outcome_of(read_file(executor_, std::move(stop), std::move(file)));
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::watch_file file) -> eventually {
-    return detail::outcome_of(watch_file(executor_, std::move(stop), std::move(file)));
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping, discovery::read_environment wanted) -> eventually {
-    co_return detail::read_environment(wanted);
-}
-/// Looks up what the resolver understands.
-template <Resolver Lookup>
-template <typename Lookable>
-    requires requires(Lookup& lookup, std::shared_ptr<stop_state> stop, Lookable what) { lookup.resolve(stop, what); }
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, Lookable what) -> eventually {
-    return detail::outcome_of(lookup_.resolve(std::move(stop), std::move(what)));
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::browse_services wanted) -> eventually {
-    if (!browse_) co_return error{discovery::discovery_error::unsupported, 0, "multicast DNS"};
-    co_return co_await detail::outcome_of(browse_(std::move(stop), std::move(wanted)));
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::http_request what) -> eventually {
-    return detail::outcome_of(http_.request(std::move(stop), std::move(what)));
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping, discovery::read_announcement what) -> eventually {
-    if (!node_) co_return detail::no_node();
-    auto got = node_.read(what);
-    if (!got) co_return got.error();
-    co_return std::move(*got);
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping stop, discovery::watch_announcement what) -> eventually {
-    if (!node_) co_return detail::no_node();
-    while (node_.incarnation() == what.incarnation) {
-        asio::steady_timer changed{executor_, std::chrono::steady_clock::time_point::max()};
-        stop_state::hook const woken{announced_, [&changed] { changed.cancel(); }};
-        stop_state::hook const ended{stop, [&changed] { changed.cancel(); }};
-        asio::error_code ignored;
-        co_await changed.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
-        if (stop->stopped()) co_return error{discovery::discovery_error::unavailable, ECANCELED, "announcement"};
+    // The remaining effects concern the node's announcement.
+    if (!node_) co_return error{discovery_error::unsupported, 0, "announcement"};
+    if (auto const* const read = std::get_if<discovery::read_announcement>(&what))
+        co_return outcome_of(node_.read(*read));
+    if (auto const* const registry = std::get_if<discovery::use_registry>(&what)) {
+        if (auto const used = node_.use_registry(registry->text); !used) co_return used.error();
+        co_return discovery::elapsed{};
+    }
+    while (node_.incarnation() == std::get<discovery::watch_announcement>(what).incarnation) {
+        co_await detail::pause_until_either(executor_, stop, announced_, to_steady(never));
+        if (stop->stopped()) co_return error{discovery_error::unavailable, ECANCELED, "announcement"};
     }
     co_return discovery::announcement_changed{};
-}
-template <Resolver Lookup>
-auto basic_discovery_driver<Lookup>::carry_out(stopping, discovery::use_registry what) -> eventually {
-    if (!node_) co_return detail::no_node();
-    if (auto const done = node_.use_registry(what.text); !done) co_return done.error();
-    co_return discovery::elapsed{};
 }
 
 } // namespace net

@@ -338,9 +338,7 @@ public:
     }
     /// Begins to receive, and calls `take` with the datagrams.
     void start(datagram_taker take) {
-        asio::co_spawn(state_->socket.get_executor(), receive_loop(state_, std::move(take)), [](std::exception_ptr e) {
-            if (e) std::rethrow_exception(e);
-        });
+        asio::co_spawn(state_->socket.get_executor(), receive_loop(state_, std::move(take)), detail::rethrow_in_run{});
     }
     /// Sends a datagram, at the latest with the next `flush`.
     void send(ip_endpoint const& to, byte_view bytes) {

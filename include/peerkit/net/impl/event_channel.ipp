@@ -14,7 +14,11 @@ PEERKIT_DECL event_subscription::event_subscription(std::shared_ptr<event_channe
 
 PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> event_subscription::next() {
     auto const channel = channel_;
-    co_return co_await asio::co_spawn(channel->executor(), event_channel::next(channel), asio::use_awaitable);
+    // Asio compiles much less code for a coroutine that returns nothing.
+    std::optional<gossip::event> taken;
+    auto const take = [&]() -> asio::awaitable<void> { taken = co_await event_channel::next(channel); };
+    co_await asio::co_spawn(channel->executor(), take(), asio::use_awaitable);
+    co_return taken;
 }
 
 } // namespace net
