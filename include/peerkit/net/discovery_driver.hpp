@@ -142,7 +142,7 @@ private:
                                                           discovery::notice_handler tell);
     [[nodiscard]] asio::awaitable<void> end_with(discovery::strategy_ref strategy, discovery::notice_handler tell,
                                                  duration limit);
-    void abandon_all();
+    void abandon_all() { std::exchange(abandoned_, std::make_shared<stop_state>())->stop(); }
     /// False if the ticket is in use.
     [[nodiscard]] bool begin(std::shared_ptr<running> const& round, discovery::request& wanted);
     /// Calls `done` with what became of the effect, which ends with its own stop or with the node's.
@@ -158,7 +158,7 @@ private:
     any_http_client http_;
     peerkit::node::announcing_node node_;
     std::shared_ptr<stop_state> announced_ = std::make_shared<stop_state>(); ///< comes with another announcement
-    std::vector<std::weak_ptr<running>> rounds_;
+    std::shared_ptr<stop_state> abandoned_ = std::make_shared<stop_state>(); ///< ends the runs that have begun
     std::shared_ptr<stop_state> watching_;
     system_steady_clock clock_;
 };
@@ -221,7 +221,6 @@ struct basic_discovery_driver<Lookup>::running {
     std::list<task> under_way;
     std::list<task> done;
     asio::steady_timer wake;
-    bool abandoned = false;
 };
 
 template <Resolver Lookup>
@@ -247,11 +246,12 @@ asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discover
     using discovery::discovery_error;
     auto const alive = this->shared_from_this();
     auto const round = std::make_shared<running>(executor_);
-    std::erase_if(rounds_, [](auto const& one) { return one.expired(); });
-    rounds_.push_back(round);
+    auto const abandoned = abandoned_;
     detail::at_exit const ends{[&] { round->cancel_all(); }};
+    auto const wake = [round] { round->wake.cancel(); };
+    stop_state::hook const at_abandoning{abandoned, wake};
     // What is under way ends by itself at the stop; this is for the case that nothing is.
-    stop_state::hook const woken{stop_, [round] { round->wake.cancel(); }};
+    stop_state::hook const at_stop{stop_, wake};
 
     for (;;) {
         for (discovery::notice const& told : next.notices()) tell(told);
@@ -262,11 +262,11 @@ asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discover
                 co_return detail::ended(fail(discovery_error::unexpected_answer, wanted.id, "ticket"));
         }
         if (round->under_way.empty() && round->done.empty()) co_return detail::ended(fail(discovery_error::stalled));
-        while (round->done.empty() && !round->abandoned && !stop_->stopped()) {
+        while (round->done.empty() && !abandoned->stopped() && !stop_->stopped()) {
             asio::error_code ignored;
             co_await round->wake.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
         }
-        if (round->abandoned || stop_->stopped())
+        if (abandoned->stopped() || stop_->stopped())
             co_return detail::ended(fail(discovery_error::unavailable, ECANCELED, "discovery"));
         auto first = std::move(round->done.front());
         round->done.pop_front();
@@ -288,16 +288,6 @@ asio::awaitable<void> basic_discovery_driver<Lookup>::end_with(discovery::strate
     auto const alive = this->shared_from_this();
     watchdog const guard{executor_, stop_, limit, [alive] { alive->abandon_all(); }};
     co_await run_from(strategy, strategy.farewell(clock_.now()), std::move(tell));
-}
-
-template <Resolver Lookup>
-void basic_discovery_driver<Lookup>::abandon_all() {
-    for (auto const& one : std::exchange(rounds_, {})) {
-        auto const round = one.lock();
-        if (!round) continue;
-        round->abandoned = true;
-        round->wake.cancel();
-    }
 }
 
 template <Resolver Lookup>

@@ -24,13 +24,14 @@
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <array>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <filesystem>
 #include <iterator>
 #include <memory>
 #include <optional>
@@ -48,16 +49,15 @@ namespace net {
 class access_files {
 public:
     /// @param allowed, banned paths of the files; empty: none
-    access_files(std::string const& allowed, std::string const& banned) {
-        if (!allowed.empty()) files_.push_back({node_id_file{allowed, node_id_file::use::allowed}});
-        if (!banned.empty()) files_.push_back({node_id_file{banned, node_id_file::use::banned}});
-    }
+    access_files(std::string const& allowed, std::string const& banned)
+        : allowed_{allowed, node_id_file::use::allowed}, banned_{banned, node_id_file::use::banned} {}
 
-    [[nodiscard]] bool empty() const noexcept { return files_.empty(); }
+    [[nodiscard]] bool empty() const noexcept { return allowed_.path().empty() && banned_.path().empty(); }
     /// Reads all files and puts their ids into `lists`. @par Errors those of `node_id_file::read`
     [[nodiscard]] result<void> read(gossip::access_lists& lists) {
-        for (source& one : files_) {
-            if (auto const done = one.file.read(); !done) return done;
+        for (node_id_file* const file : {&allowed_, &banned_}) {
+            if (file->path().empty()) continue;
+            if (auto const done = file->read(); !done) return done;
         }
         update(lists);
         return {};
@@ -66,11 +66,11 @@ public:
     /// with a warning for each changed file that is not valid.
     [[nodiscard]] bool follow(discovery::notice_handler const& tell) {
         bool changed = false;
-        for (source& one : files_) {
-            if (!one.file.follow()) continue;
-            if (auto const& why = one.file.trouble())
-                tell({discovery::notice::severity::warning, *why,
-                      one.file.fault() + "; the list of before stays in use", true});
+        for (node_id_file* const file : {&allowed_, &banned_}) {
+            if (file->path().empty() || !file->follow()) continue;
+            if (auto const& why = file->trouble())
+                tell({discovery::notice::severity::warning, *why, file->fault() + "; the list of before stays in use",
+                      true});
             else
                 changed = true;
         }
@@ -78,29 +78,20 @@ public:
     }
     /// Replaces the ids that the files had before by those that they have now.
     void update(gossip::access_lists& lists) {
-        for (source& one : files_) {
-            std::vector<node_id> ids = one.file.ids();
-            std::sort(ids.begin(), ids.end());
-            if (one.file.used_for() == node_id_file::use::allowed) {
-                lists.allow_only(std::move(ids));
-                continue;
-            }
-            std::vector<node_id> banned = ids;
-            std::span<node_id const> const before = lists.banned();
-            std::set_difference(before.begin(), before.end(), one.applied.begin(), one.applied.end(),
-                                std::back_inserter(banned));
-            lists.set_banned(std::move(banned));
-            one.applied = std::move(ids);
+        if (!allowed_.path().empty()) lists.allow_only(allowed_.ids());
+        if (banned_.path().empty()) return;
+        std::vector<node_id> ids = banned_.ids();
+        for (node_id const& id : lists.banned()) {
+            if (applied_.admits(id)) ids.push_back(id); // the application has banned it
         }
+        lists.set_banned(std::move(ids));
+        applied_.set_banned(banned_.ids());
     }
 
 private:
-    struct source {
-        node_id_file file;
-        std::vector<node_id> applied{}; ///< the ids that `update` used last, in ascending order
-    };
-
-    std::vector<source> files_;
+    node_id_file allowed_;
+    node_id_file banned_;
+    gossip::access_lists applied_; ///< bans the ids that `update` used last
 };
 
 /// Returns the warning for a node that its own lists do not admit.
@@ -153,9 +144,9 @@ public:
     /// @param operators the members that may change the keys
     key_keeper(crypto::xchacha_sealing* ring, std::string file, std::vector<node_id> operators)
         : ring_{ring}, file_{std::move(file)}, operators_{std::move(operators)} {
-        std::error_code ignored;
+        struct ::stat about{};
         // The node has read the file before, and a pipe can be read only once.
-        if (std::filesystem::is_fifo(file_, ignored)) file_.clear();
+        if (::stat(file_.c_str(), &about) == 0 && S_ISFIFO(about.st_mode)) file_.clear();
         if (has_file()) (void)read({});
     }
 

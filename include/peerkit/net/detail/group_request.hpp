@@ -21,6 +21,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <system_error>
@@ -30,24 +31,34 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
+/// A request whose outcome goes to a function. The node calls it directly, on its executor.
+class member_request final : public pending_operation {
+public:
+    using handler = std::function<void(member_answer)>;
+
+    member_request(node_id const& to, handler take) : to_{to}, take_{std::move(take)} {}
+
+private:
+    void complete(completion how) override { take_({to_, std::move(how.answer)}); }
+
+    node_id to_;
+    handler take_;
+};
+
 /// Sends one request to each member of a group, some at a time, and collects what comes back. Lives on the node's
 /// executor.
-class group_request : public std::enable_shared_from_this<group_request> {
+class group_request {
 public:
     /// Returns when all have answered or the timeout is over, or `take` has returned false.
     /// @param what `to` does not matter, and `timeout` counts for all together
     [[nodiscard]] static asio::awaitable<result<void>> run(std::shared_ptr<node_runtime> on, gossip::member_query which,
                                                            outgoing_request what, answer_handler take) {
         if (auto const ready = on->check_running(); !ready) co_return ready;
-        auto const self = std::make_shared<group_request>(on, std::move(what), std::move(take));
-        on->logic().for_each_member(which, [&](gossip::member_view const& m) { self->to_.push_back(m.id()); });
-        struct ending {
-            group_request& of;
-            ~ending() { of.end(); }
-        } const ends{*self};
-        self->go_on();
+        group_request group{on, std::move(what), std::move(take)};
+        on->logic().for_each_member(which, [&](gossip::member_view const& m) { group.to_.push_back(m.id()); });
+        group.go_on();
         try {
-            co_await self->over_.wait();
+            co_await group.over_.wait();
         } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
             co_return fail(net_error::cancelled);
         }
@@ -72,38 +83,31 @@ public:
         : on_{std::move(on)}, what_{std::move(what)}, take_{std::move(take)},
           deadline_{saturating_add(on_->now(), what_.timeout)}, over_{on_->executor()} {}
 
-private:
-    /// A request to one member.
-    struct one final : pending_operation {
-        one(std::shared_ptr<group_request> group, node_id const& to) : of{std::move(group)}, member{to} {}
-        void complete(completion how) override {
-            if (auto const group = std::exchange(of, nullptr)) group->on_answer(*this, std::move(how.answer));
-        }
-        std::shared_ptr<group_request> of;
-        node_id member;
-    };
+    /// Cancels the requests that are under way, so none of them calls this object later.
+    ~group_request() {
+        over_.open();
+        for (auto const& one : under_way_) one->cancel();
+    }
 
+private:
     void go_on() {
         std::size_t const most = std::max<std::size_t>(on_->logic().engine().numbers().max_requests / 2, 1);
         while (under_way_.size() < most && next_ < to_.size()) {
             what_.to = to_[next_++];
             what_.timeout = std::max<duration>(deadline_ - on_->now(), std::chrono::milliseconds{1});
-            under_way_.push_back(std::make_shared<one>(shared_from_this(), what_.to));
+            auto const take = [this](member_answer got) { on_answer(std::move(got)); };
+            under_way_.push_back(std::make_shared<member_request>(what_.to, take));
             on_->begin_request(what_, under_way_.back());
         }
         if (under_way_.empty()) over_.open();
     }
-    void on_answer(one const& which, result<std::vector<std::byte>> answer) {
-        std::erase_if(under_way_, [&](auto const& other) { return other.get() == &which; });
+    void on_answer(member_answer got) {
         if (over_.is_open()) return;
-        if (take_({which.member, std::move(answer)}))
+        std::erase_if(under_way_, [](auto const& one) { return one->finished(); });
+        if (take_(std::move(got)))
             go_on();
         else
             over_.open();
-    }
-    void end() {
-        over_.open();
-        for (auto const& other : std::exchange(under_way_, {})) other->cancel();
     }
 
     std::shared_ptr<node_runtime> on_;
@@ -113,7 +117,7 @@ private:
     gate over_;
     std::vector<node_id> to_;
     std::size_t next_ = 0;
-    std::vector<std::shared_ptr<one>> under_way_;
+    std::vector<std::shared_ptr<pending_operation>> under_way_;
 };
 
 /// Pings the members that match until each has a round trip time. Returns how many have none when the time is over.

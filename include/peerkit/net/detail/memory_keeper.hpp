@@ -96,26 +96,14 @@ public:
 
     memory_keeper(asio::any_io_executor executor, std::shared_ptr<stop_state> stop, opened_memory from)
         : executor_{std::move(executor)}, stop_{std::move(stop)},
-          store_{std::make_shared<store::any_store>(std::move(from.where))}, box_{std::make_shared<mailbox>(executor_)},
-          registries_{std::move(from.earlier.registries)}, timer_{executor_}, hook_{stop_, [this] { end(); }} {
-        store::node_memory const& earlier = from.earlier;
-        std::optional<error> const& trouble = from.trouble;
-        status_.store = std::string{store_->name()};
-        status_.recalled = earlier.peers.size();
-        status_.left_out = earlier.left_out;
-        status_.trouble = trouble;
-        using severity = discovery::notice::severity;
-        if (trouble) unread_ = std::make_shared<late_memory>(late_memory{from.verify, std::nullopt});
-        if (trouble)
-            told_at_start_.push_back({severity::warning, *trouble, "the store; this node runs without memory"});
-        if (earlier.damage)
-            told_at_start_.push_back(
-                {severity::warning, *earlier.damage, "a stored state; what is damaged is not used"});
-        if (earlier.left_out != 0) {
-            told_at_start_.push_back({severity::warning,
-                                      error{store::store_error::bad_field, earlier.left_out, "peers"},
-                                      std::to_string(earlier.left_out) + " stored peers were left out"});
-        }
+          store_{std::make_shared<writer>(std::move(from.where), from.verify, from.trouble.has_value())},
+          box_{std::make_shared<mailbox>(executor_)}, registries_{std::move(from.earlier.registries)},
+          timer_{executor_}, hook_{stop_, [this] { end(); }} {
+        status_.store = std::string{store_->where.name()};
+        status_.recalled = from.earlier.peers.size();
+        status_.left_out = from.earlier.left_out;
+        status_.trouble = from.trouble;
+        damage_ = from.earlier.damage;
     }
     ~memory_keeper() { box_->leave(); }
 
@@ -124,7 +112,11 @@ public:
         make_ = std::move(make);
         tell_ = std::move(tell);
         kept_ = std::move(kept);
-        for (discovery::notice const& one : std::exchange(told_at_start_, {})) notify(one);
+        if (status_.trouble) warn(*status_.trouble, "the store; this node runs without memory");
+        if (damage_) warn(*damage_, "a stored state; what is damaged is not used");
+        if (std::size_t const count = status_.left_out; count != 0)
+            warn({store::store_error::bad_field, count, "peers"},
+                 std::to_string(count) + " stored peers were left out");
     }
     /// The node announces itself with this incarnation now. Written at once if the store does not cover it.
     void announced(std::uint64_t incarnation) {
@@ -135,12 +127,7 @@ public:
     }
     /// Something worth remembering has changed.
     void touch() {
-        if (!make_ || dirty_ || writing_) {
-            dirty_ = true;
-            return;
-        }
-        dirty_ = true;
-        arm(wait_);
+        if (!std::exchange(dirty_, true) && make_ && !writing_) arm(wait_);
     }
     /// Writes as soon as the write under way, if there is one, has ended.
     void save_now() {
@@ -191,26 +178,31 @@ private:
         asio::any_io_executor reply_to;
     };
 
-    /// The content of a store that could not be read at the start. One write at a time uses it.
-    struct late_memory {
-        [[nodiscard]] result<void> add(store::any_store& from, store::stored_state& to) {
-            if (!earlier) {
-                auto found = from.load();
+    /// The store, which one write at a time uses.
+    struct writer {
+        writer(store::any_store to, store::record_check check, bool failed)
+            : where{std::move(to)}, verify{check}, unread{failed} {}
+        [[nodiscard]] result<void> save(store::stored_state& state) {
+            if (unread) {
+                auto found = where.load();
                 if (!found) return fail(found.error());
-                auto memory = store::recall(std::move(*found), to.owner, to.network, verify);
+                auto memory = store::recall(std::move(*found), state.owner, state.network, verify);
                 if (!memory) return fail(memory.error());
-                earlier = std::move(*memory);
+                late = std::move(*memory);
+                unread = false;
             }
-            store::add_earlier(to, *earlier);
-            return {};
+            if (late) store::add_earlier(state, *late);
+            return where.save(state);
         }
+        store::any_store where;
         store::record_check verify;
-        std::optional<store::node_memory> earlier; ///< none until it could be read
+        bool unread;                            ///< it could not be read so far
+        std::optional<store::node_memory> late; ///< its content, if that was read after the start
     };
 
     /// The handler may stop the node, which removes `tell_`.
-    void notify(discovery::notice const& what) const {
-        if (auto const call = tell_) call(what);
+    void warn(error const& why, std::string text) const {
+        if (auto const call = tell_) call({discovery::notice::severity::warning, why, std::move(text)});
     }
     void end() {
         box_->leave();
@@ -232,28 +224,22 @@ private:
     void write() {
         writing_ = true;
         dirty_ = hurried_ = false;
-        auto state = std::make_shared<store::stored_state>(make_());
+        store::stored_state state = make_();
         // An incarnation that begins during this write may need another one.
-        std::uint64_t const covers = state->incarnation;
-        auto const begun = std::chrono::steady_clock::now();
-        auto const weak = weak_from_this();
-        int const failed = run_detached(
-            [where = store_, late = unread_, box = box_, state = std::move(state), weak, covers, begun]() mutable {
-                auto kept = late ? late->add(*where, *state) : result<void>{};
-                if (kept) kept = where->save(*state);
-                where.reset(); // first: a program that stops the node when it gets the result may open the store again
-                auto const took = std::chrono::steady_clock::now() - begun;
-                box->answer([weak, kept, covers, took] {
-                    if (auto const self = weak.lock())
-                        stop_on_exception(self->stop_, [&] { self->written(kept, covers, took); });
-                });
+        auto const report = [box = box_, weak = weak_from_this(), covers = state.incarnation](result<void> kept,
+                                                                                              duration took) {
+            box->answer([weak, kept, covers, took] {
+                if (auto const self = weak.lock())
+                    stop_on_exception(self->stop_, [&] { self->written(kept, covers, took); });
             });
-        if (failed == 0) return;
-        error const why{store::store_error::unusable, static_cast<std::uint64_t>(failed), "thread"};
-        asio::post(executor_, [weak, why, covers] {
-            if (auto const self = weak.lock())
-                stop_on_exception(self->stop_, [&] { self->written(fail(why), covers, {}); });
+        };
+        auto const begun = std::chrono::steady_clock::now();
+        int const failed = run_detached([to = store_, state = std::move(state), report, begun]() mutable {
+            auto const kept = to->save(state);
+            to.reset(); // first: a program that stops the node when it gets the result may open the store again
+            report(kept, std::chrono::steady_clock::now() - begun);
         });
+        if (failed != 0) report(fail(store::store_error::unusable, static_cast<std::uint64_t>(failed), "thread"), {});
     }
     void written(result<void> kept, std::uint64_t covers, duration took) {
         if (stop_->stopped()) return;
@@ -268,7 +254,7 @@ private:
             status_.trouble = kept.error();
             dirty_ = true;
             wait_ = std::min(std::max(wait_, gap) * 2, most_gap);
-            if (news) notify({discovery::notice::severity::warning, kept.error(), "the store; nothing new is kept"});
+            if (news) warn(kept.error(), "the store; nothing new is kept");
         }
         if (auto const first = std::exchange(kept_, nullptr)) first();
         if (stop_->stopped()) return; // by a handler
@@ -280,15 +266,14 @@ private:
 
     asio::any_io_executor executor_;
     std::shared_ptr<stop_state> stop_;
-    std::shared_ptr<store::any_store> store_; ///< called by one write at a time; null after the stop
+    std::shared_ptr<writer> store_; ///< null after the stop
     std::shared_ptr<mailbox> box_;
-    std::shared_ptr<late_memory> unread_; ///< null if the store could be read at the start
     std::vector<std::string> registries_;
     timer_of<asio::any_io_executor> timer_;
     stop_state::hook hook_;
     memory_status status_;
-    std::vector<discovery::notice> told_at_start_;
-    state_maker make_; ///< empty before `begin` and after the stop
+    std::optional<error> damage_; ///< of the state that was read at the start
+    state_maker make_;            ///< empty before `begin` and after the stop
     notice_teller tell_;
     std::function<void()> kept_; ///< until called
     std::shared_ptr<gate> flushed_;

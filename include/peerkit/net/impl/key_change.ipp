@@ -5,6 +5,7 @@
 
 #include <peerkit/crypto/sealed_keys.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/group_request.hpp>
 #include <peerkit/net/detail/node_runtime.hpp>
 #include <peerkit/net/key_change.hpp>
 #include <peerkit/wire/key_message.hpp>
@@ -87,10 +88,8 @@ private:
         if (one.to == on_->logic().id()) return on_->spawn(ask_itself(shared_from_this(), std::move(*payload)));
         outgoing_request what{one.to, std::string{wire::keys_topic}, std::move(*payload), std::chrono::seconds{5},
                               false};
-        start_operation<answer>(
-            on_->executor(),
-            [on = on_, what = std::move(what)](auto caller) mutable { on->begin_request(std::move(what), caller); },
-            [self = shared_from_this(), to = one.to](answer const& got) { self->hear(to, got); });
+        auto const take = [self = shared_from_this()](member_answer const& got) { self->hear(got.from, got.answer); };
+        on_->begin_request(std::move(what), std::make_shared<member_request>(one.to, take));
     }
     static asio::awaitable<void> ask_itself(std::shared_ptr<key_changer> self, std::vector<std::byte> payload) {
         node_id const id = self->on_->logic().id();

@@ -325,12 +325,12 @@ PEERKIT_DECL void node_runtime::keep_memory() {
     // The keeper forgets all three when the node stops.
     memory_->begin(
         [this] { return store::write_down(*logic_, memory_->registries(), clock_.now(), detail::wall_clock_ms()); },
-        [this](discovery::notice const& told) { tell_notice(told); },
+        teller(),
         [this] { ask([](logic_type& logic, time_point now, gossip::outbox& out) { logic.on_kept(now, out); }); });
 }
 
 PEERKIT_DECL asio::awaitable<void> node_runtime::follow_files(std::shared_ptr<node_runtime> self) {
-    auto const tell = [&self](discovery::notice const& told) { self->tell_notice(told); };
+    auto const tell = self->teller();
     for (;;) {
         co_await pause_for(self->executor_, self->stop_, std::chrono::seconds{1});
         if (self->stop_->stopped()) co_return;
@@ -537,8 +537,7 @@ PEERKIT_DECL void node_runtime::accept(tcp::socket socket) {
 PEERKIT_DECL asio::awaitable<void> node_runtime::discover(std::shared_ptr<node_runtime> self) {
     ++self->counted_->discovery_runs;
     self->driver_->unwatch();
-    discovery_end end = co_await self->driver_->run(
-        self->strategy_, [&self](discovery::notice const& told) { self->tell_notice(told); });
+    discovery_end end = co_await self->driver_->run(self->strategy_, self->teller());
     self->discovering_ = false;
     if (self->stop_->stopped() || self->left_) co_return;
     self->driver_->watch(std::move(end.watches), [self] {
@@ -568,8 +567,7 @@ PEERKIT_DECL void node_runtime::tell_left_out(std::uint64_t left_out, std::size_
 
 PEERKIT_DECL asio::awaitable<void> node_runtime::say_farewell(std::shared_ptr<node_runtime> self) {
     detail::at_exit const opens{[&] { self->said_farewell_->open(); }};
-    co_await self->driver_->say_farewell(
-        self->strategy_, [&self](discovery::notice const& told) { self->tell_notice(told); }, farewell_time);
+    co_await self->driver_->say_farewell(self->strategy_, self->teller(), farewell_time);
 }
 
 PEERKIT_DECL peerkit::node::announcing_node node_runtime::announcing() {
