@@ -38,25 +38,6 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::leave(std::shared_ptr<node_runt
     self->stop();
 }
 
-PEERKIT_DECL void node_runtime::on_changes(changes_handler handler, gossip::member_changes::options const& chosen) {
-    if (feed_) feed_->close();
-    feed_ = nullptr;
-    if (!handler) return;
-    auto tell = [stop = stop_, handler = std::move(handler)](std::span<gossip::member_change const> batch) {
-        stop_on_exception(stop, [&] { handler(batch); });
-    };
-    feed_ = std::make_shared<change_feed>(executor_, std::move(tell), chosen);
-}
-
-PEERKIT_DECL event_subscription node_runtime::subscribe(std::size_t most) {
-    auto const made = std::make_shared<event_channel>(executor_, most);
-    if (stop_->stopped())
-        made->close();
-    else
-        channels_.push_back(made);
-    return event_subscription{made};
-}
-
 PEERKIT_DECL void node_runtime::answer(gossip::request_id to, byte_view with) {
     if (stop_->stopped()) return;
     ask([&](logic_type& logic, time_point now, gossip::outbox& out) {
@@ -257,7 +238,7 @@ PEERKIT_DECL void node_runtime::tell(gossip::event what) {
         if (handler) (*handler)(what);
         unused = unused || !handler;
     }
-    if (unused) std::erase_if(listeners_, [](auto const& one) { return one.expired(); });
+    if (unused) std::erase_if(listeners_, is_unused);
     if (auto const handler = on_event_; handler && !stop_->stopped()) (*handler)(what);
     if (!stop_->stopped()) tell_entry(what);
     if (what.kind == gossip::event_kind::self_left && left_) left_->open();
