@@ -339,7 +339,6 @@ set(peerkit_net_headers
     peerkit/net/detail/http_exchange.hpp
     peerkit/net/detail/http_message.hpp
     peerkit/net/detail/http_server.hpp
-    peerkit/net/detail/inbox.hpp
     peerkit/net/detail/interface_monitor.hpp
     peerkit/net/detail/memory_keeper.hpp
     peerkit/net/detail/netlink.hpp

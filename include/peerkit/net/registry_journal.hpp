@@ -87,35 +87,7 @@ public:
     PEERKIT_DECL void snapshot();
 
 private:
-    struct shared {
-        PEERKIT_DECL shared(asio::any_io_executor on, registry_storage storage_, handlers tell);
-
-        asio::any_io_executor executor;
-        registry_storage storage;
-        std::shared_ptr<handlers> told; ///< touched on the executor only
-
-        std::mutex lock;                 ///< guards everything below
-        std::condition_variable changed; ///< for the thread that stores
-        std::condition_variable copying; ///< for the one that writes snapshots
-        registry::change_backlog waiting;
-        std::unordered_map<node_id, registry::row_touched> figures;
-        std::uint64_t submitted = 0;
-        bool snapshot = false; ///< asked for
-        bool copy = false;     ///< may begin: what it has to have is stored
-        bool ending = false;
-        bool ended = false; ///< nothing more will be stored
-    };
-
-    static constexpr auto patience = std::chrono::seconds{1};
-
-    PEERKIT_DECL static void run(shared& s);
-    PEERKIT_DECL static void run_copies(shared& s);
-    template <typename Call>
-    static void tell(shared& s, Call call) {
-        asio::post(s.executor, [told = s.told, call = std::move(call)] {
-            if (told->on_stored) call(*told);
-        });
-    }
+    struct shared; ///< by this object and its threads
 
     std::shared_ptr<shared> shared_;
     std::thread thread_, copier_;

@@ -1,4 +1,3 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the bodies of the resolver that uses c-ares.
-#include <peerkit/net/impl/cares_channel.ipp>
 #include <peerkit/net/impl/cares_resolver.ipp>

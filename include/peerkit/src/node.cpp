@@ -7,7 +7,6 @@
 #define PEERKIT_NODE_BODIES
 #include <peerkit/net/discovery_driver.hpp>
 #include <peerkit/net/impl/child_process.ipp>
-#include <peerkit/net/impl/convert.ipp>
 #include <peerkit/net/impl/event_channel.ipp>
 #include <peerkit/net/impl/http_exchange.ipp>
 #include <peerkit/net/impl/http_message.ipp>
@@ -15,7 +14,6 @@
 #include <peerkit/net/impl/key_change.ipp>
 #include <peerkit/net/impl/node_base.ipp>
 #include <peerkit/net/impl/node_id_file.ipp>
-#include <peerkit/net/impl/node_runtime.ipp>
 #include <peerkit/net/node.hpp>
 
 PEERKIT_BEGIN_NAMESPACE

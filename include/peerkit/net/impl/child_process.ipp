@@ -7,6 +7,79 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
+namespace detail {
+
+struct spawn_settings {
+    posix_spawn_file_actions_t actions;
+    posix_spawnattr_t attributes;
+
+    spawn_settings() noexcept {
+        ::posix_spawn_file_actions_init(&actions);
+        ::posix_spawnattr_init(&attributes);
+    }
+    spawn_settings(spawn_settings const&) = delete;
+    spawn_settings& operator=(spawn_settings const&) = delete;
+    ~spawn_settings() {
+        ::posix_spawn_file_actions_destroy(&actions);
+        ::posix_spawnattr_destroy(&attributes);
+    }
+    /// 0 or an error code. @param input -1: standard input is empty
+    [[nodiscard]] int prepare(int input, int output, int diagnostics) noexcept {
+        int failed = input < 0 ? ::posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
+                               : ::posix_spawn_file_actions_adddup2(&actions, input, 0);
+        if (failed == 0) failed = ::posix_spawn_file_actions_adddup2(&actions, output, 1);
+        if (failed == 0) failed = ::posix_spawn_file_actions_adddup2(&actions, diagnostics, 2);
+#if defined(__GLIBC__) && (__GLIBC__ > 2 || (__GLIBC__ == 2 && __GLIBC_MINOR__ >= 34))
+        // Descriptors of the host that are not marked close-on-exec are none of the program's business.
+        if (failed == 0) failed = ::posix_spawn_file_actions_addclosefrom_np(&actions, 3);
+#endif
+        sigset_t none, all;
+        sigemptyset(&none);
+        sigfillset(&all);
+        sigdelset(&all, SIGKILL);
+        sigdelset(&all, SIGSTOP);
+        if (failed == 0) failed = ::posix_spawnattr_setsigmask(&attributes, &none);
+        if (failed == 0) failed = ::posix_spawnattr_setsigdefault(&attributes, &all);
+        if (failed == 0) failed = ::posix_spawnattr_setpgroup(&attributes, 0);
+        if (failed == 0) {
+            failed = ::posix_spawnattr_setflags(
+                &attributes,
+                static_cast<short>(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP));
+        }
+        return failed;
+    }
+};
+
+/// Both ends close-on-exec and above the standard descriptors, so that dup2 in the child always makes a copy; the
+/// reading end does not block.
+[[nodiscard]] inline bool make_pipe(owned_fd& read_end, owned_fd& write_end) noexcept {
+    int ends[2] = {-1, -1};
+#if defined(__linux__)
+    if (::pipe2(ends, O_CLOEXEC) != 0) return false;
+#else
+    if (::pipe(ends) != 0) return false;
+#endif
+    owned_fd first{ends[0]}, second{ends[1]};
+    read_end = owned_fd{::fcntl(first.get(), F_DUPFD_CLOEXEC, 3)};
+    write_end = owned_fd{::fcntl(second.get(), F_DUPFD_CLOEXEC, 3)};
+    if (!read_end || !write_end) return false;
+    int const flags = ::fcntl(read_end.get(), F_GETFL);
+    return flags >= 0 && ::fcntl(read_end.get(), F_SETFL, flags | O_NONBLOCK) == 0;
+}
+
+/// The reading end of a pipe that holds all of the text and ends behind it.
+[[nodiscard]] inline result<owned_fd> pipe_with(std::string_view text) noexcept {
+    owned_fd read_end, write_end;
+    bool const made = make_pipe(read_end, write_end) && ::fcntl(read_end.get(), F_SETFL, 0) == 0 &&
+                      ::fcntl(write_end.get(), F_SETFL, O_NONBLOCK) == 0;
+    if (!made) return fail(discovery::discovery_error::unavailable, static_cast<std::uint64_t>(errno), "pipe");
+    ssize_t const written = ::write(write_end.get(), text.data(), text.size());
+    if (written != static_cast<ssize_t>(text.size()))
+        return fail(discovery::discovery_error::too_large, text.size(), "standard input");
+    return read_end;
+}
+
+} // namespace detail
 
 PEERKIT_DECL awaited_children& awaited_children::all() {
     static auto* const made = new awaited_children;
@@ -32,12 +105,12 @@ PEERKIT_DECL std::size_t awaited_children::collect_others() noexcept {
 PEERKIT_DECL result<child_process> child_process::start(std::vector<std::string> argv, child_input input) {
     if (argv.empty() || argv.front().empty()) return fail(discovery::discovery_error::bad_option, 0, "argv");
     owned_fd out_read, out_write, error_read, error_write;
-    if (!make_pipe(out_read, out_write) || !make_pipe(error_read, error_write)) {
+    if (!detail::make_pipe(out_read, out_write) || !detail::make_pipe(error_read, error_write)) {
         return fail(discovery::discovery_error::unavailable, static_cast<std::uint64_t>(errno), "pipe");
     }
     owned_fd in_read;
     if (!input.text.empty()) {
-        auto filled = pipe_with(input.text);
+        auto filled = detail::pipe_with(input.text);
         if (!filled) return fail(filled.error());
         in_read = std::move(*filled);
     }
@@ -49,7 +122,7 @@ PEERKIT_DECL result<child_process> child_process::start(std::vector<std::string>
     };
     std::vector<char*> const arguments = pointers(argv), variables = pointers(input.environment);
 
-    spawn_settings settings;
+    detail::spawn_settings settings;
     int failed = settings.prepare(in_read.get(), out_write.get(), error_write.get());
     pid_t pid = -1;
     if (failed == 0) {
@@ -77,66 +150,6 @@ PEERKIT_DECL void child_process::kill() noexcept {
     ::kill(-pid_, SIGKILL);
     killed_ = true;
     if (wake_) wake_();
-}
-
-PEERKIT_DECL child_process::spawn_settings::spawn_settings() noexcept {
-    ::posix_spawn_file_actions_init(&actions);
-    ::posix_spawnattr_init(&attributes);
-}
-
-PEERKIT_DECL child_process::spawn_settings::~spawn_settings() {
-    ::posix_spawn_file_actions_destroy(&actions);
-    ::posix_spawnattr_destroy(&attributes);
-}
-
-PEERKIT_DECL int child_process::spawn_settings::prepare(int input, int output, int diagnostics) noexcept {
-    int failed = input < 0 ? ::posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-                           : ::posix_spawn_file_actions_adddup2(&actions, input, 0);
-    if (failed == 0) failed = ::posix_spawn_file_actions_adddup2(&actions, output, 1);
-    if (failed == 0) failed = ::posix_spawn_file_actions_adddup2(&actions, diagnostics, 2);
-#if defined(__GLIBC__) && (__GLIBC__ > 2 || (__GLIBC__ == 2 && __GLIBC_MINOR__ >= 34))
-    // Descriptors of the host that are not marked close-on-exec are none of the program's business.
-    if (failed == 0) failed = ::posix_spawn_file_actions_addclosefrom_np(&actions, 3);
-#endif
-    sigset_t none, all;
-    sigemptyset(&none);
-    sigfillset(&all);
-    sigdelset(&all, SIGKILL);
-    sigdelset(&all, SIGSTOP);
-    if (failed == 0) failed = ::posix_spawnattr_setsigmask(&attributes, &none);
-    if (failed == 0) failed = ::posix_spawnattr_setsigdefault(&attributes, &all);
-    if (failed == 0) failed = ::posix_spawnattr_setpgroup(&attributes, 0);
-    if (failed == 0) {
-        failed = ::posix_spawnattr_setflags(
-            &attributes, static_cast<short>(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP));
-    }
-    return failed;
-}
-
-PEERKIT_DECL bool child_process::make_pipe(owned_fd& read_end, owned_fd& write_end) noexcept {
-    int ends[2] = {-1, -1};
-#if defined(__linux__)
-    if (::pipe2(ends, O_CLOEXEC) != 0) return false;
-#else
-    if (::pipe(ends) != 0) return false;
-#endif
-    owned_fd first{ends[0]}, second{ends[1]};
-    read_end = owned_fd{::fcntl(first.get(), F_DUPFD_CLOEXEC, 3)};
-    write_end = owned_fd{::fcntl(second.get(), F_DUPFD_CLOEXEC, 3)};
-    if (!read_end || !write_end) return false;
-    int const flags = ::fcntl(read_end.get(), F_GETFL);
-    return flags >= 0 && ::fcntl(read_end.get(), F_SETFL, flags | O_NONBLOCK) == 0;
-}
-
-PEERKIT_DECL result<owned_fd> child_process::pipe_with(std::string_view text) noexcept {
-    owned_fd read_end, write_end;
-    bool const made = make_pipe(read_end, write_end) && ::fcntl(read_end.get(), F_SETFL, 0) == 0 &&
-                      ::fcntl(write_end.get(), F_SETFL, O_NONBLOCK) == 0;
-    if (!made) return fail(discovery::discovery_error::unavailable, static_cast<std::uint64_t>(errno), "pipe");
-    ssize_t const written = ::write(write_end.get(), text.data(), text.size());
-    if (written != static_cast<ssize_t>(text.size()))
-        return fail(discovery::discovery_error::too_large, text.size(), "standard input");
-    return read_end;
 }
 
 PEERKIT_DECL int child_process::open_handle([[maybe_unused]] pid_t pid) noexcept {

@@ -170,8 +170,24 @@ struct http_client::shared {
     /// The place of a request: at first, maybe, among those that wait, then among those that run.
     class place {
     public:
-        PEERKIT_DECL explicit place(shared& of);
-        PEERKIT_DECL ~place();
+        explicit place(shared& of) : turn{of.executor}, of_{of} {
+            if (of_.full()) {
+                of_.waiting.push_back(&turn);
+            } else {
+                ++of_.running;
+                turn.open();
+            }
+        }
+        ~place() {
+            if (std::erase(of_.waiting, &turn) != 0) return; // it never ran
+            if (of_.waiting.empty()) {
+                --of_.running;
+            } else {
+                gate* const next = of_.waiting.front();
+                of_.waiting.pop_front();
+                next->open();
+            }
+        }
 
         gate turn; ///< open: the request may run
 
@@ -179,15 +195,72 @@ struct http_client::shared {
         shared& of_;
     };
 
-    PEERKIT_DECL shared(asio::any_io_executor on, http_client_options const& how, any_resolver names);
+    shared(asio::any_io_executor on, http_client_options const& how, any_resolver names)
+        : executor{std::move(on)}, resolver{names ? std::move(names) : any_resolver{system_resolver{executor}}},
+          options{how} {}
 
     [[nodiscard]] bool full() const noexcept { return running >= std::max<std::size_t>(options.workers, 1); }
     /// Ends soon after `stop`, and then with any error.
-    [[nodiscard]] PEERKIT_DECL http_answer fetch(std::shared_ptr<stop_state> stop, http_origin origin,
-                                                 discovery::http_request what, clock::time_point until);
-    [[nodiscard]] PEERKIT_DECL std::shared_ptr<http_client_connection> take(http_origin const& origin,
-                                                                            tls_files const& files);
-    PEERKIT_DECL void keep(idle_connection one);
+    [[nodiscard]] http_answer fetch(std::shared_ptr<stop_state> stop, http_origin origin, discovery::http_request what,
+                                    clock::time_point until) {
+        using discovery::discovery_error;
+        error const cancelled{discovery_error::unavailable, ECANCELED, "http"};
+        place mine{*this};
+        std::shared_ptr<http_client_connection> connection;
+        stop_state::hook const ends{stop, [&] {
+                                        mine.turn.open();
+                                        if (connection) connection->close();
+                                    }};
+        co_await mine.turn.wait();
+        if (stop->stopped()) co_return fail(cancelled);
+
+        tls_files const files{what.ca_file, what.cert_file, what.key_file};
+        std::string const text = http_request_text(what, origin.authority(), options.keep_alive.count() > 0);
+        // Whether a lost request was carried out cannot be known. So only those that change nothing are sent on a
+        // connection that the server may be closing.
+        if (what.method == discovery::http_method::get) connection = take(origin, files);
+        bool again = connection != nullptr;
+        for (;;) {
+            if (!connection) {
+                connection = std::make_shared<http_client_connection>(executor);
+                auto const opened = co_await connection->open(stop, resolver, origin, files, until, trust);
+                if (!opened) co_return fail(opened.error());
+            }
+            http_parser parser = http_parser::of_answer(what.max_bytes, what.enough_lines);
+            http_exchange const ended = co_await connection->exchange(text, parser);
+            if (std::exchange(again, false) && !ended.answered) {
+                if (stop->stopped()) co_return fail(cancelled);
+                connection = nullptr;
+                continue;
+            }
+            if (!parser.complete()) co_return fail(ended.failure(what.max_bytes));
+            http_message got = parser.take();
+            std::string_view const encoding = got.header("content-encoding");
+            if (!encoding.empty() && !http_syntax::same_word(encoding, "identity"))
+                co_return fail(discovery_error::bad_reply, 0, "content-encoding");
+            if (ended.reusable) keep({origin, files, std::move(connection), clock::now() + options.keep_alive});
+            discovery::http_reply reply{got.status, std::move(got.body)};
+            for (auto& [name, value] : got.headers) reply.headers.push_back({std::move(name), std::move(value)});
+            co_return reply;
+        }
+    }
+    [[nodiscard]] std::shared_ptr<http_client_connection> take(http_origin const& origin, tls_files const& files) {
+        std::erase_if(kept, [now = clock::now()](idle_connection const& one) {
+            return one.until <= now || !one.connection->idle();
+        });
+        auto const found = std::find_if(kept.rbegin(), kept.rend(), [&](idle_connection const& one) {
+            return one.origin == origin && one.files == files;
+        });
+        if (found == kept.rend()) return nullptr;
+        auto const connection = found->connection;
+        kept.erase(std::next(found).base());
+        return connection;
+    }
+    void keep(idle_connection one) {
+        if (options.keep_alive.count() <= 0) return;
+        if (kept.size() >= std::max<std::size_t>(options.workers, 1)) kept.pop_front();
+        kept.push_back(std::move(one));
+    }
 
     asio::any_io_executor executor;
     any_resolver resolver;
@@ -198,93 +271,6 @@ struct http_client::shared {
     std::deque<idle_connection> kept; ///< the oldest first
     tls_trust trust;
 };
-
-PEERKIT_DECL http_client::shared::place::place(shared& of) : turn{of.executor}, of_{of} {
-    if (of_.full()) {
-        of_.waiting.push_back(&turn);
-    } else {
-        ++of_.running;
-        turn.open();
-    }
-}
-
-PEERKIT_DECL http_client::shared::place::~place() {
-    if (std::erase(of_.waiting, &turn) != 0) return; // it never ran
-    if (of_.waiting.empty()) {
-        --of_.running;
-    } else {
-        gate* const next = of_.waiting.front();
-        of_.waiting.pop_front();
-        next->open();
-    }
-}
-
-PEERKIT_DECL http_client::shared::shared(asio::any_io_executor on, http_client_options const& how, any_resolver names)
-    : executor{std::move(on)}, resolver{names ? std::move(names) : any_resolver{system_resolver{executor}}},
-      options{how} {}
-
-PEERKIT_DECL http_answer http_client::shared::fetch(std::shared_ptr<stop_state> stop, http_origin origin,
-                                                    discovery::http_request what, clock::time_point until) {
-    using discovery::discovery_error;
-    error const cancelled{discovery_error::unavailable, ECANCELED, "http"};
-    place mine{*this};
-    std::shared_ptr<http_client_connection> connection;
-    stop_state::hook const ends{stop, [&] {
-                                    mine.turn.open();
-                                    if (connection) connection->close();
-                                }};
-    co_await mine.turn.wait();
-    if (stop->stopped()) co_return fail(cancelled);
-
-    tls_files const files{what.ca_file, what.cert_file, what.key_file};
-    std::string const text = http_request_text(what, origin.authority(), options.keep_alive.count() > 0);
-    // Whether a lost request was carried out cannot be known. So only those that change nothing are sent on a
-    // connection that the server may be closing.
-    if (what.method == discovery::http_method::get) connection = take(origin, files);
-    bool again = connection != nullptr;
-    for (;;) {
-        if (!connection) {
-            connection = std::make_shared<http_client_connection>(executor);
-            auto const opened = co_await connection->open(stop, resolver, origin, files, until, trust);
-            if (!opened) co_return fail(opened.error());
-        }
-        http_parser parser = http_parser::of_answer(what.max_bytes, what.enough_lines);
-        http_exchange const ended = co_await connection->exchange(text, parser);
-        if (std::exchange(again, false) && !ended.answered) {
-            if (stop->stopped()) co_return fail(cancelled);
-            connection = nullptr;
-            continue;
-        }
-        if (!parser.complete()) co_return fail(ended.failure(what.max_bytes));
-        http_message got = parser.take();
-        std::string_view const encoding = got.header("content-encoding");
-        if (!encoding.empty() && !http_syntax::same_word(encoding, "identity"))
-            co_return fail(discovery_error::bad_reply, 0, "content-encoding");
-        if (ended.reusable) keep({origin, files, std::move(connection), clock::now() + options.keep_alive});
-        discovery::http_reply reply{got.status, std::move(got.body)};
-        for (auto& [name, value] : got.headers) reply.headers.push_back({std::move(name), std::move(value)});
-        co_return reply;
-    }
-}
-
-PEERKIT_DECL std::shared_ptr<http_client_connection> http_client::shared::take(http_origin const& origin,
-                                                                               tls_files const& files) {
-    std::erase_if(
-        kept, [now = clock::now()](idle_connection const& one) { return one.until <= now || !one.connection->idle(); });
-    auto const found = std::find_if(kept.rbegin(), kept.rend(), [&](idle_connection const& one) {
-        return one.origin == origin && one.files == files;
-    });
-    if (found == kept.rend()) return nullptr;
-    auto const connection = found->connection;
-    kept.erase(std::next(found).base());
-    return connection;
-}
-
-PEERKIT_DECL void http_client::shared::keep(idle_connection one) {
-    if (options.keep_alive.count() <= 0) return;
-    if (kept.size() >= std::max<std::size_t>(options.workers, 1)) kept.pop_front();
-    kept.push_back(std::move(one));
-}
 
 PEERKIT_DECL http_client::http_client(asio::any_io_executor executor, http_client_options const& how,
                                       any_resolver resolver)

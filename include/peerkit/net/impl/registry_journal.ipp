@@ -8,11 +8,78 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
+struct registry_journal::shared {
+    shared(asio::any_io_executor on, registry_storage storage_, handlers calls)
+        : executor{std::move(on)}, storage{std::move(storage_)}, told{std::make_shared<handlers>(std::move(calls))} {}
+
+    static constexpr auto patience = std::chrono::seconds{1};
+
+    void run() {
+        registry::change_backlog batch; // what is left of an attempt that failed is at its front
+        bool failing = false;
+        for (;;) {
+            std::unique_lock held{lock};
+            auto const due = [this, failing] { return ending || snapshot || (!failing && !waiting.empty()); };
+            changed.wait_for(held, patience, due);
+            bool const last = ending;
+            bool const wants_copy = std::exchange(snapshot, false);
+            batch.add(std::exchange(waiting, {}));
+            for (auto const& [id, touched] : std::exchange(figures, {})) batch.add(touched);
+            std::uint64_t const number = submitted;
+            held.unlock();
+
+            if (!batch.empty()) {
+                auto const stored = storage.apply(batch.all());
+                failing = !stored;
+                if (stored) batch.clear();
+                tell([number, stored](handlers const& to) { to.on_stored(number, stored); });
+            }
+            if (!wants_copy && !last) continue;
+            held.lock();
+            copy = copy || wants_copy;
+            ended = last;
+            held.unlock();
+            copying.notify_one();
+            if (last) return;
+        }
+    }
+    void run_copies() {
+        for (;;) {
+            std::unique_lock held{lock};
+            copying.wait(held, [this] { return copy || ended; });
+            if (!std::exchange(copy, false)) return;
+            held.unlock();
+            tell([path = storage.write_snapshot()](handlers const& to) { to.on_snapshot(path); });
+        }
+    }
+    template <typename Call>
+    void tell(Call call) {
+        asio::post(executor, [to = told, call = std::move(call)] {
+            if (to->on_stored) call(*to);
+        });
+    }
+
+    asio::any_io_executor executor;
+    registry_storage storage;
+    std::shared_ptr<handlers> told; ///< touched on the executor only
+
+    std::mutex lock;                 ///< guards everything below
+    std::condition_variable changed; ///< for the thread that stores
+    std::condition_variable copying; ///< for the one that writes snapshots
+    registry::change_backlog waiting;
+    std::unordered_map<node_id, registry::row_touched> figures;
+    std::uint64_t submitted = 0;
+    bool snapshot = false; ///< asked for
+    bool copy = false;     ///< may begin: what it has to have is stored
+    bool ending = false;
+    bool ended = false; ///< nothing more will be stored
+};
+
 PEERKIT_DECL registry_journal::registry_journal(asio::any_io_executor executor, registry_storage storage, handlers tell)
     : shared_{std::make_shared<shared>(std::move(executor), std::move(storage), std::move(tell))},
-      no_thread_{start_thread(thread_, [s = shared_] { run(*s); })} {
+      no_thread_{start_thread(thread_, [s = shared_] { s->run(); })} {
     if (no_thread_ == 0 && shared_->storage.write_snapshot) {
-        no_thread_ = start_thread(copier_, [s = shared_] { run_copies(*s); });
+        no_thread_ = start_thread(copier_, [s = shared_] { s->run_copies(); });
     }
 }
 
@@ -59,49 +126,6 @@ PEERKIT_DECL void registry_journal::snapshot() {
         shared_->snapshot = true;
     }
     shared_->changed.notify_one();
-}
-
-PEERKIT_DECL registry_journal::shared::shared(asio::any_io_executor on, registry_storage storage_, handlers tell)
-    : executor{std::move(on)}, storage{std::move(storage_)}, told{std::make_shared<handlers>(std::move(tell))} {}
-
-PEERKIT_DECL void registry_journal::run(shared& s) {
-    registry::change_backlog batch; // what is left of an attempt that failed is at its front
-    bool failing = false;
-    for (;;) {
-        std::unique_lock held{s.lock};
-        auto const due = [&s, failing] { return s.ending || s.snapshot || (!failing && !s.waiting.empty()); };
-        s.changed.wait_for(held, patience, due);
-        bool const ending = s.ending;
-        bool const snapshot = std::exchange(s.snapshot, false);
-        batch.add(std::exchange(s.waiting, {}));
-        for (auto const& [id, figures] : std::exchange(s.figures, {})) batch.add(figures);
-        std::uint64_t const number = s.submitted;
-        held.unlock();
-
-        if (!batch.empty()) {
-            auto const stored = s.storage.apply(batch.all());
-            failing = !stored;
-            if (stored) batch.clear();
-            tell(s, [number, stored](handlers const& to) { to.on_stored(number, stored); });
-        }
-        if (!snapshot && !ending) continue;
-        held.lock();
-        s.copy = s.copy || snapshot;
-        s.ended = ending;
-        held.unlock();
-        s.copying.notify_one();
-        if (ending) return;
-    }
-}
-
-PEERKIT_DECL void registry_journal::run_copies(shared& s) {
-    for (;;) {
-        std::unique_lock held{s.lock};
-        s.copying.wait(held, [&s] { return s.copy || s.ended; });
-        if (!std::exchange(s.copy, false)) return;
-        held.unlock();
-        tell(s, [path = s.storage.write_snapshot()](handlers const& to) { to.on_snapshot(path); });
-    }
 }
 
 } // namespace net

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of events and messages that wait for the program's thread.
-#include <peerkit/net/detail/inbox.hpp>
+#include <peerkit/net/node_thread.hpp>
 
 #include <doctest/doctest.h>
 
