@@ -18,7 +18,6 @@
 #include <peerkit/net/discovery_driver.hpp>
 #include <peerkit/net/system.hpp>
 
-#include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 #include <asio/bind_cancellation_slot.hpp>
 #include <asio/cancellation_signal.hpp>

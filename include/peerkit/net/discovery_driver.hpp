@@ -37,11 +37,9 @@
 #include <concepts>
 #include <cstdlib>
 #include <deque>
-#include <exception>
 #include <functional>
 #include <list>
 #include <memory>
-#include <string>
 #include <unordered_map>
 #include <utility>
 #include <variant>

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_NET_EVENT_CHANNEL_HPP
 #define PEERKIT_NET_EVENT_CHANNEL_HPP
 
-#include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/event_queue.hpp>
@@ -11,21 +10,16 @@
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/convert.hpp>
 
-#include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/error.hpp>
-#include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
 
-#include <chrono>
-#include <cstddef>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <span>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

@@ -27,7 +27,6 @@
 #include <peerkit/node/provenance_set.hpp>
 #include <peerkit/store/any_store.hpp>
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>

@@ -13,7 +13,6 @@
 #include <peerkit/net/system.hpp>
 #include <peerkit/net/traffic.hpp>
 
-#include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/ip/udp.hpp>
@@ -33,9 +32,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <cstring>
-#include <exception>
 #include <memory>
 #include <span>
 #include <utility>

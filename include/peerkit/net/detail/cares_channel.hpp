@@ -6,7 +6,6 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/cares_options.hpp>
 #include <peerkit/wire/dns_message.hpp>
@@ -34,7 +33,6 @@
 #include <memory>
 #include <span>
 #include <string>
-#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>

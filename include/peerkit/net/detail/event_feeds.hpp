@@ -25,7 +25,6 @@
 #include <optional>
 #include <span>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

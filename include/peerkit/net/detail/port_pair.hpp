@@ -6,7 +6,6 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
-#include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/convert.hpp>
 #include <peerkit/net/error.hpp>
@@ -20,9 +19,7 @@
 #include <asio/ip/v6_only.hpp>
 #include <asio/socket_base.hpp>
 
-#include <cstddef>
 #include <cstdint>
-#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

@@ -7,7 +7,6 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/convert.hpp>
-#include <peerkit/net/error.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/system_resolver.hpp>
 
