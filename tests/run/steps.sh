@@ -93,7 +93,7 @@ run_tsan() {
     is_due tsan || return
     heading "g++ with the thread sanitizer: what runs threads"
     local extra=(-DPEERKIT_TESTS=)
-    [ "$mode" = full ] || extra=("-DCMAKE_CXX_FLAGS_DEBUG=-O0 -g1" "-DPEERKIT_TESTS=/unit/net/(detail/)?(system_resolver|cares_resolver|node_runtime|node_thread|inbox|discovery_driver|http_client)")
+    [ "$mode" = full ] || extra=("-DCMAKE_CXX_FLAGS_DEBUG=-O0 -g1" "-DPEERKIT_TESTS=/unit/net/(detail/)?(system_resolver|cares_resolver|node_runtime|node_thread|discovery_driver|http_client)")
     configure tsan "${extra[@]}" && build tsan peerkit_unit_net && run_ctest tsan "$build_root/tsan" -L '^net$' &&
         note_pass tsan
 }

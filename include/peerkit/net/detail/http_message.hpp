@@ -4,6 +4,7 @@
 #define PEERKIT_NET_DETAIL_HTTP_MESSAGE_HPP
 
 #include <peerkit/core/address_class.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
@@ -31,21 +32,11 @@ namespace net {
 namespace http_syntax {
 
 [[nodiscard]] constexpr bool is_digit(char c) noexcept { return c >= '0' && c <= '9'; }
-/// A-Z as a-z, everything else as it is.
-[[nodiscard]] constexpr char lower(char c) noexcept {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-/// The same for a text: names of headers are compared in this form.
-[[nodiscard]] inline std::string lowered(std::string_view text) {
-    std::string made{text};
-    for (char& c : made) c = lower(c);
-    return made;
-}
+/// Returns a text in lower case: names of headers are compared in this form.
+[[nodiscard]] inline std::string lowered(std::string_view text) { return peerkit::detail::to_lower(std::string{text}); }
 /// True for a character of a header's name or a method (RFC 9110, 5.6.2).
 [[nodiscard]] constexpr bool is_token(char c) noexcept {
-    char const low = lower(c);
-    return (low >= 'a' && low <= 'z') || is_digit(c) ||
-           std::string_view{"!#$%&'*+-.^_`|~"}.find(c) != std::string_view::npos;
+    return peerkit::detail::is_alphanumeric(c) || std::string_view{"!#$%&'*+-.^_`|~"}.find(c) != std::string_view::npos;
 }
 /// True for one or more such characters.
 [[nodiscard]] constexpr bool is_token(std::string_view text) noexcept {
@@ -62,7 +53,7 @@ namespace http_syntax {
 /// Compares without regard to case. @param lower_word in lower case
 [[nodiscard]] constexpr bool same_word(std::string_view text, std::string_view lower_word) noexcept {
     return std::equal(text.begin(), text.end(), lower_word.begin(), lower_word.end(),
-                      [](char a, char b) { return lower(a) == b; });
+                      [](char a, char b) { return peerkit::detail::to_lower(a) == b; });
 }
 /// Without spaces and tabs at both ends.
 [[nodiscard]] constexpr std::string_view trimmed(std::string_view text) noexcept {

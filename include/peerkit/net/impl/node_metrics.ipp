@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_NODE_METRICS_IPP
 #define PEERKIT_NET_IMPL_NODE_METRICS_IPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/contact_error.hpp>
@@ -172,10 +173,7 @@ inline void write_discovery(node_base const& of, metrics_writer& out) {
 /// "zone-a" as Prometheus wants names of labels: "zone_a".
 [[nodiscard]] inline std::string label_name(std::string_view key) {
     std::string made = "__meta_peerkit_label_";
-    for (char const c : key) {
-        bool const fine = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-        made += fine ? c : '_';
-    }
+    for (char const c : key) made += peerkit::detail::is_alphanumeric(c) ? c : '_';
     return made;
 }
 
