@@ -266,6 +266,17 @@ set(peerkit_core_headers
     peerkit/store/memory_store.hpp
     peerkit/store/store.hpp
     peerkit/store/stored_state.hpp
+    peerkit/sys/datagrams.hpp
+    peerkit/sys/descriptor.hpp
+    peerkit/sys/directory.hpp
+    peerkit/sys/file.hpp
+    peerkit/sys/host.hpp
+    peerkit/sys/interfaces.hpp
+    peerkit/sys/multicast.hpp
+    peerkit/sys/names.hpp
+    peerkit/sys/netlink.hpp
+    peerkit/sys/process.hpp
+    peerkit/sys/socket.hpp
     peerkit/wire/compression.hpp
     peerkit/wire/detail/digest.hpp
     peerkit/wire/dns_message.hpp
@@ -341,7 +352,6 @@ set(peerkit_net_headers
     peerkit/net/detail/http_server.hpp
     peerkit/net/detail/interface_monitor.hpp
     peerkit/net/detail/memory_keeper.hpp
-    peerkit/net/detail/netlink.hpp
     peerkit/net/detail/node_runtime.hpp
     peerkit/net/detail/port_pair.hpp
     peerkit/net/discovery_driver.hpp
@@ -384,6 +394,7 @@ set(peerkit_net_headers
     peerkit/net/system_resolver.hpp
     peerkit/net/traffic.hpp
     peerkit/net/udp_transport.hpp
+    peerkit/sys/async.hpp
 )
 
 # The HTTP API of a node.

@@ -176,7 +176,7 @@ if(PEERKIT_TESTS)
     endforeach()
 endif()
 set(net_sources "${unit_sources}")
-list(FILTER net_sources INCLUDE REGEX "/tests/unit/(net/.*|store/(detail/)?(sqlite|registry)_.*|peerkit\\.cpp)$")
+list(FILTER net_sources INCLUDE REGEX "/tests/unit/(net/.*|sys/.*|store/(detail/)?(sqlite|registry)_.*|peerkit\\.cpp)$")
 set(unit_sim_sources "${unit_sources}")
 list(FILTER unit_sim_sources INCLUDE REGEX "/tests/unit/sim/")
 # Concepts of the net floor.

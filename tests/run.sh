@@ -8,9 +8,9 @@ usage() {
 usage: tests/run.sh [--quick|--full] [--format] [step...]
 
   --quick   what a change needs (the default). Unit tests run with clang and its sanitizers, g++ compiles the programs and the
-            simulations. The steps tsan and newest, most tests of packages, and three seconds of fuzzing for each fuzz target
-            run only if their inputs changed since an earlier run in the same build folder. The summary names what was left
-            to --full
+            simulations. The steps tsan, newest and platforms, most tests of packages, and three seconds of fuzzing for each
+            fuzz target run only if their inputs changed since an earlier run in the same build folder. The summary names
+            what was left to --full
   --full    everything: all tests with both compilers and their sanitizers, each file also compiled by itself; 20 seconds for
             each fuzz target; seeded bugs that the tests must notice; the benchmarks built; and two tailscaled built from source
             that nodes find each other through (needs a recent Go). As root also networks of containers, and the tests of c-ares
@@ -26,6 +26,7 @@ Steps, in this order:
   tsan      the thread sanitizer: the tests of what runs threads
   fuzz      clang: new inputs for the fuzz targets
   newest    the newest releases of the dependencies
+  platforms every header compiled for macOS, FreeBSD and musl
   mutations the tests notice each seeded bug (only with --full, or if named)
   demo      the demonstration
 Without a step all run; a step that is named runs whether its inputs changed or not.
@@ -50,14 +51,14 @@ for argument in "$@"; do
         --full) mode=full ;;
         --format) format=yes ;;
         -h | --help) usage; exit 0 ;;
-        gcc | clang | asan | tsan | fuzz | newest | mutations | demo) named+=("$argument") ;;
+        gcc | clang | asan | tsan | fuzz | newest | platforms | mutations | demo) named+=("$argument") ;;
         *) usage >&2; exit 2 ;;
     esac
 done
 steps=("${named[@]}")
 if [ ${#steps[@]} -eq 0 ]; then
-    steps=(gcc clang tsan fuzz newest demo)
-    [ "$mode" = full ] && steps=(gcc clang asan tsan fuzz newest mutations demo)
+    steps=(gcc clang tsan fuzz newest platforms demo)
+    [ "$mode" = full ] && steps=(gcc clang asan tsan fuzz newest platforms mutations demo)
 fi
 mkdir -p "$build_root/results"
 rm -f "$build_root"/results/*.xml

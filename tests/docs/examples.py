@@ -158,7 +158,7 @@ def all_examples() -> Iterator[tuple[str, Example]]:
             yield "pages", example
     for name in tree.headers(ROOT):
         folders = pathlib.PurePosixPath(name).parts[1:-1]
-        if "detail" not in folders and "impl" not in folders:
+        if not {"detail", "impl", "sys"} & set(folders):
             text = (ROOT / "include" / name).read_text(encoding="utf-8")
             for example in of_header(f"include/{name}", text):
                 yield (folders[0] if folders else "pages"), example

@@ -40,7 +40,7 @@ def texts(root: Path) -> Iterator[tuple[str, str]]:
     for path in links.pages(root):
         yield path.relative_to(root).as_posix(), path.read_text(encoding="utf-8")
     for name in tree.headers(root):
-        if not {"detail", "impl"} & set(name.split("/")):
+        if not {"detail", "impl", "sys"} & set(name.split("/")):
             yield f"include/{name}", comments((root / "include" / name).read_text(encoding="utf-8"))
 
 

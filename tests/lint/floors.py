@@ -7,17 +7,24 @@ import sys
 import tree
 
 FLOORS = [
-    "detail", "core", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "sim", "store", "net",
+    "detail", "core", "sys", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "sim", "store",
+    "net",
 ]
 # Besides everything above it, a floor may not touch these lower ones.
 NOT = {
-    "discovery": {"membership", "gossip"},
+    "wire": {"sys"},
+    "membership": {"sys"},
+    "gossip": {"sys"},
+    "discovery": {"sys", "membership", "gossip"},
+    "registry": {"sys"},
+    "node": {"sys"},
+    "sim": {"sys"},
     "store": {"sim"},
     "net": {"sim"},
 }
 # First path component of an include -> floors that may have it. The component lists are headers.py's business.
 THIRD_PARTY = {
-    "asio": {"net"},
+    "asio": {"sys", "net"},
     "asio.hpp": set(),
     "sodium": {"crypto"},
     "sodium.h": {"crypto"},
@@ -33,10 +40,10 @@ THIRD_PARTY = {
 }
 RULES = {
     "floor": "a header includes only its own floor and lower ones; neither store nor net the simulator; "
-    "discovery neither membership nor gossip",
+    "discovery neither membership nor gossip; sys is for crypto, store and net",
     "unknown-floor": "every header lies in one of the folders " + ", ".join(FLOORS),
     "umbrella": "peerkit.hpp is for hosts and never included by our own headers",
-    "third-party": "Asio only in net (its parts, never <asio.hpp>), libsodium only in crypto, simdjson only in "
+    "third-party": "Asio only in sys and net (its parts, never <asio.hpp>), libsodium only in crypto, simdjson only in "
     "discovery, registry and store",
     "own-include": "our own headers are included as <peerkit/floor/name.hpp>",
     "missing": "an included header of ours exists",

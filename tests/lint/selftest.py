@@ -162,6 +162,11 @@ def relisted(**changes):
 
 # lint -> rule -> trees: what to write over the clean tree (None deletes).
 BAD = {
+    "systems": {
+        "header": [core("#include <unistd.h>"), core("#  include <sys/stat.h>"), core("#include <asio/posix/descriptor.hpp>")],
+        "condition": [core("#if defined(__linux__)\n#endif"), core("#ifdef _WIN32\n#endif")],
+        "call": [core("inline int f() { return ::getpid(); }"), core("using pipe = asio::posix::stream_descriptor;")],
+    },
     "floors": {
         "floor": [
             core("#include <peerkit/crypto/s.hpp>"),

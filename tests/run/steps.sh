@@ -73,7 +73,7 @@ configure_clang() {
     local compiler tests= examples=ON flags=
     compiler=$(find_clang) || { fail "there is no clang++"; return 1; }
     if [ "$mode" = quick ]; then
-        tests='/tests/(unit/([^s]|store)|concepts|examples|released|trust/[^d]|sim/determinism)'
+        tests='/tests/(unit/([^s]|store|sys)|concepts|examples|released|trust/[^d]|sim/determinism)'
         examples=OFF
         # A fifth of the compile time went into checks within the headers of the system. Assertions of the standard library
         # find the same misuse there. (ccache does not know the newer name of the flag.)
@@ -179,6 +179,16 @@ check_newest() {
             "-DPEERKIT_TESTS=/unit/net/(detail/)?(cares|http_client)" -DCMAKE_CXX_FLAGS_DEBUG=-O0 -DCMAKE_CXX_SCAN_FOR_MODULES=OFF
         cmake --build /tmp/build -j "$1" --target peerkit_unit_net -- -k 0
         ctest --test-dir /tmp/build -j "$1" -L "^net$" --output-on-failure --no-tests=error' bash "$jobs"
+}
+
+run_platforms() {
+    is_due platforms || return
+    heading "other systems: every header and hello compiled"
+    local target before=$failed
+    for target in aarch64-macos x86_64-freebsd x86_64-linux-musl; do
+        step "compiles for $target" bash tests/platforms.sh "$build_root/platforms" "$target"
+    done
+    [ "$failed" -eq "$before" ] && note_pass platforms
 }
 
 run_mutations() {

@@ -16,15 +16,12 @@
 #include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/resolver.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/socket.hpp>
 #include <peerkit/wire/dns_message.hpp>
 #include <peerkit/wire/dns_name.hpp>
 
 #include <ares.h>
 #include <asio/any_io_executor.hpp>
-
-#include <net/if.h>
-#include <sys/socket.h>
-#include <sys/time.h>
 
 #include <algorithm>
 #include <cerrno>

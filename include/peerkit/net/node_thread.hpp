@@ -18,6 +18,7 @@
 #include <peerkit/net/node.hpp>
 #include <peerkit/net/node_config.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/descriptor.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -28,9 +29,6 @@
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
-
-#include <fcntl.h>
-#include <unistd.h>
 
 #include <array>
 #include <atomic>
@@ -93,18 +91,11 @@ public:
     static constexpr std::size_t most = 1024;
 
     inbox() {
-        std::array<int, 2> ends{-1, -1};
-        if (::pipe(ends.data()) != 0) return;
-        readable_ = owned_fd{ends[0]};
-        writable_ = owned_fd{ends[1]};
-        for (int const end : ends) {
-            close_on_exec(end);
-            ::fcntl(end, F_SETFL, O_NONBLOCK);
-        }
+        if (pipe_.open() != 0 || !sys::set_non_blocking(pipe_.read_end.get())) pipe_ = {};
     }
 
     /// Readable while something waits; -1 if the system has no descriptor left.
-    [[nodiscard]] int descriptor() const noexcept { return readable_.get(); }
+    [[nodiscard]] int descriptor() const noexcept { return pipe_.read_end.get(); }
 
     void push(gossip::event const& e) {
         std::lock_guard const locked{mutex_};
@@ -202,19 +193,20 @@ private:
     }
     [[nodiscard]] bool empty() const noexcept { return events_.empty() && calls_.empty(); }
     void wake() {
-        if (!std::exchange(awake_, true)) (void)!::write(writable_.get(), "", 1);
+        if (!std::exchange(awake_, true)) (void)sys::write_all(pipe_.write_end.get(), as_bytes("!"));
         arrived_.notify_one();
     }
     void rest() noexcept {
-        char byte = 0;
-        if (std::exchange(awake_, false)) (void)!::read(readable_.get(), &byte, 1);
+        std::byte byte{};
+        std::size_t got = 0;
+        if (std::exchange(awake_, false)) (void)sys::read_some(pipe_.read_end.get(), {&byte, 1}, got);
     }
 
     std::mutex mutex_;
     std::condition_variable arrived_;
     gossip::event_queue events_{most};
     std::deque<std::function<void()>> calls_;
-    owned_fd readable_, writable_;
+    sys::pipe pipe_;     ///< has one byte while something waits
     bool awake_ = false; ///< the descriptor is readable
 };
 

@@ -12,6 +12,8 @@
 #include <peerkit/net/datagram_transport.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/net/traffic.hpp>
+#include <peerkit/sys/datagrams.hpp>
+#include <peerkit/sys/socket.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/co_spawn.hpp>
@@ -19,20 +21,11 @@
 #include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
 
-#if defined(__linux__)
-#    include <linux/errqueue.h>
-#endif
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <sys/types.h>
-#include <sys/uio.h>
-
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
-#include <cstring>
 #include <memory>
 #include <span>
 #include <utility>
@@ -43,83 +36,10 @@ namespace net {
 
 namespace detail {
 
-#if defined(__linux__)
-using message_header = mmsghdr;
-inline msghdr& header_of(message_header& m) noexcept { return m.msg_hdr; }
-inline std::size_t size_of(message_header const& m) noexcept { return m.msg_len; }
-/// Receive or send several messages without waiting. Return how many, or -1 and errno.
-inline int receive_messages(int socket, message_header* first, unsigned count) noexcept {
-    return ::recvmmsg(socket, first, count, MSG_DONTWAIT, nullptr);
-}
-inline int send_messages(int socket, message_header* first, unsigned count) noexcept {
-    return ::sendmmsg(socket, first, count, MSG_DONTWAIT | MSG_NOSIGNAL);
-}
-/// Makes the system report at which destinations no program listens, if it can. Errors of datagrams that were sent
-/// earlier then end the next call for the socket, whatever that is.
-inline void want_reports(int socket) noexcept {
-    int const on = 1;
-    // A socket for IPv6 needs both, and one for IPv4 refuses the second.
-    (void)::setsockopt(socket, IPPROTO_IP, IP_RECVERR, &on, sizeof on);
-    (void)::setsockopt(socket, IPPROTO_IPV6, IPV6_RECVERR, &on, sizeof on);
-}
-/// Reads up to `into.size()` reports and returns how many there were. Those of other errors are empty endpoints.
-[[nodiscard]] inline std::size_t read_reports(int socket, std::span<ip_endpoint> into) noexcept {
-    std::size_t count = 0;
-    for (; count < into.size(); ++count) {
-        sockaddr_storage where{};
-        alignas(cmsghdr) std::array<std::byte, 256> room;
-        msghdr header{};
-        header.msg_name = &where;
-        header.msg_namelen = sizeof where;
-        header.msg_control = room.data();
-        header.msg_controllen = room.size();
-        if (::recvmsg(socket, &header, MSG_ERRQUEUE | MSG_DONTWAIT) < 0) break;
-        into[count] = {};
-        for (cmsghdr* part = CMSG_FIRSTHDR(&header); part != nullptr; part = CMSG_NXTHDR(&header, part)) {
-            if (!(part->cmsg_level == IPPROTO_IP && part->cmsg_type == IP_RECVERR) &&
-                !(part->cmsg_level == IPPROTO_IPV6 && part->cmsg_type == IPV6_RECVERR))
-                continue;
-            sock_extended_err why{};
-            std::memcpy(&why, CMSG_DATA(part), sizeof why);
-            if (why.ee_errno == ECONNREFUSED)
-                into[count] = from_system(reinterpret_cast<sockaddr const*>(&where), header.msg_namelen);
-        }
-    }
-    return count;
-}
-
-#else
-
-struct message_header {
-    msghdr header;
-    std::size_t size;
-};
-inline msghdr& header_of(message_header& m) noexcept { return m.header; }
-inline std::size_t size_of(message_header const& m) noexcept { return m.size; }
-template <typename Move>
-int move_messages(message_header* first, unsigned count, Move move) noexcept {
-    for (unsigned i = 0; i < count; ++i) {
-        ssize_t const moved = move(first[i].header);
-        if (moved < 0) return i == 0 ? -1 : static_cast<int>(i);
-        first[i].size = static_cast<std::size_t>(moved);
-    }
-    return static_cast<int>(count);
-}
-inline int receive_messages(int socket, message_header* first, unsigned count) noexcept {
-    return move_messages(first, count, [socket](msghdr& h) { return ::recvmsg(socket, &h, MSG_DONTWAIT); });
-}
-inline int send_messages(int socket, message_header* first, unsigned count) noexcept {
-    return move_messages(first, count, [socket](msghdr& h) { return ::sendmsg(socket, &h, MSG_DONTWAIT); });
-}
-inline void want_reports(int) noexcept {}
-[[nodiscard]] inline std::size_t read_reports(int, std::span<ip_endpoint>) noexcept { return 0; }
-
-#endif
-
 /// Sends with the system. Tests use another function, which behaves like a full socket.
 struct system_send {
-    int operator()(int socket, message_header* first, unsigned count) const noexcept {
-        return send_messages(socket, first, count);
+    int operator()(sys::socket_handle socket, sys::message_header* first, unsigned count) const noexcept {
+        return sys::send_messages(socket, first, count);
     }
 };
 
@@ -131,7 +51,7 @@ public:
     datagram_receiver() : buffers_(std::size_t{batch} * slot) {
         for (unsigned i = 0; i < batch; ++i) {
             parts_[i] = {buffers_.data() + std::size_t{i} * slot, slot};
-            msghdr& header = header_of(messages_[i]);
+            sys::message& header = sys::header_of(messages_[i]);
             header = {};
             header.msg_name = &names_[i];
             header.msg_iov = &parts_[i];
@@ -149,16 +69,16 @@ public:
     /// Receives at most one batch and calls `take(byte_span, ip_endpoint const&)` for each datagram; the bytes may be
     /// overwritten and are valid during the call. Larger ones than `limits::datagram` are counted and dropped.
     template <typename Take>
-    outcome receive(int socket, traffic& counted, Take&& take) {
-        for (unsigned i = 0; i < batch; ++i) header_of(messages_[i]).msg_namelen = sizeof(sockaddr_storage);
-        int const count = receive_messages(socket, messages_.data(), batch);
+    outcome receive(sys::socket_handle socket, traffic& counted, Take&& take) {
+        for (unsigned i = 0; i < batch; ++i) sys::header_of(messages_[i]).msg_namelen = sizeof(sockaddr_storage);
+        int const count = sys::receive_messages(socket, messages_.data(), batch);
         if (count < 0) return {0, errno};
         for (unsigned i = 0; i < static_cast<unsigned>(count); ++i) {
-            msghdr const& header = header_of(messages_[i]);
-            std::size_t const size = size_of(messages_[i]);
+            sys::message const& header = sys::header_of(messages_[i]);
+            std::size_t const size = sys::size_of(messages_[i]);
             ++counted.datagrams_received;
             counted.bytes_received += size;
-            if (size > limits::datagram || (header.msg_flags & MSG_TRUNC) != 0) {
+            if (size > limits::datagram || sys::is_cut_off(header)) {
                 ++counted.oversize;
                 continue;
             }
@@ -172,9 +92,9 @@ private:
     static constexpr std::size_t slot = limits::datagram + 16; // a larger datagram shows as truncated
 
     std::vector<std::byte> buffers_;
-    std::array<iovec, batch> parts_{};
+    std::array<sys::message_part, batch> parts_{};
     std::array<sockaddr_storage, batch> names_{};
-    std::array<message_header, batch> messages_{};
+    std::array<sys::message_header, batch> messages_{};
 };
 
 /// Sends datagrams in batches. What a full socket does not take waits in a queue of fixed size; when that is full too,
@@ -191,7 +111,7 @@ public:
     explicit basic_datagram_sender(int family, std::size_t queue, Send send = Send{})
         : send_{std::move(send)}, family_{family}, limit_{queue} {
         for (unsigned i = 0; i < batch; ++i) {
-            msghdr& header = header_of(messages_[i]);
+            sys::message& header = sys::header_of(messages_[i]);
             header = {};
             header.msg_name = &names_[i];
             header.msg_iov = &parts_[i];
@@ -202,33 +122,33 @@ public:
     basic_datagram_sender& operator=(basic_datagram_sender const&) = delete;
 
     /// Puts a datagram into the batch; sends the batch when it is full. `bytes` must stay until `flush`.
-    void add(int socket, ip_endpoint const& to, byte_view bytes, traffic& counted) {
+    void add(sys::socket_handle socket, ip_endpoint const& to, byte_view bytes, traffic& counted) {
         socklen_t const size = to_system(to, family_, names_[pending_]);
         if (size == 0) {
             ++counted.unreachable;
             return;
         }
-        header_of(messages_[pending_]).msg_namelen = size;
+        sys::header_of(messages_[pending_]).msg_namelen = size;
         // The interface of the system is not const, but does not write.
         parts_[pending_] = {const_cast<std::byte*>(bytes.data()), bytes.size()};
         if (++pending_ == batch) flush(socket, counted);
     }
 
     /// Sends the batch, or lets it wait behind what waits already.
-    void flush(int socket, traffic& counted) {
+    void flush(sys::socket_handle socket, traffic& counted) {
         unsigned const count = std::exchange(pending_, 0U);
         unsigned sent = waiting() != 0 ? 0 : send(socket, count, counted);
         for (; sent < count; ++sent) keep(sent, counted);
     }
 
     /// Call this when the socket can be written to again.
-    void resume(int socket, traffic& counted) {
+    void resume(sys::socket_handle socket, traffic& counted) {
         while (waiting() != 0) {
             unsigned count = 0;
             for (; count < batch && count < waiting(); ++count) {
                 kept& one = queue_[(first_ + count) % queue_.size()];
                 names_[count] = one.to;
-                header_of(messages_[count]).msg_namelen = one.to_size;
+                sys::header_of(messages_[count]).msg_namelen = one.to_size;
                 parts_[count] = {one.bytes.data(), one.size};
             }
             unsigned const sent = send(socket, count, counted);
@@ -251,7 +171,7 @@ private:
 
     /// Returns how many of the first `count` datagrams were sent, or refused and counted. The socket is full if there
     /// are fewer.
-    [[nodiscard]] unsigned send(int socket, unsigned count, traffic& counted) {
+    [[nodiscard]] unsigned send(sys::socket_handle socket, unsigned count, traffic& counted) {
         unsigned done = 0;
         bool failed = false;
         while (done < count) {
@@ -266,7 +186,7 @@ private:
             } else if (sent < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
                 break;
             } else if (sent == 0 || errno != EINTR) {
-                // The first error may be that of an earlier datagram: see `want_reports`.
+                // The first error may be that of an earlier datagram: see `sys::want_reports`.
                 if (std::exchange(failed, !failed)) {
                     ++counted.send_errors;
                     ++done;
@@ -283,7 +203,7 @@ private:
         if (queue_.empty()) queue_.resize(limit_);
         kept& one = queue_[(first_ + waiting_++) % queue_.size()];
         one.to = names_[i];
-        one.to_size = header_of(messages_[i]).msg_namelen;
+        one.to_size = sys::header_of(messages_[i]).msg_namelen;
         one.size = parts_[i].iov_len;
         copy_bytes({static_cast<std::byte const*>(parts_[i].iov_base), one.size}, one.bytes);
     }
@@ -292,9 +212,9 @@ private:
     int family_;
     std::size_t limit_;
     unsigned pending_ = 0;
-    std::array<iovec, batch> parts_{};
+    std::array<sys::message_part, batch> parts_{};
     std::array<sockaddr_storage, batch> names_{};
-    std::array<message_header, batch> messages_{};
+    std::array<sys::message_header, batch> messages_{};
     std::vector<kept> queue_;
     std::size_t first_ = 0;
     std::size_t waiting_ = 0;
@@ -331,7 +251,7 @@ public:
     /// `start`. Only Linux reports it.
     void report_unreachable(unreachable_taker take) {
         state_->take_unreachable = std::move(take);
-        detail::want_reports(state_->socket.native_handle());
+        sys::want_reports(state_->socket.native_handle());
     }
     /// Begins to receive, and calls `take` with the datagrams.
     void start(datagram_taker take) {
@@ -409,7 +329,7 @@ private:
     [[nodiscard]] static bool receive_reports(state& self) {
         if (!self.take_unreachable) return false;
         std::array<ip_endpoint, 16> read;
-        std::size_t const count = detail::read_reports(self.socket.native_handle(), read);
+        std::size_t const count = sys::read_reports(self.socket.native_handle(), read);
         for (std::size_t i = 0; i < count && !self.stop->stopped(); ++i) {
             if (read[i]) self.take_unreachable(read[i]);
         }

@@ -36,8 +36,8 @@
 #include <peerkit/membership/impl/entry_store.ipp>
 #include <peerkit/membership/impl/member_table.ipp>
 #include <peerkit/node/impl/candidate_book.ipp>
-#include <peerkit/node/impl/key_rotation.ipp>
 #include <peerkit/node/impl/node_core.ipp>
+#include <peerkit/node/key_rotation.hpp>
 #include <peerkit/store/any_store.hpp>
 #include <peerkit/store/stored_state.hpp>
 #include <peerkit/wire/detail/digest.hpp>

@@ -6,7 +6,6 @@
 #endif
 #define PEERKIT_NODE_BODIES
 #include <peerkit/net/discovery_driver.hpp>
-#include <peerkit/net/impl/child_process.ipp>
 #include <peerkit/net/impl/event_channel.ipp>
 #include <peerkit/net/impl/http_exchange.ipp>
 #include <peerkit/net/impl/http_message.ipp>

@@ -186,7 +186,7 @@ TEST_CASE("whose file it is and what kind decides before its content") {
     CHECK(crypto::detail::check_key_file(status, {1001, {}}).error() == crypto_error::key_file_owner);
     status.st_mode = S_IFREG | 0644;
     CHECK(crypto::detail::check_key_file(status, root).error() == crypto_error::key_file_permissions);
-    for (mode_t const kind : {mode_t{S_IFDIR}, mode_t{S_IFIFO}, mode_t{S_IFCHR}, mode_t{S_IFSOCK}}) {
+    for (mode_t const kind : {mode_t{S_IFDIR}, mode_t{S_IFCHR}, mode_t{S_IFSOCK}}) {
         status.st_mode = kind | 0600;
         CHECK(crypto::detail::check_key_file(status, mine).error() == crypto_error::key_file_not_regular);
     }

@@ -185,8 +185,7 @@ TEST_CASE("a pid file passes while its process runs, and fails once it has ended
     siginfo_t ended{};
     REQUIRE(::waitid(P_PID, static_cast<id_t>(child), &ended, WEXITED | WNOWAIT) == 0);
     // Some sandboxes, and systems other than Linux, have no handles of processes.
-    if (peerkit::net::owned_fd const handle{peerkit::net::child_process::open_handle(child)}; handle)
-        CHECK(run(what).health == service_health::critical);
+    if (peerkit::sys::watch_process(child)) CHECK(run(what).health == service_health::critical);
     REQUIRE(::waitpid(child, nullptr, 0) == child);
     auto const found = run(what);
     CHECK(found.health == service_health::critical);

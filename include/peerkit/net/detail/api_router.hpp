@@ -20,6 +20,7 @@
 #include <peerkit/net/detail/http_server.hpp>
 #include <peerkit/net/interfaces.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/host.hpp>
 
 #include <algorithm>
 #include <array>
@@ -74,7 +75,7 @@ inline bool names_this_machine(std::string_view host) {
     if (name.ends_with('.')) name.pop_back();
     if (name.empty()) return false;
     if (name == "localhost" || name.ends_with(".localhost")) return true;
-    std::string const own = http_syntax::lowered(machine_name());
+    std::string const own = http_syntax::lowered(sys::machine_name());
     return name == own || name == own.substr(0, own.find('.'));
 }
 

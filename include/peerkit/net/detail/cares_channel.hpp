@@ -8,22 +8,18 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/cares_options.hpp>
+#include <peerkit/sys/async.hpp>
+#include <peerkit/sys/socket.hpp>
 #include <peerkit/wire/dns_message.hpp>
 
 #include <ares.h>
 #include <asio/any_io_executor.hpp>
 #include <asio/error_code.hpp>
-#include <asio/posix/stream_descriptor.hpp>
 #include <asio/steady_timer.hpp>
-
-#include <net/if.h>
-#include <sys/socket.h>
-#include <sys/time.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -109,7 +105,7 @@ private:
             if (descriptor.is_open()) descriptor.release();
         }
 
-        asio::posix::stream_descriptor descriptor; ///< open as long as the socket is
+        sys::async_descriptor<> descriptor; ///< open as long as the socket is
         ares_socket_t number;
         bool read = false, write = false; ///< what c-ares wants to know
         bool waiting_to_read = false, waiting_to_write = false;
@@ -157,15 +153,8 @@ private:
         return ::ares_set_servers_ports_csv(channel_, where.c_str());
     }
 #if ARES_VERSION < 0x011800
-    /// A socket that is bound to an interface reaches link-local addresses there. Needs no privilege since Linux 5.7.
     static int on_new_socket(ares_socket_t socket, int, void* self) noexcept {
-        std::string const& zone = static_cast<cares_channel*>(self)->zone_;
-        std::array<char, IF_NAMESIZE> name{};
-        unsigned number = 0;
-        auto const [end, wrong] = std::from_chars(zone.data(), zone.data() + zone.size(), number);
-        bool const numbered = wrong == std::errc{} && end == zone.data() + zone.size();
-        if (!numbered || ::if_indextoname(number, name.data()) == nullptr) zone.copy(name.data(), name.size() - 1);
-        return ::setsockopt(socket, SOL_SOCKET, SO_BINDTODEVICE, name.data(), static_cast<socklen_t>(name.size()));
+        return sys::bind_to_interface(socket, static_cast<cares_channel*>(self)->zone_) ? 0 : -1;
     }
 #endif
 
@@ -224,7 +213,7 @@ private:
         if (!one->descriptor.is_open()) return;
         if (one->read && !one->waiting_to_read) {
             one->waiting_to_read = true;
-            one->descriptor.async_wait(asio::posix::stream_descriptor::wait_read,
+            one->descriptor.async_wait(sys::async_descriptor<>::wait_read,
                                        [weak = this->weak_from_this(), one](asio::error_code const& failed) {
                                            one->waiting_to_read = false;
                                            ready(weak.lock(), one, failed, one->number, ARES_SOCKET_BAD);
@@ -232,7 +221,7 @@ private:
         }
         if (one->write && !one->waiting_to_write) {
             one->waiting_to_write = true;
-            one->descriptor.async_wait(asio::posix::stream_descriptor::wait_write,
+            one->descriptor.async_wait(sys::async_descriptor<>::wait_write,
                                        [weak = this->weak_from_this(), one](asio::error_code const& failed) {
                                            one->waiting_to_write = false;
                                            ready(weak.lock(), one, failed, ARES_SOCKET_BAD, one->number);

@@ -19,12 +19,11 @@
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/node_id_file.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/file.hpp>
 #include <peerkit/wire/key_message.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <array>
@@ -142,9 +141,9 @@ public:
     /// @param operators the members that may change the keys
     key_keeper(crypto::xchacha_sealing* ring, std::string file, std::vector<node_id> operators)
         : ring_{ring}, file_{std::move(file)}, operators_{std::move(operators)} {
-        struct ::stat about{};
+        sys::file_state about;
         // The node has read the file before, and a pipe can be read only once.
-        if (::stat(file_.c_str(), &about) == 0 && S_ISFIFO(about.st_mode)) file_.clear();
+        if (sys::state_of(file_, about) == 0 && about.is_pipe()) file_.clear();
         if (has_file()) (void)read({});
     }
 

@@ -13,6 +13,7 @@
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/http_server_options.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/socket.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/buffer.hpp>
@@ -22,8 +23,6 @@
 #include <asio/socket_base.hpp>
 #include <asio/steady_timer.hpp>
 #include <asio/write.hpp>
-
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>

@@ -20,6 +20,7 @@ PEERKIT_HTTPS instead of CPPHTTPLIB_OPENSSL_SUPPORT")
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/http_client.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/socket.hpp>
 
 #include <asio/error.hpp>
 #include <asio/error_code.hpp>
@@ -32,8 +33,6 @@ PEERKIT_HTTPS instead of CPPHTTPLIB_OPENSSL_SUPPORT")
 #    include <openssl/ssl.h>
 #    include <openssl/x509v3.h>
 #endif
-
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -146,11 +145,7 @@ PEERKIT_DECL asio::awaitable<http_exchange> http_client_connection::exchange(std
     return exchange_http(std::shared_ptr<asio::ip::tcp::socket>{self, &socket_}, std::move(request), parser);
 }
 
-PEERKIT_DECL bool http_client_connection::idle() {
-    char byte = 0;
-    return ::recv(socket_.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 &&
-           (errno == EAGAIN || errno == EWOULDBLOCK);
-}
+PEERKIT_DECL bool http_client_connection::idle() { return sys::peek(socket_.native_handle()) == sys::waiting::nothing; }
 
 PEERKIT_DECL void http_client_connection::close() noexcept { detail::close_quietly(socket_); }
 

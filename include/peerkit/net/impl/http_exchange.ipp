@@ -10,13 +10,11 @@
 #include <peerkit/net/detail/http_message.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/async.hpp>
 
 #include <asio/error_code.hpp>
-#include <asio/local/stream_protocol.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
-
-#include <sys/un.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -158,7 +156,7 @@ PEERKIT_DECL asio::awaitable<result<discovery::http_reply>> http_get(asio::any_i
                                                                      std::shared_ptr<stop_state> stop,
                                                                      discovery::http_get request) {
     using discovery::discovery_error;
-    using local = asio::local::stream_protocol;
+    using local = sys::local_protocol;
     auto const clean = [](std::string_view text) {
         return !text.empty() &&
                std::none_of(text.begin(), text.end(), [](unsigned char c) { return c <= 0x20 || c == 0x7f; });
@@ -166,7 +164,7 @@ PEERKIT_DECL asio::awaitable<result<discovery::http_reply>> http_get(asio::any_i
     if (!clean(request.host)) co_return fail(discovery_error::bad_option, 0, "http host");
     if (!clean(request.target) || request.target.front() != '/')
         co_return fail(discovery_error::bad_option, 0, "http target");
-    if (request.socket_path.empty() || request.socket_path.size() >= sizeof(sockaddr_un{}.sun_path))
+    if (request.socket_path.empty() || request.socket_path.size() > sys::longest_local_path)
         co_return fail(discovery_error::unavailable, ENAMETOOLONG, "socket path");
     if (stop->stopped()) co_return fail(discovery_error::unavailable, ECANCELED, "http");
 

@@ -9,22 +9,17 @@
 #include <peerkit/gossip/contact_error.hpp>
 #include <peerkit/gossip/refusal_name.hpp>
 #include <peerkit/net/node_metrics.hpp>
+#include <peerkit/sys/host.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <filesystem>
-#include <fstream>
 #include <set>
 #include <string_view>
-#include <system_error>
 #include <tuple>
 #include <utility>
 #include <vector>
-
-#include <sys/resource.h>
-#include <unistd.h>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -89,22 +84,13 @@ inline void write_process(std::chrono::system_clock::time_point started, metrics
     out.set_prefix("process");
     out.gauge("start_time_seconds", "Start of this process, in seconds since 1970.")
         .seconds(chrono::duration_cast<chrono::milliseconds>(started.time_since_epoch()));
-    if (rusage used{}; ::getrusage(RUSAGE_SELF, &used) == 0) {
-        out.counter("cpu_seconds", "Processor time of this process.")
-            .seconds(chrono::seconds{used.ru_utime.tv_sec + used.ru_stime.tv_sec} +
-                     chrono::microseconds{used.ru_utime.tv_usec + used.ru_stime.tv_usec});
-    }
-    if (std::uint64_t pages = 0, resident = 0; std::ifstream{"/proc/self/statm"} >> pages >> resident) {
-        out.gauge("resident_memory_bytes", "Memory that this process occupies.")
-            .sample(resident * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)));
-    }
-    std::error_code ec;
-    std::uint64_t open = 0;
-    for (std::filesystem::directory_iterator one{"/proc/self/fd", ec}, end; !ec && one != end; one.increment(ec))
-        ++open;
-    if (!ec) out.gauge("open_fds", "Open file descriptors.").sample(open - 1); // the folder itself was one
-    if (rlimit limit{}; ::getrlimit(RLIMIT_NOFILE, &limit) == 0)
-        out.gauge("max_fds", "The limit of open file descriptors.").sample(limit.rlim_cur);
+    if (auto const used = sys::processor_time())
+        out.counter("cpu_seconds", "Processor time of this process.").seconds(*used);
+    if (auto const bytes = sys::resident_bytes())
+        out.gauge("resident_memory_bytes", "Memory that this process occupies.").sample(*bytes);
+    if (auto const open = sys::open_descriptors()) out.gauge("open_fds", "Open file descriptors.").sample(*open);
+    if (auto const limit = sys::descriptor_limit())
+        out.gauge("max_fds", "The limit of open file descriptors.").sample(*limit);
 }
 
 inline void write_probes(gossip::counters const& c, metrics_writer& out) {

@@ -4,6 +4,7 @@
 #define PEERKIT_NET_IMPL_REGISTRY_SERVER_IPP
 
 #include <peerkit/net/registry_server.hpp>
+#include <peerkit/sys/host.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -47,7 +48,7 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
     [[nodiscard]] result<void> begin(crypto::secure_rng random) {
         if (config.options.name.empty()) {
             std::string const port = ":" + std::to_string(http->port());
-            config.options.name = detail::machine_name().substr(0, 63 - port.size()) + port;
+            config.options.name = sys::machine_name().substr(0, 63 - port.size()) + port;
         }
         if (auto const ok = registry::check(config.options); !ok) return fail(ok.error());
         moment_now = read_clocks();

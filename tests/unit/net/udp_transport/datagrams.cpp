@@ -109,10 +109,10 @@ namespace {
 struct full_socket {
     std::vector<std::string>* taken;
     std::size_t* room;
-    int operator()(int, detail::message_header* first, unsigned count) const {
+    int operator()(int, sys::message_header* first, unsigned count) const {
         unsigned done = 0;
         for (; done < count && *room != 0; ++done, --*room) {
-            iovec const& part = *detail::header_of(first[done]).msg_iov;
+            iovec const& part = *sys::header_of(first[done]).msg_iov;
             taken->emplace_back(static_cast<char const*>(part.iov_base), part.iov_len);
         }
         if (done != 0) return static_cast<int>(done);

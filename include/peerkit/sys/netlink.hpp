@@ -1,12 +1,12 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // What peerkit needs of Linux's netlink: flags of IPv6 addresses, kinds of interfaces, and reports of changes.
-#ifndef PEERKIT_NET_DETAIL_NETLINK_HPP
-#define PEERKIT_NET_DETAIL_NETLINK_HPP
+#ifndef PEERKIT_SYS_NETLINK_HPP
+#define PEERKIT_SYS_NETLINK_HPP
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/system.hpp>
+#include <peerkit/sys/descriptor.hpp>
 
 #if defined(__linux__)
 #    include <linux/if_addr.h>
@@ -28,7 +28,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace sys {
 
 /// What the system reports about an address.
 struct address_flags {
@@ -201,7 +201,7 @@ void for_each_v6_address(F&&) noexcept {}
 
 #endif
 
-} // namespace net
+} // namespace sys
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of the pieces of netlink in use: what the kernel says, and what it would not say.
-#include <peerkit/net/detail/netlink.hpp>
+#include <peerkit/sys/netlink.hpp>
 
 #include <doctest/doctest.h>
 
@@ -18,7 +18,7 @@
 #include <vector>
 
 using namespace peerkit;
-using namespace peerkit::net;
+using namespace peerkit::sys;
 
 #if defined(__linux__)
 
@@ -56,7 +56,7 @@ std::vector<std::byte> message(std::array<std::uint8_t, 16> const& address, std:
 }
 bool read(std::vector<std::byte> const& bytes, found& to) {
     auto const take = [&to](ip_address const& a, address_flags const& f) { to.emplace_back(a.to_string(), f); };
-    return net::detail::read_v6_addresses(bytes, take);
+    return sys::detail::read_v6_addresses(bytes, take);
 }
 constexpr std::array<std::uint8_t, 16> some{0x20, 1, 0xd, 0xb8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7};
 
@@ -141,11 +141,11 @@ TEST_CASE("the kind of an interface, and what it is a port of, are read from the
     head.nlmsg_len = static_cast<std::uint32_t>(made.size());
     std::memcpy(made.data(), &head, sizeof head);
     std::vector<link_facts> found;
-    CHECK(net::detail::read_links(made, found));
+    CHECK(sys::detail::read_links(made, found));
     CHECK(found == std::vector<link_facts>{{12, 3, "veth", "bridge"}});
     for (std::size_t size = 0; size < made.size(); ++size) {
         found.clear();
-        (void)net::detail::read_links(byte_view{made}.first(size), found);
+        (void)sys::detail::read_links(byte_view{made}.first(size), found);
         CHECK(found.empty());
     }
 }

@@ -1,0 +1,32 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of directories.
+#include <peerkit/sys/directory.hpp>
+
+#include "support/scratch_directory.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+using namespace peerkit;
+
+TEST_CASE("an open directory stays the same one when it gets another name") {
+    tests::scratch_directory const folder;
+    sys::directory directory;
+    REQUIRE(sys::directory::make(folder.path("before")) == 0);
+    REQUIRE(directory.open(folder.path("before")) == 0);
+    REQUIRE(sys::rename_file(folder.path("before"), folder.path("after")) == 0);
+    sys::file file;
+    REQUIRE(directory.open_file("a", sys::open_for::creating, file) == 0);
+    sys::file_state state;
+    CHECK(sys::state_of(folder.path("after/a"), state) == 0);
+}
+
+TEST_CASE("a symbolic link that leads nowhere occupies its name") {
+    tests::scratch_directory const folder;
+    REQUIRE(::symlink("nowhere", folder.path("link").c_str()) == 0);
+    sys::directory directory;
+    REQUIRE(directory.open_around(folder.path("link")) == 0);
+    CHECK(directory.has("link"));
+    CHECK_FALSE(directory.has("nowhere"));
+}
