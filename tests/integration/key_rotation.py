@@ -33,7 +33,7 @@ def memory_of(process):
         for line in maps:
             place, rights, *_, name = line.split()
             begin, end = (int(part, 16) for part in place.split("-"))
-            if "rw" in rights:
+            if "rw" in rights and end - begin < 1 << 27:  # larger parts are the tables of a sanitizer
                 memory.seek(begin)
                 yield name, memory.read(end - begin)
 

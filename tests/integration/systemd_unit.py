@@ -47,6 +47,9 @@ MACHINE = MOUNT_COPY + """
 rm -rf etc/systemd/system
 mkdir -p etc/systemd/system etc/peerkit usr/local/bin
 cp "$1" etc/systemd/system
+# The leak check of a sanitized program needs ptrace, which the unit forbids. It would change the exit status.
+mkdir etc/systemd/system/peerkit-node.service.d
+printf '[Service]\\nEnvironment=ASAN_OPTIONS=detect_leaks=0\\n' >etc/systemd/system/peerkit-node.service.d/sanitizer.conf
 cp "$2" usr/local/bin/peerkit-node
 printf 'name = unit\n%s' "$3" >etc/peerkit/node.conf
 chroot . useradd --system peerkit

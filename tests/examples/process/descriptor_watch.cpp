@@ -58,4 +58,5 @@ TEST_CASE("a process that runs out of file descriptors is warned once, with numb
     CHECK_FALSE(watch.check());
     limited.use_up();
     CHECK(watch.check());
+    limited.release(); // the sanitizer of g++ needs descriptors to check the destructors
 }
