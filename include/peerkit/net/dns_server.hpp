@@ -242,7 +242,8 @@ private:
             read_length(connections.emplace_back(std::make_shared<connection>(std::move(socket))));
         }
         void end(std::shared_ptr<connection> const& which) {
-            auto const one = which; // `which` may be an element of the list
+            // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): `which` may be an element of the list
+            auto const one = which;
             one->close();
             one->deadline.cancel();
             std::erase(connections, one);
