@@ -27,7 +27,7 @@ waits {
     print inner ? "" : begin
     if (!inner) { end = "^PEERKIT_END_NAMESPACE"; outside = 0 }
 }
-outside && inner { $0 = $0 begin; end = "^} // namespace"; outside = 0 }
+outside && inner { end = "^} // namespace " $2; $0 = $0 begin; outside = 0 }
 end != "" && $0 ~ end { $0 = "/** @} */ " $0; end = ""; outside = 1 }
 
 # The text of "@par Errors" may begin in the same line.
