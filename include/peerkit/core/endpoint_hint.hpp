@@ -25,6 +25,8 @@ inline constexpr char const* endpoint_forms = "write host:port, an IPv4 address,
 }
 /// "write host:port, as in db1:9100" if `right` is an endpoint.
 [[nodiscard]] PEERKIT_INLINE std::string as_in(std::string const& right);
+/// "[2001:db8::7]:9100" for "2001:db8::7:9100"; empty if the text is not an IPv6 address followed by a port.
+[[nodiscard]] PEERKIT_INLINE std::string with_brackets(std::string_view text);
 
 } // namespace detail
 
@@ -54,8 +56,7 @@ PEERKIT_INLINE std::string as_in(std::string const& right) {
     return std::string{url.substr(url.rfind('@') + 1)};
 }
 
-/// "[2001:db8::7]:9100" for "2001:db8::7:9100"; empty if the text is not an IPv6 address followed by a port.
-[[nodiscard]] inline std::string with_brackets(std::string_view text) {
+PEERKIT_INLINE std::string with_brackets(std::string_view text) {
     std::size_t const colon = text.rfind(':');
     if (colon == std::string_view::npos || !is_number(text.substr(colon + 1))) return {};
     std::string_view const address = text.substr(0, colon);
