@@ -21,6 +21,7 @@ using peerkit::net::detail::basic_datagram_sender;
 using peerkit::net::detail::datagram_receiver;
 using peerkit::net::detail::datagram_sender;
 namespace limits = peerkit::limits;
+namespace sys = peerkit::sys;
 
 namespace {
 
