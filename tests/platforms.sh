@@ -29,9 +29,13 @@ mkdir -p "$dependencies/openssl"
 ln -sf /usr/include/{asio,sodium,sodium.h,simdjson.h,tl,lz4.h,sqlite3.h,ares*.h} "$dependencies"
 ln -sf /usr/include/openssl/* /usr/include/*/openssl/* "$dependencies/openssl"
 
+# The macro CMSG_NXTHDR of musl compares numbers of different signs.
+tolerated=()
+[[ $target == *-musl ]] && tolerated=(-Wno-sign-compare)
+
 source=$folder/$target.cpp
 (cd include && find peerkit -name '*.hpp' ! -path '*/impl/*' ! -name src.hpp | sort | sed 's/.*/#include <&>/') >"$source"
 cat examples/hello.cpp >>"$source"
 ZIG_GLOBAL_CACHE_DIR=$folder/cache ZIG_LOCAL_CACHE_DIR=$folder/cache "$python" -m ziglang c++ -target "$target" -std=c++20 \
-    -O0 -g0 -fno-sanitize=all -Wall -Wextra -Wconversion -Wshadow -Werror -I include -isystem "$dependencies" \
+    -O0 -g0 -fno-sanitize=all -Wall -Wextra -Wconversion -Wshadow -Werror "${tolerated[@]}" -I include -isystem "$dependencies" \
     -DASIO_STANDALONE -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE -c "$source" -o "$folder/$target.o"
