@@ -182,7 +182,7 @@ private:
     static void on_socket(void* self, ares_socket_t socket, int read, int write) noexcept {
         try {
             static_cast<cares_channel*>(self)->watch(socket, read != 0, write != 0);
-        } catch (...) { // no memory: nobody hears of this socket, and its queries end by time
+        } catch (...) { // out of memory: the socket is not watched, so its queries end with a timeout
         }
     }
     void watch(ares_socket_t socket, bool read, bool write) {
@@ -190,7 +190,7 @@ private:
             std::find_if(sockets_.begin(), sockets_.end(), [socket](auto const& one) { return one->number == socket; });
         if (!read && !write) {
             if (found == sockets_.end()) return;
-            // Whoever still waits for it, or has heard of it and not yet been called, sees that it is no longer open.
+            // Completion handlers that have not run yet see that the socket is closed.
             (*found)->give_back();
             sockets_.erase(found);
             return;

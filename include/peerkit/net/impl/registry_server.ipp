@@ -212,7 +212,7 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
     /// Sends an answer once everything before it is stored.
     void give(http_responder to, registry::api_response response) {
         if (failing) {
-            // What it says may be taken back: nobody should take it for what it names later.
+            // This state may be rolled back, and its tag may then name another one. Clients must not cache it.
             std::erase_if(response.headers, [](auto const& h) { return h.first == "etag"; });
         } else if (submitted > stored) {
             if (response.body.size() > config.held_bytes - held_bytes) {
