@@ -9,8 +9,10 @@ import tree
 
 RULES = {
     "leak": "a macro defined in a header is named PEERKIT_... or undefined before the header ends",
-    "foreign": "a header undefines only macros it defined",
+    "foreign": "a header undefines only macros it defined, or puts back",
 }
+# They keep <windows.h> from defining more, and Asio defines them too.
+FOR_WINDOWS_H = {"NOMINMAX", "WIN32_LEAN_AND_MEAN"}
 DIRECTIVE = re.compile(r"^[ \t]*#[ \t]*(define|undef)[ \t]+(\w+)")
 
 
@@ -18,18 +20,21 @@ def check(root):
     for header in tree.headers(root):
         shown = "include/" + header
         defined = {}
+        text = (root / "include" / header).read_text()
         for number, line in enumerate(tree.code(root / "include" / header).splitlines(), 1):
             match = DIRECTIVE.match(line)
             if not match:
                 continue
             if match[1] == "define":
                 defined[match[2]] = number
+            elif f'push_macro("{match[2]}")' in text and f'pop_macro("{match[2]}")' in text:
+                continue
             elif match[2] in defined:
                 del defined[match[2]]
             else:
                 yield tree.Finding("foreign", shown, number, f"undefines {match[2]}, which it did not define")
         for name, number in defined.items():
-            if not name.startswith("PEERKIT_"):
+            if not name.startswith("PEERKIT_") and name not in FOR_WINDOWS_H:
                 yield tree.Finding("leak", shown, number, f"leaks the macro {name}")
 
 

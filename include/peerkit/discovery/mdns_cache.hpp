@@ -76,9 +76,9 @@ public:
     /// once.
     /// @returns true if a question for all instances is due
     template <typename Ask>
-    [[nodiscard]] bool due_questions(std::uint32_t interface, time_point now, Ask ask) {
+    [[nodiscard]] bool due_questions(std::uint32_t nic, time_point now, Ask ask) {
         bool all = false;
-        for (auto at = found_.lower_bound({interface, {}}); at != found_.end() && at->first.first == interface; ++at) {
+        for (auto at = found_.lower_bound({nic, {}}); at != found_.end() && at->first.first == nic; ++at) {
             entry& one = at->second;
             all = asks_again(one.pointer, now) || all;
             bool service = asks_again(one.service, now), text = asks_again(one.texts, now), address = false;
@@ -105,8 +105,8 @@ public:
     /// Calls `tell(instance, seconds)` for each instance with more than half of its time to live left. A question for
     /// all instances lists them, so that nodes do not repeat them (RFC 6762, 7.1).
     template <typename Tell>
-    void known_answers(std::uint32_t interface, time_point now, Tell tell) const {
-        for (auto at = found_.lower_bound({interface, {}}); at != found_.end() && at->first.first == interface; ++at) {
+    void known_answers(std::uint32_t nic, time_point now, Tell tell) const {
+        for (auto at = found_.lower_bound({nic, {}}); at != found_.end() && at->first.first == nic; ++at) {
             life const& pointer = at->second.pointer;
             duration const left = pointer.left(now);
             auto const name = wire::dns_name::join(at->second.label, service_);
@@ -168,7 +168,7 @@ private:
     /// Interface, and the label in lower case.
     using key = std::pair<std::uint32_t, std::string>;
 
-    [[nodiscard]] PEERKIT_DECL static key key_of(std::uint32_t interface, std::string_view label);
+    [[nodiscard]] PEERKIT_DECL static key key_of(std::uint32_t nic, std::string_view label);
     template <typename Take>
     static void each(wire::dns_message_view const& message, Take take) {
         auto records = message.records();
@@ -181,7 +181,7 @@ private:
 
     /// Restarts the time to live of a record. A withdrawn record stays for one more second.
     PEERKIT_DECL void renew(life& one, std::uint32_t seconds, time_point now);
-    [[nodiscard]] PEERKIT_DECL entry* find(wire::dns_name_view instance, std::uint32_t interface);
+    [[nodiscard]] PEERKIT_DECL entry* find(wire::dns_name_view instance, std::uint32_t nic);
 
     PEERKIT_DECL void take_pointer(wire::dns_record const& r, mdns_origin const& origin, time_point now);
     /// Removes an instance without SRV record, so that a new one fits.

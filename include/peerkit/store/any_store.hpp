@@ -51,18 +51,18 @@ public:
     /// @}
 
 private:
-    struct interface {
-        interface() = default;
-        interface(interface const&) = delete;
-        interface& operator=(interface const&) = delete;
-        virtual ~interface() = default;
+    struct base {
+        base() = default;
+        base(base const&) = delete;
+        base& operator=(base const&) = delete;
+        virtual ~base() = default;
         [[nodiscard]] virtual std::string_view name() const noexcept = 0;
         [[nodiscard]] virtual result<void> claim() = 0;
         [[nodiscard]] virtual result<loaded_state> load() = 0;
         [[nodiscard]] virtual result<void> save(stored_state const& state) = 0;
     };
     template <typename S>
-    struct model final : interface {
+    struct model final : base {
         explicit model(S&& from) noexcept : store{std::move(from)} {}
         [[nodiscard]] std::string_view name() const noexcept override { return store.name(); }
         [[nodiscard]] result<void> claim() override { return store.claim(); }
@@ -84,7 +84,7 @@ private:
 #endif
     }
 
-    std::unique_ptr<interface> held_;
+    std::unique_ptr<base> held_;
 };
 
 static_assert(check_store<any_store>());

@@ -421,17 +421,17 @@ PEERKIT_INLINE std::uint64_t message_store::lowest_spreading(time_point now, uns
 PEERKIT_INLINE bool message_store::push(wire::broadcast_view const& what, time_point since, time_point held,
                                         time_point now, unsigned limit) {
     byte_view const bytes = what.bytes();
-    if (!admits(what.origin(), bytes.size(), !what.small(), now, limit)) return false;
+    if (!admits(what.origin(), bytes.size(), !what.fits_datagram(), now, limit)) return false;
     if (what.origin() == self_)
         make_own_room(bytes.size(), now, limit);
     else
-        make_share(bytes.size(), !what.small(), now, limit);
+        make_share(bytes.size(), !what.fits_datagram(), now, limit);
     make_room(bytes.size(), now, limit);
     copy_bytes(bytes, {arena_.get() + used_, bytes.size()});
     auto const size = static_cast<std::uint32_t>(bytes.size());
     bool const known = what.origin() != self_;
-    entries_.push_back(
-        {what.origin(), what.session(), what.sequence(), since, now, held, used_, size, !what.small(), known, 0});
+    entries_.push_back({what.origin(), what.session(), what.sequence(), since, now, held, used_, size,
+                        !what.fits_datagram(), known, 0});
     used_ += size;
     return true;
 }

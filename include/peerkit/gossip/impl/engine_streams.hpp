@@ -15,7 +15,7 @@ namespace gossip {
 /// Makes room for one more accepted stream. Nodes that have not proven anything yet compete with each other only: first
 /// with those at their own address (of IPv6: in their /64), then with all. The oldest of them yields.
 PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
-    auto const near = [&](ip_address const& other) {
+    auto const is_near = [&](ip_address const& other) {
         byte_view const one = from.bytes(), two = other.bytes();
         return one.size() == two.size() &&
                equal(one.first(one.size() == 16 ? 8 : 4), two.first(one.size() == 16 ? 8 : 4));
@@ -29,7 +29,7 @@ PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
     for (stream_state const& s : streams_) {
         if (!s.unproven()) continue;
         count(s, all, oldest);
-        if (near(s.where.address)) count(s, all_near, oldest_near);
+        if (is_near(s.where.address)) count(s, all_near, oldest_near);
     }
     // Programs of this host share one address, and could take all places whatever the limit.
     bool const crowded = all_near >= unproven_per_source && !from.is_loopback();
