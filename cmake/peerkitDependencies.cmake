@@ -22,7 +22,7 @@
 set(peerkit_components engine keys node core crypto json net api dns http lz4 sqlite peerkit)
 
 set(peerkit_engine_requires)
-set(peerkit_engine_dependencies expected)
+set(peerkit_engine_dependencies expected system)
 set(peerkit_engine_sources peerkit/src/engine.cpp peerkit/src/bodies_are_here.cpp)
 
 set(peerkit_keys_requires engine)
@@ -34,7 +34,7 @@ set(peerkit_node_dependencies asio)
 set(peerkit_node_sources peerkit/src/node.cpp)
 
 set(peerkit_core_requires engine)
-set(peerkit_core_dependencies expected)
+set(peerkit_core_dependencies expected system)
 set(peerkit_core_sources peerkit/src/core.cpp)
 
 set(peerkit_crypto_requires core keys)
@@ -130,6 +130,19 @@ macro(_peerkit_pkg_config name module)
             string(TOUPPER ${name} _peerkit_upper)
             pkg_check_modules(PEERKIT_PC_${_peerkit_upper} QUIET IMPORTED_TARGET ${module})
             _peerkit_adopt(${name} PkgConfig::PEERKIT_PC_${_peerkit_upper})
+        endif()
+    endif()
+endmacro()
+
+# What the operating system and its compiler need. Only Windows needs anything.
+macro(_peerkit_find_system)
+    if(NOT TARGET peerkit::dep_system)
+        add_library(peerkit::dep_system INTERFACE IMPORTED)
+        if(WIN32)
+            set_target_properties(peerkit::dep_system PROPERTIES
+                INTERFACE_LINK_LIBRARIES "ws2_32;mswsock;iphlpapi;advapi32"
+                INTERFACE_COMPILE_DEFINITIONS "NOMINMAX;_WIN32_WINNT=0x0A00"
+                INTERFACE_COMPILE_OPTIONS "$<$<COMPILE_LANGUAGE:CXX>:$<IF:$<BOOL:${MSVC}>,/bigobj,-Wa$<COMMA>-mbig-obj>>")
         endif()
     endif()
 endmacro()

@@ -266,7 +266,6 @@ set(peerkit_core_headers
     peerkit/store/memory_store.hpp
     peerkit/store/store.hpp
     peerkit/store/stored_state.hpp
-    peerkit/sys/datagrams.hpp
     peerkit/sys/descriptor.hpp
     peerkit/sys/directory.hpp
     peerkit/sys/file.hpp
@@ -277,6 +276,10 @@ set(peerkit_core_headers
     peerkit/sys/netlink.hpp
     peerkit/sys/process.hpp
     peerkit/sys/socket.hpp
+    peerkit/sys/windows/access.hpp
+    peerkit/sys/windows/basics.hpp
+    peerkit/sys/windows/file.hpp
+    peerkit/sys/windows/process.hpp
     peerkit/wire/compression.hpp
     peerkit/wire/detail/digest.hpp
     peerkit/wire/dns_message.hpp
@@ -395,6 +398,7 @@ set(peerkit_net_headers
     peerkit/net/traffic.hpp
     peerkit/net/udp_transport.hpp
     peerkit/sys/async.hpp
+    peerkit/sys/datagrams.hpp
 )
 
 # The HTTP API of a node.

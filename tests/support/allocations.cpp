@@ -47,15 +47,17 @@ void* operator new(std::size_t size) {
     if (void* const made = std::malloc(size == 0 ? 1 : size)) return made;
     throw std::bad_alloc{};
 }
+void operator delete(void* gone) noexcept { std::free(gone); }
+void operator delete(void* gone, std::size_t) noexcept { std::free(gone); }
+#    if !defined(_WIN32) // it has no aligned_alloc
 void* operator new(std::size_t size, std::align_val_t alignment) {
     count_one();
     std::size_t const step = static_cast<std::size_t>(alignment);
     if (void* const made = std::aligned_alloc(step, (size + step - 1) / step * step)) return made;
     throw std::bad_alloc{};
 }
-void operator delete(void* gone) noexcept { std::free(gone); }
-void operator delete(void* gone, std::size_t) noexcept { std::free(gone); }
 void operator delete(void* gone, std::align_val_t) noexcept { std::free(gone); }
 void operator delete(void* gone, std::size_t, std::align_val_t) noexcept { std::free(gone); }
+#    endif
 #endif
 #undef PEERKIT_TESTS_COUNT

@@ -3,8 +3,12 @@
 #ifndef PEERKIT_TESTS_SUPPORT_SCRATCH_DIRECTORY_HPP
 #define PEERKIT_TESTS_SUPPORT_SCRATCH_DIRECTORY_HPP
 
-#include <sys/wait.h>
-#include <unistd.h>
+#include <peerkit/sys/directory.hpp>
+
+#if !defined(_WIN32)
+#    include <sys/wait.h>
+#    include <unistd.h>
+#endif
 
 #if defined(__linux__)
 #    include <sched.h>
@@ -16,6 +20,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <random>
 #include <string>
 #include <string_view>
 
@@ -26,8 +31,10 @@ class scratch_directory {
 public:
     scratch_directory() : scratch_directory{std::filesystem::temp_directory_path()} {}
     explicit scratch_directory(std::filesystem::path const& parent) {
-        std::string pattern = (parent / "peerkit-test-XXXXXX").string();
-        if (::mkdtemp(pattern.data()) != nullptr) path_ = pattern;
+        std::random_device dice;
+        std::string const path =
+            (parent / ("peerkit-test-" + std::to_string(dice()) + std::to_string(dice()))).string();
+        if (peerkit::sys::directory::make(path) == 0) path_ = path;
     }
     scratch_directory(scratch_directory const&) = delete;
     scratch_directory& operator=(scratch_directory const&) = delete;
@@ -53,6 +60,8 @@ private:
     std::string path_;
 };
 
+#if !defined(_WIN32)
+
 /// In memory, where there is such a place: a disk that takes its time with every fsync leaves a test little to see.
 [[nodiscard]] inline std::filesystem::path fast_parent() {
     return ::access("/dev/shm", W_OK) == 0 ? std::filesystem::path{"/dev/shm"} : std::filesystem::temp_directory_path();
@@ -60,7 +69,7 @@ private:
 
 /// Puts a file system of that size at `path`, for this process alone; false where the system does not allow it.
 [[nodiscard]] inline bool mount_small(std::string const& path, std::size_t capacity) {
-#if defined(__linux__)
+#    if defined(__linux__)
     uid_t const user = ::geteuid();
     gid_t const group_id = ::getegid();
     if (user != 0) {
@@ -79,10 +88,10 @@ private:
     std::string const options = "mode=0700,size=" + std::to_string(capacity);
     return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
            ::mount("peerkit-test", path.c_str(), "tmpfs", 0, options.c_str()) == 0;
-#else
+#    else
     (void)path, (void)capacity;
     return false;
-#endif
+#    endif
 }
 
 /// Runs `body` in a child process, as a user without privileges if this is root; true if it returned true.
@@ -101,6 +110,8 @@ template <typename Body>
     int status = -1;
     return child > 0 && ::waitpid(child, &status, 0) == child && WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }
+
+#endif
 
 } // namespace tests
 

@@ -56,6 +56,23 @@ PEERKIT_INLINE std::string in_base(std::uint64_t number, unsigned base) {
     return text;
 }
 
+inline std::string meaning_of_errno(int code) {
+    std::string const text = std::generic_category().message(code);
+    if (!text.starts_with("Unknown error")) return text;
+    switch (static_cast<std::errc>(code)) { // the C library of MinGW does not know these
+    case std::errc::address_in_use: return "Address already in use";
+    case std::errc::address_not_available: return "Cannot assign requested address";
+    case std::errc::connection_aborted: return "Connection aborted";
+    case std::errc::connection_refused: return "Connection refused";
+    case std::errc::connection_reset: return "Connection reset by peer";
+    case std::errc::host_unreachable: return "No route to host";
+    case std::errc::network_unreachable: return "Network is unreachable";
+    case std::errc::operation_canceled: return "Operation canceled";
+    case std::errc::timed_out: return "Connection timed out";
+    default: return text;
+    }
+}
+
 PEERKIT_INLINE std::string describe(error_detail what, std::uint64_t number) {
     using enum error_detail;
     if (what == index) return ", entry " + std::to_string(number + 1);
@@ -70,7 +87,7 @@ PEERKIT_INLINE std::string describe(error_detail what, std::uint64_t number) {
     case count: return ": " + n;
     case bytes: return ": " + n + " bytes";
     case limit: return "; the limit is " + n;
-    case system_code: return ": " + std::generic_category().message(static_cast<int>(number)) + " (errno " + n + ")";
+    case system_code: return ": " + meaning_of_errno(static_cast<int>(number)) + " (errno " + n + ")";
     case port: return ": port " + n;
     case process: return ": process " + n;
     case user: return ": user id " + n;

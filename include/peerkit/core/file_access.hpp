@@ -1,18 +1,21 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Checks that other users cannot read or change a file (POSIX).
+// Checks that other users cannot read or change a file. For Windows, sys/windows/ has `file_user` and
+// `warn_of_readers`.
 #ifndef PEERKIT_CORE_FILE_ACCESS_HPP
 #define PEERKIT_CORE_FILE_ACCESS_HPP
 
 #include <peerkit/core/explain.hpp>
 #include <peerkit/detail/config.hpp>
 
-#include <sys/stat.h>
-#include <unistd.h>
+#if !defined(_WIN32)
 
-#include <algorithm>
-#include <cstddef>
-#include <string>
-#include <vector>
+#    include <sys/stat.h>
+#    include <unistd.h>
+
+#    include <algorithm>
+#    include <cstddef>
+#    include <string>
+#    include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 
@@ -52,7 +55,7 @@ struct file_user {
 [[nodiscard]] PEERKIT_INLINE std::string warn_of_readers(std::string const& path,
                                                          file_user const& mine = file_user::current());
 
-#ifdef PEERKIT_ENGINE_BODIES
+#    ifdef PEERKIT_ENGINE_BODIES
 PEERKIT_INLINE file_user file_user::current() {
     file_user made{::geteuid(), {::getegid()}};
     int const count = ::getgroups(0, nullptr);
@@ -93,8 +96,9 @@ PEERKIT_INLINE std::string warn_of_readers(std::string const& path, file_user co
     return std::string{"can be read by "} + (by_all ? "others" : "its group") + " (" + describe_access(file) +
            "): " + command;
 }
-#endif
+#    endif
 
 PEERKIT_END_NAMESPACE
 
+#endif
 #endif

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -66,6 +67,9 @@ struct utf8_character {
     if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) return true;
     return text.size() >= 2 && (text[0] == '\0') != (text[1] == '\0');
 }
+
+/// Returns the same bytes as a text that `std::filesystem::path` reads as UTF-8, also on Windows.
+[[nodiscard]] inline std::u8string as_u8string(std::string_view text) { return {text.begin(), text.end()}; }
 
 /// Returns whether a code point is a blank outside ASCII, such as the no-break space U+00A0.
 [[nodiscard]] constexpr bool is_wide_blank(std::uint32_t code) noexcept {

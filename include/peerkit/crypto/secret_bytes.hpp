@@ -47,8 +47,12 @@ public:
 
     /// Overwrites all bytes with zeros.
     void wipe() noexcept {
+#if defined(__GNUC__)
         bytes_.fill(std::byte{0});
         asm volatile("" : : "r"(bytes_.data()) : "memory"); // the compiler must not leave the zeros out
+#else
+        for (std::byte volatile& one : bytes_) one = std::byte{0};
+#endif
     }
 
     /// Returns the bytes for reading.

@@ -36,15 +36,17 @@ class tailscale_status_parser;
 struct tailscale_options {
     tailscale_filter filter; ///< which machines become candidates
 
-    /// Unix domain sockets of the Tailscale daemon. The defaults are the usual places on Linux, BSD, macOS, Synology,
-    /// QNAP, gokrazy and in the official container image. Set this if the daemon uses another socket.
+    /// Unix domain sockets or named pipes of the Tailscale daemon. The defaults are the usual places on Linux, BSD,
+    /// macOS, Synology, QNAP, gokrazy, in the official container image and on Windows. Set this if the daemon uses
+    /// another socket.
     std::vector<std::string> sockets{"/var/run/tailscale/tailscaled.sock",
                                      "/var/run/tailscaled.socket",
                                      "/var/packages/Tailscale/var/tailscaled.sock",
                                      "/var/packages/Tailscale/etc/tailscaled.sock",
                                      "/perm/tailscaled/tailscaled.sock",
                                      "/tmp/tailscale/tailscaled.sock",
-                                     "/tmp/tailscaled.sock"};
+                                     "/tmp/tailscaled.sock",
+                                     R"(\\.\pipe\ProtectedPrefix\Administrators\Tailscale\tailscaled)"};
     /// Time limit for an answer of the daemon, which answers late while it is starting.
     duration socket_timeout = std::chrono::seconds{5};
 

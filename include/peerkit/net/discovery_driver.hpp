@@ -22,6 +22,7 @@
 #include <peerkit/net/system.hpp>
 #include <peerkit/net/system_resolver.hpp>
 #include <peerkit/node/own_announcement.hpp>
+#include <peerkit/sys/host.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -169,7 +170,7 @@ namespace detail {
 /// Carries out `discovery::read_environment`. As getenv: nobody may change the environment at the same time.
 [[nodiscard]] inline discovery::environment_value read_environment(discovery::read_environment const& wanted) {
     discovery::environment_value found;
-    if (char const* const text = std::getenv(wanted.variable.c_str()); text != nullptr) found.text = text;
+    if (auto text = sys::environment_variable(wanted.variable)) found.text = std::move(*text);
     return found;
 }
 [[nodiscard]] inline discovery_end ended(tl::unexpected<error> const& why) { return {why, {}}; }

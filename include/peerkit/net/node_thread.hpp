@@ -90,12 +90,8 @@ public:
     /// So many events wait, and so many messages.
     static constexpr std::size_t most = 1024;
 
-    inbox() {
-        if (pipe_.open() != 0 || !sys::set_non_blocking(pipe_.read_end.get())) pipe_ = {};
-    }
-
-    /// Readable while something waits; -1 if the system has no descriptor left.
-    [[nodiscard]] int descriptor() const noexcept { return pipe_.read_end.get(); }
+    /// Readable while something waits; not valid if the system has no descriptor left.
+    [[nodiscard]] sys::descriptor descriptor() const noexcept { return waiting_.get(); }
 
     void push(gossip::event const& e) {
         std::lock_guard const locked{mutex_};
@@ -193,20 +189,18 @@ private:
     }
     [[nodiscard]] bool empty() const noexcept { return events_.empty() && calls_.empty(); }
     void wake() {
-        if (!std::exchange(awake_, true)) (void)sys::write_all(pipe_.write_end.get(), as_bytes("!"));
+        if (!std::exchange(awake_, true)) waiting_.raise();
         arrived_.notify_one();
     }
     void rest() noexcept {
-        std::byte byte{};
-        std::size_t got = 0;
-        if (std::exchange(awake_, false)) (void)sys::read_some(pipe_.read_end.get(), {&byte, 1}, got);
+        if (std::exchange(awake_, false)) waiting_.lower();
     }
 
     std::mutex mutex_;
     std::condition_variable arrived_;
     gossip::event_queue events_{most};
     std::deque<std::function<void()>> calls_;
-    sys::pipe pipe_;     ///< has one byte while something waits
+    sys::flag waiting_;
     bool awake_ = false; ///< the descriptor is readable
 };
 
@@ -246,7 +240,8 @@ public:
     /// those of `Node::create` and `node_base::start`; `net_error::no_thread`
     [[nodiscard]] static result<basic_node_thread> start(node_config config, std::function<void(Node&)> set_up = {}) {
         auto made = std::make_unique<running>();
-        if (made->inbox->descriptor() < 0) return fail(net_error::socket_failed, static_cast<std::uint64_t>(errno));
+        if (!sys::is_valid(made->inbox->descriptor()))
+            return fail(net_error::socket_failed, static_cast<std::uint64_t>(errno));
         auto created = Node::create(made->loop.get_executor(), std::move(config));
         if (!created) return fail(created.error());
         made->node.emplace(std::move(*created));
@@ -335,8 +330,8 @@ public:
         });
     }
     /// Returns a descriptor that is readable while `poll` has something to do. Only wait for it: do not read or close
-    /// it.
-    [[nodiscard]] int descriptor() const noexcept { return running_->inbox->descriptor(); }
+    /// it. It is an `int`, and on Windows the `HANDLE` of an event for `WaitForMultipleObjects`.
+    [[nodiscard]] sys::descriptor descriptor() const noexcept { return running_->inbox->descriptor(); }
 
 private:
     /// How `call` gets the value of `f`.

@@ -10,6 +10,7 @@
 
 #include <cerrno>
 #include <cstddef>
+#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <string>
@@ -49,7 +50,7 @@ namespace detail {
                                                           std::string_view wanted = "CERTIFICATE") {
     constexpr std::size_t most = std::size_t{4} << 20U;
     errno = 0;
-    std::ifstream file{path, std::ios::binary};
+    std::ifstream file{std::filesystem::path{as_u8string(path)}, std::ios::binary};
     std::string text;
     if (file) {
         text.resize(most);

@@ -82,7 +82,7 @@ public:
                 ++counted.oversize;
                 continue;
             }
-            ip_endpoint const from = from_system(reinterpret_cast<sockaddr const*>(&names_[i]), header.msg_namelen);
+            ip_endpoint const from = sys::from_system(names_[i], header.msg_namelen);
             take(byte_span{buffers_.data() + std::size_t{i} * slot, size}, from);
         }
         return {static_cast<unsigned>(count), 0};
@@ -292,8 +292,7 @@ private:
     [[nodiscard]] static asio::awaitable<void> receive_loop(std::shared_ptr<state> self, datagram_taker take) {
         asio::error_code ec;
         while (!self->stop->stopped()) {
-            co_await self->socket.async_wait(asio::ip::udp::socket::wait_read,
-                                             asio::redirect_error(asio::use_awaitable, ec));
+            co_await sys::async_wait_for_datagram(self->socket, asio::redirect_error(asio::use_awaitable, ec));
             if (self->stop->stopped()) break;
             if (ec) ++self->counted->receive_errors;
             // An error that stays must not keep us busy.
@@ -337,7 +336,7 @@ private:
     }
     static void await_room(std::shared_ptr<state> const& self) {
         self->awaiting_room = true;
-        self->socket.async_wait(asio::ip::udp::socket::wait_write, [self](asio::error_code) {
+        sys::when_room(self->socket, [self](asio::error_code) {
             self->awaiting_room = false;
             if (self->stop->stopped()) return;
             self->sender.resume(self->socket.native_handle(), *self->counted);

@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/network_id.hpp>
+#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/store/detail/state_directory.hpp>
 #include <peerkit/store/error.hpp>

@@ -7,6 +7,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/store/error.hpp>
+#include <peerkit/sys/file.hpp>
 
 #include <sqlite3.h>
 
@@ -34,7 +35,7 @@ namespace store {
     using enum store_error;
     auto const code = static_cast<std::uint64_t>(extended_code);
     auto const system = static_cast<std::uint64_t>(system_error);
-    bool const no_room = system_error == ENOSPC || system_error == EDQUOT || system_error == EFBIG;
+    bool const no_room = sys::means_no_room(system_error);
     bool const forbidden = system_error == EACCES || system_error == EPERM || system_error == EROFS;
     switch (extended_code & 0xff) {
     case SQLITE_BUSY:

@@ -9,11 +9,13 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sys/descriptor.hpp>
 
-#include <fcntl.h>
-#include <poll.h>
-#include <sys/file.h>
-#include <sys/stat.h>
-#include <unistd.h>
+#if !defined(_WIN32)
+#    include <fcntl.h>
+#    include <poll.h>
+#    include <sys/file.h>
+#    include <sys/stat.h>
+#    include <unistd.h>
+#endif
 
 #include <cerrno>
 #include <cstddef>
@@ -25,6 +27,39 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sys {
+
+/// How to open a file. A new file is for this user only. Only `reading` follows a symbolic link.
+enum class open_for : std::uint8_t {
+    reading,
+    reading_in_place, ///< the name must not be a symbolic link: ELOOP
+    creating,         ///< for writing; EEXIST if the file exists
+    replacing,        ///< for writing; the content goes if the file exists
+    keeping,          ///< for reading and writing; made if it does not exist
+};
+
+/// Returns whether an errno says that a disk, a quota or a file is full.
+[[nodiscard]] constexpr bool means_no_room(int code) noexcept {
+#if defined(EDQUOT)
+    if (code == EDQUOT) return true;
+#endif
+    return code == ENOSPC || code == EFBIG;
+}
+
+/// What the other end of a pipe has done.
+enum class writer : std::uint8_t { silent, wrote, closed };
+
+} // namespace sys
+PEERKIT_END_NAMESPACE
+
+#if defined(_WIN32)
+#    include <peerkit/sys/windows/file.hpp>
+#else
+
+PEERKIT_BEGIN_NAMESPACE
+namespace sys {
+
+/// The path under which a process finds its standard input.
+inline constexpr char const* standard_input_path = "/dev/stdin";
 
 /// What the system reports about a file.
 class file_state {
@@ -41,11 +76,11 @@ public:
     [[nodiscard]] std::uint64_t id() const noexcept { return about_.st_ino; }
     /// The time of the last change, in nanoseconds since 1970.
     [[nodiscard]] std::int64_t changed() const noexcept {
-#if defined(__APPLE__)
+#    if defined(__APPLE__)
         timespec const at = about_.st_mtimespec;
-#else
+#    else
         timespec const at = about_.st_mtim;
-#endif
+#    endif
         return std::int64_t{at.tv_sec} * 1'000'000'000 + at.tv_nsec;
     }
 
@@ -72,15 +107,6 @@ private:
     struct ::stat about_{};
 };
 
-/// How to open a file. A new file is for this user only. Only `reading` follows a symbolic link.
-enum class open_for : std::uint8_t {
-    reading,
-    reading_in_place, ///< the name must not be a symbolic link: ELOOP
-    creating,         ///< for writing; EEXIST if the file exists
-    replacing,        ///< for writing; the content goes if the file exists
-    keeping,          ///< for reading and writing; made if it does not exist
-};
-
 /// An open file or pipe. No function waits for the other end of a pipe, except `wait_for_writer`. Programs that this
 /// process starts do not inherit it.
 class file {
@@ -93,15 +119,15 @@ public:
         if (what == open_for::replacing) flags |= O_WRONLY | O_CREAT | O_TRUNC;
         if (what == open_for::keeping) flags |= O_RDWR | O_CREAT;
         fd_ = owned_fd{::openat(in, path.c_str(), flags, S_IRUSR | S_IWUSR)};
-#if defined(__FreeBSD__)
+#    if defined(__FreeBSD__)
         if (!fd_ && errno == EMLINK) return ELOOP; // its code for O_NOFOLLOW
-#endif
+#    endif
         return fd_ ? 0 : errno;
     }
     /// Unlike the destructor, this reports that the last bytes could not be written.
     [[nodiscard]] int close() noexcept { return failure_of(::close(fd_.release())); }
     /// Gives the descriptor away.
-    [[nodiscard]] int release() noexcept { return fd_.release(); }
+    [[nodiscard]] descriptor release() noexcept { return fd_.release(); }
 
     [[nodiscard]] int state(file_state& to) const noexcept {
         struct ::stat about{};
@@ -112,7 +138,6 @@ public:
     /// See `read_some`.
     [[nodiscard]] int read(byte_span into, std::size_t& got) noexcept { return read_some(fd_.get(), into, got); }
 
-    enum class writer : std::uint8_t { silent, wrote, closed };
     /// Waits until a pipe has something to read. Negative `milliseconds` do not end.
     [[nodiscard]] writer wait_for_writer(int milliseconds) noexcept {
         ::pollfd more{fd_.get(), POLLIN, 0};
@@ -126,9 +151,9 @@ public:
     [[nodiscard]] int clear() noexcept { return failure_of(::ftruncate(fd_.get(), 0)); }
     /// Waits until the content survives the loss of power.
     [[nodiscard]] int sync() noexcept {
-#if defined(__APPLE__)
+#    if defined(__APPLE__)
         if (::fcntl(fd_.get(), F_FULLFSYNC) == 0) return 0; // `fsync` leaves the bytes in the cache of the drive
-#endif
+#    endif
         return failure_of(::fsync(fd_.get()));
     }
     /// Locks the file until it is closed, however the process ends. EWOULDBLOCK if it is locked already.
@@ -178,4 +203,5 @@ private:
 } // namespace sys
 PEERKIT_END_NAMESPACE
 
+#endif
 #endif

@@ -7,12 +7,16 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sys/descriptor.hpp>
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <pthread.h>
-#include <sys/resource.h>
-#include <time.h> // NOLINT(*-deprecated-headers): POSIX declares its clocks there
-#include <unistd.h>
+#if defined(_WIN32)
+#    include <psapi.h>
+#else
+#    include <dirent.h>
+#    include <fcntl.h>
+#    include <pthread.h>
+#    include <sys/resource.h>
+#    include <time.h> // NOLINT(*-deprecated-headers): POSIX declares its clocks there
+#    include <unistd.h>
+#endif
 
 #include <array>
 #include <chrono>
@@ -29,6 +33,62 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace sys {
 
+#if defined(_WIN32)
+
+[[nodiscard]] inline std::string machine_name() {
+    std::array<wchar_t, 256> name{};
+    auto size = static_cast<DWORD>(name.size());
+    return ::GetComputerNameExW(ComputerNameDnsHostname, name.data(), &size) ? detail::narrow(name.data()) : "";
+}
+
+[[nodiscard]] inline std::uint64_t own_process_id() noexcept { return ::GetCurrentProcessId(); }
+
+[[nodiscard]] inline std::optional<std::string> environment_variable(std::string const& name) {
+    std::wstring const wanted = detail::wide(name);
+    std::wstring value(32768, L'\0'); // the longest that Windows allows
+    ::SetLastError(0);
+    value.resize(::GetEnvironmentVariableW(wanted.c_str(), value.data(), static_cast<DWORD>(value.size())));
+    if (::GetLastError() == ERROR_ENVVAR_NOT_FOUND) return std::nullopt;
+    return detail::narrow(value);
+}
+
+[[nodiscard]] inline std::tm utc(std::time_t at) noexcept {
+    std::tm parts{};
+    ::gmtime_s(&parts, &at);
+    return parts;
+}
+
+[[nodiscard]] inline std::optional<std::chrono::nanoseconds> time_since_boot() noexcept {
+    return std::chrono::milliseconds{::GetTickCount64()};
+}
+
+/// Windows handles signals on a thread of their own.
+struct signals_blocked {
+    [[nodiscard]] static int failure() noexcept { return 0; }
+};
+
+[[nodiscard]] inline std::optional<std::chrono::microseconds> processor_time() noexcept {
+    FILETIME begun{}, ended{}, kernel{}, user{};
+    if (!::GetProcessTimes(::GetCurrentProcess(), &begun, &ended, &kernel, &user)) return std::nullopt;
+    return std::chrono::microseconds{(detail::ticks_of(kernel) + detail::ticks_of(user)) / 10};
+}
+
+[[nodiscard]] inline std::optional<std::uint64_t> resident_bytes() noexcept {
+    PROCESS_MEMORY_COUNTERS used{};
+    if (!::GetProcessMemoryInfo(::GetCurrentProcess(), &used, sizeof used)) return std::nullopt;
+    return used.WorkingSetSize;
+}
+
+[[nodiscard]] inline std::optional<std::uint64_t> open_descriptors() noexcept {
+    DWORD count = 0;
+    if (!::GetProcessHandleCount(::GetCurrentProcess(), &count)) return std::nullopt;
+    return count;
+}
+
+[[nodiscard]] inline std::optional<std::uint64_t> descriptor_limit() noexcept { return std::nullopt; }
+
+#else
+
 /// Returns an empty name if the system does not tell it.
 [[nodiscard]] inline std::string machine_name() {
     std::array<char, 256> name{};
@@ -36,6 +96,12 @@ namespace sys {
 }
 
 [[nodiscard]] inline std::uint64_t own_process_id() noexcept { return static_cast<std::uint64_t>(::getpid()); }
+
+[[nodiscard]] inline std::optional<std::string> environment_variable(std::string const& name) {
+    char const* const value = std::getenv(name.c_str());
+    if (value == nullptr) return std::nullopt;
+    return value;
+}
 
 [[nodiscard]] inline std::tm utc(std::time_t at) noexcept {
     std::tm parts{};
@@ -45,11 +111,11 @@ namespace sys {
 
 /// Returns the time of a steady clock that goes on while the machine is suspended. That of FreeBSD stands still then.
 [[nodiscard]] inline std::optional<std::chrono::nanoseconds> time_since_boot() noexcept {
-#if defined(__linux__)
+#    if defined(__linux__)
     constexpr clockid_t clock = CLOCK_BOOTTIME;
-#else
+#    else
     constexpr clockid_t clock = CLOCK_MONOTONIC;
-#endif
+#    endif
     timespec at{};
     if (::clock_gettime(clock, &at) != 0) return std::nullopt;
     return std::chrono::seconds{at.tv_sec} + std::chrono::nanoseconds{at.tv_nsec};
@@ -111,6 +177,8 @@ private:
     if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return std::nullopt;
     return static_cast<std::uint64_t>(limit.rlim_cur);
 }
+
+#endif
 
 } // namespace sys
 PEERKIT_END_NAMESPACE

@@ -10,9 +10,11 @@
 #include <peerkit/sys/descriptor.hpp>
 #include <peerkit/sys/socket.hpp>
 
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <sys/uio.h>
+#if defined(_WIN32)
+#    include <mswsock.h>
+#else
+#    include <sys/uio.h>
+#endif
 #if defined(__FreeBSD__)
 #    include <net/if_dl.h>
 #endif
@@ -48,22 +50,35 @@ struct arrival {
 
 /// The socket does not block. Other programs of the machine can use the same port.
 class multicast_socket {
+#if defined(_WIN32)
+    using control_part = WSACMSGHDR;
+#else
+    using control_part = cmsghdr;
+#endif
+
 public:
     /// Returns null, or the name of the step that has failed, with errno: "port" if the socket could not be bound.
     [[nodiscard]] char const* open(multicast_group const& at) noexcept {
         at_ = at;
-        fd_ = owned_fd{::socket(family(), SOCK_DGRAM, 0)};
+        fd_ = open_datagram_socket(family());
         if (!fd_) return "socket";
-        close_on_exec(fd_.get());
         if (!set_non_blocking(fd_.get())) return "non-blocking";
         if (!set(SOL_SOCKET, SO_REUSEADDR, 1)) return "SO_REUSEADDR";
+#if defined(_WIN32)
+        GUID wanted = WSAID_WSARECVMSG;
+        DWORD written = 0;
+        if (with_errno(::WSAIoctl(fd_.get(), SIO_GET_EXTENSION_FUNCTION_POINTER, &wanted, sizeof wanted, &receive_,
+                                  sizeof receive_, &written, nullptr, nullptr)) != 0)
+            return "WSARecvMsg";
+#else
         if (!set(SOL_SOCKET, SO_REUSEPORT, 1)) return "SO_REUSEPORT";
+#endif
         if (char const* const failed = is_v6() ? prepare_v6() : prepare_v4()) return failed;
         sockaddr_storage name{};
         ip_address const any =
             is_v6() ? ip_address::from_bytes(std::array<std::byte, 16>{}) : ip_address::v4(0, 0, 0, 0);
         socklen_t const size = to_system({any, at.group.port}, family(), name);
-        if (::bind(fd_.get(), reinterpret_cast<sockaddr const*>(&name), size) != 0) return "port";
+        if (with_errno(::bind(fd_.get(), reinterpret_cast<sockaddr const*>(&name), size)) != 0) return "port";
         return is_v6() ? join_v6() : join_v4();
     }
 
@@ -73,8 +88,18 @@ public:
     /// Returns 0 or errno: EAGAIN if there is no datagram.
     [[nodiscard]] int receive(byte_span into, arrival& got) const noexcept {
         sockaddr_storage name{};
+        alignas(control_part) std::array<char, 256> control{};
+#if defined(_WIN32)
+        WSABUF part{static_cast<ULONG>(into.size()), reinterpret_cast<char*>(into.data())};
+        WSAMSG header{reinterpret_cast<sockaddr*>(&name), sizeof name, &part, 1, {sizeof control, control.data()}, 0};
+        DWORD size = 0;
+        bool const failed = with_errno(receive_(fd_.get(), &header, &size, nullptr, nullptr)) != 0;
+        if (failed && errno != EMSGSIZE) return errno;
+        got = {from_system(name, header.namelen), failed ? into.size() : size, failed};
+        for (control_part* c = WSA_CMSG_FIRSTHDR(&header); c != nullptr && !failed; c = WSA_CMSG_NXTHDR(&header, c))
+            read(c, got);
+#else
         iovec part{into.data(), into.size()};
-        alignas(cmsghdr) std::array<std::byte, 256> control{};
         msghdr header{};
         header.msg_name = &name;
         header.msg_namelen = sizeof name;
@@ -84,12 +109,10 @@ public:
         header.msg_controllen = control.size();
         ssize_t const size = ::recvmsg(fd_.get(), &header, MSG_DONTWAIT);
         if (size < 0) return errno;
-        got = {from_system(reinterpret_cast<sockaddr const*>(&name), header.msg_namelen),
-               static_cast<std::size_t>(size), (header.msg_flags & MSG_TRUNC) != 0};
-        for (cmsghdr* c = CMSG_FIRSTHDR(&header); c != nullptr; c = CMSG_NXTHDR(&header, c)) {
-            if (c->cmsg_level == IPPROTO_IP) read_v4(c, got);
-            if (c->cmsg_level == IPPROTO_IPV6) read_v6(c, got);
-        }
+        got = {from_system(name, header.msg_namelen), static_cast<std::size_t>(size),
+               (header.msg_flags & MSG_TRUNC) != 0};
+        for (control_part* c = CMSG_FIRSTHDR(&header); c != nullptr; c = CMSG_NXTHDR(&header, c)) read(c, got);
+#endif
         return 0;
     }
 
@@ -98,18 +121,27 @@ public:
         sockaddr_storage name{};
         bool const has_zone = !to || to.address.is_link_local();
         socklen_t const size = to_system(to ? to : at_.group, family(), name, has_zone ? at_.nic : 0);
-        return size != 0 &&
-               ::sendto(fd_.get(), bytes.data(), bytes.size(), send_flags, reinterpret_cast<sockaddr const*>(&name),
-                        size) == static_cast<ssize_t>(bytes.size());
+        return size != 0 && ::sendto(fd_.get(), as_text(bytes).data(), static_cast<socket_size>(bytes.size()),
+                                     send_flags, reinterpret_cast<sockaddr const*>(&name), size) >= 0;
     }
 
 private:
 #if defined(__APPLE__)
     // macOS names the options of RFC 3542 only if a macro was defined before the first header of the program.
     static constexpr int v6_want_destination = 61, v6_destination = 46, v6_want_hop_limit = 37, v6_hop_limit = 47;
+#elif defined(_WIN32)
+    static constexpr int v6_want_destination = IPV6_PKTINFO, v6_destination = IPV6_PKTINFO;
+    static constexpr int v6_want_hop_limit = IPV6_HOPLIMIT, v6_hop_limit = IPV6_HOPLIMIT;
 #else
     static constexpr int v6_want_destination = IPV6_RECVPKTINFO, v6_destination = IPV6_PKTINFO;
     static constexpr int v6_want_hop_limit = IPV6_RECVHOPLIMIT, v6_hop_limit = IPV6_HOPLIMIT;
+#endif
+#if defined(_WIN32)
+    static constexpr int v4_want_hop_limit = 21; // IP_RECVTTL, which not all headers name
+    using v4_number = int;
+#else
+    static constexpr int v4_want_hop_limit = IP_RECVTTL;
+    using v4_number = unsigned char; ///< of the options for multicast
 #endif
 
     [[nodiscard]] bool is_v6() const noexcept { return at_.group.address.family() == ip_family::v6; }
@@ -119,9 +151,13 @@ private:
         return set_option(fd_.get(), level, option, value);
     }
     template <typename T>
-    [[nodiscard]] static T data_of(cmsghdr* c) noexcept {
+    [[nodiscard]] static T data_of(control_part* c) noexcept {
         T made{};
+#if defined(_WIN32)
+        std::memcpy(&made, WSA_CMSG_DATA(c), sizeof made);
+#else
         std::memcpy(&made, CMSG_DATA(c), sizeof made);
+#endif
         return made;
     }
     template <typename Address>
@@ -129,16 +165,26 @@ private:
         return ip_address::from_bytes(std::as_bytes(std::span{&to, 1})).is_multicast();
     }
 
-    /// Linux finds the interface by its number, macOS by its address.
-    [[nodiscard]] ip_mreqn v4_interface() const noexcept {
+    static void read(control_part* c, arrival& got) noexcept {
+        if (c->cmsg_level == IPPROTO_IP) read_v4(c, got);
+        if (c->cmsg_level == IPPROTO_IPV6) read_v6(c, got);
+    }
+
+    /// Linux finds the interface by its number, macOS and Windows by its address.
+    [[nodiscard]] auto v4_interface() const noexcept {
+#if defined(_WIN32)
+        in_addr made{};
+        copy_bytes(at_.own.bytes(), std::as_writable_bytes(std::span{&made, 1}));
+#else
         ip_mreqn made{};
         made.imr_ifindex = static_cast<int>(at_.nic);
         copy_bytes(at_.own.bytes(), std::as_writable_bytes(std::span{&made.imr_address, 1}));
+#endif
         return made;
     }
     [[nodiscard]] char const* prepare_v4() const noexcept {
-        auto const hops = static_cast<unsigned char>(at_.hop_limit);
-        unsigned char const loop = 1;
+        auto const hops = static_cast<v4_number>(at_.hop_limit);
+        v4_number const loop = 1;
         if (!set(IPPROTO_IP, IP_MULTICAST_IF, v4_interface())) return "IP_MULTICAST_IF";
         if (!set(IPPROTO_IP, IP_MULTICAST_TTL, hops)) return "IP_MULTICAST_TTL";
         if (!set(IPPROTO_IP, IP_MULTICAST_LOOP, loop)) return "IP_MULTICAST_LOOP";
@@ -148,18 +194,22 @@ private:
 #else
         if (!set(IPPROTO_IP, IP_PKTINFO, 1)) return "IP_PKTINFO";
 #endif
-        (void)set(IPPROTO_IP, IP_RECVTTL, 1);
+        (void)set(IPPROTO_IP, v4_want_hop_limit, 1);
 #if defined(IP_MULTICAST_ALL)
         (void)set(IPPROTO_IP, IP_MULTICAST_ALL, 0);
 #endif
         return nullptr;
     }
     [[nodiscard]] char const* join_v4() const noexcept {
+#if defined(_WIN32)
+        ip_mreq group{{}, v4_interface()};
+#else
         ip_mreqn group = v4_interface();
+#endif
         copy_bytes(at_.group.address.bytes(), std::as_writable_bytes(std::span{&group.imr_multiaddr, 1}));
         return set(IPPROTO_IP, IP_ADD_MEMBERSHIP, group) ? nullptr : "IP_ADD_MEMBERSHIP";
     }
-    static void read_v4(cmsghdr* c, arrival& got) noexcept {
+    static void read_v4(control_part* c, arrival& got) noexcept {
 #if defined(__FreeBSD__)
         if (c->cmsg_type == IP_RECVDSTADDR) got.to_group = is_group(data_of<in_addr>(c));
         if (c->cmsg_type == IP_RECVIF) got.nic = data_of<sockaddr_dl>(c).sdl_index;
@@ -170,9 +220,12 @@ private:
             got.to_group = is_group(info.ipi_addr);
         }
 #endif
-        if (c->cmsg_type != IP_TTL && c->cmsg_type != IP_RECVTTL) return;
-        bool const whole = c->cmsg_len >= CMSG_LEN(sizeof(int)); // an int on Linux, one byte elsewhere
-        got.hop_limit = whole ? data_of<int>(c) : data_of<unsigned char>(c);
+        if (c->cmsg_type != IP_TTL && c->cmsg_type != v4_want_hop_limit) return;
+#if defined(__linux__) || defined(_WIN32)
+        got.hop_limit = data_of<int>(c);
+#else
+        got.hop_limit = data_of<unsigned char>(c);
+#endif
     }
 
     [[nodiscard]] char const* prepare_v6() const noexcept {
@@ -191,7 +244,7 @@ private:
         group.ipv6mr_interface = at_.nic;
         return set(IPPROTO_IPV6, IPV6_JOIN_GROUP, group) ? nullptr : "IPV6_JOIN_GROUP";
     }
-    static void read_v6(cmsghdr* c, arrival& got) noexcept {
+    static void read_v6(control_part* c, arrival& got) noexcept {
         if (c->cmsg_type == v6_destination) {
             auto const info = data_of<in6_pktinfo>(c);
             got.nic = static_cast<std::uint32_t>(info.ipi6_ifindex);
@@ -200,7 +253,10 @@ private:
         if (c->cmsg_type == v6_hop_limit) got.hop_limit = data_of<int>(c);
     }
 
-    owned_fd fd_;
+    owned_socket fd_;
+#if defined(_WIN32)
+    LPFN_WSARECVMSG receive_ = nullptr;
+#endif
     multicast_group at_;
 };
 

@@ -7,8 +7,9 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sys/socket.hpp>
 
-#include <netdb.h>
-#include <sys/socket.h>
+#if !defined(_WIN32)
+#    include <netdb.h>
+#endif
 
 #include <algorithm>
 #include <array>
@@ -22,6 +23,7 @@ namespace sys {
 /// Adds the addresses of a host to `to`, each once. Returns 0 or a code such as EAI_NONAME.
 /// @param family `none`: both
 [[nodiscard]] inline int look_up_addresses(std::string const& host, ip_family family, std::vector<ip_address>& to) {
+    start_sockets();
     addrinfo hints{};
     hints.ai_family = family == ip_family::v4 ? AF_INET : family == ip_family::v6 ? AF_INET6 : AF_UNSPEC;
     hints.ai_socktype = SOCK_DGRAM;
@@ -37,11 +39,12 @@ namespace sys {
 
 /// Sets `to` to the name of an address, without a final dot. Returns 0 or a code such as EAI_NONAME.
 [[nodiscard]] inline int look_up_name(ip_address const& address, std::string& to) {
+    start_sockets();
     sockaddr_storage name{};
     socklen_t const size = to_system({address, 0}, address.family() == ip_family::v6 ? AF_INET6 : AF_INET, name);
     std::array<char, NI_MAXHOST> host{};
-    int const code = ::getnameinfo(reinterpret_cast<sockaddr const*>(&name), size, host.data(), host.size(), nullptr, 0,
-                                   NI_NAMEREQD);
+    int const code =
+        ::getnameinfo(reinterpret_cast<sockaddr const*>(&name), size, host.data(), NI_MAXHOST, nullptr, 0, NI_NAMEREQD);
     if (code == 0) to = host.data();
     if (to.ends_with('.')) to.pop_back();
     return code;
@@ -56,7 +59,9 @@ enum class lookup_failure : std::uint8_t {
 [[nodiscard]] constexpr lookup_failure failure_of_lookup(int code) noexcept {
     switch (code) {
     case EAI_NONAME:
-#ifdef EAI_NODATA // there is such a name, but it has no address
+#if defined(_WIN32) // there is such a name, but it has no address
+    case WSANO_DATA:
+#elif defined(EAI_NODATA)
     case EAI_NODATA:
 #endif
 #ifdef EAI_ADDRFAMILY // or none of this family
@@ -64,7 +69,9 @@ enum class lookup_failure : std::uint8_t {
 #endif
         return lookup_failure::unknown_name;
     case EAI_MEMORY: return lookup_failure::no_memory;
+#ifdef EAI_SYSTEM
     case EAI_SYSTEM: return lookup_failure::of_system;
+#endif
     default: return lookup_failure::of_server;
     }
 }

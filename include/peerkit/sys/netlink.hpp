@@ -13,9 +13,9 @@
 #    include <linux/if_link.h>
 #    include <linux/netlink.h>
 #    include <linux/rtnetlink.h>
+#    include <sys/socket.h>
+#    include <sys/types.h>
 #endif
-#include <sys/socket.h>
-#include <sys/types.h>
 
 #include <algorithm>
 #include <array>
@@ -190,8 +190,8 @@ void for_each_v6_address(F&& f) {
 #else
 
 // Other systems do not report any of this.
-[[nodiscard]] inline owned_fd open_netlink(bool) noexcept { return {}; }
-[[nodiscard]] inline bool drain_netlink(int, bool& broken) noexcept {
+[[nodiscard]] inline owned_socket open_netlink(bool) noexcept { return {}; }
+[[nodiscard]] inline bool drain_netlink(socket_handle, bool& broken) noexcept {
     broken = true;
     return false;
 }

@@ -6,29 +6,51 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sys/descriptor.hpp>
 
-#if defined(__APPLE__)
-#    include <crt_externs.h>
-#elif defined(__linux__)
-#    include <sys/syscall.h>
-#endif
-#include <fcntl.h>
-#include <poll.h>
-#include <spawn.h>
-#include <sys/types.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <csignal>
 #include <string>
 #include <vector>
 
+PEERKIT_BEGIN_NAMESPACE
+namespace sys {
+
+using process_id = int;
+
+/// A program to start, and the descriptors that it gets as its standard input, output and error.
+struct program {
+    std::vector<std::string> argv;        ///< the first is found through PATH
+    std::vector<std::string> environment; ///< empty: that of this process
+    descriptor input = no_descriptor;     ///< none: empty
+    descriptor output = no_descriptor;
+    descriptor diagnostics = no_descriptor;
+
+    /// Starts a child that leads a process group of its own, and has the usual handling of signals. Returns 0 or errno.
+    [[nodiscard]] inline int start(process_id& made);
+};
+
+} // namespace sys
+PEERKIT_END_NAMESPACE
+
+#if defined(_WIN32)
+#    include <peerkit/sys/windows/process.hpp>
+#else
+
+#    if defined(__APPLE__)
+#        include <crt_externs.h>
+#    elif defined(__linux__)
+#        include <sys/syscall.h>
+#    endif
+#    include <fcntl.h>
+#    include <poll.h>
+#    include <spawn.h>
+#    include <sys/types.h>
+#    include <sys/wait.h>
+#    include <unistd.h>
+
 extern char** environ; // NOLINT(*-redundant-declaration): not all systems declare it
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sys {
-
-using process_id = pid_t;
 
 namespace detail {
 
@@ -54,11 +76,11 @@ struct spawn_settings {
         if (failed == 0) failed = ::posix_spawn_file_actions_adddup2(&actions, diagnostics, 2);
         int flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP;
         // The program does not get descriptors that the application has forgotten to mark as close-on-exec.
-#if defined(__APPLE__)
+#    if defined(__APPLE__)
         flags |= POSIX_SPAWN_CLOEXEC_DEFAULT;
-#elif defined(__FreeBSD__) || (defined(__GLIBC__) && (__GLIBC__ > 2 || (__GLIBC__ == 2 && __GLIBC_MINOR__ >= 34)))
+#    elif defined(__FreeBSD__) || (defined(__GLIBC__) && (__GLIBC__ > 2 || (__GLIBC__ == 2 && __GLIBC_MINOR__ >= 34)))
         if (failed == 0) failed = ::posix_spawn_file_actions_addclosefrom_np(&actions, 3);
-#endif
+#    endif
         sigset_t none, all;
         sigemptyset(&none);
         sigfillset(&all);
@@ -80,32 +102,22 @@ struct spawn_settings {
 }
 
 [[nodiscard]] inline char** own_environment() noexcept {
-#if defined(__APPLE__)
+#    if defined(__APPLE__)
     return *::_NSGetEnviron(); // shared libraries have no `environ` there
-#else
+#    else
     return environ;
-#endif
+#    endif
 }
 
 } // namespace detail
 
-/// A program to start, and the descriptors that it gets as its standard input, output and error.
-struct program {
-    std::vector<std::string> argv;        ///< the first is found through PATH
-    std::vector<std::string> environment; ///< empty: that of this process
-    int input = -1;                       ///< -1: empty
-    int output = -1;
-    int diagnostics = -1;
-
-    /// Starts a child that leads a process group of its own, and has the usual handling of signals. Returns 0 or errno.
-    [[nodiscard]] int start(process_id& made) {
-        std::vector<char*> const arguments = detail::pointers_to(argv), variables = detail::pointers_to(environment);
-        detail::spawn_settings settings;
-        if (int const failed = settings.prepare(input, output, diagnostics)) return failed;
-        return ::posix_spawnp(&made, arguments.front(), &settings.actions, &settings.attributes, arguments.data(),
-                              environment.empty() ? detail::own_environment() : variables.data());
-    }
-};
+inline int program::start(process_id& made) {
+    std::vector<char*> const arguments = detail::pointers_to(argv), variables = detail::pointers_to(environment);
+    detail::spawn_settings settings;
+    if (int const failed = settings.prepare(input, output, diagnostics)) return failed;
+    return ::posix_spawnp(&made, arguments.front(), &settings.actions, &settings.attributes, arguments.data(),
+                          environment.empty() ? detail::own_environment() : variables.data());
+}
 
 /// Kills a child and all that it has started.
 inline void kill_group(process_id child) noexcept { ::kill(-child, SIGKILL); }
@@ -131,13 +143,13 @@ inline void wait_and_reap(process_id child) noexcept {
     return ::waitid(P_ALL, 0, &ended, WEXITED | WNOHANG | WNOWAIT) == 0 ? ended.si_pid : 0;
 }
 
-/// Returns a descriptor that becomes readable when a process ends. Only Linux has one.
+/// Returns a descriptor that becomes readable when a process ends. Only Linux and Windows have one.
 [[nodiscard]] inline owned_fd watch_process([[maybe_unused]] process_id id) noexcept {
-#if defined(__linux__) && defined(SYS_pidfd_open)
+#    if defined(__linux__) && defined(SYS_pidfd_open)
     return owned_fd{static_cast<int>(::syscall(SYS_pidfd_open, id, 0U))};
-#else
+#    else
     return {};
-#endif
+#    endif
 }
 
 /// Returns whether a process runs. On Linux, one that has ended and waits to be removed does not.
@@ -151,4 +163,5 @@ inline void wait_and_reap(process_id child) noexcept {
 } // namespace sys
 PEERKIT_END_NAMESPACE
 
+#endif
 #endif

@@ -13,7 +13,8 @@ using peerkit::error_detail;
 using peerkit::detail::describe;
 
 TEST_CASE("an errno is printed with its text") {
-    CHECK(describe(error_detail::system_code, ECONNREFUSED) == ": Connection refused (errno 111)");
+    CHECK(describe(error_detail::system_code, ECONNREFUSED) ==
+          ": Connection refused (errno " + std::to_string(ECONNREFUSED) + ")");
 }
 
 TEST_CASE("entries are counted from 1, so the first one is named as well") {

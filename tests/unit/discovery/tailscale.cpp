@@ -447,7 +447,8 @@ TEST_CASE("the usual places are asked by default, those that anybody can make la
                                            "/var/packages/Tailscale/etc/tailscaled.sock",
                                            "/perm/tailscaled/tailscaled.sock",
                                            "/tmp/tailscale/tailscaled.sock",
-                                           "/tmp/tailscaled.sock"};
+                                           "/tmp/tailscaled.sock",
+                                           R"(\\.\pipe\ProtectedPrefix\Administrators\Tailscale\tailscaled)"};
     tailscale strategy = make(options);
     std::vector<std::string> asked_for, run;
     step next = strategy.begin(time_point{});

@@ -137,7 +137,9 @@ TEST_CASE("a DNS server without an address listens at each address of the machin
         return dns_server::listen(loop.get_executor(), {.address = address, .port = server->local().port}).has_value();
     };
     CHECK_FALSE(is_free(ip_address::v4(127, 0, 0, 1)));
+#if !defined(_WIN32)                              // Wine binds a UDP socket to a whole interface
     CHECK(is_free(ip_address::v4(127, 0, 0, 2))); // a socket for all addresses would hold this one as well
+#endif
 }
 
 TEST_CASE("a DNS server says why it cannot listen") {

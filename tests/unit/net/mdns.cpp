@@ -9,6 +9,8 @@
 #include <asio/io_context.hpp>
 #include <doctest/doctest.h>
 
+#include <peerkit/sys/interfaces.hpp>
+
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -41,7 +43,8 @@ struct world {
         ~process() { stop->stop(); }
     };
     mdns_link_options options() {
-        std::string const lo = ::if_nametoindex("lo") != 0 ? "lo" : "lo0";
+        std::string lo;
+        (void)peerkit::sys::for_each_address([&lo](auto const& one) { lo = one.loopback ? one.name : lo; });
         return {.port = port, .interfaces = {lo}, .v6 = false, .look = std::chrono::milliseconds{100}};
     }
     /// Browses until `enough` holds of the answer.
@@ -222,7 +225,8 @@ TEST_CASE("without an interface browsing fails, and publishing waits for one") {
 
 TEST_CASE("a port that is not shared makes browsing fail with the code of the system") {
     world w;
-    owned_fd const other{::socket(AF_INET, SOCK_DGRAM, 0)};
+    peerkit::sys::owned_socket const other = peerkit::sys::open_datagram_socket(AF_INET);
+    REQUIRE(peerkit::sys::claim_port(other.get(), true));
     sockaddr_in name{};
     name.sin_family = AF_INET;
     name.sin_port = htons(w.port);

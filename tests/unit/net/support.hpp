@@ -5,6 +5,8 @@
 
 #include <peerkit/core/error.hpp>
 
+#include "support/scratch_directory.hpp"
+
 #include <asio/awaitable.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
@@ -12,9 +14,11 @@
 #include <asio/ip/udp.hpp>
 #include <doctest/doctest.h>
 
-#include <sys/socket.h>
-#include <sys/un.h>
-#include <unistd.h>
+#if !defined(_WIN32)
+#    include <sys/socket.h>
+#    include <sys/un.h>
+#    include <unistd.h>
+#endif
 
 #include <array>
 #include <chrono>
@@ -95,27 +99,18 @@ inline std::uint16_t free_port() {
 /// A directory that is removed with its owner.
 class scratch_directory {
 public:
-    scratch_directory() {
-        std::string pattern = (std::filesystem::temp_directory_path() / "peerkit-test-XXXXXX").string();
-        REQUIRE(::mkdtemp(pattern.data()) != nullptr);
-        path_ = pattern;
-    }
-    scratch_directory(scratch_directory const&) = delete;
-    scratch_directory& operator=(scratch_directory const&) = delete;
-    ~scratch_directory() {
-        std::error_code ignored;
-        std::filesystem::remove_all(path_, ignored);
-    }
-    [[nodiscard]] std::string file(std::string_view name) const { return (path_ / name).string(); }
-    [[nodiscard]] std::string path() const { return path_.string(); }
+    [[nodiscard]] std::string file(std::string_view name) const { return folder_.path(name); }
+    [[nodiscard]] std::string path() const { return folder_.path(); }
     std::string write(std::string_view name, std::string_view text) const {
-        std::ofstream{path_ / name, std::ios::binary} << text;
+        folder_.write(name, text);
         return file(name);
     }
 
 private:
-    std::filesystem::path path_;
+    tests::scratch_directory folder_;
 };
+
+#if !defined(_WIN32)
 
 /// A server on a unix socket that takes one connection on a thread of its own and lets `serve(fd)` talk to it.
 class unix_server {
@@ -161,6 +156,8 @@ inline void write_text(int client, std::string_view text) {
         text.remove_prefix(static_cast<std::size_t>(put));
     }
 }
+
+#endif
 
 } // namespace net_test
 

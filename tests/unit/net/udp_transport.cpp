@@ -90,6 +90,7 @@ TEST_CASE("what a taker throws leaves run") {
     CHECK_THROWS_WITH(eventually(loop, [] { return false; }), "host");
 }
 
+#if defined(__linux__)
 TEST_CASE("a transport reports addresses at which no program listens, and loses no datagram because of that") {
     asio::io_context loop;
     end one{loop}, two{loop}, ended{loop};
@@ -113,3 +114,4 @@ TEST_CASE("a transport reports addresses at which no program listens, and loses 
     two.transport.stop();
     CHECK(runs_out(loop));
 }
+#endif

@@ -4,7 +4,8 @@
 
 #include <doctest/doctest.h>
 
-#include <peerkit/sys/descriptor.hpp>
+#include <asio/io_context.hpp>
+#include <asio/ip/udp.hpp>
 
 #include <array>
 #include <string>
@@ -12,9 +13,10 @@
 using namespace peerkit;
 
 TEST_CASE("one call receives all datagrams that wait, and marks the one that is too large") {
-    std::array<int, 2> ends{};
-    REQUIRE(::socketpair(AF_UNIX, SOCK_DGRAM, 0, ends.data()) == 0);
-    sys::owned_fd const here{ends[0]}, there{ends[1]};
+    asio::io_context loop;
+    asio::ip::udp::socket here{loop, {asio::ip::address_v4::loopback(), 0}}, there{loop, asio::ip::udp::v4()};
+    here.non_blocking(true);
+    there.connect(here.local_endpoint());
     std::array<std::string, 3> texts{"ab", "abcdef", ""};
     std::array<sys::message_part, 3> parts{};
     std::array<sys::message_header, 3> messages{};
@@ -26,11 +28,15 @@ TEST_CASE("one call receives all datagrams that wait, and marks the one that is 
         }
     };
     point_at_texts();
-    REQUIRE(sys::send_messages(there.get(), messages.data(), 2) == 2);
+    REQUIRE(sys::send_messages(there.native_handle(), messages.data(), 2) == 2);
 
+    bool woken = false;
+    sys::async_wait_for_datagram(here, [&](asio::error_code ec, auto...) { woken = !ec; });
+    loop.run();
+    CHECK(woken);
     texts.fill("....");
     point_at_texts();
-    REQUIRE(sys::receive_messages(here.get(), messages.data(), 3) == 2);
+    REQUIRE(sys::receive_messages(here.native_handle(), messages.data(), 3) == 2);
     CHECK(sys::size_of(messages[0]) == 2);
     CHECK(texts[0] == "ab..");
     CHECK_FALSE(sys::is_cut_off(sys::header_of(messages[0])));

@@ -10,6 +10,7 @@
 
 using namespace peerkit;
 
+#if !defined(_WIN32)
 TEST_CASE("an open directory stays the same one when it gets another name") {
     tests::scratch_directory const folder;
     sys::directory directory;
@@ -21,7 +22,9 @@ TEST_CASE("an open directory stays the same one when it gets another name") {
     sys::file_state state;
     CHECK(sys::state_of(folder.path("after/a"), state) == 0);
 }
+#endif
 
+#if !defined(_WIN32)
 TEST_CASE("a symbolic link that leads nowhere occupies its name") {
     tests::scratch_directory const folder;
     REQUIRE(::symlink("nowhere", folder.path("link").c_str()) == 0);
@@ -29,4 +32,20 @@ TEST_CASE("a symbolic link that leads nowhere occupies its name") {
     REQUIRE(directory.open_around(folder.path("link")) == 0);
     CHECK(directory.has("link"));
     CHECK_FALSE(directory.has("nowhere"));
+}
+#endif
+
+TEST_CASE("a file replaces another in one step, and gets a second name only if that is free") {
+    tests::scratch_directory const folder;
+    folder.write("a", "first");
+    folder.write("b", "second");
+    sys::directory directory;
+    REQUIRE(directory.open(folder.path()) == 0);
+    CHECK(directory.link("a", "b") == EEXIST);
+    CHECK(directory.link("a", "c") == 0);
+    CHECK(directory.rename("b", "a") == 0);
+    CHECK(directory.rename("b", "a") == ENOENT);
+    CHECK(folder.read("a") == "second");
+    CHECK(folder.read("c") == "first");
+    CHECK(directory.open(folder.path("a")) == ENOTDIR);
 }

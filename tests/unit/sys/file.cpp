@@ -23,6 +23,7 @@ TEST_CASE("a new file is for this user only, and is not made twice") {
     CHECK(again.open(folder.path("a"), sys::open_for::creating) == EEXIST);
 }
 
+#if !defined(_WIN32)
 TEST_CASE("only plain reading follows a symbolic link") {
     tests::scratch_directory const folder;
     sys::file file;
@@ -32,6 +33,7 @@ TEST_CASE("only plain reading follows a symbolic link") {
     for (auto const how : {sys::open_for::reading_in_place, sys::open_for::replacing, sys::open_for::keeping})
         CHECK(file.open(folder.path("link"), how) == ELOOP);
 }
+#endif
 
 TEST_CASE("a path with a zero byte does not name the file in front of that byte") {
     tests::scratch_directory const folder;

@@ -8,6 +8,7 @@
 
 using namespace peerkit;
 
+#if !defined(_WIN32)
 TEST_CASE("signals are blocked only while the object exists") {
     auto const is_blocked = [] {
         sigset_t now;
@@ -20,16 +21,19 @@ TEST_CASE("signals are blocked only while the object exists") {
     }
     CHECK_FALSE(is_blocked());
 }
+#endif
 
 #if defined(__linux__)
 TEST_CASE("the number of open descriptors grows by two with a pipe") {
     auto const before = sys::open_descriptors();
     REQUIRE(before);
     sys::pipe pipe;
-    REQUIRE(pipe.open() == 0);
+    REQUIRE(pipe.open_to_read() == 0);
     CHECK(sys::open_descriptors() == *before + 2);
 }
+#endif
 
+#if defined(__linux__) || defined(_WIN32)
 TEST_CASE("resident memory grows when the process writes to new memory") {
     auto const before = sys::resident_bytes();
     REQUIRE(before);

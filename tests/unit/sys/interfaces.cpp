@@ -15,7 +15,7 @@ TEST_CASE("the list has the loopback address, with its interface and its subnet"
         ++found;
         CHECK(one.loopback);
         CHECK(one.prefix_length == 8);
-        CHECK(sys::interface_number(one.name) != 0);
+        CHECK(sys::interface_number(one) != 0);
     });
     CHECK(failed == 0);
     CHECK(found == 1);

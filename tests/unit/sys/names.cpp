@@ -14,6 +14,9 @@ TEST_CASE("a lookup returns each address once, and only those of the family that
     CHECK(found == std::vector{ip_address::v4(192, 0, 2, 7)});
     found.clear();
     int const code = sys::look_up_addresses("2001:db8::7", ip_family::v4, found);
+    CHECK(code != 0);
+#if !defined(_WIN32) // Wine has another code
     CHECK(sys::failure_of_lookup(code) == sys::lookup_failure::unknown_name);
+#endif
     CHECK(found.empty());
 }

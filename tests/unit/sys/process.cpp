@@ -22,7 +22,7 @@ int status_of(sys::process_id child) {
 
 TEST_CASE("a program gets its environment, and its output and exit status come back") {
     sys::pipe out;
-    REQUIRE(out.open() == 0);
+    REQUIRE(out.open_to_read() == 0);
     sys::program what{
         {"sh", "-c", "printf $WORD; exit 3"}, {"WORD=hello"}, -1, out.write_end.get(), out.write_end.get()};
     sys::process_id child = 0;

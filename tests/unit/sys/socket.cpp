@@ -4,7 +4,8 @@
 
 #include <doctest/doctest.h>
 
-#include <peerkit/sys/descriptor.hpp>
+#include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
 
 #include <array>
 
@@ -16,23 +17,36 @@ TEST_CASE("an IPv4 endpoint is the same after the way through a socket address o
         sockaddr_storage name{};
         socklen_t const size = sys::to_system(where, family, name);
         CHECK(name.ss_family == family);
-        CHECK(sys::from_system(reinterpret_cast<sockaddr const*>(&name), size) == where);
+        CHECK(sys::from_system(name, size) == where);
     }
 }
 
 TEST_CASE("a look into a connection leaves its bytes there, and notices its end") {
-    std::array<int, 2> ends{};
-    REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) == 0);
-    sys::owned_fd const here{ends[0]};
-    sys::owned_fd there{ends[1]};
-    CHECK(sys::peek(here.get()) == sys::waiting::nothing);
-    sys::send_what_fits(there.get(), as_bytes("a"));
-    CHECK(sys::peek(here.get()) == sys::waiting::bytes);
-    std::array<std::byte, 4> room{};
-    std::size_t got = 0;
-    REQUIRE(sys::read_some(here.get(), room, got) == 0);
-    CHECK(got == 1);
-    there.reset();
-    CHECK(sys::peek(here.get()) == sys::waiting::end);
-    sys::send_what_fits(here.get(), as_bytes("b")); // SIGPIPE would end the test
+    asio::io_context loop;
+    asio::ip::tcp::acceptor listener{loop, {asio::ip::address_v4::loopback(), 0}};
+    asio::ip::tcp::socket there{loop};
+    there.connect(listener.local_endpoint());
+    asio::ip::tcp::socket here = listener.accept();
+    CHECK(sys::peek(here.native_handle()) == sys::waiting::nothing);
+    sys::send_what_fits(there.native_handle(), as_bytes("a"));
+    here.wait(here.wait_read);
+    CHECK(sys::peek(here.native_handle()) == sys::waiting::bytes);
+    std::array<char, 4> room{};
+    CHECK(here.read_some(asio::buffer(room)) == 1);
+    there.close();
+    here.wait(here.wait_read);
+    CHECK(sys::peek(here.native_handle()) == sys::waiting::end);
+    for (int i = 0; i < 3; ++i) sys::send_what_fits(here.native_handle(), as_bytes("b")); // SIGPIPE would end the test
+}
+
+TEST_CASE("a program that asks to share a claimed port does not get it") {
+    asio::io_context loop;
+    asio::ip::tcp::acceptor first{loop, asio::ip::tcp::v4()}, second{loop, asio::ip::tcp::v4()};
+    REQUIRE(sys::claim_port(first.native_handle(), false));
+    first.bind({asio::ip::address_v4::loopback(), 0});
+    first.listen();
+    second.set_option(asio::socket_base::reuse_address{true});
+    asio::error_code refused;
+    if (!second.bind(first.local_endpoint(), refused)) second.listen(1, refused);
+    CHECK(refused);
 }

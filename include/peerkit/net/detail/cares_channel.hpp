@@ -5,10 +5,12 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/cares_options.hpp>
 #include <peerkit/sys/async.hpp>
+#include <peerkit/sys/interfaces.hpp>
 #include <peerkit/sys/socket.hpp>
 #include <peerkit/wire/dns_message.hpp>
 
@@ -23,6 +25,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <iterator>
@@ -99,13 +102,9 @@ private:
     };
     /// A socket of c-ares, which opens and closes it; here it is only waited for.
     struct watched {
-        watched(asio::any_io_executor const& executor, ares_socket_t socket) : descriptor{executor}, number{socket} {}
-        ~watched() { give_back(); }
-        void give_back() noexcept {
-            if (descriptor.is_open()) descriptor.release();
-        }
+        watched(asio::any_io_executor const& executor, ares_socket_t socket) : watch{executor}, number{socket} {}
 
-        sys::async_descriptor<> descriptor; ///< open as long as the socket is
+        sys::socket_watch watch; ///< active as long as the socket is open
         ares_socket_t number;
         bool read = false, write = false; ///< what c-ares wants to know
         bool waiting_to_read = false, waiting_to_write = false;
@@ -191,7 +190,7 @@ private:
         if (!read && !write) {
             if (found == sockets_.end()) return;
             // Completion handlers that have not run yet see that the socket is closed.
-            (*found)->give_back();
+            (*found)->watch.end();
             sockets_.erase(found);
             return;
         }
@@ -200,9 +199,7 @@ private:
             one = *found;
         } else {
             one = std::make_shared<watched>(executor_, socket);
-            asio::error_code failed;
-            one->descriptor.assign(socket, failed);
-            if (failed) return;
+            if (!one->watch.begin(socket)) return;
             sockets_.push_back(one);
         }
         one->read = read;
@@ -210,28 +207,26 @@ private:
         wait_for(one);
     }
     void wait_for(std::shared_ptr<watched> const& one) {
-        if (!one->descriptor.is_open()) return;
+        if (!one->watch.is_active()) return;
         if (one->read && !one->waiting_to_read) {
             one->waiting_to_read = true;
-            one->descriptor.async_wait(sys::async_descriptor<>::wait_read,
-                                       [weak = this->weak_from_this(), one](asio::error_code const& failed) {
-                                           one->waiting_to_read = false;
-                                           ready(weak.lock(), one, failed, one->number, ARES_SOCKET_BAD);
-                                       });
+            one->watch.async_wait_to_read([weak = this->weak_from_this(), one](asio::error_code const& failed) {
+                one->waiting_to_read = false;
+                ready(weak.lock(), one, failed, one->number, ARES_SOCKET_BAD);
+            });
         }
         if (one->write && !one->waiting_to_write) {
             one->waiting_to_write = true;
-            one->descriptor.async_wait(sys::async_descriptor<>::wait_write,
-                                       [weak = this->weak_from_this(), one](asio::error_code const& failed) {
-                                           one->waiting_to_write = false;
-                                           ready(weak.lock(), one, failed, ARES_SOCKET_BAD, one->number);
-                                       });
+            one->watch.when_writable([weak = this->weak_from_this(), one](asio::error_code const& failed) {
+                one->waiting_to_write = false;
+                ready(weak.lock(), one, failed, ARES_SOCKET_BAD, one->number);
+            });
         }
     }
     static void ready(std::shared_ptr<cares_channel> const& self, std::shared_ptr<watched> const& one,
                       asio::error_code const& failed, ares_socket_t to_read, ares_socket_t to_write) {
         // The number may be another socket's by now: only an open one is still that of c-ares.
-        if (!self || failed || !one->descriptor.is_open()) return;
+        if (!self || failed || !one->watch.is_active()) return;
         self->process(to_read, to_write);
         self->wait_for(one);
     }
@@ -328,8 +323,11 @@ private:
         : executor_{executor}, timeout_{std::max(timeout, std::chrono::milliseconds{1})} {}
 
     [[nodiscard]] static std::string text_of(std::string const& path) {
-        std::ifstream in{path.empty() ? "/etc/resolv.conf" : path, std::ios::binary};
-        std::string text(std::size_t{64} << 10U, '\0');
+        std::string text = path.empty() ? sys::name_servers_of_interfaces() : "";
+        if (!text.empty()) return text;
+        std::ifstream in{std::filesystem::path{as_u8string(path.empty() ? "/etc/resolv.conf" : path)},
+                         std::ios::binary};
+        text.resize(std::size_t{64} << 10U);
         in.read(text.data(), static_cast<std::streamsize>(text.size()));
         text.resize(static_cast<std::size_t>(std::max<std::streamsize>(in.gcount(), 0)));
         return text;

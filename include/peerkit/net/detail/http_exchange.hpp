@@ -13,6 +13,7 @@
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/http_message.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/async.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -103,7 +104,7 @@ template <typename Stream>
     while (how.read && !parser.complete()) {
         std::size_t const got = co_await stream->async_read_some(asio::buffer(block),
                                                                  asio::redirect_error(asio::use_awaitable, how.broken));
-        if (how.broken == asio::error::eof) {
+        if (sys::is_end(how.broken)) {
             how.broken.clear();
             how.read = parser.finish();
             break;

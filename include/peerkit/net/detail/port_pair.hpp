@@ -11,6 +11,7 @@
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/listen_options.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/socket.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/error.hpp>
@@ -24,8 +25,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Makes a TCP socket listen. Old connections that still time out do not keep a port from its next owner
-/// (SO_REUSEADDR); a port that is in use is refused.
+/// Makes a TCP socket listen. Old connections that still time out do not keep a port from its next owner;
+/// a port that is in use is refused.
 /// @param dual an IPv6 socket accepts IPv4 as well
 /// @par Errors `port_in_use`, `bind_failed`, `listen_failed`, `socket_failed` (errno), all with the field "tcp"
 [[nodiscard]] inline result<void> listen_at(asio::ip::tcp::acceptor& socket, asio::ip::tcp::endpoint const& where,
@@ -39,8 +40,9 @@ namespace net {
     if (ec) return failed(net_error::socket_failed);
     close_on_exec(socket.native_handle());
     if (where.address().is_v6()) socket.set_option(asio::ip::v6_only{!dual}, ec);
-    if (!ec) socket.set_option(asio::socket_base::reuse_address{true}, ec);
     if (ec) return failed(net_error::socket_failed);
+    if (!sys::claim_port(socket.native_handle(), false))
+        return fail(net_error::socket_failed, static_cast<std::uint64_t>(errno), "tcp");
     socket.bind(where, ec);
     if (ec) return failed(net_error::bind_failed);
     socket.listen(asio::socket_base::max_listen_connections, ec);
@@ -129,6 +131,8 @@ private:
         close_on_exec(udp.native_handle());
         if (v6_socket_) udp.set_option(asio::ip::v6_only{!dual_}, ec);
         if (ec) return fail(net_error::socket_failed, system_code(ec), "udp");
+        if (!sys::claim_port(udp.native_handle(), true))
+            return fail(net_error::socket_failed, static_cast<std::uint64_t>(errno), "udp");
         asio::error_code granted; // what the system gives is enough to work with
         if (options.receive_buffer > 0)
             udp.set_option(asio::socket_base::receive_buffer_size{options.receive_buffer}, granted);

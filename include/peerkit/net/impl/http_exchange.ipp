@@ -156,7 +156,6 @@ PEERKIT_DECL asio::awaitable<result<discovery::http_reply>> http_get(asio::any_i
                                                                      std::shared_ptr<stop_state> stop,
                                                                      discovery::http_get request) {
     using discovery::discovery_error;
-    using local = sys::local_protocol;
     auto const clean = [](std::string_view text) {
         return !text.empty() &&
                std::none_of(text.begin(), text.end(), [](unsigned char c) { return c <= 0x20 || c == 0x7f; });
@@ -168,14 +167,9 @@ PEERKIT_DECL asio::awaitable<result<discovery::http_reply>> http_get(asio::any_i
         co_return fail(discovery_error::unavailable, ENAMETOOLONG, "socket path");
     if (stop->stopped()) co_return fail(discovery_error::unavailable, ECANCELED, "http");
 
-    asio::error_code ec;
-    auto const socket = std::make_shared<local::socket>(executor);
-    socket->open(local{}, ec);
-    if (ec) co_return fail(discovery_error::unavailable, system_code(ec), "socket");
-    close_on_exec(socket->native_handle());
+    auto const socket = std::make_shared<sys::local_stream>(executor);
     watchdog const guard{executor, stop, request.timeout, [socket] { detail::close_quietly(*socket); }};
-    local::endpoint const where{request.socket_path};
-    co_await socket->async_connect(where, asio::redirect_error(asio::use_awaitable, ec));
+    asio::error_code const ec = co_await sys::connect_local(*socket, std::move(request.socket_path));
     if (ec)
         co_return fail(why_ended(guard, request.timeout, {discovery_error::unavailable, system_code(ec), "connect"}));
     discovery::http_request asked;

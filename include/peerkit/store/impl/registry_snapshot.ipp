@@ -71,10 +71,11 @@ PEERKIT_DECL result<bool> check_network(sqlite_connection& db, network_id const&
 PEERKIT_DECL std::vector<std::string> registry_snapshots(std::string const& directory) {
     std::vector<std::uint64_t> numbers;
     std::error_code wrong;
-    for (std::filesystem::directory_iterator at{directory, wrong}, end; !wrong && at != end; at.increment(wrong)) {
-        if (auto const number = detail::snapshot_number(at->path().filename().native()); number != 0) {
+    for (std::filesystem::directory_iterator at{as_u8string(directory), wrong}, end; !wrong && at != end;
+         at.increment(wrong)) {
+        std::u8string const name = at->path().filename().u8string();
+        if (auto const number = detail::snapshot_number(std::string(name.begin(), name.end())); number != 0)
             numbers.push_back(number);
-        }
     }
     std::sort(numbers.begin(), numbers.end());
     std::vector<std::string> names;

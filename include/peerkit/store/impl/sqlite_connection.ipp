@@ -35,7 +35,8 @@ PEERKIT_DECL result<bool> sqlite_statement::step() noexcept {
     if (code == SQLITE_ROW) return true;
     sqlite3* const of = ::sqlite3_db_handle(get());
     std::optional<error> why;
-    if (code != SQLITE_DONE) why = sqlite_failure(::sqlite3_extended_errcode(of), ::sqlite3_system_errno(of), "step");
+    if (code != SQLITE_DONE)
+        why = sqlite_failure(::sqlite3_extended_errcode(of), sys::errno_of(::sqlite3_system_errno(of)), "step");
     ::sqlite3_reset(get());
     if (why) return tl::unexpected{*why};
     return false;
@@ -85,7 +86,8 @@ PEERKIT_DECL result<sqlite_connection> sqlite_connection::open(std::string const
     int const code = ::sqlite3_open_v2(path.c_str(), &made, flags, nullptr);
     sqlite_connection opened{made}; // also where opening failed, unless there was no memory for it
     if (code != SQLITE_OK) {
-        return fail(sqlite_failure(code, made == nullptr ? ENOMEM : ::sqlite3_system_errno(made), "open"));
+        return fail(
+            sqlite_failure(code, made == nullptr ? ENOMEM : sys::errno_of(::sqlite3_system_errno(made)), "open"));
     }
     auto const wait = how.patience.count();
     ::sqlite3_busy_timeout(made, wait > std::numeric_limits<int>::max() ? std::numeric_limits<int>::max()
@@ -118,7 +120,7 @@ PEERKIT_DECL result<std::int64_t> sqlite_connection::integer(std::string_view sq
 }
 
 PEERKIT_DECL error sqlite_connection::failure(char const* doing) const noexcept {
-    return sqlite_failure(::sqlite3_extended_errcode(get()), ::sqlite3_system_errno(get()), doing);
+    return sqlite_failure(::sqlite3_extended_errcode(get()), sys::errno_of(::sqlite3_system_errno(get())), doing);
 }
 
 PEERKIT_DECL result<sqlite_transaction> sqlite_transaction::begin(sqlite_connection& on) {
