@@ -10,6 +10,9 @@ set(example_sans_io_components keys)
 set(example_simulate_partition_components engine)
 
 file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
+if(WIN32)
+    list(FILTER sources EXCLUDE REGEX "/(chat|sans_io|shared_settings)\\.cpp$") # they wait for descriptors of POSIX
+endif()
 foreach(source IN LISTS sources)
     cmake_path(GET source STEM name)
     if(NOT DEFINED example_${name}_components)
@@ -48,6 +51,6 @@ foreach(name IN LISTS subdirectories)
     add_subdirectory(${name})
 endforeach()
 
-if(PROJECT_IS_TOP_LEVEL AND TARGET peerkit_node)
+if(PROJECT_IS_TOP_LEVEL AND TARGET peerkit_node AND NOT WIN32)
     include("${PROJECT_SOURCE_DIR}/cmake/packaging/debian/package.cmake")
 endif()

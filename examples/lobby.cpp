@@ -3,14 +3,13 @@
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/read_config.hpp>
 
-#include <poll.h>
-#include <unistd.h>
-
-#include <cstdio>
+#include <atomic>
+#include <chrono>
 #include <cstdlib>
 #include <iostream>
 #include <map>
 #include <string>
+#include <thread>
 
 int main(int argc, char** argv) {
     auto const fail = [](peerkit::error const& why) { return std::cerr << why.message() << '\n', EXIT_FAILURE; };
@@ -33,16 +32,17 @@ int main(int argc, char** argv) {
         for (auto const& [room, names] : players) text += room + ':' + names + '\n';
         return text;
     };
-    // The loop of a program that waits for several things; a game calls node->poll() once a frame instead.
-    std::setvbuf(stdin, nullptr, _IONBF, 0); // so that poll() sees every line
-    std::string shown;
-    for (::pollfd waits[] = {{STDIN_FILENO, POLLIN, 0}, {node->descriptor(), POLLIN, 0}}; ::poll(waits, 2, -1) > 0;) {
-        if (std::string room; waits[0].revents != 0) {
-            if (!std::getline(std::cin, room)) break;
+    std::atomic<bool> playing = true;
+    std::thread keyboard{[&] { // any thread may call the node
+        for (std::string room; std::getline(std::cin, room);) {
             if (auto const entered = node->put("room", room); !entered) std::cout << entered.error().message() << '\n';
         }
-        node->poll();
+        playing = false;
+    }};
+    for (std::string shown; playing;) { // the frames of the game
+        node->poll(std::chrono::milliseconds{50});
         if (auto const now = rooms(); now != shown) std::cout << (shown = now) << std::endl;
     }
+    keyboard.join();
     node->leave();
 }

@@ -31,6 +31,8 @@
 
 #include <settings/text.hpp>
 
+#include <process/main.hpp>
+
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -92,7 +94,7 @@ public:
     }
 
     int run() {
-        std::signal(SIGPIPE, SIG_IGN);
+        process::ignore_closed_pipes();
         signals_.async_wait([this](asio::error_code ec, int) {
             if (ec) return;
             stop_->stop();
@@ -182,5 +184,5 @@ int main(int argc, char** argv) {
     discover_program::settings with;
     program_settings::command_line all = discover_program::declare_settings(with);
     all.commands().front().run = [&with](auto const& given) { return discover_program::run(with, given); };
-    return all.run({argv + 1, argv + argc});
+    return process::run_main([&] { return all.run({argv + 1, argv + argc}); });
 }

@@ -10,6 +10,7 @@
 #include <peerkit/core/file_access.hpp>
 #include <peerkit/net/node.hpp>
 #include <peerkit/net/node_id_file.hpp>
+#include <peerkit/sys/directory.hpp>
 
 #include <settings/command_line.hpp>
 #include <settings/file.hpp>
@@ -139,8 +140,11 @@ void check_node_ids(std::string const& path, net::node_id_file::use what, std::s
 void make_state_directory(run_settings const& s, reader const& given, bool makes_files) {
     if (s.state_directory.empty()) return;
     std::error_code ec{program_settings::why_not_made(s.state_directory, true), std::generic_category()};
-    if (!ec && makes_files && std::filesystem::create_directories(s.state_directory, ec) && !ec)
-        std::filesystem::permissions(s.state_directory, std::filesystem::perms::owner_all, ec);
+    if (!ec && makes_files) {
+        std::filesystem::path const whole = std::filesystem::absolute(s.state_directory, ec) / "";
+        std::filesystem::create_directories(whole.parent_path().parent_path(), ec);
+        if (!ec) ec.assign(peerkit::sys::directory::make(s.state_directory), std::generic_category());
+    }
     if (ec) throw refusal{code_of(ec.value()), given.named("--state-dir", s.state_directory) + ": " + ec.message()};
 }
 

@@ -8,6 +8,8 @@
 
 #include <settings/text.hpp>
 
+#include <process/system.hpp>
+
 #include <array>
 #include <cstdio>
 #include <cstdlib>
@@ -98,12 +100,12 @@ std::optional<crypto::network_keys> load_network_keys(std::string const& file, b
     std::string_view text = in_variable ? program_settings::trimmed(variable) : std::string_view{};
     if (text.size() > 1 && (text.front() == '"' || text.front() == '\'') && text.back() == text.front())
         text = text.substr(1, text.size() - 2); // `docker run --env-file` keeps quotes
-    auto keys =
-        in_variable ? crypto::network_keys::parse(text) : crypto::load_network_keys(file == "-" ? "/dev/stdin" : file);
+    auto keys = in_variable ? crypto::network_keys::parse(text)
+                            : crypto::load_network_keys(file == "-" ? sys::standard_input_path : file);
     if (in_variable) {
         // Programs this one runs inherit the environment.
         sodium_memzero(variable, std::strlen(variable));
-        ::unsetenv(key_variable);
+        process::remove_variable(key_variable);
     }
     if (keys) return std::move(*keys);
     if (in_variable) refuse(std::string{key_variable} + ": " + crypto::network_key_advice(keys.error()));

@@ -2,4 +2,8 @@
 // peerkit-node: a complete node, its keys, and commands for a running one. See --help.
 #include "commands.hpp"
 
-int main(int argc, char** argv) { return node_program::all_commands().run({argv + 1, argv + argc}); }
+#include <process/main.hpp>
+
+int main(int argc, char** argv) {
+    return process::run_main([&] { return node_program::all_commands().run({argv + 1, argv + argc}); });
+}

@@ -3,8 +3,10 @@
 #include "memory.hpp"
 
 #include <peerkit/crypto/network_name.hpp>
+#include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/store/file_store.hpp>
 #include <peerkit/store/memory_store.hpp>
+#include <peerkit/sys/directory.hpp>
 #ifdef PEERKIT_NODE_HAS_SQLITE
 #    include <peerkit/store/sqlite_store.hpp>
 #endif
@@ -27,8 +29,11 @@ class scratch_directory {
 public:
     scratch_directory() {
         std::error_code failed;
-        std::string name = (std::filesystem::temp_directory_path(failed) / "peerkit-check-XXXXXX").string();
-        if (!failed && ::mkdtemp(name.data()) != nullptr) path_ = name;
+        auto rng = peerkit::crypto::secure_rng::make();
+        if (!rng) return;
+        std::string const name = "peerkit-check-" + std::to_string((*rng)());
+        std::string const path = (std::filesystem::temp_directory_path(failed) / name).string();
+        if (!failed && peerkit::sys::directory::make(path) == 0) path_ = path;
     }
     scratch_directory(scratch_directory const&) = delete;
     scratch_directory& operator=(scratch_directory const&) = delete;

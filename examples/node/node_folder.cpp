@@ -6,6 +6,7 @@
 #include "settings.hpp"
 
 #include <peerkit/crypto/key_file.hpp>
+#include <peerkit/sys/directory.hpp>
 
 #include <settings/text.hpp>
 
@@ -16,22 +17,25 @@
 #include <memory>
 #include <optional>
 
-#include <sys/stat.h>
-#include <unistd.h>
+#if !defined(_WIN32)
+#    include <unistd.h>
+#endif
 
 namespace node_program {
 namespace {
 
 using namespace peerkit;
 
-constexpr uid_t unprivileged = 10001; // as in examples/compose/Dockerfile
+constexpr std::uint32_t unprivileged = 10001; // as in examples/compose/Dockerfile
 
 [[noreturn]] void fail(std::string const& path, int error) {
     throw refusal{code_of(error), program_settings::shown(path) + ": " + std::strerror(error)};
 }
 
-void give(std::string const& path, file_owner const& owner) {
+void give([[maybe_unused]] std::string const& path, [[maybe_unused]] file_owner const& owner) {
+#if !defined(_WIN32)
     if (owner.user != ::geteuid() && ::lchown(path.c_str(), owner.user, owner.group) != 0) fail(path, errno);
+#endif
 }
 
 std::string key_file_in(std::string const& folder) { return folder + "/network.key"; }
@@ -42,28 +46,37 @@ std::string key_file_in(std::string const& folder) { return folder + "/network.k
 
 } // namespace
 
-file_owner file_owner::current() { return {::geteuid(), ::getegid()}; }
+file_owner file_owner::current() {
+#if defined(_WIN32)
+    throw refusal{exit_failed, "Windows cannot give files to the users of a container: run this command in WSL"};
+#else
+    return {::geteuid(), ::getegid()};
+#endif
+}
 
-file_owner file_owner::of_containers() { return ::geteuid() == 0 ? file_owner{unprivileged, unprivileged} : current(); }
+file_owner file_owner::of_containers() {
+    return current().user == 0 ? file_owner{unprivileged, unprivileged} : current();
+}
 
 std::string file_owner::to_string() const { return std::to_string(user) + ":" + std::to_string(group); }
 
 void make_private_folder(std::string const& path, file_owner const& owner) {
-    if (::mkdir(path.c_str(), S_IRWXU) == 0) return give(path, owner);
-    int const why = errno;
     std::error_code ec;
-    if (why != EEXIST || !std::filesystem::is_directory(path, ec)) fail(path, why);
+    if (std::filesystem::is_directory(path, ec)) return;
+    if (int const why = sys::directory::make(path)) fail(path, why);
+    if (!std::filesystem::is_directory(path, ec)) fail(path, EEXIST);
+    give(path, owner);
 }
 
 void write_file(std::string const& path, std::string_view text, file_owner const& owner) {
     std::string const draft = path + ".new";
-    ::unlink(draft.c_str()); // of an interrupted run
+    (void)sys::remove_file(draft); // of an interrupted run
     std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(draft.c_str(), "wx"), &std::fclose};
     if (!file) fail(draft, errno);
     bool const written = std::fwrite(text.data(), 1, text.size(), file.get()) == text.size();
     if (!written || std::fclose(file.release()) != 0) {
         int const why = errno;
-        ::unlink(draft.c_str());
+        (void)sys::remove_file(draft);
         fail(path, why);
     }
     give(draft, owner);

@@ -5,18 +5,17 @@
 
 #include <peerkit/crypto/network_keys.hpp>
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <sys/types.h>
-
 namespace node_program {
 
-/// A user and a group, by number.
+/// A user and a group, by number. Windows has neither: there the functions that return one throw `refusal`.
 struct file_owner {
-    uid_t user = 0;
-    gid_t group = 0;
+    std::uint32_t user = 0;
+    std::uint32_t group = 0;
 
     /// This process.
     static file_owner current();

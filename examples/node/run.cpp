@@ -27,6 +27,7 @@
 #include <asio/steady_timer.hpp>
 
 #include <process/descriptor_watch.hpp>
+#include <process/main.hpp>
 #include <process/orphan_collector.hpp>
 #include <process/quiet_signals.hpp>
 #include <process/service_manager.hpp>
@@ -60,7 +61,7 @@ public:
 
     /// @returns the exit code @throws refusal
     int run() {
-        std::signal(SIGPIPE, SIG_IGN); // see process::output
+        process::ignore_closed_pipes();
         await_signal();
         await_reload_signal();
         if (recorder_) await_record_signal();
@@ -227,8 +228,7 @@ private:
     // ---- Settings ----
 
     void await_reload_signal() {
-        quiet_.except(SIGHUP);
-        reload_signal_.add(SIGHUP);
+        quiet_.pass_on(process::hangup_signal, reload_signal_);
         reload_signal_.async_wait([this](asio::error_code ec, int) {
             if (ec) return;
             (void)reload();
@@ -301,8 +301,7 @@ private:
         });
     }
     void await_record_signal() {
-        quiet_.except(SIGUSR1);
-        record_signal_.add(SIGUSR1);
+        quiet_.pass_on(process::first_user_signal, record_signal_);
         record_signal_.async_wait([this](asio::error_code ec, int) {
             if (ec) return;
             (void)write_recording();

@@ -9,14 +9,14 @@
 
 #include <settings/command_line.hpp>
 
+#include <process/system.hpp>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdio>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include <unistd.h>
 
 namespace node_program {
 namespace {
@@ -99,7 +99,7 @@ int print_status(status_request const& which) {
     std::string const& api = which.api.where;
     node_answer const health{api, "/health"};
     bool const ready = health.ok() && is_ready(api);
-    if (which.format == status_format::usual ? ::isatty(STDOUT_FILENO) == 1 : which.format == status_format::text) {
+    if (which.format == status_format::usual ? process::prints_to_terminal() : which.format == status_format::text) {
         print_words(api, health, ready);
     } else {
         program_settings::print(peerkit::printable(health.document(), "\n"));

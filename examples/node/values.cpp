@@ -10,6 +10,8 @@
 #include <settings/list.hpp>
 #include <settings/text.hpp>
 
+#include <process/system.hpp>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
@@ -18,8 +20,6 @@
 #include <filesystem>
 #include <system_error>
 #include <vector>
-
-#include <unistd.h>
 
 namespace node_program {
 namespace {
@@ -36,34 +36,13 @@ std::pair<std::string, std::string> split(std::string const& text) {
 
 // ---- Programs ----
 
-/// 0, or why the file cannot be executed.
-int try_file(std::string const& path) {
-    std::error_code ignored;
-    if (std::filesystem::is_directory(path, ignored)) return EISDIR;
-    return ::access(path.c_str(), X_OK) == 0 ? 0 : errno;
-}
-
-/// Finds a program as the system does when it starts it.
-int try_program(std::string const& name) {
-    if (name.find('/') != name.npos) return try_file(name);
-    char const* const listed = std::getenv("PATH");
-    std::string_view rest = listed == nullptr ? "/bin:/usr/bin" : listed;
-    for (;;) {
-        std::size_t const end = rest.find(':');
-        std::string const folder{rest.substr(0, end)};
-        if (try_file((folder.empty() ? "." : folder) + "/" + name) == 0) return 0;
-        if (end == rest.npos) return ENOENT;
-        rest.remove_prefix(end + 1);
-    }
-}
-
 /// The program and its arguments. Blanks separate them, outside of quotes. No shell reads them.
 std::vector<std::string> read_program(std::string_view text, std::string const& named) {
     auto words = command_words(text);
     if (!words) refuse(named + ": a quote is not closed; within double quotes, write \\\" and \\\\ for \" and \\");
     if (words->empty() || words->front().empty()) refuse(named + ": names no program");
     words->front() = program_settings::at_home(words->front(), named);
-    int const why = try_program(words->front());
+    int const why = process::try_program(words->front());
     if (why == 0) return std::move(*words);
     // Quotes around a program with its arguments, or none around a path with blanks.
     auto inner = command_words(words->front());

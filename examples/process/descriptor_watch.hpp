@@ -3,17 +3,17 @@
 #ifndef PEERKIT_PROCESS_DESCRIPTOR_WATCH_HPP
 #define PEERKIT_PROCESS_DESCRIPTOR_WATCH_HPP
 
+#include <peerkit/sys/host.hpp>
+
 #include <asio/io_context.hpp>
 #include <asio/steady_timer.hpp>
 
 #include <cerrno>
 #include <chrono>
-#include <cstddef>
-#include <dirent.h>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
-#include <sys/resource.h>
 #include <utility>
 
 namespace process {
@@ -35,10 +35,11 @@ public:
     }
     /// A warning when nine of ten descriptors are in use; the next one only after a quarter of them were free.
     [[nodiscard]] std::optional<std::string> check() {
-        rlimit limit{};
-        if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return std::nullopt;
-        auto const most = static_cast<std::size_t>(limit.rlim_cur);
-        std::size_t const open = count(most);
+        std::uint64_t const most = peerkit::sys::descriptor_limit().value_or(0);
+        if (most == 0 || most > UINT32_MAX) return std::nullopt;
+        // Counting them takes one more.
+        auto const counted = peerkit::sys::open_descriptors();
+        std::uint64_t const open = counted ? *counted : errno == EMFILE ? most : 0;
         if (open * 4 < most * 3) warned_ = false;
         if (warned_ || open * 10 < most * 9) return std::nullopt;
         warned_ = true;
@@ -48,16 +49,6 @@ public:
     }
 
 private:
-    /// `most` if there is no descriptor left to count them with.
-    static std::size_t count(std::size_t most) noexcept {
-        DIR* const open = ::opendir("/proc/self/fd");
-        if (open == nullptr) return errno == EMFILE ? most : 0;
-        std::size_t found = 0;
-        while (::readdir(open) != nullptr) ++found;
-        ::closedir(open);
-        return found - 3; // ".", ".." and the directory itself
-    }
-
     void wait() {
         timer_.expires_after(std::chrono::seconds{10});
         timer_.async_wait([this](asio::error_code ec) {

@@ -6,6 +6,16 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/net/system.hpp>
 
+#if defined(_WIN32)
+#    include <io.h>
+#else
+#    include <fcntl.h>
+#    include <poll.h>
+#    include <sys/ioctl.h>
+#    include <sys/stat.h>
+#    include <unistd.h>
+#endif
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -15,18 +25,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <fcntl.h>
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <poll.h>
 #include <string>
 #include <string_view>
-#include <sys/ioctl.h>
-#include <sys/stat.h>
 #include <system_error>
 #include <thread>
-#include <unistd.h>
 #include <utility>
 #include <vector>
 
@@ -37,9 +42,70 @@ enum class stream : std::uint8_t { out, error };
 
 namespace detail {
 
+#if defined(_WIN32)
+
+[[nodiscard]] inline HANDLE descriptor_of(stream which) noexcept {
+    return reinterpret_cast<HANDLE>(::_get_osfhandle(which == stream::out ? 1 : 2));
+}
+
+[[nodiscard]] inline int write_line(HANDLE to, std::string_view line) noexcept {
+    return peerkit::sys::write_all(to, peerkit::as_bytes(line));
+}
+
+/// Windows does not tell it, but two of the same kind may.
+[[nodiscard]] inline bool lead_to_one_place() noexcept {
+    return ::GetFileType(descriptor_of(stream::out)) == ::GetFileType(descriptor_of(stream::error));
+}
+
+#else
+
 [[nodiscard]] inline int descriptor_of(stream which) noexcept {
     return which == stream::out ? STDOUT_FILENO : STDERR_FILENO;
 }
+
+/// Whether a pipe takes so much at once. A longer line is written in parts.
+[[nodiscard]] inline bool has_room([[maybe_unused]] int pipe, [[maybe_unused]] std::size_t size) noexcept {
+#    if defined(F_GETPIPE_SZ) && defined(FIONREAD)
+    int const capacity = size <= PIPE_BUF ? 0 : ::fcntl(pipe, F_GETPIPE_SZ);
+    int unread = 0;
+    if (capacity <= 0 || ::ioctl(pipe, FIONREAD, &unread) != 0 || unread == 0) return true;
+    // A pipe consists of pages, and two neighbours together hold more than one.
+    constexpr std::size_t page = 4096;
+    std::size_t const pages = static_cast<std::size_t>(capacity) / page, needed = size / page + 2;
+    return needed > pages || needed + 2 * static_cast<std::size_t>(unread) / page + 2 <= pages;
+#    else
+    return true;
+#    endif
+}
+
+/// @returns 0 or errno
+[[nodiscard]] inline int write_line(int to, std::string_view rest) noexcept {
+    // A program that ends while its output is not read must not leave a part of a line behind.
+    for (std::chrono::milliseconds nap{1}; !has_room(to, rest.size());
+         nap = std::min(nap * 2, std::chrono::milliseconds{50}))
+        std::this_thread::sleep_for(nap);
+    while (!rest.empty()) {
+        ssize_t const put = ::write(to, rest.data(), rest.size());
+        if (put >= 0) {
+            rest.remove_prefix(static_cast<std::size_t>(put));
+        } else if (errno == EAGAIN) { // another program has made it non-blocking
+            ::pollfd ready{to, POLLOUT, 0};
+            ::poll(&ready, 1, -1);
+        } else if (errno != EINTR) {
+            return errno;
+        }
+    }
+    return 0;
+}
+
+/// Lines of both streams must not be mixed then.
+[[nodiscard]] inline bool lead_to_one_place() noexcept {
+    struct stat out{}, error{};
+    return ::fstat(STDOUT_FILENO, &out) == 0 && ::fstat(STDERR_FILENO, &error) == 0 && out.st_dev == error.st_dev &&
+           out.st_ino == error.st_ino;
+}
+
+#endif
 
 /// Lines that wait for one pipe, terminal or file. The thread that writes them may be blocked when the program ends,
 /// so it shares this object.
@@ -126,40 +192,6 @@ private:
         push({to, note_(to, "lines dropped here, because this output was not read: " + std::to_string(count)), count});
     }
 
-    /// Whether a pipe takes so much at once. A longer line is written in parts.
-    [[nodiscard]] static bool has_room([[maybe_unused]] int pipe, [[maybe_unused]] std::size_t size) noexcept {
-#if defined(F_GETPIPE_SZ) && defined(FIONREAD)
-        int const capacity = size <= PIPE_BUF ? 0 : ::fcntl(pipe, F_GETPIPE_SZ);
-        int unread = 0;
-        if (capacity <= 0 || ::ioctl(pipe, FIONREAD, &unread) != 0 || unread == 0) return true;
-        // A pipe consists of pages, and two neighbours together hold more than one.
-        constexpr std::size_t page = 4096;
-        std::size_t const pages = static_cast<std::size_t>(capacity) / page, needed = size / page + 2;
-        return needed > pages || needed + 2 * static_cast<std::size_t>(unread) / page + 2 <= pages;
-#else
-        return true;
-#endif
-    }
-    /// @returns 0 or errno
-    [[nodiscard]] static int write_line(int to, std::string_view rest) noexcept {
-        // A program that ends while its output is not read must not leave a part of a line behind.
-        for (std::chrono::milliseconds nap{1}; !has_room(to, rest.size());
-             nap = std::min(nap * 2, std::chrono::milliseconds{50}))
-            std::this_thread::sleep_for(nap);
-        while (!rest.empty()) {
-            ssize_t const put = ::write(to, rest.data(), rest.size());
-            if (put >= 0) {
-                rest.remove_prefix(static_cast<std::size_t>(put));
-            } else if (errno == EAGAIN) { // another program has made it non-blocking
-                ::pollfd ready{to, POLLOUT, 0};
-                ::poll(&ready, 1, -1);
-            } else if (errno != EINTR) {
-                return errno;
-            }
-        }
-        return 0;
-    }
-
     std::size_t most_;
     note_maker note_;
     std::mutex mutex_;
@@ -191,7 +223,7 @@ public:
     explicit output(note_maker note) {
         auto const ended = [note](stream to, std::string const& sentence) { return note(to, sentence) + "\n"; };
         queues_[0] = start(ended);
-        queues_[1] = lead_to_one_place() ? queues_[0] : start(ended);
+        queues_[1] = detail::lead_to_one_place() ? queues_[0] : start(ended);
         note_ = std::move(note);
     }
     output(output const&) = delete;
@@ -229,12 +261,6 @@ private:
         if (int const failed = peerkit::net::run_detached([made] { made->write_all(); }); failed != 0)
             throw std::system_error{failed, std::generic_category(), "no thread can be started"};
         return made;
-    }
-    /// Lines of both streams must not be mixed then.
-    static bool lead_to_one_place() noexcept {
-        struct stat out{}, error{};
-        return ::fstat(STDOUT_FILENO, &out) == 0 && ::fstat(STDERR_FILENO, &error) == 0 && out.st_dev == error.st_dev &&
-               out.st_ino == error.st_ino;
     }
     static std::string name_of(stream which) {
         return which == stream::out ? "the standard output" : "the standard error output";

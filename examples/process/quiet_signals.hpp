@@ -13,18 +13,29 @@
 
 namespace process {
 
+/// SIGHUP, SIGUSR1 and SIGUSR2; 0 on Windows, which does not have them.
+#if defined(SIGHUP)
+inline constexpr int hangup_signal = SIGHUP, first_user_signal = SIGUSR1, second_user_signal = SIGUSR2;
+#else
+inline constexpr int hangup_signal = 0, first_user_signal = 0, second_user_signal = 0;
+#endif
+
 /// Catches SIGHUP, SIGUSR1 and SIGUSR2, which end a process that does not: a server would leave without a word when its
 /// terminal closes or a service manager asks it to reload. Programs that it starts get the usual handling back.
 class quiet_signals {
 public:
     /// @param log called in the loop's thread with a sentence about each signal received
-    quiet_signals(asio::io_context& loop, std::function<void(std::string)> log)
-        : signals_{loop, SIGHUP, SIGUSR1, SIGUSR2}, log_{std::move(log)} {
+    quiet_signals(asio::io_context& loop, std::function<void(std::string)> log) : signals_{loop}, log_{std::move(log)} {
+        for (int const one : {hangup_signal, first_user_signal, second_user_signal}) {
+            if (one != 0) signals_.add(one);
+        }
         wait();
     }
 
-    /// Leaves a signal to another `asio::signal_set`.
-    void except(int signal) {
+    /// Leaves a signal to another set, if the system has that signal.
+    void pass_on(int signal, asio::signal_set& to) {
+        if (signal == 0) return;
+        to.add(signal);
         asio::error_code ignored;
         signals_.remove(signal, ignored);
     }
@@ -39,8 +50,9 @@ private:
     void wait() {
         signals_.async_wait([this](asio::error_code ec, int signal) {
             if (ec) return;
-            log_(signal == SIGHUP ? "SIGHUP does nothing here: restart this program to read its settings again"
-                                  : std::string{signal == SIGUSR1 ? "SIGUSR1" : "SIGUSR2"} + " does nothing here");
+            log_(signal == hangup_signal
+                     ? "SIGHUP does nothing here: restart this program to read its settings again"
+                     : std::string{signal == first_user_signal ? "SIGUSR1" : "SIGUSR2"} + " does nothing here");
             if (!stopped_) wait();
         });
     }

@@ -1,7 +1,9 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tells systemd when a service of Type=notify is ready.
+// Tells systemd or Windows when a service is ready.
 #ifndef PEERKIT_PROCESS_SERVICE_MANAGER_HPP
 #define PEERKIT_PROCESS_SERVICE_MANAGER_HPP
+
+#include <process/windows_service.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -9,11 +11,23 @@
 #include <string>
 #include <string_view>
 
-#include <sys/socket.h>
-#include <sys/un.h>
-#include <unistd.h>
+#if !defined(_WIN32)
+#    include <sys/socket.h>
+#    include <sys/un.h>
+#    include <unistd.h>
+#endif
 
 namespace process {
+
+#if defined(_WIN32)
+
+struct service_manager {
+    static void notify(std::string_view lines) noexcept {
+        if (lines.starts_with("READY=1")) windows_service::report(SERVICE_RUNNING);
+    }
+};
+
+#else
 
 /// The protocol of sd_notify(3). Without the variable NOTIFY_SOCKET it does nothing.
 class service_manager {
@@ -41,6 +55,8 @@ public:
 private:
     std::string path_;
 };
+
+#endif
 
 } // namespace process
 

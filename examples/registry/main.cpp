@@ -13,9 +13,11 @@
 #include <asio/signal_set.hpp>
 
 #include <process/descriptor_watch.hpp>
+#include <process/main.hpp>
 #include <process/orphan_collector.hpp>
 #include <process/output.hpp>
 #include <process/quiet_signals.hpp>
+#include <process/service_manager.hpp>
 
 #include <csignal>
 #include <string>
@@ -31,7 +33,7 @@ public:
     explicit program(settings const& with) : settings_{with} {}
 
     int run() {
-        std::signal(SIGPIPE, SIG_IGN);
+        process::ignore_closed_pipes();
         auto server = net::registry_server::start(loop_.get_executor(), configure());
         if (!server) {
             bool const promotable = server.error() == registry::registry_error::needs_promotion;
@@ -49,6 +51,7 @@ public:
             descriptors_.stop();
             orphans_.stop();
         });
+        manager_.notify("READY=1");
         loop_.run();
         return exit_ok;
     }
@@ -92,6 +95,7 @@ private:
     void print(std::string const& line) const { output_.put(process::stream::error, line); }
 
     settings const& settings_;
+    process::service_manager manager_;
     process::output output_{[](process::stream, std::string const& sentence) { return "warning: " + sentence; }};
     asio::io_context loop_{1};
     asio::signal_set signals_{loop_, SIGINT, SIGTERM};
@@ -113,5 +117,5 @@ int main(int argc, char** argv) {
     registry_program::settings with;
     program_settings::command_line all = registry_program::declare_settings(with);
     all.commands().front().run = [&with](auto const& given) { return registry_program::run(with, given); };
-    return all.run({argv + 1, argv + argc});
+    return process::run_main([&] { return all.run({argv + 1, argv + argc}); });
 }

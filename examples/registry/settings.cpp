@@ -7,6 +7,7 @@
 #include <peerkit/crypto/sodium.hpp>
 #include <peerkit/net/convert.hpp>
 #include <peerkit/net/pem_file.hpp>
+#include <peerkit/sys/file.hpp>
 
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
@@ -125,7 +126,7 @@ void check_system(settings const& s, program_settings::reader const& given) {
         if (why != 0) refuse(given.named(flag, path) + ": " + std::strerror(why));
     };
     if (!s.database.empty()) { // its directory is made as well
-        std::string const directory = std::filesystem::path{s.database}.parent_path();
+        std::string const directory = std::filesystem::path{s.database}.parent_path().string();
         std::error_code ignored;
         bool const is_directory = std::filesystem::is_directory(s.database, ignored);
         refuse_path("--db", s.database,

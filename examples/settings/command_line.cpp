@@ -7,13 +7,13 @@
 #include <peerkit/core/flag_text.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <process/system.hpp>
+
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
 #include <utility>
-
-#include <unistd.h> // environ
 
 namespace program_settings {
 namespace {
@@ -225,13 +225,12 @@ void command_line::take(std::vector<std::string> const& words) {
 void command_line::read_elsewhere() {
     reader& settings = chosen_->settings;
     settings.take_environment([](char const* name) -> char const* { return std::getenv(name); });
-    std::vector<std::string> variables, known = other_variables;
-    for (char** one = environ; *one != nullptr; ++one) variables.emplace_back(*one);
+    std::vector<std::string> known = other_variables;
     for (command const& other : commands_) {
         for (setting const& s : other.settings.all()) known.push_back(s.variable);
     }
     // A node gives its programs variables that say what has happened.
-    if (std::getenv("PEERKIT_EVENT") == nullptr) settings.look_for_typos(variables, known);
+    if (std::getenv("PEERKIT_EVENT") == nullptr) settings.look_for_typos(process::all_variables(), known);
     if (setting const* const file = settings.find("--config"); file != nullptr && !file->values.empty()) {
         value const named = file->values.back();
         std::string const path = at_home(named.text, named.where);

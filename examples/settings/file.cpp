@@ -6,6 +6,8 @@
 
 #include <peerkit/core/utf8.hpp>
 
+#include <process/system.hpp>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
@@ -15,8 +17,6 @@
 #include <map>
 #include <memory>
 #include <system_error>
-
-#include <unistd.h>
 
 namespace program_settings {
 namespace {
@@ -108,10 +108,12 @@ std::string read_secret(std::string const& path, std::string const& where) {
 
 std::string at_home(std::string const& path, std::string const& where) {
     for (std::string const home : {"~", "$HOME", "${HOME}"}) {
-        if (path != home && !path.starts_with(home + "/")) continue;
-        char const* const folder = std::getenv("HOME");
+        if (!path.starts_with(home)) continue;
+        if (path != home && process::path_separators.find(path[home.size()]) == std::string_view::npos) continue;
+        char const* const folder = std::getenv(process::home_variable);
         if (folder == nullptr || *folder == '\0')
-            throw refusal{where + " " + shown(path) + ": HOME is not set; write the whole path"};
+            throw refusal{where + " " + shown(path) + ": " + process::home_variable +
+                          " is not set; write the whole path"};
         return folder + path.substr(home.size());
     }
     std::size_t const sign = path.find('$');
@@ -131,7 +133,7 @@ int why_not_made(std::string const& path, bool directory) {
     while (directory && !std::filesystem::exists(above, ignored) && above.has_relative_path())
         above = above.parent_path();
     if (std::filesystem::exists(above, ignored) && !std::filesystem::is_directory(above, ignored)) return ENOTDIR;
-    return ::access(above.c_str(), W_OK | X_OK) == 0 ? 0 : errno;
+    return process::try_directory(above);
 }
 
 std::vector<line> read_lines(std::string_view text, std::string const& path) {

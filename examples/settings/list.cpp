@@ -5,6 +5,7 @@
 #include "text.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace program_settings {
 namespace {
@@ -120,7 +121,7 @@ bool stands_alone(std::string_view word, list_of what) {
     case list_of::words:
     case list_of::services:
     case list_of::peers: return true;
-    case list_of::paths: return word.starts_with('/') || word.starts_with('~') || word.starts_with('.');
+    case list_of::paths: return word.find_first_of("~.") == 0 || std::filesystem::path{word}.has_root_path();
     case list_of::labels:
     case list_of::changes: return equals != word.npos && equals != 0;
     case list_of::texts: break;

@@ -252,7 +252,7 @@ setting& reader::secret_file(std::string flag, std::string& into, std::string he
         value const& v = s.values.back();
         into = at_home(v.text, v.where);
         if (is_there(into)) return;
-        if (holds_key(into) && into.find('/') == into.npos)
+        if (holds_key(into) && into.find_first_of("/\\") == into.npos)
             throw refusal{v.where + ": this is a key; write it into a file, and give the file's name"};
         if (!made && may_be_secret(v.text))
             throw refusal{v.where + ": there is no such file; if this is the secret itself, write it into a file, and "
