@@ -30,20 +30,8 @@ mkdir -p "$1"
 folder=$(cd "$1" && pwd)
 suite=${PEERKIT_NEWEST_SUITE:-sid}
 
-# mirrors <filter...>: the repositories of this machine that match.
-mirrors() {
-    apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' "$@" | head -n 1
-}
-# Without an "apt-get update" so far, apt does not know whose repository it is.
-mirror=$(mirrors 'Label: Debian')
-if [ -z "$mirror" ]; then
-    mirror=$(mirrors "Release: $(. /etc/os-release && echo "$VERSION_CODENAME")" 'Component: main')
-fi
-if [ -z "$mirror" ]; then
-    echo "apt has no Debian repository: 'apt-get indextargets' lists none" >&2
-    exit 1
-fi
-source="deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main"
+. "$(dirname "${BASH_SOURCE[0]}")/run/debian.sh"
+source=$(debian_source deb "$suite")
 packages=(
     libasio-dev libsodium-dev libsimdjson-dev libc-ares-dev liblz4-dev libsqlite3-dev libexpected-dev
     doctest-dev
@@ -77,25 +65,15 @@ if [ $run = yes ]; then
     exit
 fi
 
-apt=$folder/apt
-mkdir -p "$apt/lists/partial" "$apt/cache/archives/partial" "$folder/packages"
-echo "$source" >"$apt/sources.list"
-options=(
-    -q -o "Dir::Etc::SourceList=$apt/sources.list" -o Dir::Etc::SourceParts=/dev/null
-    -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null
-    -o "Dir::State::Lists=$apt/lists" -o Dir::State::status=/dev/null -o "Dir::Cache=$apt/cache"
-    -o Acquire::Languages=none -o Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false -o Acquire::Retries=3
-)
-[ "$(id -u)" -eq 0 ] && options+=(-o APT::Sandbox::User=root)
-apt-get "${options[@]}" update
+use_own_apt "$folder/apt" deb "$suite"
 
 # The library's package is named after its version.
 mapfile -t -O ${#packages[@]} packages < <(
-    apt-cache "${options[@]}" depends libsimdjson-dev | sed -n 's/^ *Depends: \(libsimdjson[0-9]*\)$/\1/p'
+    apt-cache "${own_apt[@]}" depends libsimdjson-dev | sed -n 's/^ *Depends: \(libsimdjson[0-9]*\)$/\1/p'
 )
 rm -rf "$folder/usr" "$folder/packages"
 mkdir "$folder/packages"
-(cd "$folder/packages" && apt-get "${options[@]}" download "${packages[@]}")
+(cd "$folder/packages" && apt-get "${own_apt[@]}" download "${packages[@]}")
 for package in "$folder"/packages/*.deb; do
     dpkg-deb --extract "$package" "$folder"
     dpkg-deb --show "$package"

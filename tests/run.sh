@@ -26,7 +26,8 @@ Steps, in this order:
   tsan      the thread sanitizer: the tests of what runs threads
   fuzz      clang: new inputs for the fuzz targets
   newest    the newest releases of the dependencies
-  platforms every header compiled for macOS, FreeBSD and musl
+  platforms every header compiled for macOS, FreeBSD and musl; tests and programs of Windows under Wine, in one cluster with
+            those of this machine; with --full also arm64 and s390x under QEMU
   mutations the tests notice each seeded bug (only with --full, or if named)
   demo      the demonstration
 Without a step all run; a step that is named runs whether its inputs changed or not.

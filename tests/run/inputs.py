@@ -49,8 +49,8 @@ def checks() -> "dict[str, set[pathlib.Path]]":
     found = {
         # The other layers have no threads.
         "tsan": files("include/peerkit/net/**/*.?pp", "include/peerkit/sys/*", "tests/unit/net/**/*.cpp"),
-        "newest": {path for path in library if DEPENDENCY.search(path.read_text())} | files("tests/newest.sh"),
-        "platforms": files("include/peerkit/sys/*", "tests/platforms.sh"),
+        "newest": {path for path in library if DEPENDENCY.search(path.read_text())} | files("tests/newest.sh", "tests/run/debian.sh"),
+        "platforms": files("include/peerkit/sys/**/*", "examples/process/*", "tests/platforms/*", "tests/unit/sys/**/*"),
         "package": cmake | files("conanfile.py", "vcpkg.json", "README.md", "test_package/*", "tests/package/**/*")
         | files("tests/requirements.txt", "include/peerkit/src/*", "include/peerkit/detail/config.hpp"),
     }

@@ -9,6 +9,8 @@ configure() {
     local extra=(-DPEERKIT_TEST_QUICK=OFF)
     [ "$mode" = quick ] && extra=(-DPEERKIT_TEST_QUICK=ON)
     case $preset in gcc-debug | clang-debug) extra+=(-DCMAKE_CXX_FLAGS_DEBUG=-g1) ;; esac
+    # No sanitizer prints a stack there.
+    [ "$mode $preset" = "quick gcc-debug" ] && extra+=(-DCMAKE_CXX_FLAGS_DEBUG=-g0)
     # Many files at a time take half as long.
     step "$preset: configure" cmake --preset "$preset" -B "$build_root/$preset" -DPEERKIT_TEST_BATCHES=ON \
         -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=12 "${extra[@]}" "$@"
@@ -60,7 +62,7 @@ run_clang() {
     heading "clang, with address and undefined behaviour sanitizers: unit tests, programs of earlier releases, fuzz corpora"
     # The same trace on both compilers stands for the other simulations.
     local targets=(peerkit_unit_pure peerkit_unit_net peerkit_sim_tests peerkit_released peerkit_fuzz peerkit_every_header)
-    local labels='^(pure|net|sim|released|fuzz|compile_fail)$'
+    local labels='^(pure|net|sim|released|fuzz)$'
     if [ "$mode" = full ]; then
         targets=(all)
         labels='^(pure|net|sim|odr|fuzz|compile_fail)$'
@@ -75,7 +77,7 @@ configure_clang() {
     if [ "$mode" = quick ]; then
         tests='/tests/(unit/([^s]|store|sys)|concepts|examples|released|trust/[^d]|sim/determinism)'
         examples=OFF
-        # A fifth of the compile time went into checks within the headers of the system. Assertions of the standard library
+        # A fifth of the compile time went into checks within tests and the headers of the system. Assertions of the standard library
         # find the same misuse there. (ccache does not know the newer name of the flag.)
         flags="-fsanitize-blacklist=$root/tests/run/system_headers.txt -D_GLIBCXX_ASSERTIONS"
     fi
@@ -183,11 +185,31 @@ check_newest() {
 
 run_platforms() {
     is_due platforms || return
-    heading "other systems: every header and hello compiled"
-    local target before=$failed
+    heading "other systems: headers compiled; tests and one cluster in emulators"
+    local folder=$build_root/platforms before=$failed target built=() emulated=(windows) packages=(g++-mingw-w64-x86-64-posix)
+    if [ "$mode" = full ]; then
+        emulated+=(arm64 s390x)
+        packages+=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user)
+    fi
     for target in aarch64-macos x86_64-freebsd x86_64-linux-musl; do
-        step "compiles for $target" bash tests/platforms.sh "$build_root/platforms" "$target"
+        step "compiles for $target" bash tests/platforms/headers.sh "$folder" "$target"
     done
+    if ! unshare --net true 2>/dev/null || ! command -v apt-get >/dev/null; then
+        skip "platforms: the emulators need Debian's packages, and permission to make a network namespace"
+        return
+    fi
+    step "platforms: tools" install_packages "${packages[@]}" wine wine64 lld-14 llvm-14 tcl make || return
+    finish_all_tests
+    [ -x "$build_root/gcc-debug/examples/peerkit-node" ] || { configure gcc-debug && build gcc-debug examples/all; }
+    local within=(env "PEERKIT_PLATFORMS_DIR=$folder" "PEERKIT_EXAMPLES_DIR=$build_root/gcc-debug/examples"
+        sh tests/platforms/with_wine.sh "$folder/wine")
+    for target in "${emulated[@]}"; do
+        step "$target: build" bash tests/platforms/build.sh "$folder" "$target" || continue
+        built+=("$target")
+        step "$target: unit tests" "${within[@]}" ctest --test-dir "$folder/$target" -j "$jobs" --output-on-failure
+    done
+    step "windows: programs" "${within[@]}" python3 -B tests/platforms/windows_programs.py
+    step "one cluster with ${built[*]}" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "${built[@]}"
     [ "$failed" -eq "$before" ] && note_pass platforms
 }
 

@@ -21,6 +21,12 @@ install_tools() {
     if [ "$format" = yes ]; then
         packages+=(clang-format-19 clang-tidy-19)
     fi
+    install_packages "${packages[@]}"
+}
+
+# install_packages <names of Debian...>
+install_packages() {
+    local packages=("$@")
     if ! command -v dpkg-query >/dev/null; then
         echo "not a Debian system: taking compilers and libraries as they are (Debian calls them: ${packages[*]})"
         return 0

@@ -5,7 +5,7 @@ set -euo pipefail
 
 usage() {
     cat <<'USAGE'
-usage: tests/platforms.sh FOLDER TARGET
+usage: tests/platforms/headers.sh FOLDER TARGET
 
 TARGET is a target of Zig's clang, such as aarch64-macos. That compiler has the headers of many systems; it is installed
 from PyPI into FOLDER, in the version of tests/requirements.txt. The headers of the dependencies are Debian's.
@@ -13,7 +13,7 @@ USAGE
 }
 
 [ $# -eq 2 ] || { usage >&2; exit 2; }
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 folder=$1 target=$2
 
 pinned=$(grep '^ziglang==' tests/requirements.txt)
