@@ -16,6 +16,8 @@
 #include <settings/file.hpp>
 #include <settings/text.hpp>
 
+#include <process/system.hpp>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
@@ -125,7 +127,7 @@ void check_hosted_registry(run_settings& s, reader const& given) {
     std::string const of_secret = given.where("--registry-root-token-file");
     r.token = program_settings::read_secret(r.token_file, of_secret);
     std::string const& of_node = s.discovery.value_of("--registry-token-file");
-    if (std::filesystem::exists(of_node) && program_settings::first_line(of_node, "") == r.token)
+    if (std::filesystem::exists(process::path_of(of_node)) && program_settings::first_line(of_node, "") == r.token)
         refuse(of_secret + ": has the same content as " + given.where("--registry-token-file") +
                ", which this node shows to registries; make another secret");
 }
@@ -141,7 +143,7 @@ void make_state_directory(run_settings const& s, reader const& given, bool makes
     if (s.state_directory.empty()) return;
     std::error_code ec{program_settings::why_not_made(s.state_directory, true), std::generic_category()};
     if (!ec && makes_files) {
-        std::filesystem::path const whole = std::filesystem::absolute(s.state_directory, ec) / "";
+        std::filesystem::path const whole = std::filesystem::absolute(process::path_of(s.state_directory), ec) / "";
         std::filesystem::create_directories(whole.parent_path().parent_path(), ec);
         if (!ec) ec.assign(peerkit::sys::directory::make(s.state_directory), std::generic_category());
     }
@@ -154,7 +156,8 @@ crypto::ed25519_identity find_identity(run_settings const& s, reader const& give
     std::string const file = in_directory ? s.state_directory + "/identity.key" : s.identity_file;
     std::string const flag = given.where(in_directory ? "--state-dir" : "--identity-file");
     std::error_code ignored;
-    if (makes_files || file.empty() || std::filesystem::exists(file, ignored)) return load_identity(file, flag);
+    if (makes_files || file.empty() || std::filesystem::exists(process::path_of(file), ignored))
+        return load_identity(file, flag);
     if (int const why = program_settings::why_not_made(file, false); why != 0 && !in_directory)
         throw refusal{code_of(why), flag + " " + program_settings::shown(file) + ": " + std::strerror(why)};
     return load_identity({}, flag);
@@ -163,9 +166,8 @@ crypto::ed25519_identity find_identity(run_settings const& s, reader const& give
 } // namespace
 
 int code_of(int system_error) noexcept {
+    if (peerkit::sys::means_no_room(system_error)) return exit_failed;
     switch (system_error) {
-    case ENOSPC:
-    case EDQUOT:
     case EIO:
     case ENOMEM:
     case EMFILE:

@@ -11,6 +11,8 @@
 #    include <peerkit/store/sqlite_store.hpp>
 #endif
 
+#include <process/system.hpp>
+
 #include <array>
 #include <cstdio>
 #include <filesystem>
@@ -32,14 +34,14 @@ public:
         auto rng = peerkit::crypto::secure_rng::make();
         if (!rng) return;
         std::string const name = "peerkit-check-" + std::to_string((*rng)());
-        std::string const path = (std::filesystem::temp_directory_path(failed) / name).string();
+        std::string const path = process::text_of(std::filesystem::temp_directory_path(failed) / name);
         if (!failed && peerkit::sys::directory::make(path) == 0) path_ = path;
     }
     scratch_directory(scratch_directory const&) = delete;
     scratch_directory& operator=(scratch_directory const&) = delete;
     ~scratch_directory() {
         std::error_code ignored;
-        if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+        if (!path_.empty()) std::filesystem::remove_all(process::path_of(path_), ignored);
     }
     /// Empty if none could be made.
     [[nodiscard]] std::string const& path() const noexcept { return path_; }
@@ -86,7 +88,8 @@ void check_state(run_settings const& settings) {
     bool any = false;
     for (char const* const name : state_files) {
         std::error_code missing;
-        any |= std::filesystem::copy_file(settings.state_directory + "/" + name, scratch.path() + "/" + name, missing);
+        any |= std::filesystem::copy_file(process::path_of(settings.state_directory) / name,
+                                          process::path_of(scratch.path()) / name, missing);
     }
     if (!any) return;
     run_settings copied;

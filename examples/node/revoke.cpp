@@ -15,6 +15,8 @@
 #include <asio/io_context.hpp>
 #include <asio/steady_timer.hpp>
 
+#include <process/system.hpp>
+
 #include <chrono>
 #include <filesystem>
 #include <string>
@@ -40,7 +42,7 @@ node_id find_successor(revocation_settings const& settings, program_settings::re
     run_settings const& node = settings.node;
     if (node.open_network) refuse(given.where("--open-network") + ": this command needs the key of a network");
     if (node.identity_file.empty()) refuse("--identity-file is missing: it names the identity to give up");
-    if (!std::filesystem::exists(node.identity_file))
+    if (!std::filesystem::exists(process::path_of(node.identity_file)))
         refuse(given.named("--identity-file", node.identity_file) + ": there is no such file");
     return settings.successor.empty() ? node_id{} : read_node_id(given.find("--successor")->values.back());
 }

@@ -46,8 +46,9 @@ std::vector<std::string> read_program(std::string_view text, std::string const& 
     if (why == 0) return std::move(*words);
     // Quotes around a program with its arguments, or none around a path with blanks.
     auto inner = command_words(words->front());
-    if (words->size() == 1 && inner && inner->size() > 1 && try_program(inner->front()) == 0) return std::move(*inner);
-    if (std::string whole{trimmed(text)}; words->size() > 1 && try_program(whole) == 0) return {whole};
+    if (words->size() == 1 && inner && inner->size() > 1 && process::try_program(inner->front()) == 0)
+        return std::move(*inner);
+    if (std::string whole{trimmed(text)}; words->size() > 1 && process::try_program(whole) == 0) return {whole};
     refuse(named + ": the program " + program_settings::shown(words->front()) +
            " cannot be run: " + std::strerror(why) +
            "; write a path or a name in PATH, and put the program and its arguments into one pair of quotes");

@@ -1,8 +1,10 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What the programs ask of the operating system besides the library: variables, programs and terminals.
+// What the programs ask of the operating system besides the library: paths, variables, programs and terminals.
 #ifndef PEERKIT_PROCESS_SYSTEM_HPP
 #define PEERKIT_PROCESS_SYSTEM_HPP
 
+#include <peerkit/core/utf8.hpp>
+#include <peerkit/sys/file.hpp>
 #include <peerkit/sys/process.hpp>
 
 #if defined(_WIN32)
@@ -22,10 +24,16 @@
 
 namespace process {
 
+/// Converts between UTF-8 and a path. By itself, the library of MinGW takes each byte for a character.
+[[nodiscard]] inline std::filesystem::path path_of(std::string_view text) { return peerkit::as_u8string(text); }
+[[nodiscard]] inline std::string text_of(std::filesystem::path const& path) {
+    std::u8string const text = path.u8string();
+    return {text.begin(), text.end()};
+}
+
 #if defined(_WIN32)
 
 inline constexpr char const* home_variable = "USERPROFILE";
-inline constexpr std::string_view path_separators = "/\\";
 
 inline void remove_variable(char const* name) noexcept { ::_putenv_s(name, ""); }
 
@@ -46,7 +54,6 @@ inline void remove_variable(char const* name) noexcept { ::_putenv_s(name, ""); 
 #else
 
 inline constexpr char const* home_variable = "HOME";
-inline constexpr std::string_view path_separators = "/";
 
 /// The programs that this one starts then do not get the variable.
 inline void remove_variable(char const* name) noexcept { ::unsetenv(name); }

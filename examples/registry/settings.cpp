@@ -12,6 +12,8 @@
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 
+#include <process/system.hpp>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -126,9 +128,9 @@ void check_system(settings const& s, program_settings::reader const& given) {
         if (why != 0) refuse(given.named(flag, path) + ": " + std::strerror(why));
     };
     if (!s.database.empty()) { // its directory is made as well
-        std::string const directory = std::filesystem::path{s.database}.parent_path().string();
+        std::string const directory = process::text_of(process::path_of(s.database).parent_path());
         std::error_code ignored;
-        bool const is_directory = std::filesystem::is_directory(s.database, ignored);
+        bool const is_directory = std::filesystem::is_directory(process::path_of(s.database), ignored);
         refuse_path("--db", s.database,
                     is_directory ? EISDIR : program_settings::why_not_made(directory.empty() ? "." : directory, true));
     }

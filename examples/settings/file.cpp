@@ -87,7 +87,7 @@ std::string read_file(std::string const& path, std::string const& where) {
     if (std::ferror(file.get()) != 0) throw refusal{named + std::strerror(errno)};
     if (text.size() > most) throw refusal{named + "has more than 1 MiB; a settings file has lines `name = value`"};
     std::error_code ignored;
-    if (std::filesystem::is_fifo(path, ignored)) from_pipes.emplace(path, text);
+    if (std::filesystem::is_fifo(process::path_of(path), ignored)) from_pipes.emplace(path, text);
     return text;
 }
 
@@ -109,7 +109,7 @@ std::string read_secret(std::string const& path, std::string const& where) {
 std::string at_home(std::string const& path, std::string const& where) {
     for (std::string const home : {"~", "$HOME", "${HOME}"}) {
         if (!path.starts_with(home)) continue;
-        if (path != home && process::path_separators.find(path[home.size()]) == std::string_view::npos) continue;
+        if (path != home && peerkit::sys::path_separators.find(path[home.size()]) == std::string_view::npos) continue;
         char const* const folder = std::getenv(process::home_variable);
         if (folder == nullptr || *folder == '\0')
             throw refusal{where + " " + shown(path) + ": " + process::home_variable +
@@ -120,16 +120,18 @@ std::string at_home(std::string const& path, std::string const& where) {
     char const next = sign != path.npos && sign + 1 < path.size() ? path[sign + 1] : '\0';
     bool const variable = next == '{' || next == '(' || (next >= 'A' && next <= 'Z');
     std::error_code ignored;
-    if ((path.starts_with('~') || variable) && !std::filesystem::exists(path, ignored))
+    if ((path.starts_with('~') || variable) && !std::filesystem::exists(process::path_of(path), ignored))
         throw refusal{where + " " + shown(path) + ": only ~ and $HOME are replaced here; write the whole path"};
     return path;
 }
 
 int why_not_made(std::string const& path, bool directory) {
     std::error_code ignored;
-    if (std::filesystem::exists(path, ignored))
-        return std::filesystem::is_directory(path, ignored) == directory ? 0 : directory ? ENOTDIR : EISDIR;
-    std::filesystem::path above = std::filesystem::absolute(path, ignored).parent_path();
+    if (std::filesystem::exists(process::path_of(path), ignored))
+        return std::filesystem::is_directory(process::path_of(path), ignored) == directory ? 0
+               : directory                                                                 ? ENOTDIR
+                                                                                           : EISDIR;
+    std::filesystem::path above = std::filesystem::absolute(process::path_of(path), ignored).parent_path();
     while (directory && !std::filesystem::exists(above, ignored) && above.has_relative_path())
         above = above.parent_path();
     if (std::filesystem::exists(above, ignored) && !std::filesystem::is_directory(above, ignored)) return ENOTDIR;

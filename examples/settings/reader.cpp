@@ -6,6 +6,8 @@
 #include <peerkit/core/flag_text.hpp>
 #include <peerkit/core/utf8.hpp>
 
+#include <process/system.hpp>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -133,7 +135,7 @@ std::string describe_number(unit counted, double least, double most) {
 
 bool is_there(std::string const& path) {
     std::error_code ignored;
-    return std::filesystem::exists(path, ignored);
+    return std::filesystem::exists(process::path_of(path), ignored);
 }
 
 /// Whether a text that names no file is perhaps the secret that should be in one.

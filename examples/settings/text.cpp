@@ -222,8 +222,8 @@ std::vector<std::string> nearest(std::string_view name, std::vector<std::string>
     std::vector<std::string> with_words, shorter;
     for (std::string const& other : names) {
         std::string const plain = plain_name(other);
-        if (std::size_t const far = distance(wanted, plain); far < least) {
-            least = far;
+        if (std::size_t const edits = distance(wanted, plain); edits < least) {
+            least = edits;
             found = other;
         }
         if (has_words(plain, wanted)) with_words.push_back(other);

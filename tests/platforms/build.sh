@@ -26,6 +26,7 @@ if [ "$platform" = windows ]; then
     printf '*linker:\nld.lld-14\n' >"$folder/lld.specs"
     tools=("-DCMAKE_EXE_LINKER_FLAGS=-static -fno-use-linker-plugin -specs=$folder/lld.specs"
         -DCMAKE_AR=/usr/bin/llvm-ar-14 -DCMAKE_RANLIB=/usr/bin/llvm-ranlib-14)
+    tools+=(-DCMAKE_CXX_FLAGS=-fabi-compat-version=2) # libstdc++ refers to an old name of a template, which lld would drop
 fi
 cmake -S "$here" -B "$folder/$platform" -G Ninja "-DSOURCES=$folder/sources" -DCMAKE_SYSTEM_NAME=$system \
     "-DCMAKE_C_COMPILER=$prefix-gcc$suffix" "-DCMAKE_CXX_COMPILER=$prefix-g++$suffix" \

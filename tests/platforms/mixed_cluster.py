@@ -26,7 +26,7 @@ class MixedCluster(PlatformCase):
             self.until(lambda m=member: f": {len(members) + 1} alive" in m.said(), "each sees all")
         members.pop().kill()
         for member in members:
-            self.until(lambda m=member: "member-down" in m.said(), "each notices the crash")
+            self.until(lambda m=member: "\ndead " in m.said(), "each notices the crash")
 
     def test_a_value_that_one_platform_stores_is_read_on_the_others(self):
         caches = [self.start(one, "cache", self.key, 9000 + i, PEERS) for i, one in enumerate(PLATFORMS)]
@@ -58,6 +58,7 @@ class MixedCluster(PlatformCase):
         self.start("windows", "job_queue", self.key, 9010, "", "work")
         jobs = self.start("native", "job_queue", self.key, 9011, "127.0.0.1:9010")
         jobs.stdin.write(b"1000\n")
+        jobs.stdin.close()
         self.until(lambda: "1000: 168" in jobs.said(), "the job is done")
 
         def take(port):

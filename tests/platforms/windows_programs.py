@@ -16,8 +16,11 @@ class WindowsPrograms(PlatformCase):
         self.call("windows", "peerkit-node", "psk", self.key)
 
     def start_seed(self, *flags):
-        self.start("native", "peerkit-node", *self.node_flags(0), *flags)
+        self.seed = self.start("native", "peerkit-node", *self.node_flags(0), *flags)
         self.until(lambda: states(9100), "the seed runs")
+
+    def until_left(self, times):
+        self.until(lambda: self.seed.said().count("(left gracefully)") == times, "the node has left")
 
     def test_a_node_leaves_at_ctrl_c_and_finds_its_peers_again_from_its_state(self):
         self.start_seed()
@@ -31,7 +34,7 @@ class WindowsPrograms(PlatformCase):
                 ids += [one["id"] for one in get(api, "/members")["members"] if one["name"] == name]
                 node.send_signal(signal.SIGINT)
                 self.assertEqual(node.wait(PATIENCE), 0, node.said())
-                self.until(lambda n=name: states(9100).get(n) == "left", "it has left")
+                self.until_left(2 * number - 2 + len(ids))
             self.assertEqual(ids, ids[:1] * 2)
 
     def test_settings_come_from_a_file_as_notepad_writes_it(self):
@@ -46,7 +49,9 @@ class WindowsPrograms(PlatformCase):
 
     def test_the_key_may_come_from_the_standard_input_and_the_home_folder(self):
         flags = ["--check", "--network-key-file"]
-        self.call("windows", "peerkit-node", *flags, "-", input=self.key.read_bytes())
+        line = f"type network.key | {on_windows(path_of('windows', 'peerkit-node'))} {' '.join(flags)} -"
+        piped = subprocess.run(["wine", "cmd", "/c", *line.split()], env=ENVIRONMENT, cwd=self.folder, capture_output=True)
+        self.assertEqual(piped.returncode, 0, piped)
         refused = self.call("windows", "peerkit-node", *flags, "~\\none.key", status=2)
         self.assertRegex(refused, r"C:\\+users")
 
@@ -76,7 +81,8 @@ class WindowsPrograms(PlatformCase):
     def test_compose_says_that_windows_lacks_what_it_needs(self):
         network = self.folder / "network.json"
         network.write_text('{"name": "lab", "discovery": "static", "nodes": [{}]}')
-        self.assertIn("WSL", self.call("windows", "peerkit-node", "compose", network, "--out", self.folder / "out", status=1))
+        flags = ["--mode", "test", "--out", self.folder / "out"]
+        self.assertIn("WSL", self.call("windows", "peerkit-node", "compose", network, *flags, status=1))
 
     def test_a_node_runs_as_a_service_and_leaves_when_that_stops(self):
         def manager(*words):
@@ -92,7 +98,7 @@ class WindowsPrograms(PlatformCase):
         self.addCleanup(manager, "net", "stop", "peerkit-node")
         self.until(lambda: states(9100).get("n1") == "alive", "it joins")
         self.assertEqual(manager("net", "stop", "peerkit-node"), 0)
-        self.until(lambda: states(9100).get("n1") == "left", "it has left")
+        self.until_left(1)
 
 
 if __name__ == "__main__":

@@ -24,6 +24,7 @@
 #include <cstdlib>
 #include <memory>
 #include <string>
+#include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sys {
@@ -60,6 +61,7 @@ namespace sys {
 
 /// The path under which a process finds its standard input.
 inline constexpr char const* standard_input_path = "/dev/stdin";
+inline constexpr std::string_view path_separators = "/";
 
 /// What the system reports about a file.
 class file_state {

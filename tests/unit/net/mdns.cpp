@@ -237,7 +237,11 @@ TEST_CASE("a port that is not shared makes browsing fail with the code of the sy
                    [&](std::exception_ptr, result<service_instances> r) { answer = std::move(r); });
     REQUIRE(eventually(w.loop, [&] { return answer.has_value(); }));
     REQUIRE_FALSE(*answer);
+#if defined(_WIN32)
+    CHECK(answer->error().position() == EACCES);
+#else
     CHECK(answer->error().position() == EADDRINUSE);
+#endif
 }
 
 TEST_CASE("what cannot be published or browsed for is refused, and there are limits to both") {

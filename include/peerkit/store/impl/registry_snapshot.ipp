@@ -10,9 +10,10 @@ namespace store {
 namespace detail {
 
 PEERKIT_DECL std::pair<std::string, std::string> split_path(std::string const& path) {
-    std::size_t const slash = path.rfind('/');
+    std::size_t const slash = path.find_last_of(sys::path_separators);
     if (slash == std::string::npos) return {".", path};
-    return {slash == 0 ? "/" : path.substr(0, slash), path.substr(slash + 1)};
+    bool const in_root = slash == 0 || path[slash - 1] == ':'; // "C:" alone is the working directory of that drive
+    return {path.substr(0, in_root ? slash + 1 : slash), path.substr(slash + 1)};
 }
 
 /// Has SQLite write a copy that needs nothing beside it, and waits for the disk.

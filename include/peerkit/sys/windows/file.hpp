@@ -23,6 +23,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace sys {
 
 inline constexpr char const* standard_input_path = "CONIN$";
+inline constexpr std::string_view path_separators = "/\\";
 
 namespace detail {
 
