@@ -30,6 +30,9 @@ if(PEERKIT_BUILD_EXAMPLES AND NOT PEERKIT_SANITIZE)
             LABELS integration TIMEOUT 900 SKIP_RETURN_CODE 77 COST 500
             ENVIRONMENT "PEERKIT_EXAMPLES_DIR=${PROJECT_BINARY_DIR}/examples")
     endforeach()
+    add_test(NAME docs.tutorial COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/commands.py" docs/tutorial.md)
+    set_tests_properties(docs.tutorial PROPERTIES LABELS package_more TIMEOUT 900 SKIP_RETURN_CODE 77 COST 500
+        ENVIRONMENT "PEERKIT_EXAMPLES_DIR=${PROJECT_BINARY_DIR}/examples")
 endif()
 
 # The API reference is complete, and its checks can fail.

@@ -3,7 +3,7 @@
 # Runs the commands of README.md and the pages in docs/ as a reader would, and compares what they print.
 """usage: commands.py [PAGE[:LINE]...]
 
-Runs every ```sh block, or those of these pages or of the sections with these lines. How to write them:
+Runs every ```sh block but those of the tutorial; or those of these pages, or of the sections with these lines. How to write them:
 
 - The blocks of one `##` section run in order in one shell, which stops at the first command that fails. They run as root in a
   fresh checkout, on a copy of this machine that has no network but loopback and is thrown away. Its name is db1. The programs
@@ -34,6 +34,7 @@ from reader import LIMIT, Given, Reader
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve()
+TUTORIAL = "docs/tutorial.md"  # builds the library, so it runs with the tests of packages
 JOBS = 3  # sections at a time; they mostly wait
 
 # What a command begins with, the file that runs it for a test, and the text there that does.
@@ -160,7 +161,8 @@ def main() -> int:
     sections: "list[Section]" = []
     for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
         page = path.relative_to(ROOT).as_posix()
-        if sys.argv[1:] and not any(one.partition(":")[0] == page for one in sys.argv[1:]):
+        named = any(one.partition(":")[0] == page for one in sys.argv[1:])
+        if not named and (sys.argv[1:] or page == TUTORIAL):
             continue
         try:
             sections += [s for s in read_page(page, path.read_text()) if s.steps and chosen(s, sys.argv[1:])]

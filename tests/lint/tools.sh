@@ -55,7 +55,11 @@ case $tool in
         mkdir -p "$folder/tidy"
         for group in "${!groups[@]}"; do
             together=$folder/tidy/${group//\//-}.cpp
-            printf "#include \"$PWD/%s\"\n" ${groups[$group]} >"$together"
+            {
+                # A program needs only the declarations of the library.
+                [ "$group" = headers ] || printf '#define PEERKIT_%s\n' COMPILED LINKED
+                printf "#include \"$PWD/%s\"\n" ${groups[$group]}
+            } >"$together"
             printf '%s\0%s\0' "$together" "/($(sed 's/^ //; s/[.]/[.]/g; s/ /|/g' <<<"${groups[$group]}"))\$"
         done | xargs -r -0 -n 2 -P "${JOBS:-$(nproc)}" sh -c 'clang-tidy-19 --quiet --config-file=.clang-tidy \
             --header-filter="$2" "$1" -- -std=c++20 -I include -I examples -I bench \

@@ -61,8 +61,8 @@ say_what_was_left() {
     [ ${#unchanged[@]} -eq 0 ] || echo "not run, unchanged since it passed: $(list_checks "${unchanged[@]}")"
     [ ${#left[@]} -eq 0 ] || echo "left to --full, never run in this build folder: $(list_checks "${left[@]}")"
     [ "$mode" = full ] || [ ${#named[@]} -gt 0 ] ||
-        echo "always left to --full: unit tests with g++ and its sanitizers, simulations with sanitizers, seeded bugs," \
-            "linking all headers twice, benchmarks, and integration tests that build their servers"
+        echo "always left to --full: unit tests with g++ and its sanitizers, simulations with sanitizers, checks for use after" \
+            "scope, seeded bugs, linking all headers twice, benchmarks, and integration tests that build their servers"
 }
 
 # Fuzz targets are many, and counted.

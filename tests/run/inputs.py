@@ -52,7 +52,7 @@ def checks() -> "dict[str, set[pathlib.Path]]":
         "newest": {path for path in library if DEPENDENCY.search(path.read_text())} | files("tests/newest.sh", "tests/run/debian.sh"),
         "platforms": files("include/peerkit/sys/**/*", "examples/process/*", "tests/platforms/*", "tests/unit/sys/**/*"),
         "package": cmake | files("conanfile.py", "vcpkg.json", "README.md", "test_package/*", "tests/package/**/*")
-        | files("tests/requirements.txt", "include/peerkit/src/*", "include/peerkit/detail/config.hpp"),
+        | files("tests/requirements.txt", "docs/tutorial.md", "include/peerkit/src/*", "include/peerkit/detail/config.hpp"),
     }
     folders = ("include", "tests", "examples", "bench", "cmake", "test_package")
     found["full"] = files("CMake*", *(f"{folder}/**/*" for folder in folders))

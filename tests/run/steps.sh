@@ -80,6 +80,7 @@ configure_clang() {
         # A fifth of the compile time went into checks within tests and the headers of the system. Assertions of the standard library
         # find the same misuse there. (ccache does not know the newer name of the flag.)
         flags="-fsanitize-blacklist=$root/tests/run/system_headers.txt -D_GLIBCXX_ASSERTIONS"
+        flags+=" -fno-sanitize-address-use-after-scope" # a sixth
     fi
     configure clang-debug "-DCMAKE_CXX_COMPILER=$compiler" -DPEERKIT_SANITIZE=address,undefined "-DCMAKE_CXX_FLAGS=$flags" \
         -DPEERKIT_BUILD_EXAMPLES=$examples "-DPEERKIT_TESTS=$tests"
