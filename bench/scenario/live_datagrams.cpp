@@ -79,7 +79,7 @@ double answered(far_side& far, frames& asked, udp::endpoint const& to, std::size
         std::size_t const count = end - at;
         for (; at < end; ++at) far.send(asked[at], to);
         spent += measure::seconds([&] { poll(count); });
-        require(far.take() == count, "an answer is missing");
+        require(far.take() >= count, "an answer is missing"); // now and then a node sends a datagram of its own
     }
     return spent;
 }
@@ -133,8 +133,8 @@ public:
         }
     }
     void answer(std::size_t count) {
-        std::uint64_t const until = node_->sockets().datagrams_sent + count;
-        while (node_->sockets().datagrams_sent < until) loop_.poll();
+        std::uint64_t const until = node_->sockets().datagrams_received + count;
+        while (node_->sockets().datagrams_received < until) loop_.poll();
     }
     /// What opening these frames and sealing an answer to each takes.
     [[nodiscard]] double cryptography(frames asked, std::size_t answer_size) {
