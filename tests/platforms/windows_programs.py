@@ -4,10 +4,20 @@
 """Run it in with_wine.sh; see programs.py for its variables."""
 import json
 import signal
+import socket
 import subprocess
 import unittest
 
 from programs import ENVIRONMENT, PATIENCE, PlatformCase, get, on_windows, path_of, states
+
+
+def port_is_free(port):
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        try:
+            probe.bind(("127.0.0.1", port))
+        except OSError:
+            return False
+    return True
 
 
 class WindowsPrograms(PlatformCase):
@@ -49,9 +59,10 @@ class WindowsPrograms(PlatformCase):
 
     def test_the_key_may_come_from_the_standard_input_and_the_home_folder(self):
         flags = ["--check", "--network-key-file"]
-        line = f"type network.key | {on_windows(path_of('windows', 'peerkit-node'))} {' '.join(flags)} -"
-        piped = subprocess.run(["wine", "cmd", "/c", *line.split()], env=ENVIRONMENT, cwd=self.folder, capture_output=True)
-        self.assertEqual(piped.returncode, 0, piped)
+        # Wine cannot pass on a pipe or a file of Linux as one of Windows, so its own shell opens the file.
+        line = ["wine", "cmd", "/c", on_windows(path_of("windows", "peerkit-node")), *flags, "-", "<", self.key.name]
+        done = subprocess.run(line, env=ENVIRONMENT, cwd=self.folder, capture_output=True, timeout=PATIENCE)
+        self.assertEqual(done.returncode, 0, done.stderr)
         refused = self.call("windows", "peerkit-node", *flags, "~\\none.key", status=2)
         self.assertRegex(refused, r"C:\\+users")
 
@@ -99,6 +110,7 @@ class WindowsPrograms(PlatformCase):
         self.until(lambda: states(9100).get("n1") == "alive", "it joins")
         self.assertEqual(manager("net", "stop", "peerkit-node"), 0)
         self.until_left(1)
+        self.until(lambda: port_is_free(9001), "the process has ended")
 
 
 if __name__ == "__main__":
