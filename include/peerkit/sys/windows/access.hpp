@@ -64,7 +64,7 @@ using local_memory = std::shared_ptr<void>;
 /// Returns an account in the form S-1-5-18.
 [[nodiscard]] inline std::string text_of(PSID account) {
     wchar_t* text = nullptr;
-    if (account == nullptr || !::ConvertSidToStringSidW(account, &text)) return "nobody";
+    if (account == nullptr || !::ConvertSidToStringSidW(account, &text)) return "an unknown account";
     local_memory const frees{text, &::LocalFree};
     return narrow(text);
 }
