@@ -108,10 +108,11 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
     request_route* const by = pending_.route(from);
     pending_request* const r = by == nullptr ? nullptr : pending_.find(*by, what.id);
     if (r == nullptr) return node.refuse(gossip_error::unexpected_ack);
-    if (r->stream == stream_id{}) by->closed_until = {};
+    bool const by_datagram = r->stream == stream_id{};
+    if (by_datagram) by->closed_until = {};
     by->failed_dials = 0;
     if (!r->repeated) by->measured(node.now() - r->sent);
-    if (r->stream == stream_id{}) by->answered = std::max(by->answered, r->datagram);
+    if (by_datagram) by->answered = std::max(by->answered, r->datagram);
     auto const failed = [&](gossip_error why) {
         node.refuse(why);
         give_up(node, *r, why);
@@ -151,7 +152,7 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
         make_ready(node, *by, *r);
         break;
     }
-    repeat_overtaken(node, *by);
+    if (by_datagram) repeat_overtaken(node, *by);
 }
 
 /// Hands the host the outcome of a request and forgets the request.
