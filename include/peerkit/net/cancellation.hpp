@@ -123,10 +123,9 @@ public:
 
     /// Starts the timeout again, with a new limit.
     void extend(duration limit) {
-        timer_.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(limit));
-        timer_.async_wait([s = shared_](asio::error_code ec) {
-            if (!ec) s->fire(s->timed_out);
-        });
+        until_ = saturating_add(time_point{steady::now().time_since_epoch()}, limit);
+        // Streams call this for each read and write. A timer that fires early costs less than setting it each time.
+        if (until_ < armed_) arm();
     }
 
     /// Returns true if the timeout has ended the operation.
@@ -137,6 +136,18 @@ public:
     [[nodiscard]] bool fired() const noexcept { return timed_out() || stopped(); }
 
 private:
+    using steady = std::chrono::steady_clock;
+
+    void arm() {
+        armed_ = until_;
+        timer_.expires_at(steady::time_point{std::chrono::duration_cast<steady::duration>(until_.time_since_epoch())});
+        timer_.async_wait([this, s = shared_, set_for = armed_](asio::error_code ec) {
+            if (ec || !s->end) return; // without `end`, this object may be gone
+            if (until_ > set_for) return arm();
+            s->fire(s->timed_out);
+        });
+    }
+
     struct shared {
         explicit shared(std::function<void()> call) : end{std::move(call)} {}
         void fire(bool& which) {
@@ -152,6 +163,8 @@ private:
 
     std::shared_ptr<shared> shared_;
     timer_of<Executor> timer_;
+    time_point until_ = never;
+    time_point armed_ = never; ///< when the timer fires
     stop_state::hook hook_;
 };
 /// A watchdog for any executor.

@@ -103,6 +103,14 @@ TEST_CASE("an extended watchdog waits for its new time") {
     CHECK(steady::now() - begun >= 60ms);
 }
 
+TEST_CASE("a watchdog whose limit is shortened does not wait for the old one") {
+    asio::io_context loop;
+    watchdog guard{loop.get_executor(), std::make_shared<stop_state>(), 1h, [] {}};
+    guard.extend(1ms);
+    CHECK(runs_out(loop));
+    CHECK(guard.timed_out());
+}
+
 TEST_CASE("a gate lets everybody pass who waits, and whoever comes later") {
     asio::io_context loop;
     gate door{loop.get_executor()};
