@@ -18,6 +18,7 @@ set(peerkit_core_headers
     peerkit/core/detail/ascii.hpp
     peerkit/core/detail/glob.hpp
     peerkit/core/detail/http_fields.hpp
+    peerkit/core/detail/moves_safely.hpp
     peerkit/core/detail/parameter_reader.hpp
     peerkit/core/detail/prefetch.hpp
     peerkit/core/detail/service_versions.hpp
@@ -357,6 +358,7 @@ set(peerkit_net_headers
     peerkit/net/detail/memory_keeper.hpp
     peerkit/net/detail/node_runtime.hpp
     peerkit/net/detail/port_pair.hpp
+    peerkit/net/detail/waiting_callers.hpp
     peerkit/net/discovery_driver.hpp
     peerkit/net/dns_server.hpp
     peerkit/net/entry_watch.hpp

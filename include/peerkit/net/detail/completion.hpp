@@ -9,6 +9,7 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/associated_cancellation_slot.hpp>
+#include <asio/associated_executor.hpp>
 #include <asio/async_result.hpp>
 #include <asio/bind_executor.hpp>
 #include <asio/executor_work_guard.hpp>
@@ -19,6 +20,7 @@
 #include <exception>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -42,6 +44,9 @@ public:
 
     /// Has the caller's handler called soon, on that handler's executor. Later calls do nothing.
     void finish(completion how);
+    /// Does the same, but calls the handler within this function if it belongs to the node's executor. For a node that
+    /// has nothing under way that the handler could disturb.
+    void finish_now(completion how);
     [[nodiscard]] bool finished() const noexcept { return finished_; }
 
     /// `withdraw` is called once if the caller cancels the operation before it has finished.
@@ -51,6 +56,7 @@ public:
 
 private:
     virtual void complete(completion how) = 0;
+    virtual void complete_now(completion how) { complete(std::move(how)); }
 
     std::function<void()> withdraw_;
     bool finished_ = false;
@@ -61,6 +67,12 @@ PEERKIT_INLINE void pending_operation::finish(completion how) {
     if (std::exchange(finished_, true)) return;
     withdraw_ = nullptr;
     complete(std::move(how));
+}
+
+PEERKIT_INLINE void pending_operation::finish_now(completion how) {
+    if (std::exchange(finished_, true)) return;
+    withdraw_ = nullptr;
+    complete_now(std::move(how));
 }
 
 PEERKIT_INLINE void pending_operation::on_cancel(std::function<void()> withdraw) {
@@ -94,27 +106,40 @@ template <typename Outcome>
 template <typename Outcome, typename Handler>
 class handled_operation final : public pending_operation {
 public:
-    handled_operation(Handler handler, asio::any_io_executor const& executor)
-        : executor_{executor}, work_{asio::make_work_guard(handler, executor)}, handler_{std::move(handler)} {}
+    handled_operation(Handler handler, asio::any_io_executor executor)
+        : executor_{std::move(executor)}, handler_{std::move(handler)} {
+        if constexpr (std::same_as<handler_executor, asio::any_io_executor>) {
+            if (asio::get_associated_executor(handler_, executor_) == executor_) return;
+        }
+        elsewhere_.emplace(asio::get_associated_executor(handler_, executor_));
+    }
 
 private:
-    using work_guard =
-        decltype(asio::make_work_guard(std::declval<Handler const&>(), std::declval<asio::any_io_executor const&>()));
+    using handler_executor = asio::associated_executor_t<Handler, asio::any_io_executor>;
 
+    static void call(Handler handler, completion&& how) {
+        // The slot must not keep the node's executor any longer than the operation.
+        if (auto slot = asio::get_associated_cancellation_slot(handler); slot.is_connected()) slot.clear();
+        std::move(handler)(outcome_of<Outcome>(std::move(how)));
+    }
+    /// Posts the handler, so that it runs neither within the initiating function nor within the node.
     void complete(completion how) override {
-        auto call = [handler = std::move(handler_), how = std::move(how)]() mutable {
-            // The slot must not keep the node's executor any longer than the operation.
-            if (auto slot = asio::get_associated_cancellation_slot(handler); slot.is_connected()) slot.clear();
-            std::move(handler)(outcome_of<Outcome>(std::move(how)));
+        handler_executor const where = asio::get_associated_executor(handler_, executor_);
+        auto later = [handler = std::move(handler_), how = std::move(how)]() mutable {
+            call(std::move(handler), std::move(how));
         };
-        // Posted, so that the handler runs neither within the initiating function nor within the node.
-        asio::post(executor_, asio::bind_executor(work_.get_executor(), std::move(call)));
-        work_.reset();
+        asio::post(executor_, asio::bind_executor(where, std::move(later)));
+        elsewhere_.reset();
+    }
+    void complete_now(completion how) override {
+        if (elsewhere_) return complete(std::move(how));
+        call(std::move(handler_), std::move(how));
     }
 
     asio::any_io_executor executor_; ///< of the node
-    work_guard work_;                ///< keeps the handler's executor running
     Handler handler_;
+    /// Keeps the handler's executor running if that is another one. The node's runs as long as the node does.
+    std::optional<asio::executor_work_guard<handler_executor>> elsewhere_;
 };
 
 /// What `asio::async_initiate` calls with the handler that it made from the caller's token.
@@ -127,13 +152,13 @@ struct initiation {
     void operator()(Handler&& handler) {
         using operation = handled_operation<Outcome, std::decay_t<Handler>>;
         auto slot = asio::get_associated_cancellation_slot(handler);
-        auto const made = std::make_shared<operation>(std::forward<Handler>(handler), executor);
+        auto made = std::make_shared<operation>(std::forward<Handler>(handler), executor);
         if (slot.is_connected()) {
             slot.assign([executor = executor, which = std::weak_ptr<pending_operation>{made}](auto) {
                 post_cancel(executor, which);
             });
         }
-        begin(made);
+        begin(std::move(made));
     }
 
     asio::any_io_executor executor; ///< of the node

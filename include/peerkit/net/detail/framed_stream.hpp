@@ -76,7 +76,8 @@ public:
     /// Queues bytes for writing, frame prefix included. After `finish` or `abort` they are dropped.
     /// @returns false when the queue is full, or those of all streams together; the stream is then aborted, and `run`
     /// says `write_queue_full`
-    bool send(byte_view bytes) {
+    /// @param more the caller sends another frame right away: writing begins only then
+    bool send(byte_view bytes, bool more = false) {
         if (finishing_ || !socket_.is_open()) return true;
         ++frames_;
         if (bytes.size() > bounds_.write_queue - queue_.size() ||
@@ -87,7 +88,7 @@ public:
         }
         queue_.insert(queue_.end(), bytes.begin(), bytes.end());
         counted_->stream_bytes_waiting += bytes.size();
-        if (!writing_) write();
+        if (!writing_ && !more) write();
         return true;
     }
 

@@ -213,6 +213,16 @@ TEST_CASE("a finished stream does not wait for an unknown node, which got an int
     REQUIRE(f.ended);
 }
 
+TEST_CASE("frames that are sent together leave with one write") {
+    fixture f;
+    f.open();
+    std::vector<std::byte> const bytes(10);
+    CHECK(f.stream->send(bytes, true));
+    CHECK(f.stream->send(bytes));
+    REQUIRE(f.loop.run_one() == 1);
+    CHECK(f.counted->stream_bytes_sent == 20);
+}
+
 TEST_CASE("a stream on which nothing moves ends") {
     fixture f;
     f.bounds.idle = 30ms;
