@@ -58,12 +58,13 @@ public:
     socket_watch& operator=(socket_watch const&) = delete;
     ~socket_watch() { end(); }
 
-    [[nodiscard]] bool begin(socket_handle socket) {
+    [[nodiscard]] int begin(socket_handle socket) {
         owned_fd made{::CreateEventW(nullptr, TRUE, FALSE, nullptr)};
-        if (!made || ::WSAEventSelect(socket, made.get(), FD_READ | FD_CLOSE) != 0) return false;
+        if (!made || ::WSAEventSelect(socket, made.get(), FD_READ | FD_CLOSE) != 0)
+            return errno_of(static_cast<int>(::GetLastError()));
         event_.assign(made.release());
         socket_ = socket;
-        return true;
+        return 0;
     }
     void end() noexcept {
         if (is_active()) ::WSAEventSelect(std::exchange(socket_, no_socket), nullptr, 0);
@@ -146,11 +147,11 @@ public:
     socket_watch& operator=(socket_watch const&) = delete;
     ~socket_watch() { end(); }
 
-    /// Returns false if the system refuses.
-    [[nodiscard]] bool begin(socket_handle socket) {
+    /// Returns 0, or the errno with which the system refuses.
+    [[nodiscard]] int begin(socket_handle socket) {
         asio::error_code failed;
         socket_.assign(socket, failed);
-        return !failed;
+        return failed.value();
     }
     /// Call this before the socket is closed. Handlers that wait get an error.
     void end() noexcept {

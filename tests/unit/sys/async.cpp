@@ -10,6 +10,7 @@
 #include <asio/read.hpp>
 
 #include <array>
+#include <cerrno>
 #include <optional>
 #include <string>
 
@@ -24,7 +25,7 @@ TEST_CASE("a watch wakes for a datagram, also for one that came before, and leav
     REQUIRE(::bind(socket.get(), reinterpret_cast<sockaddr const*>(&name), size) == 0);
     REQUIRE(sys::set_non_blocking(socket.get()));
     sys::socket_watch watch{loop.get_executor()};
-    REQUIRE(watch.begin(socket.get()));
+    REQUIRE(watch.begin(socket.get()) == 0);
     std::optional<asio::error_code> woken;
     auto const wait = [&] {
         woken.reset();
@@ -64,4 +65,12 @@ TEST_CASE("the longest path of a local service can be tried") {
     asio::io_context loop;
     sys::local_stream stream{loop.get_executor()};
     CHECK(net_test::finish(loop, sys::connect_local(stream, std::string(sys::longest_local_path, 'a'))));
+}
+
+TEST_CASE("a watch says why the system refuses a socket") {
+    asio::io_context loop;
+    sys::socket_watch watch{loop.get_executor()};
+    sys::socket_handle const closed = sys::open_datagram_socket(AF_INET).get();
+    int const why = watch.begin(closed);
+    CHECK((why == EBADF || why == ENOTSOCK));
 }

@@ -199,7 +199,7 @@ private:
             one = *found;
         } else {
             one = std::make_shared<watched>(executor_, socket);
-            if (!one->watch.begin(socket)) return;
+            if (one->watch.begin(socket) != 0) return;
             sockets_.push_back(one);
         }
         one->read = read;
