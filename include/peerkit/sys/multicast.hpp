@@ -111,7 +111,7 @@ public:
         if (size < 0) return errno;
         got = {from_system(name, header.msg_namelen), static_cast<std::size_t>(size),
                (header.msg_flags & MSG_TRUNC) != 0};
-        for (control_part* c = CMSG_FIRSTHDR(&header); c != nullptr; c = CMSG_NXTHDR(&header, c)) read(c, got);
+        for (control_part* c = CMSG_FIRSTHDR(&header); c != nullptr; c = next_control_part(header, c)) read(c, got);
 #endif
         return 0;
     }
