@@ -18,21 +18,22 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 BARS = ROOT / "bench/bars.txt"
+REFERENCE_VERIFIES = 30_000  # per second, on the machine for which the bars marked "scaled" are written
 
 
-def read_bars(quick):
-    """Yields key, direction, bar, and whether the key is expected."""
+def read_bars(quick, slowness):
+    """Yields key, direction, bar on a machine that is so many times slower, and whether the key is expected."""
     for number, line in enumerate(BARS.read_text().splitlines(), 1):
         words = line.split("#", 1)[0].split()
         if not words:
             continue
         marks = set()
-        while len(words) > 3 and words[3] in ("long", "optional"):
+        while len(words) > 3 and words[3] in ("long", "optional", "scaled"):
             marks.add(words.pop(3))
         if len(words) not in (3, 4) or words[1] not in ("<=", ">="):
-            sys.exit(f"{BARS}:{number}: not 'key <= number [long] [optional] [file]'")
+            sys.exit(f"{BARS}:{number}: not 'key <= number [long] [optional] [scaled] [file]'")
         try:
-            bar = float(words[2])
+            bar = float(words[2]) * (slowness if "scaled" in marks else 1)
         except ValueError:
             sys.exit(f"{BARS}:{number}: {words[2]} is not a number")
         exists = len(words) == 3 or (ROOT / words[3]).exists()
@@ -63,7 +64,8 @@ def main():
                 measured[key] = value
 
     rows, met = [], 0
-    bars = list(read_bars(chosen.quick))
+    slowness = REFERENCE_VERIFIES / measured.get("machine.verifies_per_s", REFERENCE_VERIFIES)
+    bars = list(read_bars(chosen.quick, slowness))
     for key, direction, bar, expected in bars:
         if key in measured:
             value = measured[key]
@@ -81,6 +83,7 @@ def main():
     for row in [heading, *rows]:
         print(f"{row[0]:{widths[0]}}  {row[1]:>{widths[1]}}  {row[2]:>{widths[2]}}  {row[3]}".rstrip())
     print(f"\n{met} of {sum(key in measured for key in barred)} bars met")
+    print(f"bars that are processor times are multiplied by {slowness:.2f} for this machine; see {BARS.relative_to(ROOT)}")
 
     if chosen.json:
         pathlib.Path(chosen.json).write_text(json.dumps(dict(sorted(measured.items())), indent=2) + "\n")

@@ -328,6 +328,7 @@ void dispatch_verify(benchmark::State& state) {
             }
         }
         measure::report("dispatch.verify.vs_limit", 1 / taken.ratio());
+        measure::report("machine.verifies_per_s", count / taken.limit());
         state.counters["per_s"] = count / taken.ours();
         state.counters["limit_per_s"] = count / taken.limit();
         state.counters["vs_limit"] = 1 / taken.ratio();
