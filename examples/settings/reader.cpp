@@ -480,7 +480,7 @@ void reader::look_for_typos(std::vector<std::string> const& environment, std::ve
         std::vector<std::string> names;
         for (setting const& s : all_) {
             if (s.is_flag && ours) names.push_back(s.name);
-            if (!s.variable.empty() && (ours || distance(name, s.variable) == 1))
+            if (!s.variable.empty() && (ours || edit_distance(name, s.variable) == 1))
                 names.push_back(s.variable.substr(of_all.size()));
         }
         std::vector<std::string> const meant = nearest(std::string_view{name}.substr(of_all.size()), names);

@@ -197,7 +197,7 @@ std::string guarded(std::string_view text) {
     return in_single_quotes(safe);
 }
 
-std::size_t distance(std::string_view one, std::string_view other) {
+std::size_t edit_distance(std::string_view one, std::string_view other) {
     // Three rows of the matrix of optimal string alignment.
     std::vector<std::size_t> before(other.size() + 1), last(other.size() + 1), row(other.size() + 1);
     for (std::size_t k = 0; k < row.size(); ++k) row[k] = k;
@@ -222,7 +222,7 @@ std::vector<std::string> nearest(std::string_view name, std::vector<std::string>
     std::vector<std::string> with_words, shorter;
     for (std::string const& other : names) {
         std::string const plain = plain_name(other);
-        if (std::size_t const edits = distance(wanted, plain); edits < least) {
+        if (std::size_t const edits = edit_distance(wanted, plain); edits < least) {
             least = edits;
             found = other;
         }

@@ -68,7 +68,7 @@ std::string masked(std::string text);
 bool holds_key(std::string_view text);
 
 /// How many characters have to be added, removed, replaced or exchanged with the next to make one of the other.
-std::size_t distance(std::string_view one, std::string_view other);
+std::size_t edit_distance(std::string_view one, std::string_view other);
 
 /// The names that were perhaps meant, at most three: the one that differs in few letters, or else those that have all
 /// words of `name`, as "api-token-file" has "token". Case, '-' and '_' do not matter.

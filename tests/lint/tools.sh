@@ -16,28 +16,19 @@ USAGE
 [ $# -eq 2 ] || { usage >&2; exit 2; }
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 tool=$1 folder=$2
+. tests/run/pypi.sh
 
 files() {
     python3 -B tests/lint/new_files.py "$@"
 }
-# python_tool <name>: its path, installed if it is not there in this version.
-python_tool() {
-    local pinned
-    pinned=$(grep "^$1==" tests/requirements.txt)
-    if [ ! -x "$folder/$pinned/bin/$1" ]; then
-        python3 -m venv --clear "$folder/$pinned" >&2
-        "$folder/$pinned/bin/pip" install --quiet --disable-pip-version-check "$pinned" >&2
-    fi
-    echo "$folder/$pinned/bin/$1"
-}
 
 case $tool in
     ruff)
-        program=$(python_tool ruff)
+        program=$(from_pypi "$folder" ruff)/bin/ruff
         files python | xargs -r -d '\n' "$program" check --no-cache --
         ;;
     mypy)
-        program=$(python_tool mypy)
+        program=$(from_pypi "$folder" mypy)/bin/mypy
         files annotated | MYPYPATH=tests/lint xargs -r -d '\n' "$program" --strict --follow-imports=silent \
             --cache-dir=/dev/null --untyped-calls-exclude=tree --
         ;;

@@ -15,11 +15,27 @@
 #    define PEERKIT_NAMESPACE v0_1
 #endif
 #define PEERKIT_BEGIN_NAMESPACE \
+    PEERKIT_BEGIN_QUIET         \
     namespace peerkit {         \
     inline namespace PEERKIT_NAMESPACE {
 #define PEERKIT_END_NAMESPACE \
     }                         \
-    }
+    }                         \
+    PEERKIT_END_QUIET
+
+#ifdef _MSC_VER
+// Warnings of /W4 about what is intended: constant conditions and code that they skip (4127, 4702), padding by
+// `alignas` (4324), names in lambdas that hide outer ones (4456 to 4459), standard C functions that Microsoft calls
+// deprecated (4996), and attributes for other compilers (5030).
+#    define PEERKIT_BEGIN_QUIET \
+        __pragma(warning(push)) __pragma(warning(disable : 4127 4324 4456 4457 4458 4459 4702 4996 5030))
+#    define PEERKIT_END_QUIET __pragma(warning(pop))
+#    define PEERKIT_NO_UNIQUE_ADDRESS [[msvc::no_unique_address]]
+#else
+#    define PEERKIT_BEGIN_QUIET
+#    define PEERKIT_END_QUIET
+#    define PEERKIT_NO_UNIQUE_ADDRESS [[no_unique_address]]
+#endif
 
 /// Stands in front of every function whose body is in a file `impl/*.ipp`. By default each source file compiles the
 /// bodies it uses. With `PEERKIT_COMPILED` it sees declarations only, and the CMake targets, or `peerkit/src.hpp`,

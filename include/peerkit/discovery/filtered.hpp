@@ -4,6 +4,7 @@
 #define PEERKIT_DISCOVERY_FILTERED_HPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/moves_safely.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/label_filter.hpp>
 #include <peerkit/detail/config.hpp>
@@ -31,7 +32,7 @@ namespace discovery {
 /// each candidate, in order, and must be movable without throwing.
 template <typename F>
 concept CandidateFilter =
-    std::move_constructible<F> && std::is_nothrow_move_constructible_v<F> && requires(F& keep, candidate& one) {
+    std::move_constructible<F> && peerkit::detail::moves_safely<F> && requires(F& keep, candidate& one) {
         { keep(one) } -> std::convertible_to<bool>;
     };
 

@@ -4,6 +4,7 @@
 #define PEERKIT_DISCOVERY_STRATEGY_HPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/moves_safely.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
@@ -139,7 +140,7 @@ private:
 
 /// A strategy can be moved without throwing.
 template <typename S>
-concept HasStrategyMove = std::move_constructible<S> && std::is_nothrow_move_constructible_v<S>;
+concept HasStrategyMove = std::move_constructible<S> && peerkit::detail::moves_safely<S>;
 
 /// `s.name()` returns the name of the strategy for logs and candidates. The text is valid as long as the strategy.
 template <typename S>

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_GOSSIP_ANNOUNCEMENT_HANDLER_HPP
 #define PEERKIT_GOSSIP_ANNOUNCEMENT_HANDLER_HPP
 
+#include <peerkit/core/detail/moves_safely.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -68,7 +69,7 @@ concept HasOnAnnouncement = requires(T& handler, wire::record_view const& record
 /// static_assert(gossip::check_announcement_handler<one_site>());
 /// @endcode
 template <typename T>
-concept AnnouncementHandler = std::is_nothrow_move_constructible_v<T> && HasAdmits<T> && HasOnAnnouncement<T>;
+concept AnnouncementHandler = peerkit::detail::moves_safely<T> && HasAdmits<T> && HasOnAnnouncement<T>;
 
 /// Returns true if the handler has the member `static constexpr bool admits_all = true;`. The engine then does not call
 /// `admits`, and answers nodes before they have proven their identity.
@@ -84,8 +85,8 @@ template <typename T>
 /// names what is missing.
 template <typename T>
 consteval bool check_announcement_handler() {
-    static_assert(std::is_nothrow_move_constructible_v<T>, "peerkit: an announcement handler must be nothrow move "
-                                                           "constructible; see docs/internals/extend.md");
+    static_assert(peerkit::detail::moves_safely<T>, "peerkit: an announcement handler must be nothrow move "
+                                                    "constructible; see docs/internals/extend.md");
     static_assert(HasAdmits<T>, "peerkit: an announcement handler needs `bool admits(node_id const&) const noexcept`; "
                                 "see docs/internals/extend.md");
     static_assert(HasOnAnnouncement<T>,

@@ -156,7 +156,7 @@ struct on {
     static_assert(wire::check_topic(Topic.view()).has_value(),
                   "peerkit: a topic is 1 to 63 letters, digits and -_./: characters; see docs/use.md");
     static constexpr std::string_view topic = Topic.view();
-    [[no_unique_address]] Handler handler{};
+    PEERKIT_NO_UNIQUE_ADDRESS Handler handler{};
 };
 
 /// A fixed set of message handlers, each with its topic. Needs no memory allocation and no virtual calls.

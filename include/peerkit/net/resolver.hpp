@@ -4,6 +4,7 @@
 #define PEERKIT_NET_RESOLVER_HPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/moves_safely.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/effect.hpp>
@@ -63,7 +64,7 @@ template <typename Request>
 
 /// A resolver can be moved without throwing.
 template <typename R>
-concept HasResolverMove = std::move_constructible<R> && std::is_nothrow_move_constructible_v<R>;
+concept HasResolverMove = std::move_constructible<R> && peerkit::detail::moves_safely<R>;
 
 /// `r.resolve(stop, Request)` supports one type of request.
 template <typename R, typename Request>

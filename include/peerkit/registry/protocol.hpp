@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/description.hpp>
+#include <peerkit/core/detail/moves_safely.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/crypto/signing.hpp>
@@ -193,7 +194,7 @@ using client_answer = std::variant<known, listed, unchanged, more, challenged, l
 
 /// A protocol can be moved without throwing.
 template <typename P>
-concept HasProtocolMove = std::move_constructible<P> && std::is_nothrow_move_constructible_v<P>;
+concept HasProtocolMove = std::move_constructible<P> && peerkit::detail::moves_safely<P>;
 
 /// `p.name()` returns the name of the protocol, such as "etcd": letters, digits and '_'. The text is valid as long as
 /// the protocol.

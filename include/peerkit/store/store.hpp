@@ -3,6 +3,7 @@
 #ifndef PEERKIT_STORE_STORE_HPP
 #define PEERKIT_STORE_STORE_HPP
 
+#include <peerkit/core/detail/moves_safely.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/store/stored_state.hpp>
@@ -16,7 +17,7 @@ namespace store {
 
 /// A store can be moved, and that does not throw.
 template <typename T>
-concept HasStoreMove = std::move_constructible<T> && std::is_nothrow_move_constructible_v<T>;
+concept HasStoreMove = std::move_constructible<T> && peerkit::detail::moves_safely<T>;
 
 /// `s.name()` returns the kind of the store in one word.
 template <typename T>

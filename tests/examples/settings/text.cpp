@@ -87,7 +87,7 @@ TEST_CASE("the nearest name has few other letters, or the same words") {
     CHECK(nearest("--config-file", {"--deny-file", "--config"}) == names{"--config"});
     CHECK(nearest("--token", {"--registry-token-file", "--port", "--api-token-file"}) ==
           names{"--api-token-file", "--registry-token-file"});
-    CHECK(distance("PEERKIT_LABEL", "PEERKIT_LABELS") == 1);
-    CHECK(distance("lable", "label") == 1);
-    CHECK(distance("", "abc") == 3);
+    CHECK(edit_distance("PEERKIT_LABEL", "PEERKIT_LABELS") == 1);
+    CHECK(edit_distance("lable", "label") == 1);
+    CHECK(edit_distance("", "abc") == 3);
 }

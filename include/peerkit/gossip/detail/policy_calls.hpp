@@ -147,7 +147,7 @@ public:
     }
 
 private:
-    [[no_unique_address]] Policy policy_;
+    PEERKIT_NO_UNIQUE_ADDRESS Policy policy_;
     std::unique_ptr<std::byte[]> memory_; ///< one frame for what was expanded, one to compress into
 };
 

@@ -60,7 +60,7 @@ PEERKIT_DECL bool updates::tick(engine_context& node) {
     for (std::size_t i = 0; i < node.numbers().fan_out && (!queue_.empty() || node.entries().held().queued() != 0);
          ++i) {
         slot const to = receiver(node);
-        if (to == no_slot || std::find(receivers.begin(), receivers.begin() + i, to) != receivers.begin() + i) {
+        if (to == no_slot || std::find(receivers.data(), receivers.data() + i, to) != receivers.data() + i) {
             receivers[i] = no_slot;
             continue;
         }

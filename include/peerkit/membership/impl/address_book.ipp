@@ -170,8 +170,8 @@ PEERKIT_DECL dial_order address_book::ordered(member const& row) const noexcept 
             ++i;
             continue;
         }
-        std::rotate(order.index.begin() + i, order.index.begin() + i + 1, order.index.begin() + order.size);
-        std::rotate(order.rank.begin() + i, order.rank.begin() + i + 1, order.rank.begin() + order.size);
+        std::rotate(order.index.data() + i, order.index.data() + i + 1, order.index.data() + order.size);
+        std::rotate(order.rank.data() + i, order.rank.data() + i + 1, order.rank.data() + order.size);
         order.rank[order.size - 1U] = useless;
     }
     return order;
