@@ -1,5 +1,5 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# peerkit for another platform, with the tests that can run there in an emulator. run.sh builds this project.
+# peerkit for another platform, with the tests that can run there in an emulator. build.sh builds this project.
 
 cmake_minimum_required(VERSION 3.24...4.1)
 project(peerkit_platform LANGUAGES C CXX)
@@ -11,7 +11,6 @@ include(dependencies.cmake)
 set(PEERKIT_BUILD_EXAMPLES ON)
 set(PEERKIT_WERROR ON)
 set(PEERKIT_HTTPS OFF)
-set(CMAKE_DISABLE_FIND_PACKAGE_PkgConfig ON)
 set(CMAKE_UNITY_BUILD ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
 add_subdirectory(../.. peerkit EXCLUDE_FROM_ALL)
@@ -24,13 +23,18 @@ foreach(component IN ITEMS engine keys node core json net api dns http sqlite pe
         target_link_libraries(peerkit_${component}_bodies PRIVATE peerkit_development)
     endif()
 endforeach()
-target_compile_options(peerkit_development INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>")
+target_compile_options(peerkit_development INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>"
+    "$<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>") # doctest uses __COUNTER__
 
-# What depends on the order of bytes and the sizes of types; on Windows also what depends on the system.
+# What depends on the order of bytes and the sizes of types.
 file(GLOB sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp")
 list(APPEND sources "${tests}/sim/determinism.cpp")
 set(components core crypto json lz4)
 set(programs example_hello example_cache)
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "s390x") # which is here for its order of bytes
+    list(APPEND programs example_job_queue example_lobby example_rate_limiter peerkit_node)
+endif()
+# What depends on the system and its C library.
 if(WIN32)
     file(GLOB_RECURSE of_system "${tests}/unit/sys/*.cpp")
     file(STRINGS windows_tests.txt of_net REGEX "^[a-z]")
@@ -38,7 +42,7 @@ if(WIN32)
     list(APPEND sources ${of_system} ${of_net})
     list(FILTER sources EXCLUDE REGEX "/unit/(core/file_access|crypto/key_file|sys/netlink|sys/process)\\.cpp$")
     list(APPEND components peerkit api dns http sqlite)
-    list(APPEND programs example_job_queue example_lobby example_rate_limiter peerkit_node peerkit_registry peerkit_discover)
+    list(APPEND programs peerkit_registry peerkit_discover)
 endif()
 
 include(../batches.cmake)

@@ -7,10 +7,15 @@ import time
 import unittest
 import urllib.request
 
-from programs import PlatformCase, states
+from programs import PlatformCase, get
 
 PLATFORMS = ["native", *sys.argv[1:]]
+COMPLETE = [one for one in PLATFORMS if one != "s390x"]  # that one has only hello and cache
 PEERS = "127.0.0.1:9000"
+
+
+def alive(api_port):
+    return sum(one["state"] == "alive" for one in (get(api_port, "/members") or {"members": []})["members"])
 
 
 class MixedCluster(PlatformCase):
@@ -18,12 +23,16 @@ class MixedCluster(PlatformCase):
         super().setUp()
         self.call("native", "peerkit-node", "psk", self.key)
 
-    def test_hello_of_each_platform_sees_all_others_and_notices_a_crash(self):
-        self.start("native", "peerkit-node", *self.node_flags(0))
+    def test_hello_and_the_node_of_each_platform_see_all_others_and_hello_notices_a_crash(self):
+        for number, one in enumerate(COMPLETE):
+            self.start(one, "peerkit-node", *self.node_flags(number), "--peers", PEERS)
         key = self.key.read_text().split()[-1]
-        members = [self.start(one, "hello", key, 9001 + i, PEERS) for i, one in enumerate(PLATFORMS)]
+        members = [self.start(one, "hello", key, 9010 + i, PEERS) for i, one in enumerate(PLATFORMS)]
+        everybody = len(COMPLETE) + len(PLATFORMS)
         for member in members:
-            self.until(lambda m=member: f": {len(members) + 1} alive" in m.said(), "each sees all")
+            self.until(lambda m=member: f": {everybody} alive" in m.said(), "each hello sees all")
+        for number in range(len(COMPLETE)):
+            self.until(lambda n=number: alive(9100 + n) == everybody, "each peerkit-node sees all")
         members.pop().kill()
         for member in members:
             self.until(lambda m=member: "\ndead " in m.said(), "each notices the crash")
@@ -47,37 +56,39 @@ class MixedCluster(PlatformCase):
                 self.assertEqual(ask(cache, f"set key{i}-{size} {value}"), "ok")
                 self.assertEqual([ask(one, f"get key{i}-{size}") for one in caches], [value] * len(caches))
 
-    @unittest.skipUnless("windows" in PLATFORMS, "only Windows has all examples")
-    def test_the_other_examples_work_between_linux_and_windows(self):
-        players = [self.start(one, "lobby", self.key, 9000 + i, PEERS, one) for i, one in enumerate(("native", "windows"))]
+    def test_players_of_all_platforms_meet_in_one_room(self):
+        players = [self.start(one, "lobby", self.key, 9000 + i, PEERS, one) for i, one in enumerate(COMPLETE)]
         for player in players:
             player.stdin.write(b"blue\n")
         for player in players:
-            self.until(lambda p=player: any(len(line.split()) == 3 for line in p.said().splitlines()), "both in a room")
+            self.until(lambda p=player: any(set(COMPLETE) <= set(line.split()) for line in p.said().splitlines()), "all in a room")
 
-        self.start("windows", "job_queue", self.key, 9010, "", "work")
-        jobs = self.start("native", "job_queue", self.key, 9011, "127.0.0.1:9010")
-        jobs.stdin.write(b"1000\n")
-        jobs.stdin.close()
-        self.until(lambda: "1000: 168" in jobs.said(), "the job is done")
+    def test_each_platform_does_a_job_for_the_next(self):
+        for i, (worker, client) in enumerate(zip(COMPLETE, COMPLETE[1:] + COMPLETE[:1])):
+            self.start(worker, "job_queue", self.key, 9000 + i, "", "work")
+            jobs = self.start(client, "job_queue", self.key, 9010 + i, f"127.0.0.1:{9000 + i}")
+            jobs.stdin.write(b"1000\n")
+            jobs.stdin.close()
+            self.until(lambda j=jobs: "1000: 168" in j.said(), f"{worker} has done the job of {client}")
 
+    def test_the_rate_limiters_of_all_platforms_refuse_a_key_that_is_used_too_often(self):
         def take(port):
             try:
-                return urllib.request.urlopen(f"http://127.0.0.1:{port}/take?key=a", timeout=10).status
+                return urllib.request.urlopen(f"http://127.0.0.1:{port}/take?key={port}", timeout=10).status
             except OSError as failure:
                 return getattr(failure, "code", None)
 
-        for i, one in enumerate(("native", "windows")):
-            self.start(one, "rate_limiter", self.key, 9020 + i, "127.0.0.1:9020", 9120 + i)
-        for status in (200, 429):
-            self.until(lambda s=status: take(9121) == s, f"the limiter answers {status}")
+        for i, one in enumerate(COMPLETE):
+            self.start(one, "rate_limiter", self.key, 9000 + i, PEERS, 9100 + i)
+        for i, one in enumerate(COMPLETE):
+            for status in (200, 429):
+                self.until(lambda p=9100 + i, s=status: any(take(p) == s for _ in range(30)), f"the limiter of {one} answers {status}")
 
-    @unittest.skipUnless("windows" in PLATFORMS, "only Windows has peerkit-node")
-    def test_nodes_of_linux_and_windows_find_each_other_by_multicast(self):
-        for number, one in enumerate(("native", "windows")):
+    def test_nodes_of_all_platforms_find_each_other_by_multicast(self):
+        for number, one in enumerate(COMPLETE):
             self.start(one, "peerkit-node", *self.node_flags(number), "--discover", "mdns")
-        for port in (9100, 9101):
-            self.until(lambda p=port: states(p) == {"n0": "alive", "n1": "alive"}, "each sees the other")
+        for number in range(len(COMPLETE)):
+            self.until(lambda n=number: alive(9100 + n) == len(COMPLETE), "each sees the others")
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import time
 import unittest
 import urllib.request
 
-EMULATORS = {"native": [], "windows": ["wine"], "arm64": ["qemu-aarch64"], "s390x": ["qemu-s390x"]}
+EMULATORS = {"native": [], "musl": [], "windows": ["wine"], "arm64": ["qemu-aarch64"], "s390x": ["qemu-s390x"]}
 PATIENCE = 90  # seconds
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("PEERKIT_", "TS_"))}
 

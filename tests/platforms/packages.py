@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# The preset, the Conan recipe and the vcpkg port, for other platforms.
+"""usage: packages.py PLATFORM...    in with_wine.sh, after build.sh; see programs.py for its variables
+
+PEERKIT_CONAN is the program conan. The port is installed only if VCPKG_ROOT is set and vcpkg is in PATH. Neither downloads
+anything: the dependencies are those that build.sh has built."""
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from programs import EMULATORS
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+GCC = "compiler=gcc compiler.version=12 compiler.libcxx=libstdc++11"
+# The settings of Conan, and the triplet of vcpkg.
+NAMES = {
+    "windows": (f"os=Windows arch=x86_64 {GCC} compiler.threads=posix compiler.exception=seh", "x64-mingw-static"),
+    "arm64": (f"os=Linux arch=armv8 {GCC}", "arm64-linux"),
+    "s390x": (f"os=Linux arch=s390x {GCC}", "s390x-linux"),
+    "musl": ("os=Linux arch=x86_64 compiler=clang compiler.version=22 compiler.libcxx=libc++", "x64-linux"),
+}
+DEPENDENCIES = {"tl-expected": "1.0.0", "libsodium": "1.0.18", "simdjson": "3.0.1", "asio": "1.22.1"}
+
+
+class Packages:
+    """A base of one test case for each platform."""
+
+    platform = ""
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.toolchain = ROOT / f"cmake/toolchains/{self.platform}.cmake"
+        self.dependencies = pathlib.Path(os.environ["PEERKIT_PLATFORMS_DIR"], self.platform, "packages")
+
+    def call(self, *words, **variables):
+        environment = {**os.environ, **{name: str(value) for name, value in variables.items()}}
+        done = subprocess.run([str(word) for word in words], cwd=self.folder, env=environment, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
+
+    def run_consumer(self):
+        (program,) = self.folder.rglob("consumer.exe" if self.platform == "windows" else "consumer")
+        self.call(*EMULATORS[self.platform], program)
+
+    def test_the_preset_finds_the_dependencies_of_its_platform_and_none_of_this_machine(self):
+        printed = self.call("cmake", "-S", ROOT, "-B", self.folder, "--preset", self.platform, f"-DCMAKE_PREFIX_PATH={self.dependencies}")
+        self.assertIn("left out http: needs OpenSSL", printed)
+        self.assertIn("example_hello:", self.call("ninja", "-t", "targets"))
+
+    def test_a_program_that_uses_the_conan_package_runs(self):
+        # A copy, because test_package is built in place.
+        for name in ("cmake", "include", "test_package", "CMakeLists.txt", "LICENSE", "conanfile.py"):
+            (shutil.copytree if (ROOT / name).is_dir() else shutil.copy)(ROOT / name, self.folder / name)
+        (self.folder / "dependencies.cmake").write_text(f'list(APPEND CMAKE_PREFIX_PATH "{self.dependencies}")\n')
+        lines = ["[settings]", *NAMES[self.platform][0].split(), "compiler.cppstd=20", "build_type=Debug"]
+        lines += ["[platform_requires]", *(f"{name}/{version}" for name, version in DEPENDENCIES.items())]
+        lines += ["[conf]", "tools.cmake.cmaketoolchain:generator=Ninja"]
+        lines += [f"tools.cmake.cmaketoolchain:user_toolchain=['{self.folder}/dependencies.cmake', '{self.toolchain}']"]
+        (self.folder / "profile").write_text("\n".join(lines))
+        for words in (["profile", "detect"], ["create", ".", "--no-remote", "--profile:host", "./profile"]):
+            self.call(os.environ["PEERKIT_CONAN"], *words, CONAN_HOME=self.folder / "home")
+        self.run_consumer()
+
+    @unittest.skipUnless("VCPKG_ROOT" in os.environ, "VCPKG_ROOT is not set")
+    def test_a_program_that_uses_the_vcpkg_port_runs(self):
+        for name, version in DEPENDENCIES.items():
+            port = self.folder / "ports" / name
+            port.mkdir(parents=True)
+            (port / "vcpkg.json").write_text(json.dumps({"name": name, "version": version}))
+            (port / "portfile.cmake").write_text("set(VCPKG_POLICY_EMPTY_PACKAGE enabled)\n")
+        triplet = NAMES[self.platform][1]
+        folders = [f"--x-{name}-root={self.folder / name}" for name in ("install", "buildtrees", "packages")]
+        printed = self.call(
+            "vcpkg", "install", f"peerkit:{triplet}", "--overlay-ports=ports", f"--overlay-ports={ROOT}/cmake/packaging/vcpkg/ports",
+            *folders, "--no-downloads", "--no-binarycaching", "--enforce-port-checks",
+            VCPKG_FORCE_SYSTEM_BINARIES=1, VCPKG_DISABLE_METRICS=1,
+        )
+        self.assertIn("find_package(peerkit CONFIG REQUIRED)", printed)
+        self.call(
+            "cmake", "-S", ROOT / "test_package", "-B", "build", "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.dependencies}",
+            "--toolchain", pathlib.Path(os.environ["VCPKG_ROOT"], "scripts/buildsystems/vcpkg.cmake"),
+            f"-DVCPKG_CHAINLOAD_TOOLCHAIN_FILE={self.toolchain}", f"-DVCPKG_TARGET_TRIPLET={triplet}",
+            f"-DVCPKG_INSTALLED_DIR={self.folder}/install", "-DVCPKG_APPLOCAL_DEPS=OFF",
+        )
+        self.call("cmake", "--build", "build")
+        self.run_consumer()
+
+
+def load_tests(loader, *_):
+    cases = (type(name, (Packages, unittest.TestCase), {"platform": name}) for name in sys.argv[1:])
+    return unittest.TestSuite(loader.loadTestsFromTestCase(case) for case in cases)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1], verbosity=2)
