@@ -8,7 +8,7 @@ usage() {
 usage: tests/run.sh [--quick|--full] [--format] [step...]
 
   --quick   what a change needs (the default). Unit tests run with clang and its sanitizers, g++ compiles the programs and the
-            simulations. The steps tsan, newest and platforms, most tests of packages, and three seconds of fuzzing for each
+            simulations. The steps tsan and newest, most tests of packages, and three seconds of fuzzing for each
             fuzz target run only if their inputs changed since an earlier run in the same build folder. The summary names
             what was left to --full
   --full    everything: all tests with both compilers and their sanitizers, each file also compiled by itself; 20 seconds for
@@ -26,8 +26,8 @@ Steps, in this order:
   tsan      the thread sanitizer: the tests of what runs threads
   fuzz      clang: new inputs for the fuzz targets
   newest    the newest releases of the dependencies
-  platforms every header compiled for macOS, FreeBSD and musl; tests and programs of Windows under Wine, in one cluster with
-            those of this machine; with --full also arm64 and s390x under QEMU
+  platforms every header compiled for macOS; tests and programs of Windows under Wine, in one cluster with those of this
+            machine. With --full also FreeBSD's headers, musl, arm64 and s390x, and the presets and packages for them
   mutations the tests notice each seeded bug (only with --full, or if named)
   demo      the demonstration
 Without a step all run; a step that is named runs whether its inputs changed or not.
@@ -35,6 +35,7 @@ What is missing is installed by apt when this runs as root or sudo asks for no p
 
 Environment: CI=true makes a skipped test a failure. JOBS is the number of compilers and tests at a time (all cores).
 PEERKIT_BUILD_ROOT is where the build trees go (build/). CLANGXX names a clang++ (clang++-14, else the newest found).
+PEERKIT_MSVC_STL names a checkout of microsoft/STL to compile the headers with, and VCPKG_ROOT a vcpkg to install the port with.
 USAGE
 }
 
@@ -73,7 +74,9 @@ export CCACHE_IGNOREOPTIONS=${CCACHE_IGNOREOPTIONS:--fsanitize-blacklist=*}
 . tests/run/report.sh
 . tests/run/changes.sh
 . tests/run/tools.sh
+. tests/run/pypi.sh
 . tests/run/steps.sh
+. tests/run/platforms.sh
 
 heading "tools"
 if ! step "tools" install_tools; then

@@ -3,7 +3,7 @@
 # Prints a hash of the inputs of each check that a quick run repeats only if they changed.
 """usage: inputs.py
 
-Prints lines with the name of a check and a hash. The checks are tsan, newest, platforms, package, fuzz/TARGET for each fuzz target,
+Prints lines with the name of a check and a hash. The checks are tsan, newest, package, fuzz/TARGET for each fuzz target,
 and full for all steps of a full run."""
 import functools
 import hashlib
@@ -50,7 +50,6 @@ def checks() -> "dict[str, set[pathlib.Path]]":
         # The other layers have no threads.
         "tsan": files("include/peerkit/net/**/*.?pp", "include/peerkit/sys/*", "tests/unit/net/**/*.cpp"),
         "newest": {path for path in library if DEPENDENCY.search(path.read_text())} | files("tests/newest.sh", "tests/run/debian.sh"),
-        "platforms": files("include/peerkit/sys/**/*", "examples/process/*", "tests/platforms/*", "tests/unit/sys/**/*"),
         "package": cmake | files("conanfile.py", "vcpkg.json", "README.md", "test_package/*", "tests/package/**/*")
         | files("tests/requirements.txt", "docs/tutorial.md", "include/peerkit/src/*", "include/peerkit/detail/config.hpp"),
     }

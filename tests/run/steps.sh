@@ -184,36 +184,6 @@ check_newest() {
         ctest --test-dir /tmp/build -j "$1" -L "^net$" --output-on-failure --no-tests=error' bash "$jobs"
 }
 
-run_platforms() {
-    is_due platforms || return
-    heading "other systems: headers compiled; tests and one cluster in emulators"
-    local folder=$build_root/platforms before=$failed target built=() emulated=(windows) packages=(g++-mingw-w64-x86-64-posix)
-    if [ "$mode" = full ]; then
-        emulated+=(arm64 s390x)
-        packages+=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user)
-    fi
-    for target in aarch64-macos x86_64-freebsd x86_64-linux-musl; do
-        step "compiles for $target" bash tests/platforms/headers.sh "$folder" "$target"
-    done
-    if ! unshare --net true 2>/dev/null || ! command -v apt-get >/dev/null; then
-        skip "platforms: the emulators need Debian's packages, and permission to make a network namespace"
-        return
-    fi
-    step "platforms: tools" install_packages "${packages[@]}" wine wine64 lld-14 llvm-14 tcl make || return
-    finish_all_tests
-    [ -x "$build_root/gcc-debug/examples/peerkit-node" ] || { configure gcc-debug && build gcc-debug examples/all; }
-    local within=(env "PEERKIT_PLATFORMS_DIR=$folder" "PEERKIT_EXAMPLES_DIR=$build_root/gcc-debug/examples"
-        sh tests/platforms/with_wine.sh "$folder/wine")
-    for target in "${emulated[@]}"; do
-        step "$target: build" bash tests/platforms/build.sh "$folder" "$target" || continue
-        built+=("$target")
-        step "$target: unit tests" "${within[@]}" ctest --test-dir "$folder/$target" -j "$jobs" --output-on-failure
-    done
-    step "windows: programs" "${within[@]}" python3 -B tests/platforms/windows_programs.py
-    step "one cluster with ${built[*]}" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "${built[@]}"
-    [ "$failed" -eq "$before" ] && note_pass platforms
-}
-
 run_mutations() {
     heading "seeded bugs"
     step "every seeded bug is noticed" python3 -B tests/mutate.py --jobs "$jobs" "$build_root/mutations"
