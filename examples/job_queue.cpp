@@ -50,8 +50,8 @@ int main(int argc, char** argv) {
             auto const count = node->call([&](peerkit::net::node&) { // if a worker fails, another one gets the job
                 return workers->request(limit, "primes", limit, 60s, peerkit::net::handled::at_least_once);
             });
-            std::cout << limit + ": " + (count ? std::string{peerkit::as_text(*count)} : count.error().message()) +
-                             '\n';
+            std::string const text = count ? std::string{peerkit::as_text(*count)} : count.error().message();
+            std::cout << limit + ": " + text + '\n' << std::flush;
         }));
     }
     for (auto const& job : jobs) job.wait();

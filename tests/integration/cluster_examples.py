@@ -68,13 +68,14 @@ class ClusterExamples(unittest.TestCase):
     def test_jobs_of_a_worker_that_is_killed_are_done_by_another(self) -> None:
         workers = [self.start("job_queue", number, "work") for number in range(2)]
         asking = self.start("job_queue", 2)
-        asking.stdin.write("".join(f"{limit}\n" for limit in range(2_000_000, 2_000_010)))
-        time.sleep(1.5)
+        asking.stdin.write("".join(f"{limit}\n" for limit in range(1_000_000, 1_000_010)))
+        asking.stdin.close()
+        answers = [asking.stdout.readline()]  # the others are under way now
         workers[0].kill()
-        answers, _ = asking.communicate(timeout=300)
-        self.assertEqual(len(answers.splitlines()), 10)
-        for line in answers.splitlines():
-            self.assertRegex(line, r"^20000\d\d: 14893[34]$")
+        answers += asking.stdout
+        self.assertEqual(len(answers), 10)
+        for line in answers:
+            self.assertRegex(line, r"^10000\d\d: 7849[89]$")
 
     def test_a_player_whose_process_is_killed_leaves_the_lobby(self) -> None:
         players = [self.start("lobby", number, name) for number, name in enumerate(("ann", "bob", "cy"))]
