@@ -49,6 +49,8 @@ ELSEWHERE = (
     ("vcpkg install", "tests/package/check.py", 'documented("vcpkg install")'),
     ("conan profile detect", "tests/package/check.py", 'documented("conan create")'),
     ("conan create", "tests/package/check.py", 'documented("conan create")'),
+    ("cmake --preset arm64", "tests/platforms/packages.py", '"--preset", self.platform'),
+    ("cmake --build --preset arm64", "tests/platforms/build.sh", "cmake/toolchains/$platform.cmake"),
     ("docker build --tag peerkit-node", CONTAINERS, 'make_image("localhost/peerkit-node"'),
     ("docker compose up --detach", CONTAINERS, 'compose("up", "--detach")'),
     ("docker compose --profile monitoring up", CONTAINERS, '"--profile", "monitoring", "up", "--detach"'),
