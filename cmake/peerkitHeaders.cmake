@@ -67,6 +67,7 @@ set(peerkit_core_headers
     peerkit/discovery/detail/host_lookups.hpp
     peerkit/discovery/detail/peer_words.hpp
     peerkit/discovery/detail/peers_table.hpp
+    peerkit/discovery/detail/tailscale_excerpt.hpp
     peerkit/discovery/detail/tailscale_selection.hpp
     peerkit/discovery/dns_name.hpp
     peerkit/discovery/dns_pattern.hpp

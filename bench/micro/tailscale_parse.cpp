@@ -177,7 +177,7 @@ class with_peerkit {
 public:
     with_peerkit() { filter_.names = *discovery::name_pattern::parse("tw_node*"); }
     std::size_t operator()(simdjson::padded_string const& document) {
-        if (!parser_.parse_padded(document, filter_, status_)) return 0;
+        if (!parser_.parse(document, filter_, status_)) return 0;
         return status_.candidates.size() + status_.dropped_for(discovery::peer_drop::offline);
     }
     void forget_result() { status_ = discovery::tailscale_status{}; }
