@@ -15,17 +15,17 @@
 #include <peerkit/sys/datagrams.hpp>
 #include <peerkit/sys/socket.hpp>
 
-#include <asio/awaitable.hpp>
+#include <asio/buffer.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/ip/udp.hpp>
-#include <asio/redirect_error.hpp>
-#include <asio/use_awaitable.hpp>
+#include <asio/post.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
+#include <exception>
 #include <memory>
 #include <span>
 #include <utility>
@@ -43,12 +43,13 @@ struct system_send {
     }
 };
 
-/// Receives what is there, up to a batch at a time, into buffers that are allocated once (39 KiB).
+/// Receives datagrams into buffers that are allocated once (39 KiB). Asio receives the first of a batch, and
+/// `receive` those that wait behind it.
 class datagram_receiver {
 public:
-    static constexpr unsigned batch = 32;
+    static constexpr unsigned batch = 31;
 
-    datagram_receiver() : buffers_(std::size_t{batch} * slot) {
+    datagram_receiver() : buffers_(std::size_t{batch} * slot + first_slot) {
         for (unsigned i = 0; i < batch; ++i) {
             parts_[i] = {buffers_.data() + std::size_t{i} * slot, slot};
             sys::message& header = sys::header_of(messages_[i]);
@@ -61,35 +62,41 @@ public:
     datagram_receiver(datagram_receiver const&) = delete;
     datagram_receiver& operator=(datagram_receiver const&) = delete;
 
+    /// Returns the memory for the datagram that Asio receives.
+    [[nodiscard]] byte_span first() noexcept { return byte_span{buffers_}.last(first_slot); }
+
+    /// Counts a datagram. Returns false if it is larger than `limits::datagram`, and so must be dropped.
+    [[nodiscard]] static bool count(std::size_t size, traffic& counted) noexcept {
+        ++counted.datagrams_received;
+        counted.bytes_received += size;
+        if (size > limits::datagram) ++counted.oversize;
+        return size <= limits::datagram;
+    }
+
     struct outcome {
         unsigned received = 0; ///< messages taken from the socket, refused ones included
         int code = 0;          ///< why nothing was received: EAGAIN when the socket is empty
     };
 
-    /// Receives at most one batch and calls `take(byte_span, ip_endpoint const&)` for each datagram; the bytes may be
-    /// overwritten and are valid during the call. Larger ones than `limits::datagram` are counted and dropped.
+    /// Receives at most one batch and calls `take(byte_span, ip_endpoint const&)` for each datagram that is not too
+    /// large. The bytes may be overwritten, and are valid until the next call.
     template <typename Take>
     outcome receive(sys::socket_handle socket, traffic& counted, Take&& take) {
         for (unsigned i = 0; i < batch; ++i) sys::header_of(messages_[i]).msg_namelen = sizeof(sockaddr_storage);
-        int const count = sys::receive_messages(socket, messages_.data(), batch);
-        if (count < 0) return {0, errno};
-        for (unsigned i = 0; i < static_cast<unsigned>(count); ++i) {
-            sys::message const& header = sys::header_of(messages_[i]);
+        int const got = sys::receive_messages(socket, messages_.data(), batch);
+        if (got < 0) return {0, errno};
+        for (unsigned i = 0; i < static_cast<unsigned>(got); ++i) {
             std::size_t const size = sys::size_of(messages_[i]);
-            ++counted.datagrams_received;
-            counted.bytes_received += size;
-            if (size > limits::datagram || sys::is_cut_off(header)) {
-                ++counted.oversize;
-                continue;
-            }
-            ip_endpoint const from = sys::from_system(names_[i], header.msg_namelen);
+            if (!count(size, counted)) continue;
+            ip_endpoint const from = sys::from_system(names_[i], sys::header_of(messages_[i]).msg_namelen);
             take(byte_span{buffers_.data() + std::size_t{i} * slot, size}, from);
         }
-        return {static_cast<unsigned>(count), 0};
+        return {static_cast<unsigned>(got), 0};
     }
 
 private:
-    static constexpr std::size_t slot = limits::datagram + 16; // a larger datagram shows as truncated
+    static constexpr std::size_t slot = limits::datagram + 16; // a datagram that is cut off is still too large
+    static constexpr std::size_t first_slot = std::max(slot, sys::least_room_for_asio);
 
     std::vector<std::byte> buffers_;
     std::array<sys::message_part, batch> parts_{};
@@ -160,6 +167,8 @@ public:
 
     /// Returns the number of datagrams in the queue. While there are any, wait for the socket and call `resume`.
     [[nodiscard]] std::size_t waiting() const noexcept { return waiting_; }
+    /// Returns whether the system has ended a call early since this function was last called.
+    [[nodiscard]] bool take_failure() noexcept { return std::exchange(ended_early_, false); }
 
 private:
     struct kept {
@@ -176,6 +185,7 @@ private:
         bool failed = false;
         while (done < count) {
             int const sent = send_(socket, messages_.data() + done, count - done);
+            if (sent != static_cast<int>(count - done)) ended_early_ = true;
             if (sent > 0) {
                 failed = false;
                 for (unsigned i = done; i < done + static_cast<unsigned>(sent); ++i) {
@@ -212,6 +222,7 @@ private:
     int family_;
     std::size_t limit_;
     unsigned pending_ = 0;
+    bool ended_early_ = false;
     std::array<sys::message_part, batch> parts_{};
     std::array<sockaddr_storage, batch> names_{};
     std::array<sys::message_header, batch> messages_{};
@@ -255,7 +266,8 @@ public:
     }
     /// Begins to receive, and calls `take` with the datagrams.
     void start(datagram_taker take) {
-        asio::co_spawn(state_->socket.get_executor(), receive_loop(state_, std::move(take)), detail::rethrow_in_run{});
+        state_->take = std::move(take);
+        receive(state_);
     }
     /// Sends a datagram, at the latest with the next `flush`.
     void send(ip_endpoint const& to, byte_view bytes) {
@@ -264,7 +276,7 @@ public:
     /// Sends the datagrams that were passed to `send`.
     void flush() {
         state_->sender.flush(state_->socket.native_handle(), *state_->counted);
-        if (state_->sender.waiting() != 0 && !state_->awaiting_room) await_room(state_);
+        after_sending(state_);
     }
     /// Closes the socket.
     void stop() {
@@ -273,60 +285,83 @@ public:
     }
 
 private:
+    using clock = std::chrono::steady_clock;
+
     /// Batches taken before everything else on the executor has its turn.
     static constexpr unsigned batches_per_turn = 8;
+    /// After a datagram that came alone, the next ones are taken one by one for this time, which saves a system call
+    /// for each. A loop that was held up for longer reads all that waits before its timers fire.
+    static constexpr clock::duration one_by_one = std::chrono::milliseconds{1};
+    /// After so many errors in a row the transport pauses, so that an error that stays does not keep it busy.
+    static constexpr unsigned errors_before_pause = 8;
 
     struct state {
         state(asio::ip::udp::socket from, int family, std::size_t queue, std::shared_ptr<traffic> counter)
             : socket{std::move(from)}, sender{family, queue}, counted{std::move(counter)} {}
 
         asio::ip::udp::socket socket;
+        asio::ip::udp::endpoint source{}; ///< of the datagram that Asio receives
+        std::array<arrived_datagram, 1 + detail::datagram_receiver::batch> arrived{};
         detail::datagram_receiver receiver{};
         detail::datagram_sender sender;
         std::shared_ptr<traffic> counted;
         std::shared_ptr<stop_state> stop = std::make_shared<stop_state>();
+        clock::time_point batches_from{};
+        unsigned errors = 0; ///< in a row
         bool awaiting_room = false;
+        datagram_taker take{};
         unreachable_taker take_unreachable{}; ///< empty: no reports
     };
 
-    [[nodiscard]] static asio::awaitable<void> receive_loop(std::shared_ptr<state> self, datagram_taker take) {
-        asio::error_code ec;
-        while (!self->stop->stopped()) {
-            co_await sys::async_wait_for_datagram(self->socket, asio::redirect_error(asio::use_awaitable, ec));
-            if (self->stop->stopped()) break;
-            if (ec) ++self->counted->receive_errors;
-            // An error that stays must not keep us busy.
-            if (ec || !receive_some(*self, take)) {
-                co_await pause_for(self->socket.get_executor(), self->stop, std::chrono::milliseconds{10});
-            }
+    /// Receives datagrams until the transport stops.
+    static void receive(std::shared_ptr<state> self) {
+        state& s = *self;
+        if (s.stop->stopped()) {
+            s.take = nullptr;
+            s.take_unreachable = nullptr;
+        } else if (s.errors >= errors_before_pause) {
+            s.errors = 0;
+            asio::co_spawn(s.socket.get_executor(),
+                           pause_for(s.socket.get_executor(), s.stop, std::chrono::milliseconds{10}),
+                           [self](std::exception_ptr const&) { receive(self); });
+        } else {
+            byte_span const room = s.receiver.first();
+            s.socket.async_receive_from(asio::buffer(room.data(), room.size()), s.source,
+                                        [self = std::move(self)](asio::error_code ec, std::size_t size) mutable {
+                                            if (ec)
+                                                on_error(*self);
+                                            else
+                                                on_first(*self, size);
+                                            receive(std::move(self));
+                                        });
         }
-        self->take_unreachable = nullptr;
     }
-    /// Returns false if the socket returns only errors.
-    [[nodiscard]] static bool receive_some(state& self, datagram_taker const& take) {
-        std::array<arrived_datagram, detail::datagram_receiver::batch> arrived;
-        unsigned errors = 0;
+    static void on_first(state& self, std::size_t size) {
+        self.errors = 0;
+        std::size_t count = 0;
+        auto const add = [&](byte_span bytes, ip_endpoint const& from) { self.arrived[count++] = {bytes, from}; };
+        if (detail::datagram_receiver::count(size, *self.counted))
+            add(self.receiver.first().first(size), sys::from_system(self.source.data(), self.source.size()));
+        clock::time_point const now = clock::now();
         for (unsigned turn = 0; turn < batches_per_turn && !self.stop->stopped(); ++turn) {
-            std::size_t count = 0;
-            auto const got = self.receiver.receive(
-                self.socket.native_handle(), *self.counted,
-                [&](byte_span bytes, ip_endpoint const& from) { arrived[count++] = {bytes, from}; });
-            if (count != 0) take(std::span{arrived}.first(count));
-            // A report wakes this node like a datagram, again and again until it is read.
-            if (got.received == 0 && receive_reports(self)) continue;
-            if (got.received == 0 && (got.code == EAGAIN || got.code == EWOULDBLOCK)) return true;
-            if (got.received == 0 && got.code != EINTR) {
-                ++self.counted->receive_errors;
-                ++errors;
-            } else if (got.received < detail::datagram_receiver::batch) {
-                return true;
-            }
+            detail::datagram_receiver::outcome more;
+            if (now >= self.batches_from) more = self.receiver.receive(self.socket.native_handle(), *self.counted, add);
+            bool const empty = more.code == EAGAIN || more.code == EWOULDBLOCK;
+            if (empty && turn == 0) self.batches_from = now + one_by_one;
+            if (count != 0) self.take(std::span{self.arrived}.first(std::exchange(count, 0)));
+            if (more.code != 0 && !empty) on_error(self);
+            if (more.received < detail::datagram_receiver::batch) return;
         }
-        return errors < batches_per_turn;
+    }
+    /// Most errors are those of datagrams that were sent earlier: see `sys::want_reports`.
+    static void on_error(state& self) {
+        if (self.stop->stopped() || receive_reports(self)) return;
+        ++self.counted->receive_errors;
+        ++self.errors;
     }
     /// Returns false if there was no report.
-    [[nodiscard]] static bool receive_reports(state& self) {
-        if (!self.take_unreachable) return false;
+    static bool receive_reports(state& self) {
+        if (!self.take_unreachable || self.stop->stopped()) return false;
         std::array<ip_endpoint, 16> read;
         std::size_t const count = sys::read_reports(self.socket.native_handle(), read);
         for (std::size_t i = 0; i < count && !self.stop->stopped(); ++i) {
@@ -334,13 +369,18 @@ private:
         }
         return count != 0;
     }
+    static void after_sending(std::shared_ptr<state> const& self) {
+        // A report ends only one call with an error. If that was a call to send, receiving will not notice it.
+        if (self->sender.take_failure()) asio::post(self->socket.get_executor(), [self] { receive_reports(*self); });
+        if (self->sender.waiting() != 0 && !self->awaiting_room) await_room(self);
+    }
     static void await_room(std::shared_ptr<state> const& self) {
         self->awaiting_room = true;
         sys::when_room(self->socket, [self](asio::error_code) {
             self->awaiting_room = false;
             if (self->stop->stopped()) return;
             self->sender.resume(self->socket.native_handle(), *self->counted);
-            if (self->sender.waiting() != 0) await_room(self);
+            after_sending(self);
         });
     }
 

@@ -7,14 +7,19 @@
 #include <peerkit/net/detail/port_pair.hpp>
 
 #include <asio/io_context.hpp>
+#include <asio/steady_timer.hpp>
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -66,6 +71,43 @@ TEST_CASE("what is sent before a flush arrives together, and can be answered fro
     CHECK(runs_out(loop));
 }
 
+TEST_CASE("after the loop was held up, all datagrams that wait are taken before a timer that is due") {
+    asio::io_context loop;
+    end one{loop}, two{loop};
+    std::size_t heard = 0;
+    two.transport.start([&](auto arrived) { heard += arrived.size(); });
+    auto const send = [&](int count) {
+        for (int i = 0; i < count; ++i) one.transport.send(two.sockets.local(), as_bytes("a"));
+        one.transport.flush();
+    };
+    send(1);
+    REQUIRE(eventually(loop, [&] { return heard == 1; }));
+    send(50);
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+    std::optional<std::size_t> heard_before_timer;
+    asio::steady_timer timer{loop, std::chrono::seconds{0}};
+    timer.async_wait([&](asio::error_code) { heard_before_timer = heard; });
+    REQUIRE(eventually(loop, [&] { return heard_before_timer.has_value(); }));
+    CHECK(heard_before_timer == 51);
+}
+
+TEST_CASE("a datagram that is too large is dropped and counted, and the next one arrives") {
+    asio::io_context loop;
+    end two{loop};
+    std::vector<std::size_t> sizes;
+    two.transport.start([&](std::span<net::arrived_datagram const> arrived) {
+        for (auto const& d : arrived) sizes.push_back(d.bytes.size());
+    });
+    asio::ip::udp::socket other{loop, asio::ip::udp::v4()};
+    for (std::size_t const size : {std::size_t{9000}, limits::datagram + 1, limits::datagram}) {
+        std::uint64_t const before = two.counted->datagrams_received;
+        other.send_to(asio::buffer(std::string(size, 'x')), net::to_asio<asio::ip::udp>(two.sockets.local()));
+        REQUIRE(eventually(loop, [&] { return two.counted->datagrams_received > before; }));
+    }
+    CHECK(sizes == std::vector{limits::datagram});
+    CHECK(two.counted->oversize == 2);
+}
+
 TEST_CASE("a transport may be stopped from where datagrams are taken, which then happens no more") {
     asio::io_context loop;
     end one{loop}, two{loop};
@@ -101,13 +143,17 @@ TEST_CASE("a transport reports addresses at which no program listens, and loses 
     one.transport.report_unreachable([&](ip_endpoint const& where) { reported.push_back(where); });
     one.transport.start([](auto) {});
     two.transport.start([&](auto arrived) { heard += arrived.size(); });
+    loop.poll();
     for (int i = 0; i < 3; ++i) {
         one.transport.send(gone, as_bytes("a"));
         one.transport.send(two.sockets.local(), as_bytes("b"));
     }
     one.transport.flush();
     CHECK(eventually(loop, [&] { return heard == 3 && reported.size() == 3; }));
-    CHECK(reported == std::vector{gone, gone, gone});
+    one.transport.send(gone, as_bytes("a")); // no later datagram fails because of this one
+    one.transport.flush();
+    CHECK(eventually(loop, [&] { return reported.size() == 4; }));
+    CHECK(reported == std::vector(4, gone));
     CHECK(one.counted->send_errors == 0);
     CHECK(one.counted->receive_errors == 0);
     one.transport.stop();

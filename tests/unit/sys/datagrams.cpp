@@ -30,10 +30,6 @@ TEST_CASE("one call receives all datagrams that wait, and marks the one that is 
     point_at_texts();
     REQUIRE(sys::send_messages(there.native_handle(), messages.data(), 2) == 2);
 
-    bool woken = false;
-    sys::async_wait_for_datagram(here, [&](asio::error_code ec, auto...) { woken = !ec; });
-    loop.run();
-    CHECK(woken);
     texts.fill("....");
     point_at_texts();
     REQUIRE(sys::receive_messages(here.native_handle(), messages.data(), 3) == 2);
