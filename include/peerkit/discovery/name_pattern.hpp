@@ -90,7 +90,7 @@ private:
     [[nodiscard]] static bool equal(std::string_view folded, std::string_view label) noexcept {
         if (folded.size() != label.size()) return false;
         for (std::size_t i = 0; i < label.size(); ++i) {
-            if (folded[i] != fold(label[i])) return false;
+            if (folded[i] != label[i] && folded[i] != fold(label[i])) return false;
         }
         return true;
     }

@@ -234,27 +234,46 @@ PEERKIT_DECL void tailscale_status_parser::note(reading state, char const* key) 
 
 PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_node_field(char const* key, value& v,
                                                                                        std::size_t depth) noexcept {
-    if (json_key_is(key, "ID\"")) return read_raw_json(v, node_.id);
-    if (json_key_is(key, "DNSName\"")) {
-        reading state = reading::got;
-        std::string_view const name = json_text(v, state);
-        node_.dns_name = name.substr(0, name.size() - (name.ends_with('.') ? 1U : 0U));
-        return state;
+    switch (key[0]) {
+    case 'A':
+        if (json_key_is(key, "AllowedIPs\"")) return node_.addresses.empty() ? read_routes(v) : reading::got;
+        if (json_key_is(key, "AltSharerUserID\"")) return read_json(v, node_.sharer);
+        break;
+    case 'D':
+        if (json_key_is(key, "DNSName\"")) {
+            reading state = reading::got;
+            std::string_view const name = json_text(v, state);
+            node_.dns_name = name.substr(0, name.size() - (name.ends_with('.') ? 1U : 0U));
+            return state;
+        }
+        break;
+    case 'E':
+        if (json_key_is(key, "Expired\"")) return read_json(v, node_.expired);
+        break;
+    case 'I':
+        if (json_key_is(key, "ID\"")) return read_raw_json(v, node_.id);
+        break;
+    case 'K':
+        if (json_key_is(key, "KeyExpiry\"")) return read_raw_json(v, node_.key_expiry);
+        break;
+    case 'O':
+        if (json_key_is(key, "OS\"")) return read_raw_json(v, node_.os);
+        if (json_key_is(key, "Online\"")) {
+            reading const state = read_json(v, node_.online);
+            node_.online_known = state == reading::got;
+            return state;
+        }
+        break;
+    case 'S':
+        if (json_key_is(key, "ShareeNode\"")) return read_json(v, node_.sharee);
+        break;
+    case 'T':
+        if (json_key_is(key, "TailscaleIPs\"")) return read_addresses(v);
+        if (json_key_is(key, "Tags\"")) return read_tags(v);
+        if (json_key_is(key, "TailAddr\"")) return read_json(v, node_.old_address);
+        break;
+    default: break;
     }
-    if (json_key_is(key, "OS\"")) return read_raw_json(v, node_.os);
-    if (json_key_is(key, "TailscaleIPs\"")) return read_addresses(v);
-    if (json_key_is(key, "AllowedIPs\"")) return node_.addresses.empty() ? read_routes(v) : reading::got;
-    if (json_key_is(key, "Online\"")) {
-        reading const state = read_json(v, node_.online);
-        node_.online_known = state == reading::got;
-        return state;
-    }
-    if (json_key_is(key, "KeyExpiry\"")) return read_raw_json(v, node_.key_expiry);
-    if (json_key_is(key, "Tags\"")) return read_tags(v);
-    if (json_key_is(key, "AltSharerUserID\"")) return read_json(v, node_.sharer);
-    if (json_key_is(key, "ShareeNode\"")) return read_json(v, node_.sharee);
-    if (json_key_is(key, "Expired\"")) return read_json(v, node_.expired);
-    if (json_key_is(key, "TailAddr\"")) return read_json(v, node_.old_address);
     return skip(v, depth);
 }
 
