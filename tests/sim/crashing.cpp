@@ -148,6 +148,20 @@ TEST_CASE("when half of a cluster crashes at once, the other half knows all of i
     PEERKIT_CHECK_WORLD(world);
 }
 
+TEST_CASE("a member that gossip does not tell of one of many crashes finds out within seconds") {
+    default_nodes nodes;
+    nodes.tunables.retransmit_factor = 2; // what is rare among 1,000 then happens among 100
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+        cluster world{100, seed, nodes};
+        REQUIRE(world.joined);
+        world.run_for(60s);
+        for (node_index i = 1; i < 100; i += 2) world.power_off(i);
+        INFO("seed " << seed);
+        CHECK(world.run_until([&] { return world.all_see_all(); }, 13s));
+        PEERKIT_CHECK_WORLD(world);
+    }
+}
+
 TEST_CASE("when all restart within seconds, half of them with nothing stored, no wrong entry is left") {
     node_index const count = full() ? 100 : 40;
     cluster world{count, 27};

@@ -28,6 +28,17 @@ TEST_CASE("nodes that arrive one after another find each other through the first
     PEERKIT_CHECK_WORLD(world);
 }
 
+TEST_CASE("a join that takes seconds is not begun again meanwhile") {
+    cluster world{0, 17};
+    world.net().set_default({.latency_min = 700ms, .latency_max = 700ms});
+    world.spawn_many(2);
+    world.net().block_datagrams(1); // an answer to its datagram would tell the node that the seed is there
+    REQUIRE(world.run_until([&] { return world.node(0).alive_count() == 2; }, 10s));
+    INFO(world.report());
+    CHECK(world.statistics().dials <= 2); // it may dial again only while the connection is not open yet
+    PEERKIT_CHECK_WORLD(world);
+}
+
 TEST_CASE("where every stream is refused nodes join by datagrams alone") {
     cluster world{0, 16};
     for (node_index i = 0; i < 8; ++i) world.net().refuse_streams(i);

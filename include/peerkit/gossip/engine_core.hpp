@@ -138,6 +138,10 @@ public:
     /// @par Errors
     /// `not_running`, `too_many_streams`; `ruled_out` if the host does not allow the address
     [[nodiscard]] PEERKIT_DECL result<void> join(ip_endpoint const& where, time_point now, outbox& out);
+    /// Returns true if an earlier `join` is still under way and makes another one at `where` needless.
+    [[nodiscard]] bool is_joining(ip_endpoint const& where) const noexcept {
+        return exchanges::is_needless(*this, where);
+    }
     /// Sends one datagram to the node at `where`. If it answers, this node joins its cluster. Does nothing if the host
     /// does not allow the address.
     PEERKIT_DECL void hello(ip_endpoint const& where, time_point now, outbox& out);

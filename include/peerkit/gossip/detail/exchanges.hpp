@@ -44,8 +44,14 @@ public:
     [[nodiscard]] std::uint32_t newcomers() const noexcept { return newcomers_; }
     /// Whether this node has dialled `where` for an exchange that is not over.
     [[nodiscard]] PEERKIT_DECL static bool under_way(engine_context const& node, ip_endpoint const& where) noexcept;
+    /// Whether another exchange with `where` would only bring what is coming already: this node is connected there for
+    /// one, or is reading the answer of any member. In a large cluster that takes seconds.
+    [[nodiscard]] PEERKIT_DECL static bool is_needless(engine_context const& node, ip_endpoint const& where) noexcept;
 
 private:
+    /// Records and entries in one frame. The receiver checks all of them before its event loop does anything else.
+    static constexpr unsigned signatures_per_frame = 16;
+
     PEERKIT_DECL static void send_all(engine_context& node, stream_state& s, std::uint8_t flags);
     [[nodiscard]] PEERKIT_DECL static bool just_came(engine_context const& node, short_id key) noexcept;
     PEERKIT_DECL static void notice_merge(engine_context const& node, stream_state const& s);

@@ -112,6 +112,9 @@ public:
     /// one comes at once, after a little news no later than this one did. A `whole` exchange costs too much for a
     /// little.
     PEERKIT_DECL void sooner(engine_context& node, std::uint64_t learnt, bool whole) noexcept;
+    /// This node has declared a member dead. Of many deaths at once it may have missed one, so it compares as soon as
+    /// it suspects no member any more. Earlier, the views of all members would still differ by much.
+    PEERKIT_DECL void on_death(engine_context& node) noexcept;
 
 private:
     /// Bytes of the digest that heads every packet of a comparison.
@@ -157,10 +160,11 @@ private:
 
     membership::table_comparison compare_;
     exchange_partners partners_;
-    shared_bucket own_;     ///< packets of comparisons that this node began
-    shared_bucket others_;  ///< and of those that others began
-    duration gap_{};        ///< between the last exchange and the next, before jitter
-    bool hastened_ = false; ///< since the last exchange: the next one comes sooner
+    shared_bucket own_;        ///< packets of comparisons that this node began
+    shared_bucket others_;     ///< and of those that others began
+    duration gap_{};           ///< between the last exchange and the next, before jitter
+    bool hastened_ = false;    ///< since the last exchange: the next one comes sooner
+    std::uint32_t deaths_ = 0; ///< since this node last suspected no member
     time_point next_ = never;
     time_point by_stream_{};  ///< a member answered a comparison over a stream
     time_point next_whole_{}; ///< a comparison leads to no exchange of everything before

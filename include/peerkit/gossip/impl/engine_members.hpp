@@ -355,6 +355,7 @@ PEERKIT_DECL void engine_context::declare_dead(slot at, cause why, short_id by) 
     set_state(at, member_state::dead);
     accusation_confirmed(table_[at].key);
     updates_.note_death(now());
+    repair_.on_death(*this);
     updates_.add(*this, at);
     notify(event_kind::member_dead, why, at, by);
     notify_if_alone();

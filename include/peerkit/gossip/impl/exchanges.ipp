@@ -24,6 +24,13 @@ PEERKIT_DECL bool exchanges::under_way(engine_context const& node, ip_endpoint c
                        [&](stream_state const& s) { return s.use == purpose::exchange && s.where == where; });
 }
 
+PEERKIT_DECL bool exchanges::is_needless(engine_context const& node, ip_endpoint const& where) noexcept {
+    auto const streams = node.streams();
+    return std::any_of(streams.begin(), streams.end(), [&](stream_state const& s) {
+        return s.use == purpose::exchange && (s.exchanging || (s.where == where && s.session.began()));
+    });
+}
+
 PEERKIT_DECL void exchanges::begin(engine_context& node, stream_state& s) {
     send_all(node, s, s.reason == exchange_reason::join ? wire::exchange_flags::join : std::uint8_t{0});
 }
@@ -58,7 +65,7 @@ PEERKIT_DECL bool exchanges::on_end(engine_context& node, stream_state& s) {
     return true;
 }
 
-/// Sends everything that the policy offers, in as few frames as possible.
+/// Sends everything that the policy offers.
 PEERKIT_DECL void exchanges::send_all(engine_context& node, stream_state& s, std::uint8_t flags) {
     using store = membership::entry_store;
     membership::member_table const& table = node.table();
@@ -68,22 +75,26 @@ PEERKIT_DECL void exchanges::send_all(engine_context& node, stream_state& s, std
     std::uint32_t announced = 0;
     bool begun = false, ended = false, half = false;
     constexpr std::size_t most_per_member = 3 + limits::record + 3 + 17 + 8 * limits::accusers;
+    static_assert(signatures_per_frame * most_per_member < limits::stream_frame / 2);
     while (!ended) {
         node.send_frame(s, [&](wire::packet_writer& packet) {
             if (!begun) packet.exchange_begin(flags);
             begun = true;
-            for (; at < table.end() && packet.remaining() > most_per_member; ++at) {
+            unsigned signatures = 0;
+            for (; at < table.end() && signatures < signatures_per_frame; ++at) {
                 member const& row = table[at];
                 // The partner may have begun again below its own tombstone, and cannot know of it from others.
                 if (!row.used || (row.hearsay() && row.key != s.partner) || !node.offers(row, s.reason)) continue;
                 if (!half) {
                     node.write_member(at, packet);
                     ++announced;
+                    ++signatures;
                     entry = store::none;
                 }
                 half = false;
                 for (auto next = held.next(at, entry); next != store::none && !half; next = held.next(at, entry)) {
-                    half = !held[next].erased() && !node.entries().write(held[next].bytes(), packet);
+                    half = !held[next].erased() &&
+                           (++signatures > signatures_per_frame || !node.entries().write(held[next].bytes(), packet));
                     if (!half) entry = next;
                 }
                 if (half) return; // the rest of its entries begins the next frame

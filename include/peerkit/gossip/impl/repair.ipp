@@ -4,6 +4,7 @@
 #define PEERKIT_GOSSIP_IMPL_REPAIR_IPP
 
 #include <peerkit/gossip/detail/engine_context.hpp>
+#include <peerkit/gossip/detail/exchanges.hpp>
 #include <peerkit/gossip/detail/repair.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -331,6 +332,7 @@ PEERKIT_DECL void repair::need_whole(engine_context& node, recipient& to) {
 PEERKIT_DECL void repair::exchange_whole(engine_context& node, slot who) {
     time_point const now = node.now();
     if (now < next_whole_ || partners_.left_alone(node.table()[who].key, now)) return;
+    if (exchanges::is_needless(node, node.table()[who].endpoint())) return;
     next_whole_ = now + node.numbers().exchange_least;
     (void)node.dial_member(who, purpose::exchange, 0);
 }
@@ -341,6 +343,11 @@ PEERKIT_DECL void repair::sooner(engine_context& node, std::uint64_t learnt, boo
     gap_ = much ? node.numbers().exchange_least : std::max(node.numbers().exchange_least, gap_ / 2);
     hastened_ = true;
     next_ = std::min(next_, node.now() + jitter(node.rng(), gap_, 40));
+}
+
+PEERKIT_DECL void repair::on_death(engine_context& node) noexcept {
+    ++deaths_;
+    if (node.active() && node.table().count(member_state::suspect) == 0) sooner(node, std::exchange(deaths_, 0U), true);
 }
 
 PEERKIT_DECL void repair::tick(engine_context& node) {

@@ -20,6 +20,7 @@
 #include <asio/buffer.hpp>
 #include <asio/error.hpp>
 #include <asio/ip/tcp.hpp>
+#include <asio/post.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/socket_base.hpp>
 #include <asio/use_awaitable.hpp>
@@ -134,6 +135,7 @@ public:
             if (got == 0 || finishing_) continue;
             watch.extend(bounds_.idle);
             splitter_.feed(byte_view{block_}.first(got));
+            std::optional<std::chrono::steady_clock::time_point> turn_ends;
             while (!finishing_ && socket_.is_open()) {
                 auto const frame = splitter_.next();
                 if (!frame) {
@@ -142,6 +144,13 @@ public:
                     break;
                 }
                 if (frame->empty()) break;
+                auto const now = std::chrono::steady_clock::now();
+                if (turn_ends && now >= *turn_ends) {
+                    co_await asio::post(socket_.get_executor(), asio::use_awaitable);
+                    if (finishing_ || !socket_.is_open()) break;
+                    turn_ends = std::chrono::steady_clock::now() + turn;
+                }
+                if (!turn_ends) turn_ends = now + turn;
                 on_frame(*frame);
             }
         }
@@ -157,6 +166,9 @@ public:
     }
 
 private:
+    /// After frames have been handled for so long, everything else on the executor has its turn.
+    static constexpr std::chrono::microseconds turn{100};
+
     void write() {
         writing_ = true;
         if (written_ == sending_.size()) {

@@ -437,7 +437,7 @@ PEERKIT_DECL void node_core::call_candidates(time_point now, gossip::outbox& out
         known_candidate* const entry = book_.find(where);
         if (gate_.is_own(where) || (entry == nullptr && gate_.why_not(guessed, where))) return;
         if (entry != nullptr && is_refused(*entry)) return book_.set_due(*entry, never);
-        call(where, alone && joins_ < schedule_.parallel_joins, now, out);
+        call(where, alone && joins_ < schedule_.parallel_joins && !engine().is_joining(where), now, out);
     };
     bool const announcing = order_.step() == start_step::announcing;
     if (alone || announcing)

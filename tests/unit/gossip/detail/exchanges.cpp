@@ -88,7 +88,7 @@ TEST_CASE("whoever is joined through answers after merging, with everything and 
     CHECK(s.last(event_kind::joined)->by == joiner.key());
 }
 
-TEST_CASE("a state too large for one frame is sent in several, each record with its accusation") {
+TEST_CASE("many members are sent in frames of at most 16, each record with its accusation") {
     auto t = quiet();
     t.max_members = 500;
     stage s{t};
@@ -115,6 +115,8 @@ TEST_CASE("a state too large for one frame is sent in several, each record with 
         CHECK(f.frame.size() <= limits::stream_frame);
         auto const said = stream.open(f.frame);
         REQUIRE(said.has_value());
+        CHECK(std::count_if(said->begin(), said->end(),
+                            [](heard const& h) { return h.type == message_type::announce; }) <= 16);
         for (heard const& h : *said) {
             if (h.type == message_type::announce) ++announced;
             if (h.type != message_type::suspect) continue;

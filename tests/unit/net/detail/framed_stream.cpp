@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 using namespace net_test;
@@ -92,6 +93,22 @@ TEST_CASE("frames arrive whole, however they are cut, and a close between frames
     }
     CHECK(f.counted->stream_bytes_received == bytes.size());
     CHECK(runs_out(f.loop));
+}
+
+TEST_CASE("other work on the executor has its turn between frames that take long") {
+    fixture f;
+    f.open();
+    std::vector<std::size_t> frames_before_work;
+    f.on_frame = [&] {
+        std::this_thread::sleep_for(1ms);
+        asio::post(f.loop, [&] { frames_before_work.push_back(f.frames.size()); });
+    };
+    std::vector<std::byte> const one = frame(100, 1);
+    asio::write(f.other, std::array{asio::buffer(one), asio::buffer(one), asio::buffer(one)});
+    f.other.close();
+    f.run();
+    REQUIRE(f.until_ended());
+    CHECK(frames_before_work == std::vector<std::size_t>{1, 2, 3});
 }
 
 TEST_CASE("a connection that ends within a frame says so") {
