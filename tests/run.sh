@@ -35,7 +35,8 @@ What is missing is installed by apt when this runs as root or sudo asks for no p
 
 Environment: CI=true makes a skipped test a failure. JOBS is the number of compilers and tests at a time (all cores).
 PEERKIT_BUILD_ROOT is where the build trees go (build/). CLANGXX names a clang++ (clang++-14, else the newest found).
-PEERKIT_MSVC_STL names a checkout of microsoft/STL to compile the headers with, and VCPKG_ROOT a vcpkg to install the port with.
+PEERKIT_MSVC_STL names a checkout of microsoft/STL to compile the headers with, and VCPKG_ROOT a vcpkg to install the port with;
+without them, --full counts these two checks as skipped.
 USAGE
 }
 

@@ -44,19 +44,24 @@ class Packages:
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout
 
+    def copy(self, name):
+        (shutil.copytree if (ROOT / name).is_dir() else shutil.copy)(ROOT / name, self.folder / name)
+
     def run_consumer(self):
         (program,) = self.folder.rglob("consumer.exe" if self.platform == "windows" else "consumer")
         self.call(*EMULATORS[self.platform], program)
 
-    def test_the_preset_finds_the_dependencies_of_its_platform_and_none_of_this_machine(self):
-        printed = self.call("cmake", "-S", ROOT, "-B", self.folder, "--preset", self.platform, f"-DCMAKE_PREFIX_PATH={self.dependencies}")
+    def test_the_preset_builds_a_program_with_the_dependencies_of_its_platform_and_none_of_this_machine(self):
+        for name in ("cmake", "include", "examples", "CMakeLists.txt", "CMakePresets.json", "LICENSE"):
+            self.copy(name)
+        printed = self.call("cmake", "--preset", self.platform, f"-DCMAKE_PREFIX_PATH={self.dependencies}", "-DCMAKE_BUILD_TYPE=None")
         self.assertIn("left out http: needs OpenSSL", printed)
-        self.assertIn("example_hello:", self.call("ninja", "-t", "targets"))
+        self.call("cmake", "--build", "--preset", self.platform, "--target", "example_hello")
 
     def test_a_program_that_uses_the_conan_package_runs(self):
         # A copy, because test_package is built in place.
         for name in ("cmake", "include", "test_package", "CMakeLists.txt", "LICENSE", "conanfile.py"):
-            (shutil.copytree if (ROOT / name).is_dir() else shutil.copy)(ROOT / name, self.folder / name)
+            self.copy(name)
         (self.folder / "dependencies.cmake").write_text(f'list(APPEND CMAKE_PREFIX_PATH "{self.dependencies}")\n')
         lines = ["[settings]", *NAMES[self.platform][0].split(), "compiler.cppstd=20", "build_type=Debug"]
         lines += ["[platform_requires]", *(f"{name}/{version}" for name, version in DEPENDENCIES.items())]
@@ -67,7 +72,7 @@ class Packages:
             self.call(os.environ["PEERKIT_CONAN"], *words, CONAN_HOME=self.folder / "home")
         self.run_consumer()
 
-    @unittest.skipUnless("VCPKG_ROOT" in os.environ, "VCPKG_ROOT is not set")
+    @unittest.skipUnless("VCPKG_ROOT" in os.environ, "VCPKG_ROOT is not set")  # tests/run.sh counts this
     def test_a_program_that_uses_the_vcpkg_port_runs(self):
         for name, version in DEPENDENCIES.items():
             port = self.folder / "ports" / name

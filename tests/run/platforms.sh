@@ -15,6 +15,8 @@ run_platforms() {
     done
     if [ -n "${PEERKIT_MSVC_STL:-}" ]; then
         step "compiles with Microsoft's standard library" bash tests/platforms/headers.sh "$folder" msvc "$PEERKIT_MSVC_STL"
+    elif [ "$mode" = full ]; then
+        skip "Microsoft's standard library: PEERKIT_MSVC_STL names no checkout of it"
     fi
     if ! unshare --net true 2>/dev/null || ! command -v apt-get >/dev/null; then
         skip "platforms: the emulators need Debian's packages, and permission to make a network namespace"
@@ -36,7 +38,9 @@ run_platforms() {
     done
     step "windows: programs" "${within[@]}" python3 -B tests/platforms/windows_programs.py
     step "one cluster with ${built[*]}" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "${built[@]}"
-    [ "$mode" = full ] && step "presets and packages for ${built[*]}" check_platform_packages
+    [ "$mode" = full ] || return 0
+    [ -n "${VCPKG_ROOT:-}" ] || skip "the vcpkg port for ${built[*]}: VCPKG_ROOT is not set"
+    step "presets and packages for ${built[*]}" check_platform_packages
 }
 
 check_platform_packages() (
