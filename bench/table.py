@@ -5,9 +5,12 @@
 
 usage: bench/table.py [--quick] [--json FILE] MEASURES...
 
-MEASURES are flat JSON objects, key to number. Prints key, measured, bar and whether it is met; with --json writes all
-measures as one flat object. Exit status 1 if a key that bench/bars.txt expects is missing or measured twice; what is
-marked "long" there is not expected with --quick, and what is marked "optional" never is.
+MEASURES are flat JSON objects, key to number. Prints key, measured, the middle half of the rounds, bar and whether it is
+met; with --json writes all measures as one flat object. If the rounds differ so much that their median may be on either side
+of the bar, the table says "too noisy".
+
+Exit status 1 if a key that bench/bars.txt expects is missing or measured twice; what is marked "long" there is not expected
+with --quick, and what is marked "optional" never is.
 """
 
 import argparse
@@ -46,6 +49,20 @@ def shown(value):
     return f"{value:.4g}" if abs(value) < 1e4 else f"{value:.0f}"
 
 
+def middle_half(measured, key):
+    return f"{measured[key + '.q1']:.3g} to {measured[key + '.q3']:.3g}" if key + ".rounds" in measured else ""
+
+
+def verdict(measured, key, direction, bar):
+    value = measured[key]
+    if key + ".rounds" in measured:
+        # The median is this close to the true one in 95 of 100 runs (McGill, Tukey and Larsen 1978).
+        doubt = 1.58 * (measured[key + ".q3"] - measured[key + ".q1"]) / math.sqrt(measured[key + ".rounds"])
+        if abs(value - bar) < doubt:
+            return "too noisy"
+    return "met" if (value <= bar if direction == "<=" else value >= bar) else "not met"
+
+
 def main():
     options = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     options.add_argument("--quick", action="store_true")
@@ -63,26 +80,28 @@ def main():
             else:
                 measured[key] = value
 
-    rows, met = [], 0
+    rows = []
     slowness = REFERENCE_VERIFIES / measured.get("machine.verifies_per_s", REFERENCE_VERIFIES)
     bars = list(read_bars(chosen.quick, slowness))
     for key, direction, bar, expected in bars:
         if key in measured:
-            value = measured[key]
-            good = value <= bar if direction == "<=" else value >= bar
-            met += good
-            rows.append((key, shown(value), f"{direction} {shown(bar)}", "met" if good else "not met"))
+            said = verdict(measured, key, direction, bar)
+            rows.append((key, shown(measured[key]), middle_half(measured, key), f"{direction} {shown(bar)}", said))
         elif expected:
             faults.append(f"{key} was not measured")
-            rows.append((key, "-", f"{direction} {shown(bar)}", "MISSING"))
+            rows.append((key, "-", "", f"{direction} {shown(bar)}", "MISSING"))
     barred = {key for key, *_ in bars}
-    rows += [(key, shown(value), "-", "") for key, value in sorted(measured.items()) if key not in barred]
+    rows += [(key, shown(value), middle_half(measured, key), "-", "") for key, value in sorted(measured.items())
+             if key not in barred and not key.endswith((".q1", ".q3", ".rounds"))]
 
-    heading = ("key", "measured", "bar", "")
+    heading = ("key", "measured", "middle half", "bar", "")
     widths = [max(len(row[i]) for row in [heading, *rows]) for i in range(4)]
     for row in [heading, *rows]:
-        print(f"{row[0]:{widths[0]}}  {row[1]:>{widths[1]}}  {row[2]:>{widths[2]}}  {row[3]}".rstrip())
-    print(f"\n{met} of {sum(key in measured for key in barred)} bars met")
+        print(f"{row[0]:{widths[0]}}  {row[1]:>{widths[1]}}  {row[2]:>{widths[2]}}  {row[3]:>{widths[3]}}  {row[4]}".rstrip())
+    verdicts = [row[-1] for row in rows]
+    print(f"\n{verdicts.count('met')} of {sum(key in measured for key in barred)} bars met")
+    if "too noisy" in verdicts:
+        print(f"the machine was too noisy to judge {verdicts.count('too noisy')} of them; run again when it is idle")
     print(f"bars that are processor times are multiplied by {slowness:.2f} for this machine; see {BARS.relative_to(ROOT)}")
 
     if chosen.json:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Puts peerkit beside memberlist and foca: the same scenarios on this machine, one after the other.
+# Puts peerkit beside memberlist and foca: the same scenarios on this machine, in turns.
 """Builds what can be built of bench/compare/ and prints figures side by side.
 
 usage: bench/compare/run.py --live BENCH_LIVE [--dispatch MEASURES] [--build DIR] [--quick] [--only-build]
@@ -67,9 +67,8 @@ def figures(program, *words):
     return json.loads(done.stdout.splitlines()[-1])
 
 
-def several(runs, program, *words):
+def summary(taken):
     """The median of every figure over some runs, and the worst of `complete`."""
-    taken = [figures(program, *words) for _ in range(runs)]
     merged = {key: statistics.median(one[key] for one in taken) for key in taken[0]}
     if "complete" in merged:
         merged["complete"] = min(one["complete"] for one in taken)
@@ -90,6 +89,8 @@ SCENARIOS = [
     ("idle, 128", ("idle", 128, 20), (0, 1),
      {"cpu_ms_per_s": "idle128.cpu", "bytes_per_s": "idle128.bytes", "datagrams_per_s": None}),
 ]
+# Keys of bench/bars.txt, which are ours divided by theirs.
+AGAINST_MEMBERLIST = {"join.vs_memberlist": "join256", "node.cpu.vs_memberlist": "idle128.cpu"}
 MICRO = {"ping_ns": ("dispatch.sealed_ping.ns", "ping"), "stale_update_ns": ("dispatch.stale_update.ns_10k", "stale_update"),
          "new_member_ns": ("dispatch.new_member.ns", "new_member")}
 
@@ -124,11 +125,11 @@ def main():
         count = runs[0] if chosen.quick else runs[1]
         if count == 0 or not others:
             continue
-        taken = {}
         if chosen.quick and words[0] == "join":
             words = (*words[:2], 15)  # seconds, then those that do not see all are counted as if they did
-        for name, program in {"peerkit": chosen.live.resolve(), **others}.items():
-            taken[name] = several(count, program, *words)
+        libraries = {"peerkit": chosen.live.resolve(), **others}
+        rounds = [{name: figures(program, *words) for name, program in libraries.items()} for _ in range(count)]
+        taken = {name: summary([one[name] for one in rounds]) for name in libraries}
         # Not all saw all within the limit: the figure is the limit, and the truth is more.
         late = {n: words[0] == "join" and f["complete"] < words[1] for n, f in taken.items()}
         for figure, key in wanted.items():
@@ -143,6 +144,9 @@ def main():
                 values["peerkit"] = ours[measure]
             row(f"10,000 members: {figure}", values, key)
 
+    for key, ratio in AGAINST_MEMBERLIST.items():
+        if theirs_by_ours := measured.get(f"compare.memberlist.{ratio}.ratio"):
+            measured[key] = 1 / theirs_by_ours
     if path := os.environ.get("PEERKIT_MEASURES"):
         pathlib.Path(path).write_text(json.dumps(measured) + "\n")
     return 0

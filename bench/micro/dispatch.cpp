@@ -56,7 +56,7 @@ struct cluster {
         for (std::size_t i = 0; i < count; ++i) {
             peer& by = random_peer();
             std::uint64_t const nonce = random();
-            to.add(sealing, by, node.id(), [&](wire::packet_writer& packet) { packet.ping(nonce, by.incarnation); });
+            to.add(sealing, by, [&](wire::packet_writer& packet) { packet.ping(nonce, by.incarnation); });
         }
     }
     /// Answers a round of pings, so that the caches hold what they hold in a node at work.
@@ -148,6 +148,14 @@ private:
     std::vector<crypto::pair_key> keys_;
 };
 
+/// The members in a table without an engine around it.
+[[nodiscard]] membership::member_table bare_table(std::span<peer const> members) {
+    membership::member_table made{4 * many, 1};
+    for (peer const& p : members)
+        (void)made.insert(wire::record_view::trusted(p.bytes()), membership::member_state::alive, {});
+    return made;
+}
+
 /// A ping comes in, an ack goes out; sealing left out. Side by side with 100 and 10,000 members.
 void dispatch_ping(benchmark::State& state) {
     plain_cluster small{few}, large{many};
@@ -167,13 +175,44 @@ void dispatch_ping(benchmark::State& state) {
                     "not every ping was answered");
         }
         measure::report("dispatch.ping.ns_10k", nanoseconds(taken.ours(), per_round));
-        measure::report("dispatch.ping.flat", taken.ratio());
+        measure::report("dispatch.ping.flat", taken.time_ratio());
         state.counters["ns_10k"] = nanoseconds(taken.ours(), per_round);
         state.counters["ns_100"] = nanoseconds(taken.limit(), per_round);
-        state.counters["flat"] = taken.ratio();
+        state.counters["flat"] = taken.time_ratio().median();
     }
 }
 BENCHMARK(dispatch_ping)->Iterations(1)->Unit(benchmark::kMillisecond);
+
+/// The same with 10,000 members, beside copying the bytes of each ping and looking up its sender.
+void dispatch_ping_limit(benchmark::State& state) {
+    plain_cluster all{many};
+    membership::member_table const table = bare_table(all.peers);
+    for (auto _ : state) {
+        measure::side_by_side taken;
+        frames arrived;
+        std::array<std::byte, limits::datagram> answer{};
+        for (std::size_t round = 0; round < rounds; ++round) {
+            all.pings(arrived, per_round);
+            all.work();
+            std::uint64_t const before = all.node.counters().datagrams_sent;
+            std::size_t found = 0;
+            auto const bare = [&] {
+                for (std::size_t i = 0; i < arrived.size(); ++i) {
+                    copy_bytes(arrived[i], answer);
+                    benchmark::DoNotOptimize(answer);
+                    found += table.find(wire::envelope::sender_of(arrived[i])) != membership::no_slot ? 1U : 0U;
+                }
+            };
+            taken.add([&] { all.node.receive(arrived); }, bare);
+            require(found == per_round, "not every sender was found");
+            require(all.node.counters().datagrams_sent - before == per_round, "not every ping was answered");
+        }
+        measure::report("dispatch.ping.vs_limit", taken.time_ratio());
+        state.counters["limit_ns"] = nanoseconds(taken.limit(), per_round);
+        state.counters["vs_limit"] = taken.time_ratio().median();
+    }
+}
+BENCHMARK(dispatch_ping_limit)->Iterations(1)->Unit(benchmark::kMillisecond);
 
 /// A sealed ping comes in, a sealed ack goes out, beside one open and one seal of those bytes.
 void dispatch_sealed_ping(benchmark::State& state) {
@@ -192,39 +231,62 @@ void dispatch_sealed_ping(benchmark::State& state) {
             require(opened == arrived.size(), "bare libsodium did not open the frames");
             require(all.node.counters().datagrams_sent - before == arrived.size(), "not every ping was answered");
         }
-        measure::report("dispatch.sealed_ping.vs_limit", taken.ratio());
+        measure::report("dispatch.sealed_ping.vs_limit", taken.time_ratio());
         measure::report("dispatch.sealed_ping.ns", nanoseconds(taken.ours(), per_round));
         state.counters["ns"] = nanoseconds(taken.ours(), per_round);
         state.counters["limit_ns"] = nanoseconds(taken.limit(), per_round);
-        state.counters["vs_limit"] = taken.ratio();
+        state.counters["vs_limit"] = taken.time_ratio().median();
     }
 }
 BENCHMARK(dispatch_sealed_ping)->Iterations(1)->Unit(benchmark::kMillisecond);
 
-/// Packets as full of announcements as they can be, all of them known; sealing left out. Per announcement.
+/// Packets as full of announcements as they can be, all of them known; sealing left out. Per announcement, beside
+/// looking up its subject and comparing it with the record that is held.
 void dispatch_stale_update(benchmark::State& state) {
     plain_cluster all{many};
+    membership::member_table const table = bare_table(all.peers);
     constexpr std::size_t packets = per_round / 4, per_packet = 4;
     for (auto _ : state) {
-        measure::rounds_taken taken;
+        measure::side_by_side taken;
         frames arrived;
+        std::vector<std::byte> others; // as many records, one behind the other
+        std::vector<std::size_t> sizes;
         std::size_t updates = 0;
         for (std::size_t round = 0; round < rounds; ++round) {
             arrived.clear();
             updates = 0;
             for (std::size_t i = 0; i < packets; ++i) {
-                arrived.add(all.sealing, all.random_peer(), all.node.id(), [&](wire::packet_writer& packet) {
+                arrived.add(all.sealing, all.random_peer(), [&](wire::packet_writer& packet) {
                     while (packet.announce(all.random_peer().bytes())) ++updates;
                 });
             }
             require(updates == packets * per_packet, "packets hold more or fewer updates than expected");
+            others.clear();
+            sizes.clear();
+            for (std::size_t i = 0; i < updates; ++i) {
+                byte_view const record = all.random_peer().bytes();
+                others.insert(others.end(), record.begin(), record.end());
+                sizes.push_back(record.size());
+            }
+            std::size_t same = 0;
+            auto const bare = [&] {
+                byte_view rest{others};
+                for (std::size_t const size : sizes) {
+                    membership::slot const at = table.find(wire::record_view::trusted(rest.first(size)).short_id());
+                    same += at != membership::no_slot && equal(table[at].record_bytes(), rest.first(size)) ? 1U : 0U;
+                    rest = rest.subspan(size);
+                }
+            };
             all.work();
             std::uint64_t const before = all.node.counters().duplicates;
-            taken.time([&] { all.node.receive(arrived); });
+            taken.add([&] { all.node.receive(arrived); }, bare);
+            require(same == updates, "not every record was held");
             require(all.node.counters().duplicates - before == updates, "not every update was known");
         }
-        double const each = nanoseconds(taken.median(), updates);
+        double const each = nanoseconds(taken.ours(), updates);
         measure::report("dispatch.stale_update.ns_10k", each);
+        measure::report("dispatch.known_update.vs_limit", taken.time_ratio());
+        state.counters["vs_limit"] = taken.time_ratio().median();
         state.counters["ns_10k"] = each;
         state.counters["per_packet"] = static_cast<double>(per_packet);
     }
@@ -235,12 +297,12 @@ BENCHMARK(dispatch_stale_update)->Iterations(1)->Unit(benchmark::kMillisecond);
 void dispatch_duplicate(benchmark::State& state) {
     plain_cluster all{many};
     for (auto _ : state) {
-        measure::rounds_taken taken;
+        measure::series taken;
         frames arrived;
         for (std::size_t round = 0; round < rounds; ++round) {
             arrived.clear();
             for (std::size_t i = 0; i < per_round; ++i) {
-                arrived.add(all.sealing, all.random_peer(), all.node.id(),
+                arrived.add(all.sealing, all.random_peer(),
                             [&](wire::packet_writer& packet) { packet.announce(all.random_peer().bytes()); });
             }
             all.work();
@@ -262,7 +324,7 @@ void dispatch_new_member(benchmark::State& state) {
     std::vector<peer> peers = synthetic::make_peers<synthetic::unchecked_identity>(2 * many, run.key());
     std::span<peer> const known = std::span{peers}.first(many), strangers = std::span{peers}.last(many);
     for (auto _ : state) {
-        measure::rounds_taken taken;
+        measure::series taken;
         frames arrived;
         for (std::size_t round = 0; round < rounds / 8; ++round) {
             plain_node node{synthetic::no_sealing{}, 4 * many};
@@ -270,7 +332,7 @@ void dispatch_new_member(benchmark::State& state) {
             node.learn({}, known);
             arrived.clear();
             for (std::size_t told = 0; told < many;) {
-                arrived.add(synthetic::no_sealing{}, known[told], node.id(), [&](wire::packet_writer& packet) {
+                arrived.add(synthetic::no_sealing{}, known[told], [&](wire::packet_writer& packet) {
                     while (told < many && packet.announce(strangers[told].bytes())) ++told;
                 });
             }
@@ -308,7 +370,7 @@ void dispatch_verify(benchmark::State& state) {
                 copy_bytes(record.unsigned_part(), message.subspan(prefix));
             }
             arrived.clear();
-            signed_node::announce_all(arrived, all.sealing, some, all.node.id());
+            signed_node::announce_all(arrived, all.sealing, some);
             auto const raw = [](byte_view bytes) { return reinterpret_cast<unsigned char const*>(bytes.data()); };
             std::size_t good = 0;
             auto const bare = [&] {
@@ -327,11 +389,11 @@ void dispatch_verify(benchmark::State& state) {
                 require(view && view->incarnation() == p.incarnation, "not every announcement was accepted");
             }
         }
-        measure::report("dispatch.verify.vs_limit", 1 / taken.ratio());
+        measure::report("dispatch.verify.vs_limit", taken.speed_ratio());
         measure::report("machine.verifies_per_s", count / taken.limit());
         state.counters["per_s"] = count / taken.ours();
         state.counters["limit_per_s"] = count / taken.limit();
-        state.counters["vs_limit"] = 1 / taken.ratio();
+        state.counters["vs_limit"] = taken.speed_ratio().median();
     }
 }
 BENCHMARK(dispatch_verify)->Iterations(1)->Unit(benchmark::kMillisecond);
@@ -360,10 +422,10 @@ void dispatch_junk(benchmark::State& state) {
                         after.malformed - before.malformed == per_round,
                     "forged frames were not refused for their seal");
         }
-        measure::report("dispatch.junk.vs_limit", 1 / taken.ratio());
+        measure::report("dispatch.junk.vs_limit", taken.speed_ratio());
         state.counters["ns"] = nanoseconds(taken.ours(), per_round);
         state.counters["limit_ns"] = nanoseconds(taken.limit(), per_round);
-        state.counters["vs_limit"] = 1 / taken.ratio();
+        state.counters["vs_limit"] = taken.speed_ratio().median();
     }
 }
 BENCHMARK(dispatch_junk)->Iterations(1)->Unit(benchmark::kMillisecond);

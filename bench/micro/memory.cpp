@@ -40,7 +40,7 @@ void memory_per_member(benchmark::State& state) {
         arrived.clear();
         run.meet(peers, node.record());
         arrived.add_call(synthetic::no_sealing{}, peers[0], node.id());
-        table_node::announce_all(arrived, {}, peers, node.id());
+        table_node::announce_all(arrived, {}, peers);
         std::size_t const of_frames = measure::held() - before;
         node.receive(arrived, std::chrono::milliseconds{1});
         require(node.engine().known_count() == members + 1, "members are missing");

@@ -122,11 +122,12 @@ void registry_decode_measure(benchmark::State& state) {
         if (ours(document) != nodes || yardstick(document) != nodes) {
             return state.SkipWithError("the list was not understood");
         }
-        auto const times = measure::medians(
-            101, [&] { benchmark::DoNotOptimize(ours(document)); },
-            [&] { benchmark::DoNotOptimize(yardstick(document)); });
-        measure::report("registry.decode.vs_simdjson", times[1] / times[0]);
-        state.counters["vs_simdjson"] = times[1] / times[0];
+        measure::side_by_side taken;
+        for (int round = 0; round < 101; ++round)
+            taken.add([&] { benchmark::DoNotOptimize(ours(document)); },
+                      [&] { benchmark::DoNotOptimize(yardstick(document)); });
+        measure::report("registry.decode.vs_simdjson", taken.speed_ratio());
+        state.counters["vs_simdjson"] = taken.speed_ratio().median();
         state.counters["bytes_per_node"] = static_cast<double>(document.size()) / static_cast<double>(nodes);
     }
 }

@@ -295,19 +295,19 @@ void tailscale_measures(benchmark::State& state) {
         if (ours(document) != peers / 2 || yardstick(document) != peers / 2) {
             return state.SkipWithError("the document was not understood");
         }
-        auto const times = measure::medians(
-            rounds, [&] { benchmark::DoNotOptimize(ours(document)); },
-            [&] { benchmark::DoNotOptimize(yardstick(document)); });
-        measure::report("tailscale.parse.vs_simdjson", times[1] / times[0]);
-        state.counters["vs_simdjson"] = times[1] / times[0];
+        auto const compare = [&](std::string const& name, std::size_t count, auto& other) {
+            measure::side_by_side taken;
+            for (std::size_t round = 0; round < count; ++round)
+                taken.add([&] { benchmark::DoNotOptimize(ours(document)); },
+                          [&] { benchmark::DoNotOptimize(other(document)); });
+            measure::report("tailscale.parse." + name, taken.speed_ratio());
+            state.counters[name] = taken.speed_ratio().median();
+        };
+        compare("vs_simdjson", rounds, yardstick);
 
 #if defined(PEERKIT_BENCH_HAS_NLOHMANN)
         if (with_nlohmann(document) != peers / 2) return state.SkipWithError("the document was not understood");
-        auto const slow = measure::medians(
-            rounds / 15, [&] { benchmark::DoNotOptimize(ours(document)); },
-            [&] { benchmark::DoNotOptimize(with_nlohmann(document)); });
-        measure::report("tailscale.parse.vs_nlohmann", slow[1] / slow[0]);
-        state.counters["vs_nlohmann"] = slow[1] / slow[0];
+        compare("vs_nlohmann", rounds / 15, with_nlohmann);
 #endif
 
         // The parser is reused, the result is new each time: what a program pays that hands the candidates on.

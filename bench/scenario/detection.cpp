@@ -113,11 +113,11 @@ int main(int count, char** words) {
     }
     using kit = as_shipped;
     big_figures figures;
-    figures.run<kit>(big, quick ? 1 : 5, quick ? 15 : 40);
+    figures.run<kit>(big, quick ? 1 : 20, quick ? 15 : 10);
     measure::report("sim.join1000.s", measure::median(figures.join));
     measure::report("sim.detect.first_s", measure::median(figures.first));
     measure::report("sim.detect.all_s", measure::median(figures.all));
-    measure::report("sim.massfail.all_s", measure::median(figures.half));
+    measure::report("sim.massfail.all_s", spread{figures.half}.most);
     measure::report("sim.massfail.false_dead", static_cast<double>(figures.wrong));
     measure::report("sim.outage_tolerated_s", bears<kit>(small, quick ? 100 : 500));
 

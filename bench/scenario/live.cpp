@@ -8,6 +8,7 @@
 //        bench_live broadcast NODES COUNT
 #include <support/live_nodes.hpp>
 #include <support/measure.hpp>
+#include <support/signature_check.hpp>
 #include <support/victim_process.hpp>
 
 #include <algorithm>
@@ -70,10 +71,10 @@ join_figures join(std::size_t nodes, std::chrono::seconds limit) {
     return made;
 }
 /// The same, of which an end is expected.
-double joined_s(std::size_t nodes) {
+join_figures joined(std::size_t nodes) {
     auto const made = join(nodes, 120s);
     require(made.complete == nodes, "after 120 s not everybody sees all");
-    return made.all_see_all_s;
+    return made;
 }
 
 // ---- Noticing a crash ----------------------------------------------------------------------------------------------
@@ -284,11 +285,19 @@ broadcast_figures broadcast(std::size_t nodes, std::size_t count) {
 
 void run_all() {
     bool const quick = measure::quick();
-    std::vector<double> small, large;
-    for (int i = 0; i < (quick ? 3 : 7); ++i) small.push_back(joined_s(32));
-    for (int i = 0; i < (quick ? 1 : 5); ++i) large.push_back(joined_s(256));
-    measure::report("join.all_see_all_32_s", measure::median(small));
-    measure::report("join.all_see_all_s", measure::median(large));
+    measure::series small, large, vs_checks;
+    for (int i = 0; i < (quick ? 3 : 7); ++i) small.add(joined(32).all_see_all_s);
+    for (int i = 0; i < (quick ? 1 : 5); ++i) {
+        constexpr std::size_t nodes = 256;
+        double const check_before = signature_check_seconds();
+        join_figures const made = joined(nodes);
+        double const check_ms = 1e3 * (check_before + signature_check_seconds()) / 2;
+        large.add(made.all_see_all_s);
+        vs_checks.add(made.cpu_ms_per_node / ((nodes - 1) * check_ms));
+    }
+    measure::report("join.all_see_all_32_s", small);
+    measure::report("join.all_see_all_s", large);
+    measure::report("join.vs_checks", vs_checks);
 
     // Quick: crashes a moment apart, so that waiting for one is waiting for all.
     doomed some{128, quick ? std::size_t{5} : std::size_t{9}, true};

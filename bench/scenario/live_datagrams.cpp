@@ -99,21 +99,9 @@ public:
         node_.emplace(must(net::node::create(loop_.get_executor(), std::move(config)), "no node"));
         require(node_->start().has_value(), "the node did not start");
 
-        auto const identity = synthetic::make_identity<crypto::ed25519_identity>(1);
-        description d = synthetic::describe(1);
-        d.gossip_port = far.where().port();
-        d.addresses = {{ip_address::v4(127, 0, 0, 1), 0, address_kind::local}};
-        require(normalize(d).has_value(), "the description is not valid");
-        std::array<std::byte, limits::record> room;
         synthetic::common_run<crypto::xchacha_sealing> const run{sealing_};
-        auto const said = wire::run_block{2, 2, run.key()}.encode();
-        auto const record =
-            must(crypto::sign_record(identity, synthetic::network(), d, 1, false, room, said), "no record");
-        member_.record.assign(record.bytes().begin(), record.bytes().end());
-        member_.id = record.id();
-        member_.key = record.short_id();
-        member_.incarnation = 1;
-
+        member_.run = run.key();
+        synthetic::announce<crypto::ed25519_identity>(member_, 1, 1, net::from_asio(far.where()));
         run.meet(std::span{&member_, 1}, node_->logic().engine().find(node_->id())->record());
         frames hello;
         hello.add_call(sealing_, member_, node_->id());
@@ -128,8 +116,7 @@ public:
     void pings(frames& to, std::size_t count) {
         to.clear();
         for (std::size_t i = 0; i < count; ++i) {
-            to.add(sealing_, member_, node_->id(),
-                   [&](wire::packet_writer& packet) { packet.ping(i + 1, member_.incarnation); });
+            to.add(sealing_, member_, [&](wire::packet_writer& packet) { packet.ping(i + 1, member_.incarnation); });
         }
     }
     void answer(std::size_t count) {
@@ -188,15 +175,15 @@ private:
 };
 
 struct compared {
-    double ratio; ///< bare Asio's time by the node's, without cryptography
-    double per_s; ///< datagrams answered by the node, cryptography included
+    measure::series ratio; ///< bare Asio's time by the node's, without cryptography
+    double per_s;          ///< datagrams answered by the node, cryptography included
     std::size_t allocations;
 };
 
 /// Both answer the same pings, `burst` of which wait when the loop looks.
 compared compare(far_side& far, live_node& node, bare_loop& bare, std::size_t burst) {
     frames asked;
-    measure::rounds_taken through_node, through_asio, in_sodium, ratio;
+    measure::series through_node, through_asio, in_sodium, ratio;
     std::size_t allocated = 0;         // by the node, once its buffers have grown
     constexpr std::size_t warm_up = 5; // rounds
     std::size_t const rounds = measure::quick() ? 31 : 201;
@@ -219,12 +206,12 @@ compared compare(far_side& far, live_node& node, bare_loop& bare, std::size_t bu
         in_sodium.add(sodium, disturbed);
         ratio.add(theirs / (ours - sodium), disturbed);
     }
-    auto const ns = [](measure::rounds_taken const& of) { return of.median() * 1e9 / per_round; };
+    auto const ns = [](measure::series const& of) { return of.median() * 1e9 / per_round; };
     std::printf(
         "%zu waiting, a ping of %zu bytes in, an ack of %zu out: node %.0f ns, of which cryptography %.0f ns; bare "
         "Asio %.0f ns\n",
         burst, asked[0].size(), far.answer_size(), ns(through_node), ns(in_sodium), ns(through_asio));
-    return {ratio.median(), per_round / through_node.median(), allocated};
+    return {ratio, per_round / through_node.median(), allocated};
 }
 
 } // namespace

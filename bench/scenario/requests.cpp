@@ -37,6 +37,7 @@
 namespace {
 
 using namespace live;
+using measure::series;
 using requests::load;
 using requests::outcome;
 using requests::pair_of_sides;
@@ -114,25 +115,6 @@ private:
 
 // ---- Processor time ------------------------------------------------------------------------------------------------
 
-/// What was measured in each round.
-class series {
-public:
-    void add(double value) { values_.push_back(value); }
-    [[nodiscard]] double median() const { return measure::median(values_); }
-    /// The median and the middle half of the rounds.
-    [[nodiscard]] std::string text() const {
-        auto sorted = values_;
-        std::sort(sorted.begin(), sorted.end());
-        std::array<char, 96> shown{};
-        std::snprintf(shown.data(), shown.size(), "%.3g (%.3g to %.3g)", median(), sorted[sorted.size() / 4],
-                      sorted[sorted.size() * 3 / 4]);
-        return shown.data();
-    }
-
-private:
-    std::vector<double> values_;
-};
-
 struct baseline {
     std::string name;
     std::unique_ptr<pair_of_sides> sides;
@@ -178,7 +160,7 @@ public:
                     "failed, %zu run twice\n",
                     per_s.text().c_str(), tcp_per_s.text().c_str(), ratio.text().c_str(),
                     static_cast<unsigned long long>(failed), ours.run_twice());
-        measure::report("request.loss.vs_tcp", ratio.median());
+        measure::report("request.loss.vs_tcp", ratio);
         measure::report("request.loss.failed", static_cast<double>(failed));
         measure::report("request.loss.run_twice", static_cast<double>(ours.run_twice()));
     }
@@ -241,7 +223,7 @@ private:
         for (auto const& b : all) {
             std::printf("  %-4s %s us; peerkit / %s %s\n", b.name.c_str(), b.us.text().c_str(), b.name.c_str(),
                         b.ratio.text().c_str());
-            measure::report("request." + scenario + ".vs_" + b.name, b.ratio.median());
+            measure::report("request." + scenario + ".vs_" + b.name, b.ratio);
         }
     }
 

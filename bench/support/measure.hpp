@@ -4,6 +4,7 @@
 #define PEERKIT_BENCH_SUPPORT_MEASURE_HPP
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstddef>
 #include <cstdio>
@@ -119,28 +120,51 @@ template <typename... Functions>
     return result;
 }
 
-/// The seconds of many rounds of some work. Rounds in which another program got the core are left out, for it leaves
-/// cold caches behind, unless nearly all were such.
-class rounds_taken {
+/// What was measured in many rounds. Rounds in which another program got the core are left out, for it leaves cold
+/// caches behind, unless nearly all were such.
+class series {
 public:
-    void add(double seconds, bool disturbed) { (disturbed ? disturbed_ : calm_).push_back(seconds); }
-    /// One round.
+    void add(double value, bool disturbed = false) {
+        all_.push_back(value);
+        if (!disturbed) calm_.push_back(value);
+    }
+    /// Adds the seconds of one round.
     template <typename Work>
     void time(Work&& work) {
         long const before = preemptions();
         double const spent = seconds(work);
         add(spent, preemptions() != before);
     }
-    [[nodiscard]] double median() const {
-        if (calm_.size() >= 9) return measure::median(calm_);
-        std::vector<double> all = calm_;
-        all.insert(all.end(), disturbed_.begin(), disturbed_.end());
-        return measure::median(std::move(all));
+
+    [[nodiscard]] std::size_t size() const noexcept { return counted().size(); }
+    [[nodiscard]] double median() const { return quartile(2); }
+    /// Returns the value below which so many quarters of the rounds lie.
+    [[nodiscard]] double quartile(std::size_t quarters) const {
+        std::vector<double> sorted = counted();
+        std::sort(sorted.begin(), sorted.end());
+        return sorted.empty() ? std::nan("") : sorted[sorted.size() * quarters / 4];
+    }
+    /// Returns the median and the middle half of the rounds.
+    [[nodiscard]] std::string text() const {
+        std::array<char, 96> shown{};
+        std::snprintf(shown.data(), shown.size(), "%.3g (%.3g to %.3g)", median(), quartile(1), quartile(3));
+        return shown.data();
     }
 
 private:
-    std::vector<double> calm_, disturbed_;
+    [[nodiscard]] std::vector<double> const& counted() const noexcept { return calm_.size() >= 9 ? calm_ : all_; }
+
+    std::vector<double> all_, calm_;
 };
+
+/// Reports the median under `key`, and how much the rounds differ under `key`.q1, .q3 and .rounds.
+inline void report(std::string const& key, series const& rounds) {
+    report(key, rounds.median());
+    if (rounds.size() < 3) return;
+    report(key + ".q1", rounds.quartile(1));
+    report(key + ".q3", rounds.quartile(3));
+    report(key + ".rounds", static_cast<double>(rounds.size()));
+}
 
 /// What two pieces of work take, side by side.
 class side_by_side {
@@ -157,15 +181,18 @@ public:
         bool const disturbed = preemptions() != before;
         ours_.add(mine, disturbed);
         limit_.add(theirs, disturbed);
-        ratio_.add(mine / theirs, disturbed);
+        time_ratio_.add(mine / theirs, disturbed);
+        speed_ratio_.add(theirs / mine, disturbed);
     }
-    /// Medians over the rounds: of the seconds of each, and of the ratio within a round.
+    /// Return the median of the seconds.
     [[nodiscard]] double ours() const { return ours_.median(); }
     [[nodiscard]] double limit() const { return limit_.median(); }
-    [[nodiscard]] double ratio() const { return ratio_.median(); }
+    /// Return ours divided by the limit, in each round.
+    [[nodiscard]] series const& time_ratio() const noexcept { return time_ratio_; }
+    [[nodiscard]] series const& speed_ratio() const noexcept { return speed_ratio_; }
 
 private:
-    rounds_taken ours_, limit_, ratio_;
+    series ours_, limit_, time_ratio_, speed_ratio_;
     bool ours_first_ = true;
 };
 

@@ -101,6 +101,7 @@ private:
     struct side {
         explicit side(asio::io_context& loop) : socket{loop, {asio::ip::address_v4::loopback(), 0}} {}
         udp::socket socket;
+        udp::endpoint const where = socket.local_endpoint();
         udp::endpoint from;
         std::array<unsigned char, 2048> room{};
         sealer seal;
@@ -120,7 +121,7 @@ private:
                                               serve();
                                           });
     }
-    void ask() { client_.send(question_ + sealer::question_fields, server_.socket.local_endpoint()); }
+    void ask() { client_.send(question_ + sealer::question_fields, server_.where); }
     void await_answer() {
         client_.socket.async_receive_from(asio::buffer(client_.room), client_.from,
                                           [this](asio::error_code ec, std::size_t size) {

@@ -110,6 +110,11 @@ template <typename Signing>
     return d;
 }
 
+/// Returns the number of the member to which `describe` has given this address.
+[[nodiscard]] inline std::size_t number_at(ip_address const& where) {
+    return load_big<std::uint32_t>(where.bytes().data()) & 0x3fffffU;
+}
+
 /// One member: its record, its endpoint, and what it needs to speak.
 struct peer {
     std::vector<std::byte> record;
@@ -142,10 +147,15 @@ private:
     crypto::run_key key_;
 };
 
+/// @param only the one address of a member that nodes with sockets learn of
 template <typename Signing>
-void announce(peer& p, std::size_t number, std::uint64_t incarnation) {
+void announce(peer& p, std::size_t number, std::uint64_t incarnation, ip_endpoint const& only = {}) {
     Signing const identity = make_identity<Signing>(number);
     description d = describe(number);
+    if (only) {
+        d.gossip_port = only.port;
+        d.addresses = {{only.address, 0, address_kind::local}};
+    }
     require(normalize(d).has_value(), "the description is not valid");
     std::array<std::byte, limits::record> room;
     auto const run = wire::run_block{2, 2, p.run}.encode();
@@ -191,9 +201,9 @@ public:
     /// What the sender shares with the receiver.
     [[nodiscard]] crypto::pair_key const& key(std::size_t i) const noexcept { return frames_[i].key; }
 
-    /// A datagram of `by` to `to` whose messages `fill` writes.
+    /// A datagram of `by` to the engine, whose messages `fill` writes.
     template <typename Sealing, typename Fill>
-    void add(Sealing const& sealing, peer& by, node_id const& to, Fill&& fill) {
+    void add(Sealing const& sealing, peer& by, Fill&& fill) {
         std::array<std::byte, limits::datagram> room;
         wire::packet_writer packet{byte_span{room}.subspan(wire::envelope::head, limits::packet)};
         fill(packet);
@@ -300,7 +310,7 @@ public:
     /// The member answers the question that the engine asks at its address.
     void prove(Sealing const& sealing, peer& p) {
         frames asking, answering;
-        asking.add(sealing, p, id(), [&](wire::packet_writer& packet) { packet.ping(1, p.incarnation); });
+        asking.add(sealing, p, [&](wire::packet_writer& packet) { packet.ping(1, p.incarnation); });
         now_ += std::chrono::microseconds{100};
         engine_.on_datagram(asking[0], p.from, now_, out_);
         for (std::size_t i = 0; i < out_.size(); ++i) {
@@ -311,8 +321,7 @@ public:
             auto messages = must(wire::packet_view::parse(opened->plain), "no packet").messages();
             for (wire::message m; messages.next(m);) {
                 if (m.type != wire::message_type::ping) continue;
-                answering.add(sealing, p, id(),
-                              [&](wire::packet_writer& packet) { packet.ack(m.nonce, p.incarnation); });
+                answering.add(sealing, p, [&](wire::packet_writer& packet) { packet.ack(m.nonce, p.incarnation); });
             }
         }
         out_.clear();
@@ -322,16 +331,16 @@ public:
     void tell(Sealing const& sealing, std::span<peer> members) {
         frames arrived;
         arrived.add_call(sealing, members[0], id());
-        announce_all(arrived, sealing, members, id());
+        announce_all(arrived, sealing, members);
         // Signature checks are rationed: at this pace none is refused.
         receive(arrived, std::chrono::milliseconds{1});
         require(engine_.known_count() >= members.size() + 1, "members are missing");
     }
     /// Datagrams with as many announcements each as fit. The first member sends the first one, a member that was
     /// announced in the one before each of the others.
-    static void announce_all(frames& to, Sealing const& sealing, std::span<peer> members, node_id const& receiver) {
+    static void announce_all(frames& to, Sealing const& sealing, std::span<peer> members) {
         for (std::size_t at = 0; at < members.size();) {
-            to.add(sealing, members[at == 0 ? 0 : at - 1], receiver, [&](wire::packet_writer& packet) {
+            to.add(sealing, members[at == 0 ? 0 : at - 1], [&](wire::packet_writer& packet) {
                 while (at < members.size() && packet.announce(members[at].bytes())) ++at;
             });
         }
