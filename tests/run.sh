@@ -26,8 +26,9 @@ Steps, in this order:
   tsan      the thread sanitizer: the tests of what runs threads
   fuzz      clang: new inputs for the fuzz targets
   newest    the newest releases of the dependencies
-  platforms every header compiled for macOS; tests and programs of Windows under Wine, in one cluster with those of this
-            machine. With --full also FreeBSD's headers, musl, arm64 and s390x, and the presets and packages for them
+  platforms every header compiled for macOS; unit tests of Windows under Wine, and its hello and peerkit-node in one cluster
+            with those of this machine. With --full also the other programs of Windows, FreeBSD's headers, musl, arm64 and s390x,
+            and the presets and packages for them
   mutations the tests notice each seeded bug (only with --full, or if named)
   demo      the demonstration
 Without a step all run; a step that is named runs whether its inputs changed or not.

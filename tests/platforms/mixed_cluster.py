@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Programs of several platforms form one cluster.
-"""usage: mixed_cluster.py PLATFORM...    in with_wine.sh; see programs.py for its variables"""
+"""usage: mixed_cluster.py --quick|--full PLATFORM...    in with_wine.sh; see programs.py for its variables
+
+--quick runs only hello and peerkit-node."""
 import sys
 import time
 import unittest
@@ -9,7 +11,7 @@ import urllib.request
 
 from programs import PlatformCase, get
 
-PLATFORMS = ["native", *sys.argv[1:]]
+PLATFORMS = ["native", *sys.argv[2:]]
 COMPLETE = [one for one in PLATFORMS if one != "s390x"]  # that one has only hello and cache
 PEERS = "127.0.0.1:9000"
 
@@ -23,6 +25,8 @@ class MixedCluster(PlatformCase):
         super().setUp()
         self.call("native", "peerkit-node", "psk", self.key)
 
+
+class Nodes(MixedCluster):
     def test_hello_and_the_node_of_each_platform_see_all_others_and_hello_notices_a_crash(self):
         for number, one in enumerate(COMPLETE):
             self.start(one, "peerkit-node", *self.node_flags(number), "--peers", PEERS)
@@ -37,6 +41,15 @@ class MixedCluster(PlatformCase):
         for member in members:
             self.until(lambda m=member: "\ndead " in m.said(), "each notices the crash")
 
+    def test_nodes_find_each_other_by_multicast(self):
+        able = [one for one in COMPLETE if one != "arm64"]  # QEMU 7.2 does not pass IP_MULTICAST_IF on
+        for number, one in enumerate(able):
+            self.start(one, "peerkit-node", *self.node_flags(number), "--discover", "mdns")
+        for number in range(len(able)):
+            self.until(lambda n=number: alive(9100 + n) == len(able), "each sees the others")
+
+
+class Examples(MixedCluster):
     def test_a_value_that_one_platform_stores_is_read_on_the_others(self):
         caches = [self.start(one, "cache", self.key, 9000 + i, PEERS) for i, one in enumerate(PLATFORMS)]
 
@@ -84,13 +97,6 @@ class MixedCluster(PlatformCase):
             for status in (200, 429):
                 self.until(lambda p=9100 + i, s=status: any(take(p) == s for _ in range(30)), f"the limiter of {one} answers {status}")
 
-    def test_nodes_find_each_other_by_multicast(self):
-        able = [one for one in COMPLETE if one != "arm64"]  # QEMU 7.2 does not pass IP_MULTICAST_IF on
-        for number, one in enumerate(able):
-            self.start(one, "peerkit-node", *self.node_flags(number), "--discover", "mdns")
-        for number in range(len(able)):
-            self.until(lambda n=number: alive(9100 + n) == len(able), "each sees the others")
-
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=sys.argv[:1], defaultTest={"--quick": "Nodes", "--full": None}[sys.argv[1]])

@@ -62,7 +62,7 @@ say_what_was_left() {
     [ ${#left[@]} -eq 0 ] || echo "left to --full, never run in this build folder: $(list_checks "${left[@]}")"
     [ "$mode" = full ] || [ ${#named[@]} -gt 0 ] ||
         echo "always left to --full: unit tests with g++ and its sanitizers, simulations with sanitizers, checks for use after" \
-            "scope, seeded bugs, linking all headers twice, benchmarks, platforms other than Windows and macOS, and integration tests that build their servers"
+            "scope, seeded bugs, linking all headers twice, benchmarks, most programs of Windows, platforms other than Windows and macOS, and integration tests that build their servers"
 }
 
 # Fuzz targets are many, and counted.

@@ -3,20 +3,35 @@
 
 run_platforms() {
     heading "other systems: headers compiled; tests and one cluster in emulators"
-    local folder=$build_root/platforms target built=()
-    local compiled=(aarch64-macos) emulated=(windows) packages=(g++-mingw-w64-x86-64-posix wine wine64 lld-14 llvm-14 tcl make)
-    if [ "$mode" = full ]; then
-        compiled+=(x86_64-freebsd)
-        emulated+=(arm64 s390x musl)
-        packages+=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user)
-    fi
+    local folder=$build_root/platforms compiled=(aarch64-macos) compiling=() target
+    [ "$mode" = full ] && compiled+=(x86_64-freebsd)
+    step "platforms: Zig" from_pypi "$folder" ziglang || return
+    # One file each, so they take what the emulators leave of the processor.
     for target in "${compiled[@]}"; do
-        step "compiles for $target" bash tests/platforms/headers.sh "$folder" "$target"
+        nice bash tests/platforms/headers.sh "$folder" "$target" >"$folder/$target.log" 2>&1 &
+        compiling+=($!)
+    done
+    run_in_emulators
+    for target in "${!compiled[@]}"; do
+        step "compiles for ${compiled[target]}" wait_and_show "${compiling[target]}" "$folder/${compiled[target]}.log"
     done
     if [ -n "${PEERKIT_MSVC_STL:-}" ]; then
         step "compiles with Microsoft's standard library" bash tests/platforms/headers.sh "$folder" msvc "$PEERKIT_MSVC_STL"
     elif [ "$mode" = full ]; then
         skip "Microsoft's standard library: PEERKIT_MSVC_STL names no checkout of it"
+    fi
+}
+
+# wait_and_show <process> <its log>
+wait_and_show() {
+    wait "$1" || { cat "$2"; return 1; }
+}
+
+run_in_emulators() {
+    local target built=() emulated=(windows) packages=(g++-mingw-w64-x86-64-posix wine wine64 lld-14 llvm-14 tcl make)
+    if [ "$mode" = full ]; then
+        emulated+=(arm64 s390x musl)
+        packages+=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user)
     fi
     if ! unshare --net true 2>/dev/null || ! command -v apt-get >/dev/null; then
         skip "platforms: the emulators need Debian's packages, and permission to make a network namespace"
@@ -24,7 +39,7 @@ run_platforms() {
     fi
     step "platforms: tools" install_packages "${packages[@]}" || return
     for target in "${emulated[@]}"; do
-        step "$target: build" bash tests/platforms/build.sh "$folder" "$target" && built+=("$target")
+        step "$target: build" bash tests/platforms/build.sh "$folder" "$target" "--$mode" && built+=("$target")
     done
     [ ${#built[@]} -gt 0 ] || return
 
@@ -36,9 +51,9 @@ run_platforms() {
     for target in "${built[@]}"; do
         step "$target: unit tests" "${within[@]}" ctest --test-dir "$folder/$target" -j "$jobs" --output-on-failure
     done
-    step "windows: programs" "${within[@]}" python3 -B tests/platforms/windows_programs.py
-    step "one cluster with ${built[*]}" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "${built[@]}"
+    step "one cluster with ${built[*]}" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "--$mode" "${built[@]}"
     [ "$mode" = full ] || return 0
+    step "windows: programs" "${within[@]}" python3 -B tests/platforms/windows_programs.py
     [ -n "${VCPKG_ROOT:-}" ] || skip "the vcpkg port for ${built[*]}: VCPKG_ROOT is not set"
     step "presets and packages for ${built[*]}" check_platform_packages
 }
