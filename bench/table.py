@@ -58,7 +58,7 @@ def verdict(measured, key, direction, bar):
     if key + ".rounds" in measured:
         # The median is this close to the true one in 95 of 100 runs (McGill, Tukey and Larsen 1978).
         doubt = 1.58 * (measured[key + ".q3"] - measured[key + ".q1"]) / math.sqrt(measured[key + ".rounds"])
-        if abs(value - bar) < doubt:
+        if abs(value - bar) < doubt and measured[key + ".q1"] <= bar <= measured[key + ".q3"]:
             return "too noisy"
     return "met" if (value <= bar if direction == "<=" else value >= bar) else "not met"
 
