@@ -123,7 +123,7 @@ struct request_route {
     std::uint64_t next;                 ///< id of the next request: they count up
     number_window places;               ///< of the requests that have not ended; one more than their index
     std::vector<std::uint16_t> ready{}; ///< places of those to be sent next
-    std::vector<std::uint64_t> late{};  ///< repeated requests that have ended, which the receiver is not told yet
+    std::vector<std::uint64_t> late{};  ///< ended requests that the bitmap may not cover, to be told one by one
     std::uint32_t under_way = 0;        ///< sent, and not known to be handled
     std::uint64_t datagrams = 0;        ///< with requests, sent so far
     std::uint64_t answered = 0;         ///< the latest of them that was answered
@@ -357,7 +357,9 @@ PEERKIT_INLINE void request_table::erase(pending_request& gone) noexcept {
         if (!gone.running) --by->under_way;
         if (gone.payload.size() > limits::datagram_payload) --by->large;
         auto const id = static_cast<std::uint64_t>(gone.id);
-        if (gone.repeated && by->late.size() < request_route::most_late) by->late.push_back(id);
+        // Without word of those beyond the bitmap, the receiver would fill up and drop answers that are still needed.
+        bool const beyond = id >= by->places.low() + wire::arrived_view::most_bytes * 8;
+        if ((gone.repeated || beyond) && by->late.size() < request_route::most_late) by->late.push_back(id);
         by->places.set(id, 0);
         advance(*by);
     }

@@ -69,6 +69,14 @@ TEST_CASE("requests to a member have ids that count up, and are found by them") 
     CHECK(table.next() == start + 9s);
 }
 
+TEST_CASE("while one request waits, the receiver is also told of those that end beyond the bitmap") {
+    request_table table{2};
+    add(table, 1s, 2s); // id 50
+    for (int i = 0; i < 513; ++i) table.erase(add(table, 1s, 2s));
+    CHECK(tell(table).ended.back() == 561);
+    CHECK(table.route(member.short_id())->late == std::vector<std::uint64_t>{562, 563});
+}
+
 TEST_CASE("the receiver is told which requests have ended") {
     request_table table{8};
     for (int i = 0; i < 6; ++i) add(table, 1s, 2s);
