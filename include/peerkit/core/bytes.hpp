@@ -6,6 +6,8 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <array>
+#include <bit>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -13,6 +15,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
 PEERKIT_BEGIN_NAMESPACE
 
@@ -34,6 +37,14 @@ using byte_span = std::span<std::byte>;
 [[nodiscard]] inline bool equal(byte_view left, byte_view right) noexcept {
     return left.size() == right.size() && (left.empty() || std::memcmp(left.data(), right.data(), left.size()) == 0);
 }
+namespace detail {
+/// Compares as `==` does, for which libstdc++ looks at one byte after the other.
+template <std::size_t N>
+[[nodiscard]] constexpr bool equal_arrays(std::array<std::byte, N> const& left,
+                                          std::array<std::byte, N> const& right) noexcept {
+    return std::is_constant_evaluated() ? left == right : std::memcmp(left.data(), right.data(), N) == 0;
+}
+} // namespace detail
 /// A view of bytes, for functions that also take text: it converts from everything that `byte_view` or
 /// `std::string_view` converts from.
 /// @par Example
@@ -81,6 +92,16 @@ template <std::unsigned_integral T>
 /// Writes an integer to `to`, big-endian. The caller makes sure that `sizeof(T)` bytes can be written there.
 template <std::unsigned_integral T>
 constexpr void store_big(std::byte* to, T value) noexcept {
+#if defined(__GNUC__)
+    // Where several numbers follow each other, g++ would put their bytes together one by one in a vector register.
+    if constexpr (std::endian::native == std::endian::little && sizeof(T) >= 4) {
+        if (!std::is_constant_evaluated()) {
+            auto const swapped = static_cast<T>(__builtin_bswap64(value) >> (64 - 8 * sizeof(T)));
+            std::memcpy(to, &swapped, sizeof swapped);
+            return;
+        }
+    }
+#endif
     auto const put = [to, value](std::size_t i, unsigned shift) {
         to[i] = static_cast<std::byte>(static_cast<std::uint64_t>(value) >> shift & 0xffU);
     };

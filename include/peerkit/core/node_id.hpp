@@ -60,7 +60,9 @@ struct node_id {
     /// Returns the id as 64 hexadecimal digits.
     [[nodiscard]] std::string to_string() const { return to_hex(bytes); }
 
-    [[nodiscard]] friend constexpr bool operator==(node_id const&, node_id const&) noexcept = default;
+    [[nodiscard]] friend constexpr bool operator==(node_id const& left, node_id const& right) noexcept {
+        return detail::equal_arrays(left.bytes, right.bytes);
+    }
     [[nodiscard]] friend constexpr auto operator<=>(node_id const&, node_id const&) noexcept = default;
 };
 

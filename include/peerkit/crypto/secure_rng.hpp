@@ -44,7 +44,14 @@ public:
     ~secure_rng() = default;
 
     /// Returns the next number.
-    std::uint64_t operator()() noexcept;
+    std::uint64_t operator()() noexcept {
+        if (next_ == block_size) refill();
+        std::uint64_t word = 0;
+        std::memcpy(&word, block_.data() + next_, sizeof word);
+        std::memset(block_.data() + next_, 0, sizeof word);
+        next_ += sizeof word;
+        return word;
+    }
 
     /// Forgets the state and gets a new seed from the operating system.
     void reseed() noexcept;
@@ -79,15 +86,6 @@ PEERKIT_INLINE secure_rng& secure_rng::operator=(secure_rng&& from) noexcept {
         from.reseed();
     }
     return *this;
-}
-
-PEERKIT_INLINE std::uint64_t secure_rng::operator()() noexcept {
-    if (next_ == block_size) refill();
-    std::uint64_t word = 0;
-    std::memcpy(&word, block_.data() + next_, sizeof word);
-    std::memset(block_.data() + next_, 0, sizeof word);
-    next_ += sizeof word;
-    return word;
 }
 
 PEERKIT_INLINE void secure_rng::reseed() noexcept {

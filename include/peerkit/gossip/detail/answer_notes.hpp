@@ -49,8 +49,14 @@ public:
     /// @param recorder must outlive this object; null: there is none
     explicit answer_notes(flight_recorder* recorder) noexcept : to_{recorder} {}
 
-    std::uint64_t drew(std::uint64_t word) const;
-    std::uint32_t used_key(std::uint32_t id) const;
+    std::uint64_t drew(std::uint64_t word) const {
+        if (to_ != nullptr) to_->drew(word);
+        return word;
+    }
+    std::uint32_t used_key(std::uint32_t id) const {
+        if (to_ != nullptr) to_->used_key(id);
+        return id;
+    }
     [[nodiscard]] bool decided(bool yes, answer_kind if_yes, answer_kind if_not) const;
     [[nodiscard]] crypto::signature signed_by_us(crypto::signature const& made) const;
     /// Calls `seal()`, which encrypts the text.
@@ -62,13 +68,17 @@ public:
         seal();
         if (text.empty()) to_->opened(text_then_tag); // the tag of an empty text is sent in another frame
     }
-    [[nodiscard]] crypto::seal_state opened(crypto::seal_state how, byte_span text_then_tag) const;
+    [[nodiscard]] crypto::seal_state opened(crypto::seal_state how, byte_span text_then_tag) const {
+        if (to_ != nullptr) record_opening(how, text_then_tag);
+        return how;
+    }
     /// The key of a run, which other members get to know.
     void began_run(crypto::run_key const& key) const;
     [[nodiscard]] result<std::unique_ptr<crypto::stream_keys>> keyed(
         result<std::unique_ptr<crypto::stream_keys>> made) const;
 
 private:
+    void record_opening(crypto::seal_state how, byte_span text_then_tag) const;
     [[nodiscard]] static byte_view plain(byte_span text_then_tag) noexcept;
 
     flight_recorder* to_;
@@ -111,16 +121,6 @@ PEERKIT_INLINE bool recorded_stream_keys::open(byte_span text) noexcept {
     return opens;
 }
 
-PEERKIT_INLINE std::uint64_t answer_notes::drew(std::uint64_t word) const {
-    if (to_ != nullptr) to_->drew(word);
-    return word;
-}
-
-PEERKIT_INLINE std::uint32_t answer_notes::used_key(std::uint32_t id) const {
-    if (to_ != nullptr) to_->used_key(id);
-    return id;
-}
-
 PEERKIT_INLINE bool answer_notes::decided(bool yes, answer_kind if_yes, answer_kind if_not) const {
     if (to_ != nullptr) to_->answered(yes ? if_yes : if_not);
     return yes;
@@ -131,12 +131,10 @@ PEERKIT_INLINE crypto::signature answer_notes::signed_by_us(crypto::signature co
     return made;
 }
 
-PEERKIT_INLINE crypto::seal_state answer_notes::opened(crypto::seal_state how, byte_span text_then_tag) const {
-    if (to_ == nullptr) return how;
+PEERKIT_INLINE void answer_notes::record_opening(crypto::seal_state how, byte_span text_then_tag) const {
     to_->answered(how == crypto::seal_state::no_key ? answer_kind::key_unknown : answer_kind::key_known);
     if (how == crypto::seal_state::opened) to_->opened(plain(text_then_tag));
     if (how == crypto::seal_state::forged) to_->answered(answer_kind::forged);
-    return how;
 }
 
 PEERKIT_INLINE void answer_notes::began_run(crypto::run_key const& key) const {

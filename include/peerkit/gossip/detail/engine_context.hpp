@@ -253,6 +253,11 @@ public:
     [[nodiscard]] PEERKIT_DECL bool may_ping_for_other(slot subject) noexcept;
     /// Where everything for a member is sent. Nothing if the host allows none of its addresses.
     [[nodiscard]] PEERKIT_DECL ip_endpoint way_to(slot at) const noexcept;
+    /// Whether the member has answered there. For most members the row tells, and the record need not be read.
+    [[nodiscard]] bool way_is_proven(slot at) const noexcept {
+        member const& row = table_[at];
+        return (!row.elsewhere && row.usable() && row.has_answered(row.address)) || proven_at(at, way_to(at));
+    }
     /// The endpoints to try for a member, in order.
     [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints ways_to(slot at, bool look = false) const noexcept;
     /// Where a member was heard that answers at no address it announces.
@@ -308,7 +313,10 @@ public:
         return proofs_.proves(nonce, short_id{}, where, now_);
     }
     /// The key that this node shares with a member; null if its record does not name a run, or a bad one.
-    [[nodiscard]] PEERKIT_DECL crypto::pair_key const* key_of(slot at);
+    [[nodiscard]] crypto::pair_key const* key_of(slot at) {
+        crypto::pair_key const* const held = pairs_.find(at);
+        return held != nullptr ? held : make_key(at);
+    }
     /// Writes what shows `asker`, whoever passes it on, that this node answers its question. Nothing if the two have no
     /// key in common.
     PEERKIT_DECL void prove_answer(std::uint64_t question, short_id asker, wire::packet_writer& packet);
@@ -321,7 +329,7 @@ public:
     template <typename Fill>
     void send(slot to, Fill&& fill, std::size_t room = unproven_room) {
         ip_endpoint const where = way_to(to);
-        bool const proven = proven_at(to, where);
+        bool const proven = way_is_proven(to);
         send(where, to, proven ? limits::packet : room, [&](wire::packet_writer& packet) {
             if (!proven) ask_for_proof(to, where, packet);
             fill(packet);
@@ -344,7 +352,8 @@ public:
     }
 
     /// The messages of an opened frame, expanded first if they are compressed, to `most` bytes at most.
-    [[nodiscard]] PEERKIT_DECL result<wire::packet_view> read_packet(byte_span plain, std::size_t most) noexcept;
+    [[nodiscard, gnu::flatten]] PEERKIT_DECL result<wire::packet_view> read_packet(byte_span plain,
+                                                                                   std::size_t most) noexcept;
 
     // Streams.
     [[nodiscard]] PEERKIT_DECL std::span<stream_state const> streams() const noexcept;
@@ -458,6 +467,7 @@ protected:
     [[nodiscard]] PEERKIT_DECL bool inherits(short_id key) const noexcept;
     /// Finds the successors that revocations name. After each change of one.
     PEERKIT_DECL void find_heirs();
+    [[nodiscard, gnu::noinline]] PEERKIT_DECL crypto::pair_key const* make_key(slot at);
     /// Calls the member if it may not know this run. False if there is no key for it yet: it was called instead.
     [[nodiscard]] PEERKIT_DECL bool prepare(ip_endpoint const& to, slot receiver);
     /// Whether both nodes have been up for so long that the receiver has got this node's record from others. It is not

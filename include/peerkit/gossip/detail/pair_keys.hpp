@@ -25,7 +25,12 @@ public:
     ~pair_keys();
 
     /// Null if there is none yet.
-    [[nodiscard]] crypto::pair_key const* find(membership::slot at) const noexcept;
+    [[nodiscard]] crypto::pair_key const* find(membership::slot at) const noexcept {
+        if (at / rows >= blocks_.size() || !blocks_[at / rows]) return nullptr;
+        crypto::pair_key const& key = (*blocks_[at / rows])[at % rows];
+        // No key begins with so many zeros. If one did, it would be worked out each time.
+        return load_big<std::uint64_t>(key.data()) == 0 ? nullptr : &key;
+    }
     crypto::pair_key const* set(membership::slot at, crypto::pair_key const& key);
     void forget(membership::slot at) noexcept;
 
@@ -43,13 +48,6 @@ private:
 PEERKIT_INLINE void wipe(byte_span secret) noexcept;
 
 #ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE crypto::pair_key const* pair_keys::find(membership::slot at) const noexcept {
-    if (at / rows >= blocks_.size() || !blocks_[at / rows]) return nullptr;
-    crypto::pair_key const& key = (*blocks_[at / rows])[at % rows];
-    // No key begins with so many zeros. If one did, it would be worked out each time.
-    return load_big<std::uint64_t>(key.data()) == 0 ? nullptr : &key;
-}
-
 PEERKIT_INLINE void pair_keys::expect(membership::slot at) const noexcept {
     if (at / rows < blocks_.size() && blocks_[at / rows]) prefetch(&(*blocks_[at / rows])[at % rows]);
 }

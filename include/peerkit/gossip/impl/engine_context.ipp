@@ -117,7 +117,7 @@ PEERKIT_DECL bool engine_context::may_answer(slot to, ip_endpoint const& where, 
 }
 
 PEERKIT_DECL bool engine_context::may_ping_for_other(slot subject) noexcept {
-    if (proven_at(subject, way_to(subject)) || !std::exchange(pinged_for_other_, true)) return true;
+    if (way_is_proven(subject) || !std::exchange(pinged_for_other_, true)) return true;
     refuse(gossip_error::address_unproven);
     return false;
 }
@@ -231,8 +231,7 @@ PEERKIT_DECL stream_id engine_context::dial_member(slot at, purpose use, std::ui
     return stream_id{};
 }
 
-PEERKIT_DECL crypto::pair_key const* engine_context::key_of(slot at) {
-    if (crypto::pair_key const* const held = pairs_.find(at)) return held;
+PEERKIT_DECL crypto::pair_key const* engine_context::make_key(slot at) {
     wire::record_view const record = table_[at].record();
     byte_view const run = record.run_key();
     crypto::pair_key made{};
@@ -448,10 +447,12 @@ PEERKIT_DECL duration engine_context::answer_time(slot at) const noexcept {
 }
 
 PEERKIT_DECL result<wire::packet_view> engine_context::read_packet(byte_span plain, std::size_t most) noexcept {
-    if (!traits_.compresses) return wire::packet_view::parse(plain);
-    auto const whole = expand(plain, most, counters_);
-    if (!whole) return fail(whole.error());
-    return wire::packet_view::parse(*whole);
+    if (traits_.compresses) {
+        auto const whole = expand(plain, most, counters_);
+        if (!whole) return fail(whole.error());
+        plain = *whole;
+    }
+    return wire::packet_view::parse(plain);
 }
 
 } // namespace gossip

@@ -280,7 +280,8 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
     slot const at = sender(node, what->life, from, answer);
     if (at == no_slot) return false;
     constexpr std::size_t room = engine_context::response_room;
-    if (stream == stream_id{} && !node.may_answer(at, node.way_to(at), engine_context::around + room)) return false;
+    bool const is_limited = stream == stream_id{} && !node.way_is_proven(at);
+    if (is_limited && !node.may_answer(at, node.way_to(at), engine_context::around + room)) return false;
     bool const numbered = (what->flags & wire::request_view::numbered) != 0;
     request_source* const by = source(node, from, stream, numbered);
     if (by == nullptr) {
