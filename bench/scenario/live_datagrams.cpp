@@ -50,7 +50,7 @@ public:
     void send(byte_view bytes, udp::endpoint const& to) {
         socket_.send_to(asio::buffer(bytes.data(), bytes.size()), to);
     }
-    /// Answers that have come; the size of the last one is kept.
+    /// Answers that have come; the last one is kept.
     [[nodiscard]] std::size_t take() {
         std::size_t taken = 0;
         for (;;) {
@@ -61,7 +61,7 @@ public:
             ++taken;
         }
     }
-    [[nodiscard]] std::size_t answer_size() const noexcept { return answer_size_; }
+    [[nodiscard]] byte_view last_answer() const noexcept { return byte_view{room_}.first(answer_size_); }
 
 private:
     asio::io_context loop_;
@@ -109,7 +109,7 @@ public:
         for (int i = 0; i < 100'000 && (node_->alive_count() < 2 || node_->logic().engine().queued() != 0); ++i)
             loop_.poll();
         require(node_->alive_count() == 2, "the node does not know the other side");
-        (void)far.take();
+        prove_address(far);
     }
 
     [[nodiscard]] udp::endpoint where() const { return net::to_asio<udp>(node_->local()); }
@@ -139,6 +139,20 @@ public:
     }
 
 private:
+    /// Answers the ping with which the node asks for that, as every member does.
+    void prove_address(far_side& far) {
+        frames asking, answering;
+        pings(asking, 1);
+        far.send(asking[0], where());
+        answer(1);
+        require(far.take() != 0, "an answer is missing");
+        answering.add_acks(sealing_, member_, far.last_answer());
+        require(answering.size() == 1, "the node did not ask at the member's address");
+        far.send(answering[0], where());
+        answer(1);
+        (void)far.take();
+    }
+
     asio::io_context loop_{1};
     std::optional<net::node> node_;
     crypto::xchacha_sealing sealing_;
@@ -196,7 +210,7 @@ compared compare(far_side& far, live_node& node, bare_loop& bare, std::size_t bu
             node.answer(count);
             if (i >= warm_up) allocated += measure::allocations() - held;
         });
-        std::size_t const size = far.answer_size();
+        std::size_t const size = far.last_answer().size();
         double const theirs =
             answered(far, asked, bare.where(), burst, [&](std::size_t count) { bare.answer(count, size); });
         double const sodium = node.cryptography(copy, size);
@@ -210,7 +224,7 @@ compared compare(far_side& far, live_node& node, bare_loop& bare, std::size_t bu
     std::printf(
         "%zu waiting, a ping of %zu bytes in, an ack of %zu out: node %.0f ns, of which cryptography %.0f ns; bare "
         "Asio %.0f ns\n",
-        burst, asked[0].size(), far.answer_size(), ns(through_node), ns(in_sodium), ns(through_asio));
+        burst, asked[0].size(), far.last_answer().size(), ns(through_node), ns(in_sodium), ns(through_asio));
     return {ratio, per_round / through_node.median(), allocated};
 }
 

@@ -209,6 +209,17 @@ public:
         fill(packet);
         keep(crypto::seal_paired(sealing, by.pair, next_head(by), room, packet.size()), by);
     }
+    /// The answers of `by` to the pings in a datagram that the engine has sent to it.
+    template <typename Sealing>
+    void add_acks(Sealing const& sealing, peer& by, byte_view datagram) {
+        std::vector<std::byte> frame(datagram.begin(), datagram.end());
+        auto const opened = must(crypto::open_paired(sealing, by.pair, frame), "an answer does not open");
+        auto messages = must(wire::packet_view::parse(opened.plain), "no packet").messages();
+        for (wire::message m; messages.next(m);) {
+            if (m.type != wire::message_type::ping) continue;
+            add(sealing, by, [&](wire::packet_writer& packet) { packet.ack(m.nonce, by.incarnation); });
+        }
+    }
     /// The first datagram of `by` to a node that does not know it yet (docs/internals/wire.md, "Call").
     template <typename Sealing>
     void add_call(Sealing const& sealing, peer& by, node_id const& to) {
@@ -278,9 +289,11 @@ public:
 
     /// Takes in every frame, `gap` apart, as `net::node` does with those that it receives at once.
     void receive(frames& arrived, duration gap = std::chrono::microseconds{10}) {
-        for (std::size_t i = 0; i < arrived.size(); ++i) {
+        std::size_t const count = arrived.size();
+        auto const bytes_at = [&](std::size_t i) { return i < count ? arrived[i] : byte_span{}; };
+        for (std::size_t i = 0; i < count; ++i) {
             now_ += gap;
-            engine_.expect_following(i + 1 < arrived.size() ? arrived[i + 1] : byte_view{});
+            engine_.expect_following(bytes_at(i + 1), bytes_at(i + 2));
             engine_.on_datagram(arrived[i], arrived.from(i), now_, out_);
             out_.clear();
         }
@@ -315,14 +328,7 @@ public:
         engine_.on_datagram(asking[0], p.from, now_, out_);
         for (std::size_t i = 0; i < out_.size(); ++i) {
             if (out_[i].kind != gossip::action_kind::send_datagram) continue;
-            std::vector<std::byte> frame(out_[i].bytes.begin(), out_[i].bytes.end());
-            auto const opened = crypto::open_paired(sealing, p.pair, frame);
-            require(opened.has_value(), "an answer does not open");
-            auto messages = must(wire::packet_view::parse(opened->plain), "no packet").messages();
-            for (wire::message m; messages.next(m);) {
-                if (m.type != wire::message_type::ping) continue;
-                answering.add(sealing, p, [&](wire::packet_writer& packet) { packet.ack(m.nonce, p.incarnation); });
-            }
+            answering.add_acks(sealing, p, out_[i].bytes);
         }
         out_.clear();
         require(answering.size() == 1, "the engine did not ask at a member's address");

@@ -128,8 +128,8 @@ public:
     PEERKIT_DECL void expect(unsigned step, byte_view datagram, ip_endpoint const& from) const noexcept;
     static constexpr unsigned steps_ahead = 4;
     /// Loads memory for the datagram after the next one. Where several were received at once, call it before each
-    /// `on_datagram`; with empty bytes if none follows.
-    void expect_following(byte_view datagram) noexcept;
+    /// `on_datagram`; with empty bytes if none follows. With the datagram `after_that` too, less time is spent waiting.
+    [[gnu::flatten]] void expect_following(byte_view datagram, byte_view after_that = {}) noexcept;
 
     // The cluster and this node.
 
@@ -378,7 +378,12 @@ protected:
 
     /// Begins a call of the host: all parts take its time and its outbox from here. `out` may be null if nothing can be
     /// sent.
-    PEERKIT_DECL void enter(time_point now, outbox* out) noexcept;
+    void enter(time_point now, outbox* out) noexcept {
+        out_ = out;
+        if (time_point const awake = std::exchange(now_, now); now - awake > numbers().pause_gap)
+            resume_if_paused(awake, now);
+    }
+    [[gnu::noinline]] PEERKIT_DECL void resume_if_paused(time_point awake, time_point now) noexcept;
 
 private:
     /// A node that sent something, and its row if it is a member.
@@ -392,8 +397,12 @@ private:
     void expect_notes(slot at) const noexcept;
 
     // impl/engine_packets.hpp
-    [[nodiscard]] PEERKIT_DECL short_id on_member_frame(wire::envelope const& head, byte_span bytes,
-                                                        ip_endpoint const& from);
+    [[nodiscard, gnu::always_inline]] inline short_id on_member_frame(wire::envelope const& head, byte_span bytes,
+                                                                      ip_endpoint const& from);
+    [[nodiscard]] bool accept_datagram(member& sender, ip_endpoint const& from) noexcept;
+    [[nodiscard, gnu::flatten]] std::optional<short_id> on_usual_ping(wire::detail::lone_ping const& ping,
+                                                                      wire::envelope const& head, slot sender,
+                                                                      ip_endpoint const& from);
     PEERKIT_DECL void on_packet(wire::packet_view const& packet, origin const& source, std::size_t received);
     template <typename F>
     void for_each_message(wire::packet_view const& packet, F&& f) const;
@@ -515,8 +524,9 @@ private:
 };
 
 #ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void engine_core::expect_following(byte_view datagram) noexcept {
+PEERKIT_INLINE void engine_core::expect_following(byte_view datagram, byte_view after_that) noexcept {
     senders_[0] = senders_[1];
+    if (after_that.size() >= wire::envelope::head) table_.expect(wire::envelope::sender_of(after_that));
     if (datagram.size() >= wire::envelope::head) senders_[1] = expect_sender(wire::envelope::sender_of(datagram));
 }
 

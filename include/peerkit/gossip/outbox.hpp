@@ -189,7 +189,7 @@ PEERKIT_INLINE void outbox::deliver(delivery const& what, byte_view payload) {
 }
 
 /// `needed` includes room for the largest frame. Twice as much, because the next frame asks for that room again.
-PEERKIT_INLINE void outbox::grow(std::size_t needed) {
+[[gnu::noinline]] PEERKIT_INLINE void outbox::grow(std::size_t needed) {
     std::size_t const larger = std::max<std::size_t>(needed * 2, 4096);
     std::unique_ptr<std::byte[]> moved{new std::byte[larger]};
     copy_bytes({arena_.get(), used_}, {moved.get(), larger});

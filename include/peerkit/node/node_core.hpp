@@ -128,7 +128,9 @@ public:
     // Inputs.
 
     /// @see gossip::engine_core::expect_following
-    void expect_following(byte_view datagram) noexcept { engine().expect_following(datagram); }
+    void expect_following(byte_view datagram, byte_view after_that = {}) noexcept {
+        engine().expect_following(datagram, after_that);
+    }
     /// Handles a received datagram. Changes `bytes`.
     /// @see gossip::engine_core::on_datagram
     PEERKIT_DECL void on_datagram(byte_span bytes, ip_endpoint const& from, time_point now, gossip::outbox& out);

@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <span>
 #include <type_traits>
 
@@ -246,6 +247,26 @@ inline constexpr auto all_limits = [] {
     }
 }
 static_assert(limits::incarnation == std::uint64_t{1} << 63U);
+
+/// A packet that has nothing but a ping as this release writes it.
+struct lone_ping {
+    std::uint64_t nonce = 0;
+    std::uint64_t incarnation = 0;
+    std::uint32_t epoch = 0;
+
+    /// Returns no value for all other packets, valid or not; `packet_view` reads those.
+    [[nodiscard]] static std::optional<lone_ping> parse(byte_view plain) noexcept {
+        constexpr std::size_t size = limits_of(message_type::ping).least;
+        if (plain.size() != message_head + size || plain[0] != static_cast<std::byte>(message_type::ping) ||
+            load_big<std::uint16_t>(plain.data() + 1) != size)
+            return std::nullopt;
+        std::byte const* const body = plain.data() + message_head;
+        lone_ping const read{load_big<std::uint64_t>(body), load_big<std::uint64_t>(body + 8),
+                             load_big<std::uint32_t>(body + 16)};
+        if (read.incarnation >= limits::incarnation) return std::nullopt;
+        return read;
+    }
+};
 
 } // namespace detail
 

@@ -498,6 +498,23 @@ bool is_known_part(byte_view written, byte_view packet) {
     return ours.remaining() == 0;
 }
 
+TEST_CASE("whatever byte of a lone ping is changed, it is read as the reader of all packets reads it") {
+    bytes ping(23);
+    REQUIRE(packet_writer{ping}.ping(0x0102030405060708, 0x1112131415161718, 0x21222324));
+    for (std::size_t at = 0; at < ping.size(); ++at) {
+        for (int value = 0; value < 256; ++value) {
+            bytes changed = ping;
+            changed[at] = static_cast<std::byte>(value);
+            auto const packet = packet_view::parse(changed);
+            message m;
+            bool const is_ping = packet && packet->messages().next(m) && m.type == message_type::ping;
+            auto const lone = wire::detail::lone_ping::parse(changed);
+            REQUIRE(lone.has_value() == is_ping);
+            if (lone) REQUIRE((lone->nonce == m.nonce && lone->incarnation == m.incarnation && lone->epoch == m.epoch));
+        }
+    }
+}
+
 TEST_CASE("an accepted packet written again is what is known of it, byte for byte") {
     bytes const all = tests::vector_of("messages.txt", "packet");
     seeded_rng rng{0xfeed};

@@ -22,8 +22,7 @@ PEERKIT_DECL short_id engine_core::on_datagram(byte_span bytes, ip_endpoint cons
 }
 
 /// A datagram that only the member it names can have sent.
-PEERKIT_DECL short_id engine_core::on_member_frame(wire::envelope const& head, byte_span bytes,
-                                                   ip_endpoint const& from) {
+inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_span bytes, ip_endpoint const& from) {
     slot const likely = senders_[0].key == head.sender ? senders_[0].row : expect_sender(head.sender).row;
     slot const sender = table_.find(head.sender, likely);
     crypto::pair_key const* key = pairs_.find(sender);
@@ -38,7 +37,11 @@ PEERKIT_DECL short_id engine_core::on_member_frame(wire::envelope const& head, b
         ++counters_.malformed;
         return {};
     }
-    auto const packet = read_packet(text.first(text.size() - wire::envelope::tail), limits::packet);
+    byte_span const plain = text.first(text.size() - wire::envelope::tail);
+    if (auto const ping = wire::detail::lone_ping::parse(plain)) {
+        if (auto const done = on_usual_ping(*ping, head, sender, from)) return *done;
+    }
+    auto const packet = read_packet(plain, limits::packet);
     if (!packet) {
         ++counters_.malformed;
         return {};
@@ -56,16 +59,46 @@ PEERKIT_DECL short_id engine_core::on_member_frame(wire::envelope const& head, b
             serving_.begin_anew(head.sender);
         }
     }
-    // Only now: junk and recordings that an attacker sends with a member's source address must not use up its budget.
-    if (!sources_.take(from.address, now())) {
-        refuse(gossip_error::source_over_budget);
-        return {};
-    }
-    row.met = 1; // only who has the record of this run can make that key
-    ++counters_.datagrams_accepted;
+    if (!accept_datagram(row, from)) return {};
     counters_.messages_skipped += packet->skipped();
-    last_received_ = now();
     on_packet(*packet, {.source = from, .sender = head.sender, .row = sender}, bytes.size());
+    return head.sender;
+}
+
+/// Takes a new datagram of a member from the budget of its source. That is done last: junk and recordings that an
+/// attacker sends with a member's source address must not use up its budget.
+inline bool engine_core::accept_datagram(member& sender, ip_endpoint const& from) noexcept {
+    if (!sources_.take(from.address, now())) [[unlikely]] {
+        refuse(gossip_error::source_over_budget);
+        return false;
+    }
+    sender.met = 1; // only who has the record of this run can make that key
+    ++counters_.datagrams_accepted;
+    last_received_ = now();
+    return true;
+}
+
+/// A short way for the most frequent datagram: a new one with nothing but a ping, of a living member, from an address
+/// where it has answered, while there is no news to pass on. Does what the long way does. For all other pings it does
+/// nothing and returns no value.
+inline std::optional<short_id> engine_core::on_usual_ping(wire::detail::lone_ping const& ping,
+                                                          wire::envelope const& head, slot sender,
+                                                          ip_endpoint const& from) {
+    member& row = table_[sender];
+    auto const source = sources_known_.find(sender, from, ping.incarnation);
+    bool const is_usual = source && row.has_answered(*source) && row.state == member_state::alive && !has_news() &&
+                          updates_.next() == never && !watches_places_ && active();
+    // Without the hint g++ takes the rest for rare, and makes it small instead of fast.
+    if (!is_usual || row.window.accept(head.session, head.counter) != crypto::replay_verdict::fresh) [[unlikely]]
+        return std::nullopt;
+    if (!accept_datagram(row, from)) return short_id{};
+
+    contacts_.heard.note(sender, now());
+    own_record_.on_ping(now());
+    ring_.hear(ping.epoch);
+    addresses_.heard(row, {announced_as::endpoint, *source});
+    answer(from, sender, limits::packet,
+           [&](wire::packet_writer& packet) { packet.ack(ping.nonce, incarnation_, ring_.epoch()); });
     return head.sender;
 }
 

@@ -53,11 +53,8 @@ PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) 
 // ---- Time -----------------------------------------------------------------------------------------------------------
 
 /// A timer that fires much too late means that this process did not run, not that the other members have failed.
-PEERKIT_DECL void engine_core::enter(time_point now, outbox* out) noexcept {
-    out_ = out;
-    // The call itself shows that the process runs again: one pause counts once, however many inputs waited for its end.
-    time_point const awake = std::exchange(now_, now);
-    if (now - awake <= numbers().pause_gap) return;
+/// The call itself shows that the process runs again: one pause counts once, however many inputs waited for its end.
+PEERKIT_DECL void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
     time_point const due = next_deadline(), asleep = std::max(due, awake);
     if (due == never || now <= asleep || now - asleep <= numbers().pause_gap) return;
     duration const gap = now - asleep;

@@ -116,7 +116,7 @@ private:
     /// Whether another member can be at that endpoint.
     [[nodiscard]] PEERKIT_DECL bool may_be_at(ip_endpoint const& where) const noexcept;
     /// By rank, `useless` ones last.
-    [[nodiscard]] PEERKIT_DECL dial_order ordered(member const& row) const noexcept;
+    [[nodiscard, gnu::noinline]] PEERKIT_DECL dial_order ordered(member const& row) const noexcept;
     [[nodiscard]] PEERKIT_DECL static std::uint8_t rank_of(dial_order const& order, std::size_t index) noexcept;
     static constexpr std::uint8_t useless = 254;
     /// Chooses the address in use.
