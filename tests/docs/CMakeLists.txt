@@ -22,6 +22,10 @@ add_test(NAME docs.vectors
     COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/data/vectors/make.py" --check)
 set_tests_properties(docs.vectors PROPERTIES LABELS lint TIMEOUT 120)
 
+# The table from which the figures of the documentation come.
+add_test(NAME docs.table COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/bench_table.py")
+set_tests_properties(docs.table PROPERTIES LABELS lint TIMEOUT 60)
+
 # These two run the programs. They mostly wait, so they begin first.
 if(PEERKIT_BUILD_EXAMPLES AND NOT PEERKIT_SANITIZE)
     foreach(check IN ITEMS commands complete)

@@ -128,6 +128,30 @@ TEST_CASE("many members are sent in frames of at most 16, each record with its a
     CHECK(accused == 75);
 }
 
+TEST_CASE("entries count towards the 16 of a frame, and those of one member go on in the next frame") {
+    stage s{quiet()};
+    for (int i = 0; i < 40; ++i) {
+        std::string const key = std::to_string(i);
+        REQUIRE(s.call([&](auto& e, time_point now, gossip::outbox&) { return e.put(key, as_bytes("x"), now); }));
+    }
+    puppet& joiner = s.add(1);
+    auto const id = s.accept(joiner.where);
+    puppet_stream stream{joiner, puppet_stream::side::dialer};
+    s.frames.clear();
+    s.frame(*id, stream.frame([&](auto& packet) {
+        packet.exchange_begin(0);
+        packet.exchange_end(0);
+    }));
+    std::vector<std::ptrdiff_t> entries;
+    for (sent_frame const& f : s.frames) {
+        auto const said = stream.open(f.frame);
+        REQUIRE(said.has_value());
+        entries.push_back(
+            std::count_if(said->begin(), said->end(), [](heard const& h) { return h.type == message_type::entry; }));
+    }
+    CHECK(entries == std::vector<std::ptrdiff_t>{15, 16, 9}); // the first frame has the member's record too
+}
+
 TEST_CASE("behaviour 29: death told in an exchange is only an accusation, a goodbye is one, older news loses") {
     stage s{quiet()};
     puppet& p = s.add_member(1);

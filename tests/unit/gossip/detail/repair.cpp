@@ -551,6 +551,24 @@ TEST_CASE("whoever knows half as many or twice as many is exchanged with whole")
     CHECK(s.dials.size() == 1);
 }
 
+TEST_CASE("while the answer of an exchange is being read, a comparison begins no other one") {
+    comparing s;
+    puppet& p = s.add_member(1);
+    s.settle({&p});
+    puppet& seed = s.add(2);
+    REQUIRE(s.call([&](auto& e, time_point now, gossip::outbox& out) { return e.join(seed.where, now, out); }));
+    REQUIRE(s.dials.size() == 1);
+    gossip::stream_id const id = s.dials[0].id;
+    s.opened(id);
+    puppet_stream stream{seed, puppet_stream::side::acceptor};
+    for (sent_frame const& f : s.frames) REQUIRE(stream.open(f.frame));
+    s.frame(id, stream.frame([](wire::packet_writer& packet) { packet.exchange_begin(wire::exchange_flags::reply); }));
+    s.dials.clear();
+    REQUIRE(s.next_ask());
+    s.deliver(p, [&](wire::packet_writer& packet) { packet.digest(digest_kind::answer, 500, 1); });
+    CHECK(s.dials.empty());
+}
+
 TEST_CASE("who learns much from a comparison compares again at once, who learns nothing takes its time") {
     for (bool const learns : {true, false}) {
         comparing s;
