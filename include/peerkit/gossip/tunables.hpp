@@ -85,7 +85,7 @@ struct tunables {
     std::size_t max_message_bytes = std::size_t{4} << 20U; ///< memory for kept broadcasts; as much again for answers
     std::size_t max_origins = 4096;                        ///< senders of broadcasts that are remembered
     std::size_t max_requests = 256;                        ///< requests and reliable messages of this node at a time
-    std::size_t max_served_requests = 1024;                ///< requests of others that are remembered
+    std::size_t max_served_requests = 1024;                ///< requests of others that await an answer
     std::uint32_t message_verifies_per_second = 1000;      ///< signature checks of broadcasts; twice as many at once
     std::size_t max_entry_bytes = std::size_t{64} << 20U;  ///< memory for the entries of all members together
     std::uint32_t entry_verifies_per_second = 2000;        ///< signature checks of entries; ten times as many at once

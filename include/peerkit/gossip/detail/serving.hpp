@@ -65,16 +65,16 @@ struct request_source {
 /// sender has given up.
 ///
 /// Requests that wait for the host must be remembered: at most `capacity`, and a quarter of that for each member if
-/// more than half are taken. The others yield. Answers are kept up to `max_bytes`, and a quarter of that for each
-/// member. One that waits for a stream is always kept, but no further request of its member is taken while these fill
-/// its share.
+/// more than half are taken. Answered ones yield only when there are eight times as many in all, because their sender
+/// may have lost the answer. Answers are kept up to `max_bytes`, and a quarter of that for each member. One that waits
+/// for a stream is always kept, but no further request of its member is taken while these fill its share.
 class served_requests {
 public:
     /// Answers that one member may leave unread on its streams.
     static constexpr std::size_t most_unread = limits::stream_total / 3;
 
     served_requests(std::size_t capacity, std::size_t max_bytes) noexcept
-        : capacity_{std::min<std::size_t>(capacity, 0xfff0)}, max_bytes_{max_bytes} {}
+        : capacity_{std::min(capacity, most_places)}, max_bytes_{max_bytes} {}
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size() - free_.size(); }
     [[nodiscard]] std::size_t answer_bytes() const noexcept { return bytes_; }
@@ -113,6 +113,9 @@ public:
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
 private:
+    static constexpr std::size_t most_places = 0xfff0;
+
+    [[nodiscard]] std::size_t most_remembered() const noexcept { return std::min(8 * capacity_, most_places); }
     [[nodiscard]] std::uint16_t place_of(served_request const& of) const noexcept;
     /// Its sender may ask for the answer again, but not have the request handled again.
     [[nodiscard]] static bool yields(served_request const& of) noexcept;

@@ -55,7 +55,7 @@ PEERKIT_DECL served_request* served_requests::add(request_source& by, std::uint6
         let_go_expired(now);
         if (crowded()) return nullptr;
     }
-    if (size() >= capacity_) {
+    if (size() >= most_remembered()) {
         served_request* const oldest = next_of(&yields);
         if (oldest == nullptr) return nullptr;
         let_go(sources_.at(oldest->from), *oldest);
@@ -156,7 +156,7 @@ PEERKIT_DECL bool served_requests::awaits_answer_on(stream_id stream) const noex
 }
 
 PEERKIT_DECL int served_requests::check_invariants() const noexcept {
-    if (held_ > size() || size() > capacity_) return 66;
+    if (held_ > std::min(size(), capacity_) || size() > most_remembered()) return 66;
     std::size_t held = 0, kept = 0;
     for (served_request const& e : entries_) {
         if (e.handle == request_id{}) continue;

@@ -207,6 +207,29 @@ TEST_CASE("a member gets no more room than its share, and is told that its reque
     CHECK(s.refused(gossip_error::too_many_requests) == 1);
 }
 
+TEST_CASE("answers that may be lost are kept until there are eight times as many as requests may wait") {
+    auto t = quiet();
+    t.max_served_requests = 16;
+    stage s{t};
+    puppet &first = s.add_member(1), &second = s.add_member(2);
+    auto const ask = [&](puppet& by, std::uint64_t id) {
+        numbered(s, by, 1, id, text("q"));
+        REQUIRE(respond(s, s.delivered.back().what.request, text("a")));
+    };
+    auto const kept_of_first = [&] {
+        std::size_t kept = 0;
+        for (std::uint64_t id = 1; id <= 64; ++id)
+            kept += outcomes(numbered(s, first, 1, id, text("q"))).at(0).second == response_status::answered ? 1U : 0U;
+        return kept;
+    };
+    for (std::uint64_t id = 1; id <= 64; ++id) ask(first, id);
+    for (std::uint64_t id = 1; id <= 64; ++id) ask(second, id);
+    CHECK(kept_of_first() == 64);
+    ask(second, 65);
+    CHECK(kept_of_first() == 63);
+    CHECK(s.fault == "");
+}
+
 TEST_CASE("10,000 requests that the host never answers keep no other member's request out") {
     stage s{quiet()};
     puppet &greedy = s.add_member(1), &other = s.add_member(2);

@@ -106,14 +106,14 @@ TEST_CASE("an id far above the first one that is under way is refused") {
 TEST_CASE("requests that nobody waits for any more make room; those that the host works on do not") {
     served_requests all{8, 1000};
     request_source& by = numbered(all, 1);
-    for (std::uint64_t id = 1000; id < 1100; ++id) {
+    for (std::uint64_t id = 1000; id < 1200; ++id) {
         served_request* const made = all.add(by, id, start + 10s, start);
         REQUIRE(made != nullptr);
         answer(all, by, *made, 1);
     }
-    CHECK(all.size() == 8);
+    CHECK(all.size() == 64);
     CHECK(all.is_over(by, 1000));
-    CHECK(all.find(by, 1099) != nullptr);
+    CHECK(all.find(by, 1199) != nullptr);
     std::size_t taken = 0;
     for (std::uint64_t key = 2; key < 20; ++key)
         taken += all.add(numbered(all, key), 1000, start + 10s, start + 1s) != nullptr ? 1U : 0U;
