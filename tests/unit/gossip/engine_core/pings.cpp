@@ -78,7 +78,7 @@ TEST_CASE("a member that pings again gets the news") {
     CHECK(s.ping(s.first).find(message_type::announce, s.second.key()) != nullptr);
 }
 
-TEST_CASE("a dead member that pings again is told of its death, however old that news is") {
+TEST_CASE("the answer to the ping of a dead member says that it is dead, also after gossip has ended") {
     pinged s;
     s.polite = false;
     s.accuse(s.second, message_type::dead, s.first, 1);
