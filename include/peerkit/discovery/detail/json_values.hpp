@@ -8,6 +8,8 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/error.hpp>
 
+#include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -38,7 +40,7 @@ template <std::size_t Size>
 
 namespace detail {
 
-[[nodiscard]] inline json_reading absent_or_wrong(simdjson::ondemand::value& v) noexcept {
+[[nodiscard, gnu::cold]] inline json_reading absent_or_wrong(simdjson::ondemand::value& v) noexcept {
     bool null = false;
     if (v.is_null().get(null) != simdjson::SUCCESS) return json_reading::broken;
     return null ? json_reading::absent : json_reading::wrong;
@@ -46,28 +48,21 @@ namespace detail {
 
 } // namespace detail
 
-/// Whether a text of a document may hold one of some characters. 32 at a time without a branch, since few texts are
-/// longer. Looks beyond the end of the text, though no further than the padding: what it finds there costs its reader a
-/// second look.
+/// Whether a text of a document may hold one of some characters. It reads 16 at a time, also beyond the end of the
+/// text, though no further than the padding. So it may return true for a text that has none of them.
 template <typename... Chars>
 [[nodiscard]] simdjson_inline bool may_hold(std::string_view text, Chars... any) noexcept {
-    static_assert(simdjson::SIMDJSON_PADDING >= 32);
-    constexpr std::uint64_t ones = 0x0101010101010101U, high = 0x8080808080808080U;
-    auto const is = [](std::uint64_t word, char c) {
-        word ^= ones * static_cast<unsigned char>(c);
-        return (word - ones) & ~word;
-    };
-    auto const eight = [&](char const* from) {
-        std::uint64_t word = 0;
-        std::memcpy(&word, from, 8);
-        return (is(word, any) | ...);
-    };
-    std::uint64_t found = 0;
-    char const* const at = text.data();
-    for (std::size_t i = 0; i < text.size(); i += 32) {
-        found |= eight(at + i) | eight(at + i + 8) | eight(at + i + 16) | eight(at + i + 24);
+    static_assert(simdjson::SIMDJSON_PADDING >= 16);
+    // g++ and clang make vector instructions of this, but only while each step is done in bytes.
+    std::array<unsigned char, 16> found{};
+    for (std::size_t i = 0; i < text.size(); i += found.size()) {
+        std::array<char, 16> block;
+        std::memcpy(block.data(), text.data() + i, block.size());
+        for (std::size_t k = 0; k < block.size(); ++k)
+            found[k] |= static_cast<unsigned char>((static_cast<unsigned char>(block[k] == any) | ...));
     }
-    return (found & high) != 0;
+    auto const words = std::bit_cast<std::array<std::uint64_t, 2>>(found);
+    return (words[0] | words[1]) != 0;
 }
 
 /// The characters between the quotes of a string, escapes as they are. Returned by value, in registers: a text
@@ -85,11 +80,20 @@ template <typename... Chars>
     state = size < 2 || start[size - 1] != '"' ? json_reading::broken : json_reading::got;
     return {start + 1, state == json_reading::got ? size - 2 : 0};
 }
+/// Moves the parser past a string that was read in place. Otherwise it would skip the string like any unread value,
+/// which takes longer. `v` cannot be read after that.
+simdjson_inline void pass_json_text(simdjson::ondemand::value& v) noexcept {
+    [[maybe_unused]] auto const passed = v.get_raw_json_string();
+}
 /// A string, in place where it holds no escapes, which is nearly always: so most texts are never copied. The others
 /// last as long as the parser's present document.
 [[nodiscard]] simdjson_inline std::string_view json_text(simdjson::ondemand::value& v, json_reading& state) noexcept {
     std::string_view const raw = raw_json_text(v, state);
-    if (!may_hold(raw, '\\')) return raw;
+    if (state != json_reading::got) return raw;
+    if (!may_hold(raw, '\\')) {
+        pass_json_text(v);
+        return raw;
+    }
     std::string_view text;
     if (v.get_string().get(text) != simdjson::SUCCESS) state = json_reading::broken;
     return text;
@@ -114,6 +118,7 @@ template <typename T>
                                                          std::string_view& into) noexcept {
     json_reading state = json_reading::got;
     into = raw_json_text(v, state);
+    if (state == json_reading::got) pass_json_text(v);
     return state;
 }
 

@@ -124,12 +124,13 @@ private:
         if (!discovery::may_hold(raw, '\\', '\x7f')) {
             if (raw.size() > most) return reading::wrong;
             into = raw;
+            discovery::pass_json_text(v);
             return state;
         }
         return read_escaped(v, most, into);
     }
 
-    static reading read_escaped(value& v, std::size_t most, std::string_view& into) noexcept {
+    [[gnu::cold]] static reading read_escaped(value& v, std::size_t most, std::string_view& into) noexcept {
         reading state = reading::got;
         std::string_view const text = discovery::json_text(v, state);
         if (state != reading::got) return state;
@@ -331,15 +332,15 @@ private:
         return reading::got;
     }
 
-    void wrong(char const* at, char const* name) noexcept {
+    [[gnu::cold]] void wrong(char const* at, char const* name) noexcept {
         if (!wrong_) wrong_ = malformed(at, name);
     }
 
     reading read_rows(value& v) {
         return each_object(v, [this](object& fields, char const* at) {
             // Filled in its place: a copy of what was just written in parts goes the slow way.
-            node_view& row = out_->nodes.emplace_back();
-            row.last_heartbeat_ms = -1;
+            static constexpr node_view blank{.last_heartbeat_ms = -1};
+            node_view& row = out_->nodes.emplace_back(blank);
             for (auto item : fields) {
                 if (item.error()) return false;
                 field&& f = std::move(item).value_unsafe();
