@@ -400,9 +400,9 @@ private:
     [[nodiscard, gnu::always_inline]] inline short_id on_member_frame(wire::envelope const& head, byte_span bytes,
                                                                       ip_endpoint const& from);
     [[nodiscard]] bool accept_datagram(member& sender, ip_endpoint const& from) noexcept;
-    [[nodiscard, gnu::flatten]] std::optional<short_id> on_usual_ping(wire::detail::lone_ping const& ping,
-                                                                      wire::envelope const& head, slot sender,
-                                                                      ip_endpoint const& from);
+    enum class ping_outcome : std::uint8_t { unusual, refused, answered };
+    [[nodiscard, gnu::flatten]] ping_outcome on_usual_ping(wire::detail::lone_ping const& ping, std::uint64_t session,
+                                                           std::uint64_t counter, slot sender, ip_endpoint const& from);
     PEERKIT_DECL void on_packet(wire::packet_view const& packet, origin const& source, std::size_t received);
     template <typename F>
     void for_each_message(wire::packet_view const& packet, F&& f) const;

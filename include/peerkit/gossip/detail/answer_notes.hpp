@@ -62,11 +62,9 @@ public:
     /// Calls `seal()`, which encrypts the text.
     template <typename Seal>
     void sealed(crypto::nonce_view nonce, byte_view ad, byte_span text_then_tag, Seal&& seal) const {
-        if (to_ == nullptr) return seal();
-        byte_view const text = plain(text_then_tag);
-        to_->sealing(nonce, ad, text);
-        seal();
-        if (text.empty()) to_->opened(text_then_tag); // the tag of an empty text is sent in another frame
+        if (to_ == nullptr) [[likely]]
+            return seal();
+        record_sealing(nonce, ad, text_then_tag, seal);
     }
     [[nodiscard]] crypto::seal_state opened(crypto::seal_state how, byte_span text_then_tag) const {
         if (to_ != nullptr) record_opening(how, text_then_tag);
@@ -78,6 +76,14 @@ public:
         result<std::unique_ptr<crypto::stream_keys>> made) const;
 
 private:
+    template <typename Seal>
+    [[gnu::noinline]] void record_sealing(crypto::nonce_view nonce, byte_view ad, byte_span text_then_tag,
+                                          Seal seal) const {
+        byte_view const text = plain(text_then_tag);
+        to_->sealing(nonce, ad, text);
+        seal();
+        if (text.empty()) to_->opened(text_then_tag); // the tag of an empty text is sent in another frame
+    }
     void record_opening(crypto::seal_state how, byte_span text_then_tag) const;
     [[nodiscard]] static byte_view plain(byte_span text_then_tag) noexcept;
 

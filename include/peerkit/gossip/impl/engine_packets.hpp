@@ -39,7 +39,8 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     }
     byte_span const plain = text.first(text.size() - wire::envelope::tail);
     if (auto const ping = wire::detail::lone_ping::parse(plain)) {
-        if (auto const done = on_usual_ping(*ping, head, sender, from)) return *done;
+        ping_outcome const outcome = on_usual_ping(*ping, head.session, head.counter, sender, from);
+        if (outcome != ping_outcome::unusual) return outcome == ping_outcome::answered ? head.sender : short_id{};
     }
     auto const packet = read_packet(plain, limits::packet);
     if (!packet) {
@@ -80,18 +81,18 @@ inline bool engine_core::accept_datagram(member& sender, ip_endpoint const& from
 
 /// A short way for the most frequent datagram: a new one with nothing but a ping, of a living member, from an address
 /// where it has answered, while there is no news to pass on. Does what the long way does. For all other pings it does
-/// nothing and returns no value.
-inline std::optional<short_id> engine_core::on_usual_ping(wire::detail::lone_ping const& ping,
-                                                          wire::envelope const& head, slot sender,
-                                                          ip_endpoint const& from) {
+/// nothing.
+inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_ping const& ping, std::uint64_t session,
+                                                            std::uint64_t counter, slot sender,
+                                                            ip_endpoint const& from) {
     member& row = table_[sender];
     auto const source = sources_known_.find(sender, from, ping.incarnation);
     bool const is_usual = source && row.has_answered(*source) && row.state == member_state::alive && !has_news() &&
                           updates_.next() == never && !watches_places_ && active();
     // Without the hint g++ takes the rest for rare, and makes it small instead of fast.
-    if (!is_usual || row.window.accept(head.session, head.counter) != crypto::replay_verdict::fresh) [[unlikely]]
-        return std::nullopt;
-    if (!accept_datagram(row, from)) return short_id{};
+    if (!is_usual || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
+        return ping_outcome::unusual;
+    if (!accept_datagram(row, from)) return ping_outcome::refused;
 
     contacts_.heard.note(sender, now());
     own_record_.on_ping(now());
@@ -99,7 +100,7 @@ inline std::optional<short_id> engine_core::on_usual_ping(wire::detail::lone_pin
     addresses_.heard(row, {announced_as::endpoint, *source});
     answer(from, sender, limits::packet,
            [&](wire::packet_writer& packet) { packet.ack(ping.nonce, incarnation_, ring_.epoch()); });
-    return head.sender;
+    return ping_outcome::answered;
 }
 
 /// Applies a packet that came as a datagram of `received` bytes, and answers it.
