@@ -46,14 +46,19 @@ struct join_figures {
     double bytes_per_node;
 };
 
-/// All nodes start at the same moment and know one of them.
-join_figures join(std::size_t nodes, std::chrono::seconds limit) {
+/// All nodes start at the same moment and know one of them. If there are `bare` checks, they take turns with the nodes
+/// on the same threads, because the speed of a shared machine changes within seconds. Their time is not counted.
+join_figures join(std::size_t nodes, std::chrono::seconds limit, signature_checks* bare = nullptr) {
     double const before = process_seconds();
     cluster all;
+    all.watch([bare](std::size_t, gossip::event const& e) {
+        thread_local std::size_t came = 0;
+        if (bare != nullptr && e.kind == gossip::event_kind::member_up && ++came % 200 == 0) bare->run(4);
+    });
     all.make(nodes);
     all.start(nodes);
     auto const took = all.await_all(limit);
-    double const spent = process_seconds() - before;
+    double const spent = process_seconds() - before - (bare != nullptr ? bare->seconds() : 0);
     totals const t = all.sum();
     auto const n = static_cast<double>(nodes);
     double const until = std::chrono::duration<double>{limit}.count();
@@ -71,8 +76,8 @@ join_figures join(std::size_t nodes, std::chrono::seconds limit) {
     return made;
 }
 /// The same, of which an end is expected.
-join_figures joined(std::size_t nodes) {
-    auto const made = join(nodes, 120s);
+join_figures joined(std::size_t nodes, signature_checks* bare = nullptr) {
+    auto const made = join(nodes, 120s, bare);
     require(made.complete == nodes, "after 120 s not everybody sees all");
     return made;
 }
@@ -287,13 +292,12 @@ void run_all() {
     bool const quick = measure::quick();
     measure::series small, large, vs_checks;
     for (int i = 0; i < (quick ? 3 : 7); ++i) small.add(joined(32).all_see_all_s);
-    for (int i = 0; i < (quick ? 1 : 5); ++i) {
+    for (int i = 0; i < (quick ? 3 : 5); ++i) {
         constexpr std::size_t nodes = 256;
-        double const check_before = signature_check_seconds();
-        join_figures const made = joined(nodes);
-        double const check_ms = 1e3 * (check_before + signature_check_seconds()) / 2;
+        signature_checks bare;
+        join_figures const made = joined(nodes, &bare);
         large.add(made.all_see_all_s);
-        vs_checks.add(made.cpu_ms_per_node / ((nodes - 1) * check_ms));
+        vs_checks.add(made.cpu_ms_per_node / ((nodes - 1) * 1e3 * bare.mean()));
     }
     measure::report("join.all_see_all_32_s", small);
     measure::report("join.all_see_all_s", large);
