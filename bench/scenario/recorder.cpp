@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 
 /// A world whose first `recorded` nodes have recorders of that many bytes.
 struct recorded_world {
-    recorded_world(std::size_t nodes, std::size_t recorded, std::size_t bytes) {
+    recorded_world(std::size_t size, std::size_t recorded, std::size_t bytes) {
         for (std::size_t i = 0; i < recorded; ++i) recorders.emplace_back(bytes);
         auto const make = [this](sim::birth const& b) {
             sim::default_nodes const nodes;
@@ -38,7 +38,7 @@ struct recorded_world {
         auto options = sim::options_for(made, 1);
         options.invariants.enabled = false;
         world = std::make_unique<sim::default_world>(options, make);
-        world->spawn_many(nodes);
+        world->spawn_many(size);
     }
     std::deque<gossip::flight_recorder> recorders;
     std::unique_ptr<sim::default_world> world;
