@@ -119,6 +119,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/exchanges.hpp
     peerkit/gossip/detail/journal.hpp
     peerkit/gossip/detail/message_store.hpp
+    peerkit/gossip/detail/newcomers.hpp
     peerkit/gossip/detail/own_record.hpp
     peerkit/gossip/detail/pair_keys.hpp
     peerkit/gossip/detail/policy_calls.hpp

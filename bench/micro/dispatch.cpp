@@ -318,7 +318,7 @@ void dispatch_duplicate(benchmark::State& state) {
 BENCHMARK(dispatch_duplicate)->Iterations(1)->Unit(benchmark::kMillisecond);
 
 /// Known members announce others that are new, in full packets: from 10,000 to 20,000. Signatures and sealing left out.
-/// Per new member.
+/// Per new member. That is a flood, so the node does not queue them for gossip.
 void dispatch_new_member(benchmark::State& state) {
     synthetic::common_run<synthetic::no_sealing> const run{{}};
     std::vector<peer> peers = synthetic::make_peers<synthetic::unchecked_identity>(2 * many, run.key());
@@ -338,8 +338,7 @@ void dispatch_new_member(benchmark::State& state) {
             }
             auto const pace = std::chrono::milliseconds{1};
             taken.time([&] { node.receive(arrived, pace); });
-            require(node.engine().known_count() == 2 * many + 1 && node.engine().queued() == many,
-                    "not every stranger became a member");
+            require(node.engine().known_count() == 2 * many + 1, "not every stranger became a member");
         }
         double const each = nanoseconds(taken.median(), many);
         measure::report("dispatch.new_member.ns", each);

@@ -109,3 +109,39 @@ TEST_CASE("a node whose discovery fails at first joins when it works") {
     REQUIRE(took);
     PEERKIT_CHECK_WORLD(world);
 }
+
+TEST_CASE("nodes that join in a flood receive most records only once") {
+    constexpr std::size_t nodes = 200;
+    cluster world{nodes, 21};
+    REQUIRE(world.joined);
+    world.run_for(20s);
+    std::uint64_t duplicates = 0;
+    for (node_index i = 0; i < nodes; ++i) duplicates += world.node(i).engine().counters().duplicates;
+    CHECK(duplicates < nodes * nodes);
+}
+
+TEST_CASE("all members of a settled cluster soon know a flood of new ones") {
+    cluster world{120, 22};
+    REQUIRE(world.joined);
+    world.run_for(40s);
+    world.spawn_many(70);
+    CHECK(world.run_until([&] { return world.all_see_all(); }, 4s));
+    PEERKIT_CHECK_WORLD(world);
+}
+
+TEST_CASE("a node whose streams are refused joins a large cluster") {
+    cluster world{150, 23};
+    REQUIRE(world.joined);
+    world.run_for(10s);
+    world.net().refuse_streams(150);
+    world.spawn();
+    CHECK(world.run_until([&] { return world.all_see_all(); }, 4s));
+    PEERKIT_CHECK_WORLD(world);
+}
+
+TEST_CASE("a flood of nodes joins where every stream is refused") {
+    cluster world{0, 24};
+    for (node_index i = 0; i < 150; ++i) world.net().refuse_streams(i);
+    world.spawn_many(150);
+    CHECK(world.run_until([&] { return world.all_see_all(); }, 10s));
+}

@@ -40,7 +40,7 @@ TEST_CASE("hosts speak, ask, keep entries, describe themselves and move, and hav
     hosts.move(5, 30s);
     world.run_for(20s);
     CHECK(world.node(0).entry_count() > 0);
-    world.run_for(2min);
+    world.run_for(15min); // a node returns to the better address of a member only when it happens to probe it
     CHECK(world.node(0).find(world.id_of(5))->endpoint() == world.endpoint_of(5));
     CHECK(world.node(0).counters().broadcasts_delivered == 30);
     CHECK(hosts.complaint() == "");

@@ -44,6 +44,8 @@ public:
     [[nodiscard]] std::uint32_t newcomers() const noexcept { return newcomers_; }
     /// Whether this node has dialled `where` for an exchange that is not over.
     [[nodiscard]] PEERKIT_DECL static bool under_way(engine_context const& node, ip_endpoint const& where) noexcept;
+    /// Whether this node has connected to another one for an exchange that is not over.
+    [[nodiscard]] PEERKIT_DECL static bool awaits_answer(engine_context const& node) noexcept;
     /// Whether another exchange with `where` would only bring what is coming already: this node is connected there for
     /// one, or is reading the answer of any member. In a large cluster that takes seconds.
     [[nodiscard]] PEERKIT_DECL static bool is_needless(engine_context const& node, ip_endpoint const& where) noexcept;

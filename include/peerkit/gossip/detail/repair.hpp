@@ -72,8 +72,8 @@ private:
 
 /// Repairs what gossip missed. Now and then a node asks a random member whether both hold the same: one datagram with a
 /// digest. If the digests differ, the two narrow down in which ranges of keys, list the members there, and send each
-/// other the records and entries that the other side lacks. If nearly everything differs, they exchange everything over
-/// a stream.
+/// other the records and entries that the other side lacks. If nearly everything differs, the node with fewer members
+/// dials a stream, and they exchange everything. If its streams do not connect, it fetches the members in parts.
 ///
 /// The first comparisons follow one another quickly, until there is little left to learn.
 class repair : detail::part_names {
@@ -112,6 +112,12 @@ public:
     /// one comes at once, after a little news no later than this one did. A `whole` exchange costs too much for a
     /// little.
     PEERKIT_DECL void sooner(engine_context& node, std::uint64_t learnt, bool whole) noexcept;
+    /// There is much to learn: the next comparison comes as soon as it may.
+    PEERKIT_DECL void hurry(engine_context& node) noexcept;
+    /// This node dials a stream for an exchange.
+    void on_dialled() noexcept { connects_ = false; }
+    /// A stream that this node dialled is open.
+    void on_connected() noexcept { connects_ = true; }
     /// This node has declared a member dead. Of many deaths at once it may have missed one, so it compares as soon as
     /// it suspects no member any more. Earlier, the views of all members would still differ by much.
     PEERKIT_DECL void on_death(engine_context& node) noexcept;
@@ -156,7 +162,10 @@ private:
     PEERKIT_DECL void send_records(engine_context& node, recipient& to);
     PEERKIT_DECL void send_entries(engine_context& node, byte_view body, std::uint64_t salt, recipient& to);
     [[nodiscard]] PEERKIT_DECL static bool too_different(engine_context const& node, std::size_t theirs) noexcept;
-    PEERKIT_DECL void need_whole(engine_context& node, recipient& to);
+    /// Whether a partner with `theirs` members has many more than this node.
+    [[nodiscard]] PEERKIT_DECL static bool is_behind(engine_context const& node, std::size_t theirs) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool catch_up(engine_context& node, std::size_t theirs, recipient& to);
+    [[nodiscard]] PEERKIT_DECL bool need_whole(engine_context& node, recipient& to);
 
     membership::table_comparison compare_;
     exchange_partners partners_;
@@ -164,6 +173,8 @@ private:
     shared_bucket others_;     ///< and of those that others began
     duration gap_{};           ///< between the last exchange and the next, before jitter
     bool hastened_ = false;    ///< since the last exchange: the next one comes sooner
+    bool connects_ = true;     ///< a stream has opened since this node last dialled one for an exchange
+    std::uint32_t turn_ = 0;   ///< of `table_comparison::choose_in_turn`
     std::uint32_t deaths_ = 0; ///< since this node last suspected no member
     time_point next_ = never;
     time_point by_stream_{};  ///< a member answered a comparison over a stream

@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/newcomers.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/wire/message.hpp>
@@ -47,11 +48,19 @@ private:
 /// that were sent the fewest times; while there are any, packets of their own go to `tunables::fan_out` random members.
 /// After `transmit_limit` copies an update leaves the queue.
 ///
+/// A flood of new members is not queued. Gossip would send each record many times, and mostly to members that need a
+/// key agreement first; a comparison or an exchange sends it once.
+///
 /// A node that leaves sends its last record so, until a few members have confirmed it.
 class updates : detail::part_names {
 public:
-    /// A member is new or has changed.
+    /// A member has changed.
     PEERKIT_DECL void add(engine_context& node, slot at) noexcept;
+    /// A member is new; it may be this node. `is_news` is false if the rest of the cluster knows it already.
+    PEERKIT_DECL void add_newcomer(engine_context& node, slot at, bool is_news);
+    /// So many new members have come, or will come. If that makes a flood, the latest ones leave the queue, unless
+    /// there is other news of them.
+    PEERKIT_DECL newcomers::pace count_newcomers(engine_context& node, std::size_t count) noexcept;
     /// Another member sends the same update. While there is much news, that counts as a copy sent by this node.
     PEERKIT_DECL void repeated(engine_context& node, slot at) noexcept;
     PEERKIT_DECL void forget(engine_context& node, slot at) noexcept;
@@ -94,6 +103,7 @@ private:
     PEERKIT_DECL void write_leave(engine_context& node, wire::packet_writer& packet);
 
     membership::transmit_queue<48, 6> queue_;
+    newcomers newcomers_;
     unsigned turn_ = 0;
     time_point next_ = never;
     time_point last_{};

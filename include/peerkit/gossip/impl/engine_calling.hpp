@@ -222,7 +222,7 @@ PEERKIT_DECL void engine_core::begin_exchange(origin const& with) {
         return repair_.ask(*this, met);
     exchange_at(with.source);
     // If the stream fails, a comparison will do.
-    if (!joined_) repair_.sooner(*this, ~std::uint64_t{0}, true);
+    if (!joined_) repair_.hurry(*this);
 }
 
 /// Contacts a few dead members, so that partitions heal however long they lasted.

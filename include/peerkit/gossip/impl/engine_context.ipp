@@ -210,6 +210,7 @@ PEERKIT_DECL result<stream_id> engine_context::dial(ip_endpoint const& where, pu
     stream_state& made = add_stream(where, numbers().stream_timeout);
     made.use = use;
     made.reason = reason;
+    if (use == purpose::exchange) repair_.on_dialled();
     out().open_stream(made.id, where);
     return made.id;
 }

@@ -149,7 +149,8 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     if (record.left()) return;
     note_shared(at);
     // The cluster that a newcomer joins has these records already.
-    if ((joined_ || !from.in_exchange) && !from.introduced) updates_.add(*this, at);
+    bool const is_news = joined_ || (from.sender == record.short_id() && !from.in_exchange);
+    if (!from.introduced) updates_.add_newcomer(*this, at, is_news);
     probing_.add(*this, at);
     evidence_ = {};
     probing_.members_changed();

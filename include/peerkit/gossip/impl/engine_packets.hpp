@@ -319,7 +319,8 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
         // Not in answer to an answer, or two nodes could go on like this for ever.
         if (sender != no_slot && !proven && !answer.has_ack && !answer.proof_asked)
             ask_for_proof(sender, from.source, packet);
-        if (has_news()) updates_.fill(*this, packet);
+        // The sender of an ack has just got the news with the ping. Copies for it would be missing for others.
+        if (has_news() && (!answer.has_ack || updates_.size() > storm)) updates_.fill(*this, packet);
     });
 }
 

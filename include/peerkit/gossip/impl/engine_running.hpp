@@ -123,7 +123,8 @@ PEERKIT_DECL result<void> engine_context::announce_self(std::uint64_t incarnatio
     if (!record) return fail(record.error());
     incarnation_ = incarnation;
     own_record_.announced();
-    if (self_ == no_slot) {
+    bool const is_first = self_ == no_slot;
+    if (is_first) {
         self_ = table_.insert(*record, member_state::alive, now());
         table_[self_].reported = true;
     } else {
@@ -133,7 +134,10 @@ PEERKIT_DECL result<void> engine_context::announce_self(std::uint64_t incarnatio
     if (places_.note(self_, table_[self_].record())) own_addresses_.moved();
     note_name(self_);
     if (left) table_.set_state(self_, member_state::left, now());
-    updates_.add(*this, self_);
+    if (is_first)
+        updates_.add_newcomer(*this, self_, true);
+    else
+        updates_.add(*this, self_);
     out().persist(record->size());
     return {};
 }

@@ -195,6 +195,7 @@ PEERKIT_DECL result<stream_id> engine_core::on_stream_accepted(ip_endpoint const
 PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
+    repair_.on_connected();
     if (stream_state* const s = find_stream(id)) (void)write_handshake(*s);
 }
 

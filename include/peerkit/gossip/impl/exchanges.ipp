@@ -24,6 +24,12 @@ PEERKIT_DECL bool exchanges::under_way(engine_context const& node, ip_endpoint c
                        [&](stream_state const& s) { return s.use == purpose::exchange && s.where == where; });
 }
 
+PEERKIT_DECL bool exchanges::awaits_answer(engine_context const& node) noexcept {
+    auto const streams = node.streams();
+    return std::any_of(streams.begin(), streams.end(),
+                       [](stream_state const& s) { return s.use == purpose::exchange && s.session.began(); });
+}
+
 PEERKIT_DECL bool exchanges::is_needless(engine_context const& node, ip_endpoint const& where) noexcept {
     auto const streams = node.streams();
     return std::any_of(streams.begin(), streams.end(), [&](stream_state const& s) {
@@ -115,9 +121,11 @@ PEERKIT_DECL void exchanges::finish(engine_context& node, stream_state const& s)
         return lost(node, s, error{s.refused.value_or(gossip_error::stream_refused), 0, "members"});
     }
     bool const first = !node.joined() && alive > 1;
-    if (first || s.use == purpose::exchange)
-        node.repair().sooner(node, first ? ~std::uint64_t{0} : node.news() - s.news_before, true);
-    if (!first) return;
+    if (!first) {
+        if (s.use == purpose::exchange) node.repair().sooner(node, node.news() - s.news_before, true);
+        return;
+    }
+    node.repair().hurry(node);
     cause const why = s.reason == exchange_reason::join      ? cause::requested
                       : s.reason == exchange_reason::contact ? cause::contacted
                                                              : cause::scheduled;

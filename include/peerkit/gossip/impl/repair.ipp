@@ -78,9 +78,13 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
     if (to.who == no_slot || !node.active()) return;
     bool const equal = theirs.sum == node.table().digest().root() && theirs.members == node.table().reachable();
     std::size_t const members = std::max<std::size_t>(node.table().reachable(), theirs.members);
+    if (is_behind(node, theirs.members)) {
+        node.updates().count_newcomers(node, theirs.members - node.table().reachable());
+        hurry(node);
+    }
     // Records that a stream brings are not forwarded while this node has not joined.
     if (!node.joined() && node.table().reachable() > 1 && !node.receives_state()) {
-        sooner(node, ~std::uint64_t{0}, true);
+        hurry(node);
         node.tell_joined(cause::contacted, from.sender, from.source);
     }
 
@@ -90,7 +94,7 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
             partners_.answered(equal);
         else
             by_stream_ = node.now();
-        if (!equal && too_different(node, theirs.members)) return need_whole(node, to);
+        if (catch_up(node, theirs.members, to)) return;
         if (!equal && theirs.sums.empty()) return void(send_all_sums(node, wire::digest_kind::repair, members, to));
     } else if (theirs.kind == wire::digest_kind::ask) {
         ++node.counted().comparisons;
@@ -115,8 +119,8 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
         if (compare_.ranges().empty()) return;
         if (!membership::table_comparison::listable(members, sums->bits())) return send_parts(node, to);
         std::size_t const parts = sums->size() * sums->parts();
-        if (compare_.ranges().size() > whole_above && compare_.ranges().size() * 4 > parts * 3)
-            return need_whole(node, to);
+        bool const most_differ = compare_.ranges().size() > whole_above && compare_.ranges().size() * 4 > parts * 3;
+        if (most_differ && need_whole(node, to)) return;
         return send_listing(node, wire::digest_kind::repair, to);
     }
     if (!theirs.listing.empty()) {
@@ -321,12 +325,37 @@ PEERKIT_DECL bool repair::too_different(engine_context const& node, std::size_t 
     return apart > whole_above && apart * 2 > std::max(mine, theirs);
 }
 
-/// Too much differs. While a frame is being written no stream can be dialled, so that waits for its end.
-PEERKIT_DECL void repair::need_whole(engine_context& node, recipient& to) {
-    if (to.frame != nullptr)
+PEERKIT_DECL bool repair::is_behind(engine_context const& node, std::size_t theirs) noexcept {
+    return theirs > node.table().reachable() + whole_above;
+}
+
+/// Handles an answer that shows a very different number of members. False if sums can find the difference.
+PEERKIT_DECL bool repair::catch_up(engine_context& node, std::size_t theirs, recipient& to) {
+    if (!is_behind(node, theirs)) {
+        // A partner that is far behind asks soon by itself: it may be receiving everything from another member right
+        // now. More members may be like it, and know no other member that they could ask.
+        if (!too_different(node, theirs)) return false;
+        hurry(node);
+        return true;
+    }
+    if (too_different(node, theirs) && need_whole(node, to)) return true;
+    if (connects_) return false;
+    // Without a stream, each comparison fetches as many members as fit its answers.
+    compare_.choose_in_turn(theirs, turn_++);
+    send_listing(node, wire::digest_kind::repair, to);
+    return true;
+}
+
+/// Too much differs. False if the stream may not connect, so that the comparison should go on.
+PEERKIT_DECL bool repair::need_whole(engine_context& node, recipient& to) {
+    // While a frame is being written no stream can be dialled, so that waits for its end.
+    if (to.frame != nullptr) {
         to.answer.compared->whole = true;
-    else
-        exchange_whole(node, to.who);
+        return true;
+    }
+    bool const connected = connects_;
+    exchange_whole(node, to.who);
+    return connected;
 }
 
 PEERKIT_DECL void repair::exchange_whole(engine_context& node, slot who) {
@@ -345,6 +374,10 @@ PEERKIT_DECL void repair::sooner(engine_context& node, std::uint64_t learnt, boo
     next_ = std::min(next_, node.now() + jitter(node.rng(), gap_, 40));
 }
 
+PEERKIT_DECL void repair::hurry(engine_context& node) noexcept {
+    if (node.active()) sooner(node, ~std::uint64_t{0}, true);
+}
+
 PEERKIT_DECL void repair::on_death(engine_context& node) noexcept {
     ++deaths_;
     if (node.active() && node.table().count(member_state::suspect) == 0) sooner(node, std::exchange(deaths_, 0U), true);
@@ -352,6 +385,10 @@ PEERKIT_DECL void repair::on_death(engine_context& node) noexcept {
 
 PEERKIT_DECL void repair::tick(engine_context& node) {
     time_point const now = node.now();
+    if (exchanges::awaits_answer(node)) { // a comparison would only find what is coming
+        next_ = now + node.numbers().exchange_least;
+        return;
+    }
     duration const period = node.exchange_period(node.numbers().exchange_period, node.table().reachable());
     // The more news came since the last one, from whatever source, the more may have been missed.
     bool const busy = partners_.learnt(node.news()) > much_news(node);

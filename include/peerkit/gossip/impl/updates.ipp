@@ -11,6 +11,32 @@ namespace gossip {
 
 PEERKIT_DECL void updates::add(engine_context& node, slot at) noexcept { queue_.push(node.table(), at); }
 
+PEERKIT_DECL void updates::add_newcomer(engine_context& node, slot at, bool is_news) {
+    auto const pace = count_newcomers(node, 1);
+    if (!is_news) return;
+    if (pace != newcomers::pace::few) node.repair().hurry(node);
+    if (pace == newcomers::pace::flood) return;
+    newcomers_.remember(node.table()[at].record().key());
+    add(node, at);
+}
+
+PEERKIT_DECL newcomers::pace updates::count_newcomers(engine_context& node, std::size_t count) noexcept {
+    duration const interval = node.numbers().eager_interval;
+    // Comparisons that the application has made so slow cannot take the place of gossip.
+    if (node.numbers().exchange_least > interval * duration::rep{newcomers::calm}) return newcomers::pace::few;
+    auto const pace = newcomers_.count(count, node.now(), interval);
+    if (pace != newcomers::pace::flood) return pace;
+    membership::member_table const& table = node.table();
+    for (wire::record_key const& earlier : newcomers_.latest()) {
+        slot const row = table.find(earlier.subject);
+        bool const is_unchanged = row != no_slot && table[row].state == member_state::alive &&
+                                  table[row].incarnation() == earlier.incarnation;
+        if (is_unchanged) forget(node, row);
+    }
+    newcomers_.forget_latest();
+    return pace;
+}
+
 PEERKIT_DECL void updates::repeated(engine_context& node, slot at) noexcept {
     if (queue_.size() > storm) queue_.count(node.table(), at, node.transmit_limit());
 }

@@ -51,6 +51,8 @@ public:
 
     /// Makes `ranges()` one range of few members, chosen by `random`.
     void choose(std::size_t members, std::uint64_t random);
+    /// Makes `ranges()` up to eight such ranges in a row. Each `turn` has the next ones, until all have had theirs.
+    void choose_in_turn(std::size_t members, std::uint32_t turn);
 
     /// Sums of the parts of `ranges()`, each divided into 2^`step`; all parts of the first range, then of the second.
     [[nodiscard]] std::span<std::uint32_t const> divide(member_table const& table);
@@ -82,6 +84,10 @@ public:
     [[nodiscard]] std::span<slot const> differing() const noexcept;
 
 private:
+    /// Bits of the ranges that hold up to `few` of so many members.
+    [[nodiscard]] static constexpr unsigned bits_for_few(std::size_t members) noexcept {
+        return std::min(key_ranges::most_bits, static_cast<unsigned>(std::bit_width(members / few)));
+    }
     void weigh(wire::listed const& mine, slot at, wire::listed const& theirs);
     void miss(member_table const& table, wire::listed const& entry);
     /// Fills `sums_` with the sums of the 2^`span` parts of each of `ranges_`.
@@ -133,9 +139,17 @@ PEERKIT_INLINE void table_comparison::find_differing(member_table const& table, 
 }
 
 PEERKIT_INLINE void table_comparison::choose(std::size_t members, std::uint64_t random) {
-    auto const bits = std::min(key_ranges::most_bits, static_cast<unsigned>(std::bit_width(members / few)));
+    unsigned const bits = bits_for_few(members);
     ranges_.reset(bits);
     (void)ranges_.add(bits == 0 ? 0 : static_cast<std::uint32_t>(random >> (64U - bits)));
+}
+
+PEERKIT_INLINE void table_comparison::choose_in_turn(std::size_t members, std::uint32_t turn) {
+    constexpr std::uint64_t in_a_row = 8;
+    unsigned const bits = bits_for_few(members);
+    ranges_.reset(bits);
+    std::uint64_t const first = turn * in_a_row % (std::uint64_t{1} << bits);
+    for (std::uint64_t i = 0; i < in_a_row; ++i) (void)ranges_.add(static_cast<std::uint32_t>(first + i));
 }
 
 PEERKIT_INLINE std::span<std::uint32_t const> table_comparison::divide(member_table const& table) {

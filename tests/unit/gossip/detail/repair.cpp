@@ -538,7 +538,7 @@ TEST_CASE("a member that compares over a stream without end is answered a few ti
     CHECK(s.refused(gossip_error::comparison_over_budget) == 1);
 }
 
-TEST_CASE("whoever knows half as many or twice as many is exchanged with whole") {
+TEST_CASE("a node exchanges everything with a partner that knows twice as many members") {
     comparing s;
     puppet& p = s.add_member(1);
     s.settle({&p});
@@ -551,10 +551,35 @@ TEST_CASE("whoever knows half as many or twice as many is exchanged with whole")
     CHECK(s.dials.size() == 1);
 }
 
-TEST_CASE("while the answer of an exchange is being read, a comparison begins no other one") {
+TEST_CASE("a node leaves it to a partner that knows far fewer members to dial") {
+    comparing s;
+    std::vector<puppet*> members;
+    for (std::uint64_t i = 1; i <= 80; ++i) members.push_back(&s.add_member(i));
+    auto const ask = s.next_ask();
+    REQUIRE(ask);
+    auto const partner = std::find_if(members.begin(), members.end(), [&](puppet* p) { return p->where == ask->to; });
+    REQUIRE(partner != members.end());
+    s.deliver(**partner, [&](wire::packet_writer& packet) { packet.digest(digest_kind::answer, 2, 1); });
+    CHECK(s.refused(gossip_error::unexpected_ack) == 0);
+    CHECK(s.dials.empty());
+}
+
+TEST_CASE("a node that is asked by one with far more members soon compares by itself") {
     comparing s;
     puppet& p = s.add_member(1);
     s.settle({&p});
+    REQUIRE(s.next_ask());
+    s.deliver(p, [&](wire::packet_writer& packet) { packet.digest(digest_kind::ask, 500, 1); });
+    s.forget();
+    s.advance(600ms);
+    CHECK(s.sent_count(message_type::digest) == 1);
+}
+
+TEST_CASE("while the answer of an exchange is being read, no other exchange and no comparison begins") {
+    comparing s;
+    puppet& p = s.add_member(1);
+    s.settle({&p});
+    REQUIRE(s.next_ask());
     puppet& seed = s.add(2);
     REQUIRE(s.call([&](auto& e, time_point now, gossip::outbox& out) { return e.join(seed.where, now, out); }));
     REQUIRE(s.dials.size() == 1);
@@ -564,9 +589,11 @@ TEST_CASE("while the answer of an exchange is being read, a comparison begins no
     for (sent_frame const& f : s.frames) REQUIRE(stream.open(f.frame));
     s.frame(id, stream.frame([](wire::packet_writer& packet) { packet.exchange_begin(wire::exchange_flags::reply); }));
     s.dials.clear();
-    REQUIRE(s.next_ask());
     s.deliver(p, [&](wire::packet_writer& packet) { packet.digest(digest_kind::answer, 500, 1); });
     CHECK(s.dials.empty());
+    CHECK_FALSE(s.next_ask());
+    s.closed(id);
+    CHECK(s.next_ask());
 }
 
 TEST_CASE("who learns much from a comparison compares again at once, who learns nothing takes its time") {

@@ -341,3 +341,57 @@ TEST_CASE("a goodbye that nobody confirms is said again until patience is over")
     CHECK(s.last(event_kind::self_left)->count == 0);
     CHECK(s.fault == "");
 }
+
+TEST_CASE("the answer to an ack carries no update") {
+    stage s{quiet()};
+    puppet& p = s.add_member(1);
+    s.add_member(2);
+    REQUIRE(s->queued() != 0);
+    auto const answers = s.deliver(p, [&](auto& packet) {
+        packet.ack(5, p.incarnation);
+        packet.ping(6, p.incarnation);
+    });
+    REQUIRE(answers.size() == 1);
+    CHECK(answers[0].find(message_type::ack) != nullptr);
+    CHECK(answers[0].find(message_type::announce) == nullptr);
+}
+
+TEST_CASE("in a flood of new members only other news stays in the queue") {
+    stage s{quiet()};
+    s.add_member(100);
+    s.advance(60s);
+    REQUIRE(s->queued() == 0);
+    puppet& changed = s.add(1);
+    puppet& accused = s.add(2);
+    for (puppet* const p : {&changed, &accused}) s.announce(*p);
+    for (std::uint64_t i = 3; i <= 64; ++i) s.announce(s.add(i));
+    changed.incarnation = 2;
+    s.announce(changed);
+    s.accuse(changed, message_type::suspect, accused, 1);
+    REQUIRE(s->queued() > 2);
+
+    s.announce(s.add(65));
+    CHECK(s->queued() == 2);
+    s.forget();
+    s.advance(300ms);
+    CHECK(tellings(s, message_type::announce, changed.key()) != 0);
+    CHECK(tellings(s, message_type::suspect, accused.key()) != 0);
+}
+
+TEST_CASE("a second after a flood, a new member is gossiped again") {
+    stage s{quiet()};
+    for (std::uint64_t i = 1; i <= 90; ++i) s.add_member(i);
+    REQUIRE(s->queued() == 0);
+    s.advance(1100ms);
+    s.announce(s.add(91));
+    s.advance(100ms);
+    CHECK(tellings(s, message_type::announce, puppet{91}.key()) != 0);
+}
+
+TEST_CASE("a node that compares seldom gossips a flood of new members") {
+    gossip::tunables t = quiet();
+    t.exchange_least = 1min;
+    stage s{t};
+    for (std::uint64_t i = 1; i <= 90; ++i) s.add_member(i);
+    CHECK(s->queued() != 0);
+}

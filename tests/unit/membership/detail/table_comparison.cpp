@@ -243,3 +243,17 @@ TEST_CASE("the first ranges hold about four members each, the last ones few") {
     for (std::size_t n = 1; n < 1'000'000; n += n / 7 + 1)
         CHECK((n >> table_comparison::opening_bits(n)) <= std::max<std::size_t>(7, n / 256));
 }
+
+TEST_CASE("ranges that are chosen in turn cover all keys, each once") {
+    for (std::size_t const members : {0U, 20U, 1000U}) {
+        table_comparison made;
+        std::uint32_t next = 0, turn = 0;
+        do {
+            made.choose_in_turn(members, turn++);
+            REQUIRE_FALSE(made.ranges().empty());
+            for (std::size_t i = 0; i < made.ranges().size(); ++i) REQUIRE(made.ranges()[i] == next++);
+        } while (next < 1U << made.ranges().bits());
+        made.choose_in_turn(members, turn);
+        CHECK(made.ranges()[0] == 0);
+    }
+}
