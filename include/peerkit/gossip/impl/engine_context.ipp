@@ -232,7 +232,8 @@ PEERKIT_DECL stream_id engine_context::dial_member(slot at, purpose use, std::ui
     return stream_id{};
 }
 
-PEERKIT_DECL crypto::pair_key const* engine_context::make_key(slot at) {
+// Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
+crypto::pair_key const* engine_context::make_key(slot at) {
     wire::record_view const record = table_[at].record();
     byte_view const run = record.run_key();
     crypto::pair_key made{};

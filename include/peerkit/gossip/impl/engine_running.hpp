@@ -54,7 +54,8 @@ PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) 
 
 /// A timer that fires much too late means that this process did not run, not that the other members have failed.
 /// The call itself shows that the process runs again: one pause counts once, however many inputs waited for its end.
-PEERKIT_DECL void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
+// Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
+void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
     time_point const due = next_deadline(), asleep = std::max(due, awake);
     if (due == never || now <= asleep || now - asleep <= numbers().pause_gap) return;
     duration const gap = now - asleep;

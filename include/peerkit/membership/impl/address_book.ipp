@@ -157,7 +157,8 @@ PEERKIT_DECL bool address_book::may_be_at(ip_endpoint const& where) const noexce
     return peerkit::can_be_reached(where.address) && !is_self(where);
 }
 
-PEERKIT_DECL dial_order address_book::ordered(member const& row) const noexcept {
+// Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
+dial_order address_book::ordered(member const& row) const noexcept {
     wire::record_view const record = row.record();
     unsigned unfit = row.barred, bit = 1;
     for (typed_address const& a : record.addresses()) {
