@@ -35,7 +35,8 @@ class EventHandlers(NodeCase):
             urllib.request.urlopen(urllib.request.Request(url, data=value, method="PUT"), timeout=10).close()
 
     def events(self):
-        return [json.loads(line) for line in self.seen.read_text().splitlines()]
+        whole_lines = self.seen.read_text().split("\n")[:-1]  # the program may be writing the last one
+        return [json.loads(line) for line in whole_lines]
 
     def test_a_program_gets_the_chosen_events_in_their_order(self):
         program = self.script(f'cat >> {self.seen}; echo "$PEERKIT_EVENT $PEERKIT_NAME $1 $PEERKIT_NETWORK" >> {self.seen}.env')
