@@ -29,6 +29,8 @@ wait_and_show() {
 
 run_in_emulators() {
     local target built=() emulated=(windows) packages=(g++-mingw-w64-x86-64-posix wine wine64 lld-14 llvm-14 tcl make)
+    # Without it, one program in some thousands does not start: Linux has put its heap at an address that Wine needs.
+    packages+=(wine64-preloader)
     if [ "$mode" = full ]; then
         emulated+=(arm64 s390x musl)
         packages+=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user)

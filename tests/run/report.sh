@@ -54,7 +54,8 @@ step() {
     if "$@" >"$log" 2>&1; then
         pass "$name"
     else
-        tail -n 100 "$log"
+        # The lines of tests that passed would push the failure out.
+        grep -a -v -E '^ *(Start +[0-9]+:|[0-9]+/[0-9]+ Test +#.* Passed )' "$log" | tail -n 100
         fail "$name (whole log: $log)"
         return 1
     fi

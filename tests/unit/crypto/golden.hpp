@@ -9,7 +9,6 @@
 
 #include <array>
 #include <cstddef>
-#include <utility>
 
 #include "unit/wire/vectors.hpp"
 
@@ -18,7 +17,7 @@ namespace tests {
 inline peerkit::crypto::ed25519_identity golden_identity() {
     std::array<std::byte, 32> seed{};
     peerkit::copy_bytes(vector_of("record.txt", "seed"), seed);
-    return std::move(*peerkit::crypto::ed25519_identity::from_seed(seed));
+    return peerkit::crypto::ed25519_identity::from_seed(seed).value();
 }
 inline peerkit::network_id golden_network() {
     peerkit::network_id made{};
