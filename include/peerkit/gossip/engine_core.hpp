@@ -420,8 +420,7 @@ private:
 
     // impl/engine_calling.hpp
     struct contact;
-    [[nodiscard]] PEERKIT_DECL short_id on_open_frame(wire::envelope const& head, byte_span bytes,
-                                                      ip_endpoint const& from);
+    [[nodiscard]] PEERKIT_DECL short_id on_open_frame(byte_span bytes, ip_endpoint const& from);
     PEERKIT_DECL void on_call(contact const& said, wire::envelope const& head, byte_view frame,
                               ip_endpoint const& from);
     PEERKIT_DECL void on_called_back(contact const& said, wire::envelope const& head, ip_endpoint const& source);

@@ -324,7 +324,7 @@ private:
     std::array<std::uint32_t, 16> likeness_keys_{};
     shared_records* shared_;
     plain_vector<std::unique_ptr<block>> blocks_;
-    std::vector<std::uint32_t> index_; ///< a slot, and above `slot_mask` as many bits of the key's hash
+    plain_vector<std::uint32_t> index_; ///< a slot, and above `slot_mask` as many bits of the key's hash
     std::array<std::size_t, 4> counts_{};
     std::size_t size_ = 0;
     std::size_t several_ = 0;

@@ -42,8 +42,14 @@ PEERKIT_DECL void engine_core::hello(ip_endpoint const& where, time_point now, o
     call(where, no_slot);
 }
 
-/// A datagram that any holder of the network key can have made, and anybody can have recorded.
-PEERKIT_DECL short_id engine_core::on_open_frame(wire::envelope const& head, byte_span bytes, ip_endpoint const& from) {
+/// A datagram that any holder of the network key can have made, and anybody can have recorded; or no frame at all.
+PEERKIT_DECL short_id engine_core::on_open_frame(byte_span bytes, ip_endpoint const& from) {
+    auto const decoded = wire::envelope::decode(bytes);
+    if (!decoded) {
+        count_unopened(decoded.error(), bytes, from);
+        return {};
+    }
+    wire::envelope const& head = *decoded;
     auto const frame = crypto::detail::open_frame(head, traits_.suite, options_.network, id_, nullptr, bytes,
                                                   [&](std::uint32_t id, crypto::nonce_view nonce, byte_view ad,
                                                       byte_span text) { return open(id, nonce, ad, text); });

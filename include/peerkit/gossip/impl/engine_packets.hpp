@@ -13,12 +13,9 @@ PEERKIT_DECL short_id engine_core::on_datagram(byte_span bytes, ip_endpoint cons
     enter(now, &out);
     ++counters_.datagrams_received;
     counters_.bytes_received += bytes.size();
+    // No function gets the address of this head, so only the parts that a member's frame needs are read.
     auto const head = wire::envelope::decode(bytes);
-    if (!head) {
-        count_unopened(head.error(), bytes, from);
-        return {};
-    }
-    return head->paired ? on_member_frame(*head, bytes, from) : on_open_frame(*head, bytes, from);
+    return head && head->paired ? on_member_frame(*head, bytes, from) : on_open_frame(bytes, from);
 }
 
 /// A datagram that only the member it names can have sent.
@@ -52,7 +49,7 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
         if (!answers_question(*packet, row, head.session, from)) {
             refuse(gossip_error::replayed);
             // Nothing follows on an answer, or two nodes could go on like this for ever.
-            if (auto const asked = question_in(*packet)) ask_back(sender, head, *asked, from);
+            if (auto const asked = question_in(*packet)) ask_back(sender, *wire::envelope::decode(bytes), *asked, from);
             return {};
         }
         if (row.window.is_astray(head.session, head.counter)) {

@@ -30,7 +30,13 @@ class last_heard {
 public:
     static constexpr duration step = std::chrono::seconds{2};
 
-    void note(slot at, time_point now) { moments_.set(at, static_cast<std::uint16_t>(steps(now) % cycle + 1)); }
+    void note(slot at, time_point now) {
+        if (now < step_began_ || now - step_began_ >= step) [[unlikely]] { // spares two divisions for each datagram
+            step_began_ = time_point{step * steps(now)};
+            moment_ = static_cast<std::uint16_t>(steps(now) % cycle + 1);
+        }
+        moments_.set(at, moment_);
+    }
     /// None if the member was not heard since it is in the table.
     /// @param before not after this, such as now, or when the member died
     [[nodiscard]] std::optional<time_point> find(slot at, time_point before) const noexcept {
@@ -51,6 +57,8 @@ private:
     [[nodiscard]] static constexpr std::int64_t steps(time_point at) noexcept { return at.time_since_epoch() / step; }
 
     slot_column<std::uint16_t> moments_;
+    time_point step_began_{};  ///< the step of the last `note`
+    std::uint16_t moment_ = 1; ///< and its value in `moments_`
 };
 
 /// How long members take to answer, by the rule of RFC 6298 (smoothed by 1/8, variation by 1/4). Two bytes a member:

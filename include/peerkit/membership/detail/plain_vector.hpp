@@ -74,12 +74,19 @@ public:
         capacity_ = count;
     }
     T& emplace_back() {
-        ::new (next_place()) T();
-        return values_[size_++];
+        std::size_t const at = size_;
+        T* const made = ::new (next_place()) T();
+        size_ = at + 1;
+        return *made;
     }
     void push_back(T value) {
         ::new (next_place()) T(std::move(value));
         ++size_;
+    }
+    /// Appends copies of `value` until there are `count` values, and takes no more memory than that.
+    void fill_up(std::size_t count, T const& value) {
+        reserve(count);
+        for (; size_ < count; ++size_) ::new (values_ + size_) T(value);
     }
     /// Inserts in front of the value with index `at`.
     T& insert(std::size_t at, T value) {

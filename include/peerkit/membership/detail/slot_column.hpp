@@ -5,12 +5,12 @@
 
 #include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <type_traits>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
@@ -27,8 +27,7 @@ public:
             if (value == T{}) return;
             std::size_t const slots =
                 std::max<std::size_t>(at, values_.size() + values_.size() / 16) / block * block + block;
-            values_.reserve(slots);
-            values_.resize(slots);
+            values_.fill_up(slots, T{});
         }
         values_[at] = value;
     }
@@ -44,7 +43,7 @@ public:
 private:
     static constexpr std::size_t block = 256;
 
-    std::vector<T> values_;
+    plain_vector<T> values_;
 };
 
 } // namespace membership

@@ -12,7 +12,7 @@ PEERKIT_DECL member_table::member_table(std::size_t max_members, std::uint64_t h
     : max_{std::min<std::size_t>(max_members, slot_mask)}, hash_key_{hash_key | 1U}, shared_{shared} {
     std::uint64_t word = hash_key_;
     for (std::uint32_t& key : likeness_keys_) key = static_cast<std::uint32_t>((word = detail::mixed(word)) >> 32U);
-    index_.assign(64, no_slot);
+    index_.fill_up(64, no_slot);
 }
 
 PEERKIT_DECL member_table::~member_table() {
@@ -193,8 +193,9 @@ PEERKIT_DECL void member_table::unplace(slot at) noexcept {
 }
 
 PEERKIT_DECL void member_table::rehash(std::size_t slots) {
-    std::vector<std::uint32_t> larger(slots, no_slot);
-    index_.swap(larger);
+    plain_vector<std::uint32_t> larger;
+    larger.fill_up(slots, no_slot);
+    index_ = std::move(larger);
     for (slot at = 0; at < end_; ++at) {
         if ((*this)[at].used) place(at);
     }

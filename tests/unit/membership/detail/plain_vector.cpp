@@ -94,3 +94,12 @@ TEST_CASE("a plain vector keeps its memory when values are removed") {
     CHECK(list.empty());
     CHECK(list.capacity() == 10);
 }
+
+TEST_CASE("filling up a plain vector keeps its values, and takes no memory to spare") {
+    plain_vector<int> list;
+    list.push_back(1);
+    list.fill_up(3, 7);
+    list.fill_up(2, 8);
+    CHECK(std::vector<int>(list.begin(), list.end()) == std::vector{1, 7, 7});
+    CHECK(list.capacity() == 3);
+}

@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <utility>
 
 using namespace peerkit;
 using namespace std::chrono_literals;
@@ -34,4 +35,13 @@ TEST_CASE("what is longer ago than a cycle is taken for more recent, but never f
     CHECK(*heard.find(0, time_point{40h}) == time_point{1h + 131070s});
     // Whoever died two hours after it was last heard was not heard since.
     CHECK(*heard.find(0, time_point{3h}) == time_point{1h});
+}
+
+TEST_CASE("a member was last heard at the beginning of the step of its note, whatever was noted before") {
+    last_heard heard;
+    using moments = std::pair<duration, duration>;
+    for (auto const& [noted, found] : {moments{1s, 0s}, {2s, 2s}, {3999ms, 2s}, {4s, 4s}, {3s, 2s}, {1h + 1s, 1h}}) {
+        heard.note(1, time_point{noted});
+        CHECK(heard.find(1, time_point{2h}) == time_point{found});
+    }
 }
