@@ -417,9 +417,6 @@ public:
     [[nodiscard]] PEERKIT_DECL static result<void> check_sendable(std::string_view topic, byte_view payload,
                                                                   std::size_t most) noexcept;
 
-    /// Whether everything is being exchanged over some stream, as far as that is known.
-    [[nodiscard]] PEERKIT_DECL bool receives_state() const noexcept;
-
 protected:
     PEERKIT_DECL engine_context(options chosen, node_id const& id, policy_traits const& traits,
                                 std::array<std::uint64_t, 2> const& first_words);

@@ -12,6 +12,7 @@
 #include <peerkit/wire/message.hpp>
 
 #include <cstdint>
+#include <optional>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -42,10 +43,14 @@ public:
     void on_newcomer() noexcept { ++newcomers_; }
     /// How many did so far.
     [[nodiscard]] std::uint32_t newcomers() const noexcept { return newcomers_; }
-    /// Whether this node has dialled `where` for an exchange that is not over.
-    [[nodiscard]] PEERKIT_DECL static bool under_way(engine_context const& node, ip_endpoint const& where) noexcept;
-    /// Whether this node has connected to another one for an exchange that is not over.
-    [[nodiscard]] PEERKIT_DECL static bool awaits_answer(engine_context const& node) noexcept;
+
+    /// How far an exchange that this node dialled has come.
+    enum class stage : std::uint8_t { none, dialled, connected, reading };
+    /// Returns the stage of the furthest exchange that is not over: of all, or of those with `where`.
+    [[nodiscard]] PEERKIT_DECL static stage furthest(engine_context const& node,
+                                                     std::optional<ip_endpoint> where = {}) noexcept;
+    /// Whether everything is being exchanged over some stream, whichever side has dialled.
+    [[nodiscard]] PEERKIT_DECL static bool any_connected(engine_context const& node) noexcept;
     /// Whether another exchange with `where` would only bring what is coming already: this node is connected there for
     /// one, or is reading the answer of any member. In a large cluster that takes seconds.
     [[nodiscard]] PEERKIT_DECL static bool is_needless(engine_context const& node, ip_endpoint const& where) noexcept;

@@ -250,7 +250,7 @@ PEERKIT_DECL void engine_core::contact_dead() {
 }
 
 PEERKIT_DECL void engine_core::exchange_at(ip_endpoint const& where) {
-    if (!exchanges::under_way(*this, where) && may_contact(where))
+    if (exchanges::furthest(*this, where) == exchanges::stage::none && may_contact(where))
         (void)dial(where, purpose::exchange, exchange_reason::contact);
 }
 

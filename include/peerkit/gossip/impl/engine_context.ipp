@@ -389,12 +389,6 @@ PEERKIT_DECL result<void> engine_context::check_sendable(std::string_view topic,
     return {};
 }
 
-PEERKIT_DECL bool engine_context::receives_state() const noexcept {
-    return std::any_of(streams_.begin(), streams_.end(), [](stream_state const& s) {
-        return s.exchanging || (s.use == purpose::exchange && s.session.began());
-    });
-}
-
 PEERKIT_DECL void engine_context::write_member(slot at, wire::packet_writer& packet) const {
     if (!table_[at].used) return; // dropped since the member was asked for
     member_state const state = table_[at].state;

@@ -18,23 +18,24 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL bool exchanges::under_way(engine_context const& node, ip_endpoint const& where) noexcept {
-    auto const streams = node.streams();
-    return std::any_of(streams.begin(), streams.end(),
-                       [&](stream_state const& s) { return s.use == purpose::exchange && s.where == where; });
+PEERKIT_DECL exchanges::stage exchanges::furthest(engine_context const& node,
+                                                  std::optional<ip_endpoint> where) noexcept {
+    stage found = stage::none;
+    for (stream_state const& s : node.streams()) {
+        if (s.use != purpose::exchange || (where && s.where != *where)) continue;
+        found = std::max(found, s.exchanging ? stage::reading : s.session.began() ? stage::connected : stage::dialled);
+    }
+    return found;
 }
 
-PEERKIT_DECL bool exchanges::awaits_answer(engine_context const& node) noexcept {
+PEERKIT_DECL bool exchanges::any_connected(engine_context const& node) noexcept {
     auto const streams = node.streams();
-    return std::any_of(streams.begin(), streams.end(),
-                       [](stream_state const& s) { return s.use == purpose::exchange && s.session.began(); });
+    return furthest(node) >= stage::connected ||
+           std::any_of(streams.begin(), streams.end(), [](stream_state const& s) { return s.exchanging; });
 }
 
 PEERKIT_DECL bool exchanges::is_needless(engine_context const& node, ip_endpoint const& where) noexcept {
-    auto const streams = node.streams();
-    return std::any_of(streams.begin(), streams.end(), [&](stream_state const& s) {
-        return s.use == purpose::exchange && (s.exchanging || (s.where == where && s.session.began()));
-    });
+    return furthest(node) == stage::reading || furthest(node, where) >= stage::connected;
 }
 
 PEERKIT_DECL void exchanges::begin(engine_context& node, stream_state& s) {

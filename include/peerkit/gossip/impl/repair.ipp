@@ -83,7 +83,7 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
         hurry(node);
     }
     // Records that a stream brings are not forwarded while this node has not joined.
-    if (!node.joined() && node.table().reachable() > 1 && !node.receives_state()) {
+    if (!node.joined() && node.table().reachable() > 1 && !exchanges::any_connected(node)) {
         hurry(node);
         node.tell_joined(cause::contacted, from.sender, from.source);
     }
@@ -385,7 +385,7 @@ PEERKIT_DECL void repair::on_death(engine_context& node) noexcept {
 
 PEERKIT_DECL void repair::tick(engine_context& node) {
     time_point const now = node.now();
-    if (exchanges::awaits_answer(node)) { // a comparison would only find what is coming
+    if (exchanges::furthest(node) >= exchanges::stage::connected) { // a comparison would only find what is coming
         next_ = now + node.numbers().exchange_least;
         return;
     }
