@@ -57,7 +57,7 @@ public:
 
 private:
     /// Records and entries in one frame. The receiver checks all of them before its event loop does anything else.
-    static constexpr unsigned signatures_per_frame = 16;
+    static constexpr unsigned signatures_per_frame = 12;
 
     PEERKIT_DECL static void send_all(engine_context& node, stream_state& s, std::uint8_t flags);
     [[nodiscard]] PEERKIT_DECL static bool just_came(engine_context const& node, short_id key) noexcept;

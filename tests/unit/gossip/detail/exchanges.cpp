@@ -88,7 +88,7 @@ TEST_CASE("whoever is joined through answers after merging, with everything and 
     CHECK(s.last(event_kind::joined)->by == joiner.key());
 }
 
-TEST_CASE("many members are sent in frames of at most 16, each record with its accusation") {
+TEST_CASE("many members are sent in frames of at most 12, each record with its accusation") {
     auto t = quiet();
     t.max_members = 500;
     stage s{t};
@@ -116,7 +116,7 @@ TEST_CASE("many members are sent in frames of at most 16, each record with its a
         auto const said = stream.open(f.frame);
         REQUIRE(said.has_value());
         CHECK(std::count_if(said->begin(), said->end(),
-                            [](heard const& h) { return h.type == message_type::announce; }) <= 16);
+                            [](heard const& h) { return h.type == message_type::announce; }) <= 12);
         for (heard const& h : *said) {
             if (h.type == message_type::announce) ++announced;
             if (h.type != message_type::suspect) continue;
@@ -128,7 +128,7 @@ TEST_CASE("many members are sent in frames of at most 16, each record with its a
     CHECK(accused == 75);
 }
 
-TEST_CASE("entries count towards the 16 of a frame, and those of one member go on in the next frame") {
+TEST_CASE("entries count towards the 12 of a frame, and those of one member go on in the next frame") {
     stage s{quiet()};
     for (int i = 0; i < 40; ++i) {
         std::string const key = std::to_string(i);
@@ -149,7 +149,7 @@ TEST_CASE("entries count towards the 16 of a frame, and those of one member go o
         entries.push_back(
             std::count_if(said->begin(), said->end(), [](heard const& h) { return h.type == message_type::entry; }));
     }
-    CHECK(entries == std::vector<std::ptrdiff_t>{15, 16, 9}); // the first frame has the member's record too
+    CHECK(entries == std::vector<std::ptrdiff_t>{11, 12, 12, 5}); // the first frame has the member's record too
 }
 
 TEST_CASE("behaviour 29: death told in an exchange is only an accusation, a goodbye is one, older news loses") {

@@ -173,7 +173,7 @@ TEST_CASE("a node that does not compress refuses compressed packets as malformed
 TEST_CASE("the answer of an exchange is compressed for a joiner that takes it") {
     compressing_stage s{{}};
     REQUIRE(s.start());
-    for (std::uint64_t seed = 11; seed < 25; ++seed) add_wordy(s, seed, false);
+    for (std::uint64_t seed = 11; seed < 21; ++seed) add_wordy(s, seed, false);
     puppet& joiner = s.add(1);
     joiner.self.takes_compressed = true;
     auto const id = s.accept(joiner.where);
@@ -187,6 +187,6 @@ TEST_CASE("the answer of an exchange is compressed for a joiner that takes it") 
     }));
     REQUIRE(s.frames.size() == 1);
     CHECK(s->counters().packets_compressed == 1);
-    // 14 records of about 480 bytes.
-    CHECK(s.frames[0].frame.size() < 14 * 300);
+    // 10 records of about 480 bytes.
+    CHECK(s.frames[0].frame.size() < 10 * 300);
 }
