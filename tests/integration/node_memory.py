@@ -48,6 +48,7 @@ class Memory(Case):
             health = node.health()
             self.assertEqual(health["memory"]["recalled"], 2)
             self.assertNotIn("trouble", health["memory"])
+            until(lambda: any(e["event"] == "announced" for e in node.events()), "its start is printed", node)
             kinds = [e["event"] for e in node.events()]
             order = ["discovery-started", "discovery-found", "peers-recalled", "listening", "announced"]
             self.assertEqual([kind for kind in kinds if kind in order[2:]], order[2:])

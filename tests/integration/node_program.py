@@ -631,6 +631,7 @@ class Network(Case):
         first, second = self.pair()
         second.process.kill()
         until(lambda: first.states()["second"] == "dead", "the death is seen", first)
+        until(lambda: any(e["event"] == "dead" for e in first.events()), "it is printed", first)
         kinds = [e["event"] for e in first.events() if e.get("name") == "second"]
         self.assertEqual([k for k in kinds if k in ("up", "suspected", "dead", "left")], ["up", "suspected", "dead"])
 

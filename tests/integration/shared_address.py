@@ -45,6 +45,7 @@ class SharedAddress(unittest.TestCase):
             return all(one.uses(other) == other.address("site1") for one in machines for other in machines if one != other)
 
         until(reached, "all members are reached on the shared network", *machines)
+        until(lambda: all(len(m.events("up")) >= len(machines) - 1 for m in machines), "all are printed", *machines)
         for machine in machines:
             ups = machine.events("up")
             self.assertEqual(len(ups), len(machines) - 1, machine.name)
