@@ -8,6 +8,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
@@ -59,14 +60,13 @@ inline __attribute__((target("avx2"))) bool read_base64_block(char const* text, 
 /// characters are digits. Returns the number of characters. `size` is a multiple of 4, and at least 32.
 inline __attribute__((target("avx2"))) std::size_t read_base64_blocks(char const* text, std::size_t size,
                                                                       std::byte* out, std::size_t room) noexcept {
-    std::size_t done = 0;
-    while (done < size) {
-        std::size_t const at = done + 32 <= size ? done : size - 32;
-        std::size_t const to = at / 4 * 3;
-        if (room < to + 32 || !read_base64_block(text + at, out + to)) break;
-        done = at + 32;
+    if (room < 32) return 0;
+    std::size_t const last = std::min(size - 32, (room - 32) / 3 * 4); // where the last block begins
+    std::size_t at = 0;
+    for (std::byte* to = out; at < last; at += 32, to += 24) {
+        if (!read_base64_block(text + at, to)) return at;
     }
-    return done;
+    return read_base64_block(text + last, out + last / 4 * 3) ? last + 32 : at;
 }
 
 /// Decodes the 64 hexadecimal digits of an id. Writes nothing and returns false if a character is no digit.
