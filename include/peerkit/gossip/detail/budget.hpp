@@ -72,7 +72,8 @@ public:
         cell& c = cells_[place_of(source)];
         // Windows of about a second: coarse, but one comparison and one increment per packet.
         auto const window = static_cast<std::uint32_t>(now.time_since_epoch().count() >> 30U);
-        if (c.window != window) c = {window, 0};
+        // Without a branch: the processor cannot predict whether a source was here in this window.
+        c = {window, c.taken * static_cast<std::uint32_t>(c.window == window)};
         return c.taken;
     }
     [[nodiscard]] std::uint32_t& count(ip_address const& source, time_point now) noexcept {

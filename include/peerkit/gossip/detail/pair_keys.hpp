@@ -39,7 +39,8 @@ public:
 
 private:
     static constexpr std::size_t rows = 128;
-    using block = std::array<crypto::pair_key, rows>;
+    /// Aligned, so that each key lies in one cache line and `expect` loads all of it.
+    struct alignas(sizeof(crypto::pair_key)) block : std::array<crypto::pair_key, rows> {};
 
     membership::plain_vector<std::unique_ptr<block>> blocks_;
 };
