@@ -29,6 +29,9 @@ using signed_node = synthetic::node<crypto::ed25519_identity, crypto::xchacha_se
 constexpr std::size_t few = 100, many = 10'000;
 constexpr std::size_t per_round = 1024;
 constexpr std::size_t rounds = 121;
+/// For a ratio that is near its bar. Other programs slow a shared machine down for up to a second at a time, and the
+/// rounds must last longer than that.
+constexpr std::size_t long_rounds = 3001;
 
 [[nodiscard]] double nanoseconds(double seconds, std::size_t count) {
     return seconds * 1e9 / static_cast<double>(count);
@@ -45,7 +48,7 @@ constexpr std::size_t rounds = 121;
 template <typename Node, typename Signing, typename Sealing>
 struct cluster {
     cluster(std::size_t count, Sealing from_node, Sealing from_peers)
-        : sealing{std::move(from_peers)}, run{sealing}, peers{synthetic::make_peers<Signing>(count, run.key())},
+        : run{from_peers}, sealing{std::move(from_peers)}, peers{synthetic::make_peers<Signing>(count, run.key())},
           node{std::move(from_node), 4 * many} {
         run.meet(peers, node.record());
         node.learn(sealing, peers);
@@ -68,8 +71,8 @@ struct cluster {
         return peers[static_cast<std::size_t>(uniform(random, std::uint64_t{peers.size()}))];
     }
 
-    Sealing sealing;
     synthetic::common_run<Sealing> run;
+    Sealing sealing;
     std::vector<peer> peers;
     Node node;
     seeded_rng random{7};
@@ -191,7 +194,7 @@ void dispatch_ping_limit(benchmark::State& state) {
         measure::side_by_side taken;
         frames arrived;
         std::array<std::byte, limits::datagram> answer{};
-        for (std::size_t round = 0; round < rounds; ++round) {
+        for (std::size_t round = 0; round < long_rounds; ++round) {
             all.pings(arrived, per_round);
             all.work();
             std::uint64_t const before = all.node.counters().datagrams_sent;
@@ -221,7 +224,7 @@ void dispatch_sealed_ping(benchmark::State& state) {
         measure::side_by_side taken;
         frames arrived;
         bare_sodium bare;
-        for (std::size_t round = 0; round < rounds; ++round) {
+        for (std::size_t round = 0; round < long_rounds / 5; ++round) {
             all.pings(arrived, per_round);
             bare.take(arrived);
             all.work();
