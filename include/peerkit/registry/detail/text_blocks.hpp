@@ -119,7 +119,7 @@ inline bool read_hex_id(char const*, std::byte*) noexcept { return false; }
 }
 
 /// The same as `from_hex`, errors included, but faster for ids.
-[[nodiscard]] inline result<void> from_hex_blocks(std::string_view text, byte_span out) noexcept {
+[[nodiscard, gnu::always_inline]] inline result<void> from_hex_blocks(std::string_view text, byte_span out) noexcept {
     if (text.size() == 64 && out.size() == 32 && detail::has_text_blocks() &&
         detail::read_hex_id(text.data(), out.data())) {
         return {};
