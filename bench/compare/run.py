@@ -26,6 +26,7 @@ import subprocess
 import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
+LONGEST_RUN_S = 900
 
 
 def tool(name, *places):
@@ -63,8 +64,26 @@ def programs(target):
 def figures(program, *words):
     """The last line of what a program prints, which is JSON."""
     words = [str(word) for word in words]
-    done = subprocess.run([program, *words], stdout=subprocess.PIPE, text=True, timeout=900, check=True)
+    done = subprocess.run([str(program), *words], stdout=subprocess.PIPE, text=True, timeout=LONGEST_RUN_S, check=True)
     return json.loads(done.stdout.splitlines()[-1])
+
+
+def in_turns(libraries, words, count):
+    """Runs a scenario `count` times with each library, and returns the figures of those that finished all runs.
+
+    Another library can overload a small machine. It is then left out of this scenario. A failure of peerkit is raised.
+    """
+    taken = {name: [] for name in libraries}
+    for _ in range(count):
+        for name in list(taken):
+            try:
+                taken[name].append(figures(libraries[name], *words))
+            except subprocess.SubprocessError as problem:
+                if name == "peerkit":
+                    raise
+                print(f"{name} is left out of this scenario: {problem}", flush=True)
+                del taken[name]
+    return {name: summary(runs) for name, runs in taken.items()}
 
 
 def summary(taken):
@@ -127,9 +146,7 @@ def main():
             continue
         if chosen.quick and words[0] == "join":
             words = (*words[:2], 15)  # seconds, then those that do not see all are counted as if they did
-        libraries = {"peerkit": chosen.live.resolve(), **others}
-        rounds = [{name: figures(program, *words) for name, program in libraries.items()} for _ in range(count)]
-        taken = {name: summary([one[name] for one in rounds]) for name in libraries}
+        taken = in_turns({"peerkit": chosen.live.resolve(), **others}, words, count)
         # Not all saw all within the limit: the figure is the limit, and the truth is more.
         late = {n: words[0] == "join" and f["complete"] < words[1] for n, f in taken.items()}
         for figure, key in wanted.items():

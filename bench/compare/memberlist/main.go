@@ -266,6 +266,9 @@ func (c *cluster) join(limit time.Duration) map[string]float64 {
 			if complete != c.wanted {
 				took = limit
 			}
+			if most.IsZero() {
+				most = begun.Add(limit)
+			}
 			return map[string]float64{"all_see_all_s": took.Seconds(), "complete": float64(complete),
 				"most_pairs_s": most.Sub(begun).Seconds()}
 		}
