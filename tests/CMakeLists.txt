@@ -72,8 +72,9 @@ set(slowdown 1)
 if(PEERKIT_SANITIZE)
     set(slowdown 5)
 endif()
-math(EXPR unit_timeout "60 * ${slowdown}")
-math(EXPR sim_timeout "180 * ${slowdown}")
+# In a built folder all suites start together, and a test of 70 s has then taken more than 300 s.
+math(EXPR unit_timeout "180 * ${slowdown}")
+math(EXPR sim_timeout "540 * ${slowdown}")
 
 set(PEERKIT_TESTS "" CACHE STRING "Only tests in C++ whose path matches this, as in /unit/net/node; empty: all")
 option(PEERKIT_TEST_EVERYTHING "Also tests that take minutes, such as those that build their servers from source" OFF)
