@@ -32,6 +32,9 @@ from typing import IO
 from pages import Section, Wrong, check_files, read_page
 from reader import LIMIT, Given, Reader
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+from harness import skipping  # noqa: E402
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve()
 TUTORIAL = "docs/tutorial.md"  # builds the library, so it runs with the tests of packages
@@ -157,8 +160,7 @@ def missing() -> "str | None":
 
 def main() -> int:
     if why := missing():
-        print(why)
-        return 1 if os.environ.get("CI") == "true" and (PROGRAMS / "peerkit-node").exists() else 77
+        skipping.skip(why)
     problems = list(check_elsewhere())
     sections: "list[Section]" = []
     for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:

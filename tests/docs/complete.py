@@ -14,6 +14,9 @@ from collections.abc import Callable, Iterator
 
 import facts
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+from harness import skipping  # noqa: E402
+
 ROOT = facts.ROOT
 FOLDER = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve()
 PROGRAMS = [FOLDER / name for name in ("peerkit-node", "peerkit-registry", "peerkit-discover")]
@@ -87,9 +90,7 @@ def check_names() -> "Iterator[str]":
 
 
 def main() -> int:
-    if missing := [str(program) for program in PROGRAMS if not program.exists()]:
-        print(f"{', '.join(missing)} not found")
-        return 77
+    skipping.skip_unless_built(*PROGRAMS)
     if sys.argv[1:] == ["--fix"]:
         fix_tables()
     problems = [*check_tables(), *check_routes(page_text("http")), *check_names()]

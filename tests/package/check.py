@@ -14,7 +14,9 @@ import shutil
 import subprocess
 import sys
 
-SKIP = 77
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+from harness import skipping  # noqa: E402
+
 # The libraries of each dependency; the others are headers alone.
 LINKED = {
     "sodium": "sodium",
@@ -510,8 +512,7 @@ def case_conan(world):
             world.run(conan, "--version")
         except Failed as failed:
             shutil.rmtree(virtual, ignore_errors=True)
-            print(f"skipped: Conan could not be installed from PyPI\n{failed}")
-            return SKIP
+            skipping.skip(f"Conan could not be installed from PyPI\n{failed}")
     # A copy, because test_package/ is built in place; a home of its own, whatever the user has configured.
     copied = world.own / "source"
     copied.mkdir()
@@ -579,7 +580,6 @@ def case_conan(world):
     expect(output, "Running test()")
     if "Platform" in output:
         raise Failed(f"a dependency still came from the platform:\n{output}")
-    return 0
 
 
 def case_readme(world):
@@ -637,10 +637,11 @@ def main():
     if case is None:
         parser.error(f"no case {arguments.case}")
     try:
-        return case(World(arguments)) or 0
+        case(World(arguments))
     except Failed as failed:
         print(failed)
         return 1
+    return 0
 
 
 sys.exit(main())
