@@ -2,14 +2,13 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # A node in a container whose port is not published: it reaches all others, and none reaches the address it announces.
 """Needs root, ip(8) and nft(8), and PEERKIT_EXAMPLES_DIR, as namespaces.py does."""
-import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
+from harness import skipping
 from namespaces import PATIENCE, PORT, PROGRAM, Lab, Machine, ip, missing, until
 
 INSIDE, OUTSIDE = "172.17.0.3", "172.17.0.1"
@@ -70,6 +69,5 @@ class UnpublishedPort(unittest.TestCase):
 if __name__ == "__main__":
     why = missing() or (None if shutil.which("nft") else "there is no nft(8)")
     if why:
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
-    unittest.main(verbosity=2)
+        skipping.skip(why)
+    skipping.main(verbosity=2)

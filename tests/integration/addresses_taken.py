@@ -10,10 +10,11 @@ import secrets
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
+
+from harness import skipping
 
 HELLO = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "hello"
 PATIENCE = 90  # seconds, for the slowest of sanitizers
@@ -113,7 +114,5 @@ class AddressesTaken(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not HELLO.exists():
-        print(f"skipped: there is no {HELLO}", file=sys.stderr)
-        sys.exit(1 if os.environ.get("CI") == "true" else 77)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(HELLO)
+    skipping.main(verbosity=2)

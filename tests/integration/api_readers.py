@@ -3,13 +3,13 @@
 # What another machine reads from a node's API: members, and no entries, messages and log lines unless it has the token.
 """Needs root and ip(8), and PEERKIT_EXAMPLES_DIR, as namespaces.py does."""
 
-import os
 import pathlib
 import subprocess
 import sys
 import tempfile
 import unittest
 
+from harness import skipping
 from namespaces import API, PATIENCE, PROGRAM, Lab, Machine, missing, until
 
 READ = """
@@ -88,6 +88,5 @@ class Readers(unittest.TestCase):
 
 if __name__ == "__main__":
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
-    unittest.main(verbosity=2)
+        skipping.skip(why)
+    skipping.main(verbosity=2)

@@ -3,15 +3,14 @@
 # A machine whose firewall lets in TCP but not UDP: its node gets and sends everything all the same, and names the firewall.
 """Needs root, ip(8) and nft(8), and PEERKIT_EXAMPLES_DIR, as namespaces.py does."""
 import json
-import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
 from address_translation import inside
+from harness import skipping
 from namespaces import API, PATIENCE, PORT, PROGRAM, Lab, Machine, missing, until
 
 
@@ -62,6 +61,5 @@ class BlockedUdp(unittest.TestCase):
 if __name__ == "__main__":
     why = missing() or (None if shutil.which("nft") else "there is no nft(8)")
     if why:
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
-    unittest.main(verbosity=2)
+        skipping.skip(why)
+    skipping.main(verbosity=2)

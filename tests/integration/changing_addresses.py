@@ -2,12 +2,10 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Machines with more addresses than a node announces, with none for a while, and with one that another machine has as well.
 """Needs root and ip(8), and PEERKIT_EXAMPLES_DIR, as namespaces.py does."""
-import os
-import sys
 import time
-import unittest
 
-from namespaces import PORT, PROGRAM, SUBNETS, LabTest, Machine, ip, missing, until
+from harness import skipping
+from namespaces import PORT, SUBNETS, LabTest, Machine, ip, missing, until
 
 
 class ChangingAddresses(LabTest):
@@ -94,6 +92,5 @@ class ChangingAddresses(LabTest):
 
 if __name__ == "__main__":
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
-    unittest.main(verbosity=2)
+        skipping.skip(why)
+    skipping.main(verbosity=2)

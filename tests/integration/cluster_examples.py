@@ -7,10 +7,11 @@ import pathlib
 import secrets
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
+
+from harness import skipping
 
 EXAMPLES = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples"))
 
@@ -119,7 +120,5 @@ class ClusterExamples(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not (EXAMPLES / "cache").exists():
-        print(f"skipped: there is no {EXAMPLES}/cache")
-        sys.exit(77)
-    unittest.main()
+    skipping.skip_unless_built(EXAMPLES / "cache")
+    skipping.main()

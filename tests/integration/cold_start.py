@@ -13,11 +13,12 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 import urllib.request
+
+from harness import skipping
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node"
 NODES = 20
@@ -151,7 +152,5 @@ class ColdStart(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"{PROGRAM} was not built")
-        sys.exit(1 if os.environ.get("CI") == "true" else 77)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main(verbosity=2)

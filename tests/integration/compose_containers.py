@@ -18,6 +18,8 @@ import unittest
 import urllib.error
 import urllib.request
 
+from harness import skipping
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve() / "peerkit-node"
 BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve() / "containers"
@@ -293,10 +295,9 @@ def enter_namespaces() -> None:
 
 if __name__ == "__main__":
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
+        skipping.skip(why)
     if INSIDE not in os.environ:
         enter_namespaces()
     make_image("localhost/peerkit-node", PROGRAM)
     NOTHING = left()
-    unittest.main(verbosity=2)
+    skipping.main(verbosity=2)

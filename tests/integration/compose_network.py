@@ -9,12 +9,13 @@ import re
 import socket
 import stat
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 import urllib.error
 import urllib.request
+
+from harness import skipping
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve() / "peerkit-node"
 PATIENCE = 60  # seconds, for the slowest of sanitizers
@@ -214,7 +215,5 @@ class Refusals(Case):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"skipped: there is no {PROGRAM}")
-        sys.exit(77)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main(verbosity=2)

@@ -8,15 +8,15 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
+
+from harness import skipping
 
 try:
     import jsonschema
 except ImportError:
-    print("skipped: Python has no jsonschema (Debian: python3-jsonschema)")
-    sys.exit(77)
+    skipping.skip("Python has no jsonschema (Debian: python3-jsonschema)")
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve() / "peerkit-node"
@@ -138,7 +138,5 @@ class Schemas(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"skipped: there is no {PROGRAM}")
-        sys.exit(77)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main(verbosity=2)

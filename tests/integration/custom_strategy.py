@@ -5,9 +5,10 @@
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
+
+from harness import skipping
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "custom_strategy"
 
@@ -34,7 +35,5 @@ class CustomStrategy(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"skipped: no {PROGRAM}")
-        sys.exit(77)
-    unittest.main()
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main()

@@ -12,13 +12,13 @@ import re
 import select
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 
 import systemd_unit
 
+from harness import skipping
 from harness.machine_copy import MOUNT_COPY
 
 BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve()
@@ -188,20 +188,20 @@ class Completion(Case):
     def test_bash_completes_commands_flags_and_values(self) -> None:
         self.assert_completes(["bash", "--norc"], f"for one in {FILES}/usr/share/bash-completion/completions/*; do . $one; done")
 
-    @unittest.skipUnless(FULL, "needs PEERKIT_FULL=1")
-    def test_zsh_completes_commands_flags_and_values(self) -> None:
-        setup = f"bindkey -e; fpath+=({FILES}/usr/share/zsh/vendor-completions); autoload compinit; compinit -u -D"
-        self.assert_completes(["zsh", "--no-rcs"], setup)
+    if FULL:
 
-    @unittest.skipUnless(FULL, "needs PEERKIT_FULL=1")
-    def test_fish_completes_commands_flags_and_values(self) -> None:
-        script = f"for one in {FILES}/usr/share/fish/vendor_completions.d/*; source $one; end; cd {self.folder()}; "
-        script += "complete --do-complete=$argv[1]"
-        for typed, line in COMPLETIONS.items():
-            with self.subTest(typed):
-                offered = run("env", f"HOME={self.scratch()}", "fish", "--no-config", "--command", script, typed)
-                words = [one.split("\t")[0].rstrip("/") for one in offered.splitlines()]
-                self.assertEqual(words, [] if line == typed else line.split()[-1:])
+        def test_zsh_completes_commands_flags_and_values(self) -> None:
+            setup = f"bindkey -e; fpath+=({FILES}/usr/share/zsh/vendor-completions); autoload compinit; compinit -u -D"
+            self.assert_completes(["zsh", "--no-rcs"], setup)
+
+        def test_fish_completes_commands_flags_and_values(self) -> None:
+            script = f"for one in {FILES}/usr/share/fish/vendor_completions.d/*; source $one; end; cd {self.folder()}; "
+            script += "complete --do-complete=$argv[1]"
+            for typed, line in COMPLETIONS.items():
+                with self.subTest(typed):
+                    offered = run("env", f"HOME={self.scratch()}", "fish", "--no-config", "--command", script, typed)
+                    words = [one.split("\t")[0].rstrip("/") for one in offered.splitlines()]
+                    self.assertEqual(words, [] if line == typed else line.split()[-1:])
 
 
 class Installation(Case):
@@ -215,10 +215,11 @@ class Installation(Case):
     def test_an_upgrade_keeps_the_settings_and_a_purge_keeps_the_key(self) -> None:
         self.in_machine("sh", "-exc", INSTALLATION)
 
-    @unittest.skipUnless(FULL, "needs PEERKIT_FULL=1")
-    def test_the_node_starts_only_with_a_key_restarts_on_an_upgrade_and_stops_on_removal(self) -> None:
-        printed = self.in_machine("sh", "-c", f"{START_SYSTEMD}cat /steps.log", WITH_SYSTEMD + "echo finished\n")
-        self.assertTrue("\nfinished\n" in printed, printed)
+    if FULL:
+
+        def test_the_node_starts_only_with_a_key_restarts_on_an_upgrade_and_stops_on_removal(self) -> None:
+            printed = self.in_machine("sh", "-c", f"{START_SYSTEMD}cat /steps.log", WITH_SYSTEMD + "echo finished\n")
+            self.assertTrue("\nfinished\n" in printed, printed)
 
 
 def missing() -> "str | None":
@@ -231,10 +232,7 @@ def missing() -> "str | None":
 
 
 if __name__ == "__main__":
-    if absent := [name for name in PROGRAMS if not (BUILD / "examples" / name).exists()]:
-        print(f"{absent[0]} was not built")
-        sys.exit(77)
+    skipping.skip_unless_built(*(BUILD / "examples" / name for name in PROGRAMS))
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" else 77)
-    unittest.main(verbosity=2)
+        skipping.skip(why)
+    skipping.main(verbosity=2)

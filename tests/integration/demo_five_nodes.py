@@ -17,6 +17,8 @@ import tempfile
 import time
 import unittest
 
+from harness import skipping
+
 PROGRAM = (pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node").resolve()
 DEMO = pathlib.Path(__file__).resolve().parents[2] / "examples"
 PATIENCE = 60
@@ -155,7 +157,5 @@ class LocalApi(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"{PROGRAM} was not built")
-        sys.exit(77)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main(verbosity=2)

@@ -15,6 +15,8 @@ import threading
 import time
 import unittest
 
+from harness import skipping
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "registry"))
 from processes import free_port  # noqa: E402
 
@@ -331,12 +333,11 @@ class NameServer(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        missing = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
         if "without c-ares" in call("none", "--server", "127.0.0.1").stderr:
-            raise missing("built without c-ares")
+            raise unittest.SkipTest("built without c-ares")
         program = shutil.which("dnsmasq") or shutil.which("dnsmasq", path="/usr/sbin:/sbin")
         if program is None:
-            raise missing("dnsmasq is missing")
+            raise unittest.SkipTest("dnsmasq is missing")
         cls.port = free_port()
         records = ["--host-record=tw_node01.test,192.0.2.1", "--host-record=tw_node07.test,192.0.2.7,2001:db8::7",
                    "--host-record=pods.test,192.0.2.11", "--host-record=pods.test,192.0.2.12",
@@ -384,7 +385,5 @@ class NameServer(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"skipped: no {PROGRAM}")
-        sys.exit(77)
-    unittest.main()
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main()

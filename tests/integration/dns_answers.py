@@ -10,10 +10,10 @@ import shutil
 import socket
 import subprocess
 import sys
-import unittest
 import urllib.error
 import urllib.request
 
+from harness import skipping
 from harness.node_case import NodeCase
 from replaced_nodes import PATIENCE, PROGRAM, Node
 
@@ -228,19 +228,13 @@ class DnsAnswers(DnsCase):
                 refused(f"--dns-port {port}", 1, f"--dns-port: 127.0.0.1:{port}: .*another program")
 
 
-def skip(why: str) -> None:
-    print(why)
-    sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
-
-
 def require(*tools: str) -> None:
-    if not PROGRAM.exists():
-        skip(f"{PROGRAM} was not built")
+    skipping.skip_unless_built(PROGRAM)
     for tool in tools:
         if shutil.which(tool) is None:
-            skip(f"{tool} is not installed")
+            skipping.skip(f"{tool} is not installed")
     if subprocess.run(["unshare", "--net", "--mount", "sh", "-ec", MACHINE, "::1", "true"], capture_output=True).returncode:
-        skip("this test needs root and permission to make namespaces")
+        skipping.skip("this test needs root and permission to make namespaces")
 
 
 def enter_machine(name_server: str, *wrapper: str) -> None:
@@ -254,4 +248,4 @@ if __name__ == "__main__":
     if INSIDE not in os.environ:
         require("dig", "dnsmasq", "prometheus")
         enter_machine("127.0.0.1")
-    unittest.main(verbosity=2)
+    skipping.main(verbosity=2)

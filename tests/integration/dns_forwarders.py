@@ -10,9 +10,9 @@ import shutil
 import socket
 import subprocess
 import tempfile
-import unittest
 
-from dns_answers import EXAMPLES, INSIDE, WEB, DnsCase, dig, enter_machine, require, resolve, skip, v4
+from dns_answers import EXAMPLES, INSIDE, WEB, DnsCase, dig, enter_machine, require, resolve, v4
+from harness import skipping
 
 FETCHED = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve() / "dns_forwarders"
 RESOLVED = "lib/systemd/systemd-resolved"
@@ -117,8 +117,8 @@ if __name__ == "__main__":
         if os.environ.get("PEERKIT_FULL") == "1":
             fetch()
         if not find_resolved():
-            skip("systemd-resolved is not installed; with PEERKIT_FULL=1 and apt-get this test downloads it")
+            skipping.skip("systemd-resolved is not installed; with PEERKIT_FULL=1 and apt-get this test downloads it")
         if not find_coredns():
-            skip("coredns is not in PATH; with PEERKIT_FULL=1 and micromamba or conda this test downloads it")
+            skipping.skip("coredns is not in PATH; with PEERKIT_FULL=1 and micromamba or conda this test downloads it")
         enter_machine(STUB, "sh", "-ec", SYSTEM, str(EXAMPLES / "systemd-resolved.conf"))
-    unittest.main(defaultTest=["SystemdResolved", "CoreDns"], verbosity=2)
+    skipping.main(defaultTest=["SystemdResolved", "CoreDns"], verbosity=2)

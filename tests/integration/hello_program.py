@@ -8,6 +8,8 @@ import signal
 import subprocess
 import sys
 
+from harness import skipping
+
 HELLO = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "hello"
 KEY = secrets.token_hex(32)
 
@@ -18,9 +20,7 @@ def check(holds: bool, what: str) -> None:
 
 
 def main() -> None:
-    if not HELLO.exists():
-        print(f"skipped: there is no {HELLO}")
-        sys.exit(77)
+    skipping.skip_unless_built(HELLO)
     for port in ("70000", "9x", ""):
         refused = subprocess.run([HELLO, KEY, port, ""], capture_output=True, text=True, timeout=30)
         check(refused.returncode == 1, f"port '{port}' ends with status {refused.returncode}, not 1")

@@ -14,6 +14,8 @@ import unittest
 import urllib.error
 import urllib.request
 
+from harness import skipping
+
 try:
     import yaml
 except ImportError:
@@ -141,12 +143,11 @@ def missing() -> "str | None":
 
 if __name__ == "__main__":
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
+        skipping.skip(why)
     if INSIDE not in os.environ:
         if os.environ.get("PEERKIT_FULL") == "1" and not VALIDATE.exists():
             install_validate()
         os.environ[INSIDE] = "1"
         ready = 'ip link set lo up && exec "$0" -B "$@"'
         os.execvp("unshare", ["unshare", "--net", "--mount", "sh", "-c", ready, sys.executable, *sys.argv])
-    unittest.main(verbosity=2)
+    skipping.main(verbosity=2)

@@ -18,6 +18,8 @@ import tempfile
 import time
 import unittest
 
+from harness import skipping
+
 BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug"))
 TOOL = pathlib.Path(os.environ.get("PEERKIT_MDNS_TOOL", BUILD / "tests" / "integration_mdns_tool")).resolve()
 INSIDE = "PEERKIT_MDNS_INSIDE"
@@ -52,11 +54,6 @@ DBUS = """<!DOCTYPE busconfig PUBLIC "-//freedesktop//DTD D-Bus Bus Configuratio
 <policy context="default"><allow user="*"/><allow own="*"/><allow send_type="method_call"/>
 <allow send_destination="*"/><allow receive_sender="*"/></policy></busconfig>
 """
-
-
-def skip(why):
-    print(why, file=sys.stderr)
-    sys.exit(1 if os.environ.get("CI") == "true" else 77)
 
 
 def run(*words, **more):
@@ -293,14 +290,13 @@ def enter():
     """Starts this script again in namespaces of its own."""
     for program in ("avahi-daemon", "avahi-browse", "dbus-daemon", "ip", "unshare", "nsenter"):
         if shutil.which(program) is None:
-            skip(f"{program} is not installed")
-    if not TOOL.is_file():
-        skip(f"{TOOL} was not built")
+            skipping.skip(f"{program} is not installed")
+    skipping.skip_unless_built(TOOL)
     words = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
     if os.geteuid() != 0:
         words.append("--map-root-user")
     if subprocess.run([*words, "ip", "link", "set", "lo", "up"], capture_output=True).returncode != 0:
-        skip("network namespaces are not allowed here")
+        skipping.skip("network namespaces are not allowed here")
     done = subprocess.run([*words, sys.executable, __file__, *sys.argv[1:]], env={**os.environ, INSIDE: "1"})
     sys.exit(done.returncode)
 
@@ -318,4 +314,4 @@ if __name__ == "__main__":
     if INSIDE not in os.environ:
         enter()
     furnish()
-    unittest.main()
+    skipping.main()

@@ -10,11 +10,12 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 import unittest
+
+from harness import skipping
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node"
 PATIENCE = 90  # seconds, for the slowest of sanitizers
@@ -243,6 +244,5 @@ def missing():
 
 if __name__ == "__main__":
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
-    unittest.main(verbosity=2)
+        skipping.skip(why)
+    skipping.main(verbosity=2)

@@ -7,9 +7,8 @@ import os
 import signal
 import sqlite3
 import stat
-import sys
-import unittest
 
+from harness import skipping
 from node_program import PROGRAM, Case, call, until
 
 
@@ -180,7 +179,5 @@ def find(document, key):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"{PROGRAM} was not built")
-        sys.exit(77)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main(verbosity=2)

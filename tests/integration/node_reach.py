@@ -6,12 +6,11 @@ import functools
 import json
 import shutil
 import socket
-import sys
 import threading
-import unittest
 import urllib.error
 import urllib.request
 
+from harness import skipping
 from node_program import PROGRAM, Case, call, until
 
 
@@ -137,7 +136,5 @@ class CopiedIdentity(Case):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"{PROGRAM} was not built")
-        sys.exit(77)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(PROGRAM)
+    skipping.main(verbosity=2)

@@ -16,6 +16,8 @@ import tempfile
 import threading
 import unittest
 
+from harness import skipping
+
 EXAMPLES = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples"))
 NODE, REGISTRY, DISCOVER = (EXAMPLES / f"peerkit-{name}" for name in ("node", "registry", "discover"))
 PATIENCE = 60  # seconds, for the slowest of sanitizers
@@ -484,8 +486,6 @@ def enter_own_network():
 
 
 if __name__ == "__main__":
-    if not all(program.exists() for program in SAMPLES):
-        print("the programs were not built")
-        sys.exit(77)
+    skipping.skip_unless_built(*SAMPLES)
     enter_own_network()
-    unittest.main(verbosity=2)
+    skipping.main(verbosity=2)

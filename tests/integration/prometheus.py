@@ -5,11 +5,9 @@
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it, and Debian's package prometheus. Exits with 77 if one of
 them is not there; without the package it fails if CI=true."""
 import json
-import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
@@ -17,11 +15,11 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
+from harness import skipping
 from replaced_nodes import PATIENCE, PROGRAM, Node, main
 
 if not (shutil.which("prometheus") and shutil.which("promtool")):
-    print("there is no prometheus")
-    sys.exit(1 if os.environ.get("CI") == "true" else 77)
+    skipping.skip("there is no prometheus")
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 

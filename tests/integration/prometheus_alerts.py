@@ -9,10 +9,10 @@ import shlex
 import shutil
 import signal
 import subprocess
-import sys
 import time
 import urllib.request
 
+from harness import skipping
 from prometheus import PrometheusCase, panels
 from replaced_nodes import BASE, INSIDE, PATIENCE, PROGRAM, Node, main, own_network
 
@@ -283,10 +283,8 @@ class Alerts(PrometheusCase):
 
 
 if __name__ == "__main__":
-    if PROGRAM.exists():
-        if INSIDE not in os.environ and shutil.which("nft"):
+    if INSIDE not in os.environ:
+        if shutil.which("nft"):
             own_network()  # does not return if it succeeds
-        if INSIDE not in os.environ:
-            print("this test needs nft(8) and a network namespace of its own")
-            sys.exit(1 if os.environ.get("CI") == "true" else 77)
+        skipping.skip("this test needs nft(8) and a network namespace of its own")
     main()

@@ -15,8 +15,10 @@ import threading
 import time
 import unittest
 
+from harness import skipping
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "registry"))
-from processes import PATIENCE, REGISTRY, SIGNER, Case, Registry, ask, environment, free_port, skip_without, until  # noqa: E402
+from processes import PATIENCE, REGISTRY, SIGNER, Case, Registry, ask, environment, free_port, until  # noqa: E402
 
 
 def raw(port, data, patience=15):
@@ -173,9 +175,10 @@ class Protocol(Case):
         self.assertEqual((health["status"], health["role"]), ("ok", "root"))
         metrics = one.get("/metrics")
         self.assertIn(b"peerkit_registry", metrics.body)
-        if shutil.which("promtool"):
-            checked = subprocess.run(["promtool", "check", "metrics"], input=metrics.body, capture_output=True)
-            self.assertEqual(checked.returncode, 0, checked.stderr + checked.stdout)
+        if not shutil.which("promtool"):
+            self.skipTest("there is no promtool (Debian: prometheus)")
+        checked = subprocess.run(["promtool", "check", "metrics"], input=metrics.body, capture_output=True)
+        self.assertEqual(checked.returncode, 0, checked.stderr + checked.stdout)
 
     def test_a_taken_port_leads_to_the_next_with_a_warning(self):
         one = self.registry()
@@ -375,5 +378,5 @@ class Abuse(Case):
 
 
 if __name__ == "__main__":
-    skip_without(REGISTRY, SIGNER)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(REGISTRY, SIGNER)
+    skipping.main(verbosity=2)

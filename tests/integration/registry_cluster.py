@@ -7,10 +7,11 @@ import pathlib
 import sys
 import threading
 import time
-import unittest
+
+from harness import skipping
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "registry"))
-from processes import REGISTRY, SIGNER, Case, ask, free_port, skip_without, until  # noqa: E402
+from processes import REGISTRY, SIGNER, Case, ask, free_port, until  # noqa: E402
 
 
 class Reader:
@@ -280,5 +281,5 @@ class Cluster(Case):
 
 
 if __name__ == "__main__":
-    skip_without(REGISTRY, SIGNER)
-    unittest.main(verbosity=2)
+    skipping.skip_unless_built(REGISTRY, SIGNER)
+    skipping.main(verbosity=2)

@@ -13,9 +13,11 @@ import sys
 import unittest
 import urllib.request
 
+from harness import skipping
+
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE / "registry"))
-from meeting import NODE, Node, Program, free_ports, skip, until  # noqa: E402
+from meeting import NODE, Node, Program, free_ports, until  # noqa: E402
 
 BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve()
 CONSUL = pathlib.Path(os.environ.get("PEERKIT_CONSUL_DIR", BUILD / "consul")).resolve() / "consul"
@@ -74,12 +76,11 @@ class RegistryConsul(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not NODE.exists():
-        skip(f"{NODE} was not built")
+    skipping.skip_unless_built(NODE)
     if not CONSUL.exists():
         if os.environ.get("PEERKIT_FULL") != "1":
-            skip(f"tests/integration/consul/build.sh {CONSUL.parent} was not run")
+            skipping.skip(f"tests/integration/consul/build.sh {CONSUL.parent} was not run")
         built = subprocess.run(["bash", HERE / "consul/build.sh", CONSUL.parent])
         if built.returncode:
             sys.exit(built.returncode)
-    unittest.main()
+    skipping.main()

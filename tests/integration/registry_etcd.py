@@ -17,9 +17,11 @@ import time
 import unittest
 import urllib.request
 
+from harness import skipping
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "registry"))
 from etcd_cluster import EtcdCluster  # noqa: E402
-from meeting import NODE, Node, Program, Way, free_ports, skip, until  # noqa: E402
+from meeting import NODE, Node, Program, Way, free_ports, until  # noqa: E402
 
 
 class RegistryEtcd(unittest.TestCase):
@@ -199,10 +201,9 @@ class RegistryEtcdWithoutGateway(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not NODE.exists():
-        skip(f"{NODE} was not built")
+    skipping.skip_unless_built(NODE)
     if not shutil.which("etcd"):
-        skip("there is no etcd (Debian: etcd-server)")
+        skipping.skip("there is no etcd (Debian: etcd-server)")
     if not shutil.which("openssl"):
-        skip("there is no openssl")
-    unittest.main()
+        skipping.skip("there is no openssl")
+    skipping.main()

@@ -18,17 +18,18 @@ import tempfile
 import threading
 import unittest
 
+from harness import skipping
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "registry"))
 from etcd_cluster import EtcdCluster  # noqa: E402
-from processes import EXAMPLES, PATIENCE, REGISTRY, Registry, ask, environment, free_port, skip, skip_without, until  # noqa: E402
+from processes import EXAMPLES, PATIENCE, REGISTRY, Registry, ask, environment, free_port, until  # noqa: E402
 
 NODE = pathlib.Path(os.environ.get("PEERKIT_NODE_PROGRAM", EXAMPLES / "peerkit-node")).resolve()
 DNSMASQ = shutil.which("dnsmasq", path=os.environ.get("PATH", "") + ":/usr/sbin:/sbin")
 ROOT, SECOND, THIRD = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 DOMAIN = "example.test"
 NAMES = ("a", "b", "c")
-needs_etcd = unittest.skipUnless(shutil.which("etcd") or os.environ.get("CI") == "true",
-                                 "there is no etcd (Debian: etcd-server)")
+needs_etcd = unittest.skipUnless(shutil.which("etcd"), "there is no etcd (Debian: etcd-server)")
 needs_ipv6 = unittest.skipUnless(pathlib.Path("/proc/net/if_inet6").exists(), "there is no IPv6")
 
 
@@ -118,7 +119,7 @@ class Meeting(unittest.TestCase):
         one = Registry("--bind", host, "--token-file", self.token, "--db", self.scratch / f"{host}.db", *words, port=8000)
         self.addCleanup(one.close)
         if one.port != 8000:
-            skip(f"port 8000 of {host} is taken")
+            self.skipTest(f"port 8000 of {host} is taken")
         one.host = host
         return one
 
@@ -132,7 +133,7 @@ class Meeting(unittest.TestCase):
                 try:
                     probe.bind((host, port))
                 except OSError:
-                    skip(f"port {port} of {host} is taken")
+                    self.skipTest(f"port {port} of {host} is taken")
         places = [f"[{host}]" if ":" in host else host for host in hosts]
         cluster = EtcdCluster(self.scratch, [f"{place}:2379" for place in places], [f"{place}:2380" for place in places])
         self.addCleanup(cluster.end)
@@ -236,7 +237,7 @@ class Meeting(unittest.TestCase):
         where = re.compile(r"integrated registry on 127\.0\.0\.1:(\d+)")
         port = until(lambda: where.search("\n".join(inside.log)), "the registry is there", inside)[1]
         if port != "8000":
-            skip("port 8000 of 127.0.0.1 is taken")
+            self.skipTest("port 8000 of 127.0.0.1 is taken")
         beside = self.node("beside")
         names = {"inside": "alive", "beside": "alive"}
         until(lambda: inside.members() == beside.members() == names, "they know each other", root, inside, beside)
@@ -253,7 +254,7 @@ class Meeting(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    skip_without(REGISTRY, NODE)
+    skipping.skip_unless_built(REGISTRY, NODE)
     if not DNSMASQ:
-        skip("there is no dnsmasq (Debian: dnsmasq-base)")
-    unittest.main(verbosity=2)
+        skipping.skip("there is no dnsmasq (Debian: dnsmasq-base)")
+    skipping.main(verbosity=2)

@@ -15,6 +15,8 @@ import unittest
 import urllib.error
 import urllib.request
 
+from harness import skipping
+
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node"
 INSIDE = "PEERKIT_REPLACED_INSIDE"
 PATIENCE = 60  # seconds, for the slowest of sanitizers
@@ -109,12 +111,10 @@ def own_network():
 
 
 def main():
-    if not PROGRAM.exists():
-        print(f"{PROGRAM} was not built")
-        sys.exit(77)
+    skipping.skip_unless_built(PROGRAM)
     if INSIDE not in os.environ:
         own_network()
-    unittest.main(verbosity=2)
+    skipping.main(verbosity=2)
 
 
 if __name__ == "__main__":

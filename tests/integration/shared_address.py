@@ -2,13 +2,12 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Virtual machines that all have the address 10.0.2.15, each behind address translation of its own, beside a shared network.
 """Needs root and ip(8), and PEERKIT_EXAMPLES_DIR, as namespaces.py does."""
-import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
+from harness import skipping
 from namespaces import PATIENCE, PORT, PROGRAM, Lab, Machine, ip, missing, until
 
 COMMON = "10.0.2.15"
@@ -55,6 +54,5 @@ class SharedAddress(unittest.TestCase):
 
 if __name__ == "__main__":
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
-    unittest.main(verbosity=2)
+        skipping.skip(why)
+    skipping.main(verbosity=2)

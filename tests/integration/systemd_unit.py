@@ -16,6 +16,7 @@ import unittest
 import urllib.error
 import urllib.request
 
+from harness import skipping
 from harness.machine_copy import MOUNT_COPY
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -214,10 +215,9 @@ def missing() -> "str | None":
 
 if __name__ == "__main__":
     if why := missing():
-        print(why)
-        sys.exit(1 if os.environ.get("CI") == "true" and PROGRAM.exists() else 77)
+        skipping.skip(why)
     if INSIDE not in os.environ:
         os.environ[INSIDE] = "1"
         ready = 'ip link set lo up && exec "$0" -B "$@"'
         os.execvp("unshare", ["unshare", "--net", "sh", "-c", ready, sys.executable, *sys.argv])
-    unittest.main(verbosity=2)
+    skipping.main(verbosity=2)

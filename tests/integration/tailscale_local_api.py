@@ -11,11 +11,10 @@ import re
 import socket
 import socketserver
 import subprocess
-import sys
 import threading
 import time
-import unittest
 
+from harness import skipping
 from node_program import DATA, PROGRAM, Case, environment, until
 
 DOCUMENTS = DATA / "tailscale"
@@ -352,8 +351,6 @@ class Command(Api):
 
 
 if __name__ == "__main__":
-    if not PROGRAM.exists():
-        print(f"{PROGRAM} was not built")
-        sys.exit(77)
+    skipping.skip_unless_built(PROGRAM)
     os.environ.setdefault("LC_ALL", "C")
-    unittest.main(verbosity=2)
+    skipping.main(verbosity=2)

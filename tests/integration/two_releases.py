@@ -9,23 +9,18 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import tarfile
 import tempfile
 import time
 import unittest
 import urllib.request
 
+from harness import skipping
 from replaced_nodes import INSIDE, PATIENCE, PROGRAM, Node, main
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve() / "first_release"
 FIRST = BUILD / "peerkit-node"
-
-
-def skip(why: str) -> None:
-    print("skipped:", why)
-    sys.exit(77)
 
 
 def build_first() -> None:
@@ -35,7 +30,7 @@ def build_first() -> None:
     archive = BUILD / "source.tar"
     taken = subprocess.run(["git", "-C", SOURCE, "archive", "-o", archive, commit], capture_output=True, text=True)
     if taken.returncode:
-        skip(f"the history of this tree lacks commit {commit}: {taken.stderr.strip()}")
+        skipping.skip(f"the history of this tree lacks commit {commit}: {taken.stderr.strip()}")
     with tarfile.open(archive) as files:
         files.extractall(BUILD / "source")
     options = ["-DCMAKE_BUILD_TYPE=Debug", "-DPEERKIT_BUILD_TESTS=OFF", "-DPEERKIT_BUILD_EXAMPLES=ON"]
@@ -111,6 +106,6 @@ class TwoReleases(unittest.TestCase):
 if __name__ == "__main__":
     if INSIDE not in os.environ and PROGRAM.exists() and not FIRST.exists():
         if os.environ.get("PEERKIT_FULL") != "1":
-            skip(f"{FIRST} was not built: set PEERKIT_FULL=1")
+            skipping.skip(f"{FIRST} was not built: set PEERKIT_FULL=1")
         build_first()
     main()

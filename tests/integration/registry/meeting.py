@@ -8,18 +8,12 @@ import pathlib
 import signal
 import socket
 import subprocess
-import sys
 import threading
 import time
 import urllib.request
 
 NODE = (pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node").resolve()
 PATIENCE = 60  # seconds, for the slowest of machines
-
-
-def skip(why):
-    print("skipped:", why)
-    sys.exit(77)
 
 
 def until(condition, what, *programs):

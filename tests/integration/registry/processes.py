@@ -10,7 +10,6 @@ import re
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import time
@@ -21,18 +20,6 @@ EXAMPLES = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", BUILD / "examples
 REGISTRY = pathlib.Path(os.environ.get("PEERKIT_REGISTRY_PROGRAM", EXAMPLES / "peerkit-registry")).resolve()
 SIGNER = pathlib.Path(os.environ.get("PEERKIT_REGISTRY_SIGNER", BUILD / "tests" / "integration_registry_signer")).resolve()
 PATIENCE = 60  # seconds, for the slowest of sanitizers
-
-
-def skip(why):
-    print(why, file=sys.stderr)
-    sys.stderr.flush()
-    os._exit(1 if os.environ.get("CI") == "true" else 77)
-
-
-def skip_without(*programs):
-    for program in programs:
-        if not program.exists():
-            skip(f"{program.name} was not built")
 
 
 def environment(**more):

@@ -17,12 +17,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")"
 export GOTOOLCHAIN=local GOFLAGS=-mod=readonly GOWORK=off CGO_ENABLED=0
 needed=$(sed -n 's/^go //p' go.mod)
 if ! have=$(go env GOVERSION 2>/dev/null); then
-    echo "skipped: there is no go; Tailscale needs Go $needed or newer"
-    exit 77
+    exec python3 ../harness/skipping.py "there is no go; Tailscale needs Go $needed or newer"
 fi
 if [ "$(printf '%s\n' "go$needed" "$have" | sort -V | head -n 1)" != "go$needed" ]; then
-    echo "skipped: this is $have, and Tailscale needs Go $needed or newer"
-    exit 77
+    exec python3 ../harness/skipping.py "this is $have, and Tailscale needs Go $needed or newer"
 fi
 go build -buildvcs=false -trimpath -ldflags='-s -w' -p "${JOBS:-1}" -o "$out/" \
     ./control tailscale.com/cmd/tailscale tailscale.com/cmd/tailscaled
