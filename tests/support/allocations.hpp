@@ -8,10 +8,12 @@
 
 namespace tests::allocations {
 
-/// Calls of operator new so far, in any form, by any thread.
+/// Calls of operator new so far, by any thread. Under a sanitizer, the `std::nothrow` forms are not counted.
 [[nodiscard]] std::uint64_t count() noexcept;
-/// False under a sanitizer, which needs operator new for itself.
-[[nodiscard]] bool counted() noexcept;
+#if defined(__GLIBC__)
+/// Bytes that the program holds on the heap. Under a sanitizer, the overhead of the allocator is not included.
+[[nodiscard]] std::uint64_t bytes_in_use() noexcept;
+#endif
 
 /// While it lives, one allocation of this thread throws `std::bad_alloc`: the one after `successes` others.
 class failing {
@@ -23,7 +25,7 @@ public:
 };
 
 /// Runs `act` on a fresh `make()` with the first allocation failing, then with the second, and so on until none fails.
-/// Calls `check(state, failed)` after each run. Gives the number of allocations that failed; 0 under a sanitizer.
+/// Calls `check(state, failed)` after each run. Gives the number of allocations that failed.
 template <typename Make, typename Act, typename Check>
 std::uint64_t fail_each(Make make, Act act, Check check) {
     for (std::uint64_t successes = 0;; ++successes) {

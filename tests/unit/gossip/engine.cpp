@@ -118,7 +118,6 @@ TEST_CASE("members are found by what they say of themselves, and the nearest of 
     CHECK(nearest(1) == list{"n2"});
     CHECK(nearest(0).empty());
     CHECK(nearest(1, {.service = "sql", .passing = true}) == list{"n1"});
-    if (!allocations::counted()) return;
     gossip::member_query const which{.role = "", .service = "sql"};
     std::uint64_t const before = allocations::count();
     s->for_each_nearest(3, which, [](gossip::member_view const&) {});
@@ -289,7 +288,6 @@ TEST_CASE("nobody grows anything by churning through identities") {
 }
 
 TEST_CASE("after warm-up a hundred thousand steps of a settled cluster allocate nothing") {
-    if (!allocations::counted()) return;
     // Two engines that hand each other everything without anything in between that allocates.
     gossip::tunables const t = gossip::lan();
     auto const make = [&](std::uint64_t seed) {
@@ -412,5 +410,5 @@ TEST_CASE("an engine that runs out of memory while a newcomer announces itself s
             REQUIRE(named == 2);
             REQUIRE(m.engine->check_invariants() == 0);
         });
-    CHECK((failed > 0 || !allocations::counted()));
+    CHECK(failed > 0);
 }

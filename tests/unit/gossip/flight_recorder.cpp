@@ -189,6 +189,6 @@ TEST_CASE("noting allocates nothing once it has seen the largest input") {
     input(0);
     auto const before = tests::allocations::count();
     for (int i = 1; i < 1000; ++i) input(i);
-    if (tests::allocations::counted()) CHECK(tests::allocations::count() == before);
+    CHECK(tests::allocations::count() == before);
     CHECK(recorder.dropped() > 0);
 }

@@ -125,5 +125,5 @@ TEST_CASE("no action is without its event after memory ran out") {
                                                           for (std::size_t i = 0; i < out.size(); ++i)
                                                               REQUIRE(out[i].what == &out.events()[i]);
                                                       });
-    CHECK((failed > 3 || !tests::allocations::counted()));
+    CHECK(failed > 3);
 }

@@ -263,5 +263,5 @@ TEST_CASE("a member is inserted whole or not at all when memory runs out, and a 
             REQUIRE(t.table.size() == 140);
             REQUIRE(t.table.check_invariants() == 0);
         });
-    CHECK((failed > 80 || !tests::allocations::counted()));
+    CHECK(failed > 80);
 }

@@ -818,5 +818,5 @@ TEST_CASE("a book that runs out of memory at any moment holds together and can g
                                                           REQUIRE(b.book.size() == whole.book.size());
                                                           REQUIRE(b.book.next_due() == whole.book.next_due());
                                                       });
-    CHECK((failed > 20 || !tests::allocations::counted()));
+    CHECK(failed > 20);
 }

@@ -11,10 +11,6 @@
 #include <utility>
 #include <vector>
 
-#if defined(__GLIBC__)
-#    include <malloc.h>
-#endif
-
 using namespace peerkit;
 using namespace peerkit::registry;
 using namespace std::chrono_literals;
@@ -407,12 +403,8 @@ TEST_CASE("what a registry asked to be stored is a state it starts with, at the 
 
 #if defined(__GLIBC__)
 TEST_CASE("a registered node takes less than 1,024 bytes beyond its record, and removed ones no more in the end") {
-    if (!tests::allocations::counted()) return; // a sanitizer's heap is another
     constexpr std::uint64_t nodes = 20'000;
-    auto const held = [] {
-        auto const info = mallinfo2();
-        return static_cast<double>(info.uordblks + info.hblkhd);
-    };
+    auto const held = [] { return static_cast<double>(tests::allocations::bytes_in_use()); };
     stage s;
     (void)s.add(registrant{nodes}, caller{.source = ip_address::v4(203, 0, 113, 1)}); // what grows once has grown
     s.out = {};

@@ -339,5 +339,5 @@ TEST_CASE("an entry is taken over whole or not at all when memory runs out") {
                                                           for (slot owner : {1U, 300U, 2U})
                                                               REQUIRE(store.sum(owner) == whole.sum(owner));
                                                       });
-    CHECK((failed > 20 || !tests::allocations::counted()));
+    CHECK(failed > 20);
 }

@@ -230,5 +230,5 @@ TEST_CASE("a failed allocation leaves the table as it was") {
             for (unsigned i = 0; i < 3; ++i) REQUIRE(table.find(person(i)) != nullptr);
             REQUIRE(failed == (table.size() < 30 || table.find(person(29)) == nullptr));
         });
-    CHECK((failures > 20 || !tests::allocations::counted()));
+    CHECK(failures > 20);
 }
