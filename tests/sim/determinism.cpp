@@ -51,17 +51,18 @@ TEST_CASE("the same seed gives the same course, another seed another") {
 
 TEST_CASE("the course of a world is the one on record, whatever compiler built this") {
     // To take a deliberate change of the protocol into the record:
-    //   PEERKIT_RECORD=1 ctest -R sim.determinism
+    //   PEERKIT_WRITE_TRACE_HASH=1 ctest -R sim.determinism
     std::string const path = std::string{PEERKIT_TEST_DATA} + "/sim/trace_hash.txt";
     std::string const now = std::to_string(eventful(20260101));
-    if (std::getenv("PEERKIT_RECORD") != nullptr) {
-        std::ofstream{path} << now << "\n";
-        MESSAGE("recorded " << now);
-        return;
+    if (std::getenv("PEERKIT_WRITE_TRACE_HASH") != nullptr) {
+        std::ofstream file{path};
+        file << now << "\n" << std::flush;
+        REQUIRE_MESSAGE(file.good(), "cannot write " << path);
+        FAIL("wrote " << now << " to " << path << "; run again without PEERKIT_WRITE_TRACE_HASH to check it");
     }
     std::string recorded;
     std::ifstream{path} >> recorded;
-    INFO("if the protocol was changed on purpose: PEERKIT_RECORD=1 ctest -R sim.determinism");
+    INFO("if the protocol was changed on purpose: PEERKIT_WRITE_TRACE_HASH=1 ctest -R sim.determinism");
     CHECK(recorded == now);
 }
 
