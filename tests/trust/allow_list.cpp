@@ -6,7 +6,6 @@
 #include <chrono>
 
 #include <support/stage.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -18,11 +17,11 @@ using listing = gossip::engine<fake_policies<gossip::allow_list>>;
 /// A node whose list holds the puppets 1 and 2, which are members; 66 is not on it.
 struct listed : basic_stage<listing> {
     listed() : basic_stage{listing::options{}, gossip::allow_list{{puppet{1}.id(), puppet{2}.id()}}} {
-        given(start(), "the node starts");
+        REQUIRE_MESSAGE(start(), "the node starts");
         add_member(1);
         add_member(2);
         unlisted.identity = crypto::fake_identity{66};
-        given(machine().alive_count() == 3, "those on the list are members");
+        REQUIRE_MESSAGE(machine().alive_count() == 3, "those on the list are members");
     }
     puppet& unlisted = add(66);
 };
@@ -32,7 +31,7 @@ struct listed : basic_stage<listing> {
 TEST_CASE("a node that is not on the list reads no records over a stream") {
     listed node;
     auto const id = node.accept(node.unlisted.where);
-    given(id.has_value(), "the stream is accepted");
+    REQUIRE_MESSAGE(id.has_value(), "the stream is accepted");
     puppet_stream stream{node.unlisted, puppet_stream::side::dialer};
     node.frame(*id, stream.frame([](wire::packet_writer& packet) {
         packet.exchange_begin(wire::exchange_flags::join);

@@ -10,7 +10,6 @@
 #include <string>
 
 #include <support/compiled_stage.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -23,7 +22,7 @@ ip_endpoint const third_party{ip_address::v4(192, 0, 2, 9), 443};
 /// A node that may contact 10.0.0.0/8 only, with a member there.
 struct fenced : basic_stage<logic> {
     fenced() : basic_stage{only_ten()} {
-        given(start(), "the node starts");
+        REQUIRE_MESSAGE(start(), "the node starts");
         advance(2s);
         add_member(1);
         liar.self.addresses = {{third_party.address, third_party.port, address_kind::global}};

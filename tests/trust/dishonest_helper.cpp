@@ -7,8 +7,6 @@
 #include <chrono>
 #include <cstdint>
 
-#include <trust/given.hpp>
-
 using namespace peerkit;
 using namespace std::chrono_literals;
 
@@ -22,7 +20,7 @@ TEST_CASE("one dishonest helper does not hide the crash of a member") {
                                                                                         : sim::insider_deeds{};
                                                              }}};
         world.spawn_many(4);
-        tests::given(world.run_until([&] { return world.all_see_all(); }, 2min).has_value(), "a cluster forms");
+        REQUIRE_MESSAGE(world.run_until([&] { return world.all_see_all(); }, 2min).has_value(), "a cluster forms");
         world.run_for(30s);
         world.crash(2);
         CAPTURE(seed);

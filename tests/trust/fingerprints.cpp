@@ -12,11 +12,9 @@
 #include <cstring>
 
 #include <support/puppet.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using tests::bytes;
-using tests::given;
 
 namespace {
 
@@ -74,7 +72,7 @@ bytes record_of(one_nonce const& who, char const* name) {
     about.name = name;
     bytes made(limits::record);
     auto const record = crypto::sign_record(who, network_id{}, about, 7, false, made);
-    given(record.has_value(), "a record that fits");
+    REQUIRE_MESSAGE(record.has_value(), "a record that fits");
     made.resize(record->size());
     return made;
 }
@@ -82,12 +80,13 @@ bytes record_of(one_nonce const& who, char const* name) {
 } // namespace
 
 TEST_CASE("different records of one member have different fingerprints") {
-    given(crypto::ensure_sodium().has_value(), "libsodium");
+    REQUIRE_MESSAGE(crypto::ensure_sodium().has_value(), "libsodium");
     one_nonce const member;
     bytes const one = record_of(member, "one"), two = record_of(member, "two");
     for (bytes const& record : {one, two}) {
-        given(crypto::verify_record<crypto::ed25519_identity>(wire::record_view::trusted(record), network_id{}),
-              "a valid signature");
+        REQUIRE_MESSAGE(
+            crypto::verify_record<crypto::ed25519_identity>(wire::record_view::trusted(record), network_id{}),
+            "a valid signature");
     }
     CHECK(membership::fingerprint(wire::record_view::trusted(one)) !=
           membership::fingerprint(wire::record_view::trusted(two)));

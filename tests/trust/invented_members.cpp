@@ -10,7 +10,6 @@
 #include <string>
 
 #include <support/compiled_stage.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -27,14 +26,14 @@ TEST_CASE("entries of invented members do not keep a node from putting its own")
         crypto::signing_room room;
         auto const made =
             crypto::sign_entry(member.identity, member.keys.network, 1, "key", as_bytes(value), false, room, entry);
-        given(made.has_value(), "an entry that fits");
+        REQUIRE_MESSAGE(made.has_value(), "an entry that fits");
         node.sleep(100ms);
         node.deliver(liar, [&](wire::packet_writer& packet) { packet.announce(member.record()); });
         node.deliver(liar, [&](wire::packet_writer& packet) {
             copy_bytes(made->bytes(), packet.body(message_type::entry, made->bytes().size()));
         });
     }
-    given(node->entry_count() > 10, "entries of others are held");
+    REQUIRE_MESSAGE(node->entry_count() > 10, "entries of others are held");
     CHECK(node->put("key", as_bytes(value), node.now()).has_value());
 }
 
@@ -50,7 +49,7 @@ TEST_CASE("one source does not take all places for streams") {
     }
     node.forget();
     auto const id = node.accept(member.where);
-    given(id.has_value(), "the stream is accepted");
+    REQUIRE_MESSAGE(id.has_value(), "the stream is accepted");
     puppet_stream stream{member, puppet_stream::side::dialer};
     node.frame(*id, stream.frame([](wire::packet_writer& packet) { packet.ping(10, 1); }));
     CHECK(node.frames.size() == 1);

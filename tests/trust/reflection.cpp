@@ -10,7 +10,6 @@
 #include <utility>
 
 #include <support/compiled_stage.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -27,7 +26,8 @@ struct reflector : stage {
         announce(liar);
         prove(liar);
         for (int i = 0; i < 40; ++i) {
-            given((**this).broadcast("news", as_bytes(std::string(80, 'm')), now()).has_value(), "a broadcast is sent");
+            REQUIRE_MESSAGE((**this).broadcast("news", as_bytes(std::string(80, 'm')), now()).has_value(),
+                            "a broadcast is sent");
             advance(50ms);
         }
         advance(40s);

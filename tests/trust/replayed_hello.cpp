@@ -8,7 +8,6 @@
 #include <vector>
 
 #include <support/compiled_stage.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -40,7 +39,7 @@ TEST_CASE("a replayed call does not bring back a member that has left") {
     bytes const heard = member.call(node->id()), recorded = member.call(node->id());
     node.deliver_raw(heard, member.where);
     node.deliver(member, [&](wire::packet_writer& packet) { packet.announce(member.record(2, true)); });
-    given(node.count(event_kind::member_left) == 1, "the member leaves");
+    REQUIRE_MESSAGE(node.count(event_kind::member_left) == 1, "the member leaves");
     node.advance(30min);
     node.forget();
     node.deliver_raw(recorded, attacker);
@@ -54,7 +53,7 @@ TEST_CASE("a member's ping is answered, whatever others send from its address") 
     auto const answered = [&](std::uint64_t nonce) {
         return !node.deliver(member, [&](wire::packet_writer& packet) { packet.ping(nonce, 1); }).empty();
     };
-    given(answered(8), "a ping is answered");
+    REQUIRE_MESSAGE(answered(8), "a ping is answered");
     for (int i = 0; i < 20'001; ++i) (void)node.deliver_raw(bytes(57), member.where);
     CHECK(answered(9));
 }

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include <support/compiled_stage.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -28,7 +27,7 @@ bytes request(puppet& from, std::uint64_t id) {
         asked.patience = 1000;
         asked.topic = "admin";
         asked.payload = as_bytes("drop table");
-        given(asked.write(packet), "a request that fits");
+        REQUIRE_MESSAGE(asked.write(packet), "a request that fits");
     });
 }
 /// Sends a frame over a new stream. False if the stream is not accepted.
@@ -51,7 +50,7 @@ TEST_CASE("a request is delivered once, however much later a recording of it is 
         node.advance(100ms);
         send(node, request(member, id), member.where, true);
     }
-    given(node.delivered.size() == 601, "the requests of a member are delivered");
+    REQUIRE_MESSAGE(node.delivered.size() == 601, "the requests of a member are delivered");
     send(node, recorded, attacker, true);
     CHECK(node.delivered.size() == 601);
 }
@@ -64,7 +63,7 @@ TEST_CASE("a request is delivered by no other node than the one it was sent to")
     other.advance(1s); // it has drawn other random numbers than the first node
     bytes const recorded = request(member, 77);
     send(node, recorded, member.where, true);
-    given(node.delivered.size() == 1, "the request is delivered where it was sent to");
+    REQUIRE_MESSAGE(node.delivered.size() == 1, "the request is delivered where it was sent to");
     send(other, recorded, attacker, true);
     CHECK(other.delivered.empty());
 }
@@ -75,7 +74,7 @@ TEST_CASE("a replayed ping does not take the places of members' streams") {
     puppet_stream stream{member, puppet_stream::side::dialer};
     bytes const ping = stream.frame([](wire::packet_writer& packet) { packet.ping(9, 1); });
     send(node, ping, member.where, true);
-    given(node.frames.size() == 1, "the ping of a member is answered");
+    REQUIRE_MESSAGE(node.frames.size() == 1, "the ping of a member is answered");
     for (int i = 0; i < 1000 && send(node, ping, attacker, false); ++i) {}
     node.forget();
     puppet_stream next{member, puppet_stream::side::dialer};
@@ -99,9 +98,9 @@ TEST_CASE("a replayed join is answered with no more than it has itself") {
         for (sent_frame const& one : node.frames) size += one.frame.size();
         return size;
     };
-    given(answered() > 10'000, "a member that joins gets all records");
+    REQUIRE_MESSAGE(answered() > 10'000, "a member that joins gets all records");
     node.forget();
-    given(send(node, join, attacker, false), "the stream is accepted");
+    REQUIRE_MESSAGE(send(node, join, attacker, false), "the stream is accepted");
     CHECK(answered() > 0);
     CHECK(answered() <= join.size());
 }
@@ -128,7 +127,7 @@ TEST_CASE("a node does not decrypt a first message that is longer than any") {
     stage node;
     node.add_member(1);
     auto const id = node.accept(attacker);
-    given(id.has_value(), "the stream is accepted");
+    REQUIRE_MESSAGE(id.has_value(), "the stream is accepted");
     node.frame(*id, bytes(limits::stream_frame));
     CHECK(node.refused(gossip_error::stream_protocol) == 1);
     CHECK(node.closed_by_engine(*id));

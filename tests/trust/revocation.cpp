@@ -8,7 +8,6 @@
 #include <chrono>
 
 #include <support/compiled_stage.hpp>
-#include <trust/given.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -17,7 +16,7 @@ namespace {
 
 bytes revocation_of(puppet const& p, node_id const& successor = {}) {
     auto const made = crypto::sign_revocation(p.identity, p.keys.network, successor);
-    given(made.has_value(), "a revocation can be signed");
+    REQUIRE_MESSAGE(made.has_value(), "a revocation can be signed");
     return *made;
 }
 
@@ -76,8 +75,8 @@ TEST_CASE("nothing that a revoked identity signs or sends counts") {
 TEST_CASE("a node whose own identity is revoked says why, and leaves") {
     cluster node;
     auto const revocation = crypto::sign_revocation(crypto::fake_identity{stage::own_seed}, {});
-    given(revocation.has_value(), "a revocation can be signed");
-    given(wire::record_view::trusted(*revocation).id() == node->id(), "it is that of the node");
+    REQUIRE_MESSAGE(revocation.has_value(), "a revocation can be signed");
+    REQUIRE_MESSAGE(wire::record_view::trusted(*revocation).id() == node->id(), "it is that of the node");
     node.tell(*revocation);
     node.advance(1min);
     CHECK_FALSE(node->running());
@@ -90,7 +89,7 @@ TEST_CASE("a node that a revocation names takes the place of the old one in the 
     puppet& heir = node.add(3);
     node.allow({node.first.id(), node.second.id()});
     node.introduce(heir);
-    given(!node.state_of(heir), "a node that is not listed is not admitted");
+    REQUIRE_MESSAGE(!node.state_of(heir), "a node that is not listed is not admitted");
     node.tell(revocation_of(node.first, heir.id()));
     node.introduce(heir);
     CHECK(node.state_of(heir) == member_state::alive);
