@@ -375,6 +375,7 @@ TEST_CASE("a token that is of an old revision again and again is fetched once in
         auto const meant = protocol.answer(
             client_task::list, {400, R"({"error":"etcdserver: revision of auth store is old","code":3})", {}}, who);
         CHECK(std::holds_alternative<registry::more>(meant) == (i == 0));
+        CHECK(std::holds_alternative<registry::refused>(meant) == (i != 0));
         if (auto const* no = std::get_if<registry::refused>(&meant)) CHECK(no->why == discovery_error::not_permitted);
     }
 }

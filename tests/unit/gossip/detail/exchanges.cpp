@@ -204,6 +204,7 @@ TEST_CASE("a member that nobody but tombstones remember is not brought back by t
     s.forget();
     s.polite = false; // it does not answer
     s.advance(10s);
+    REQUIRE_FALSE(s.sent.empty());
     for (auto const& d : s.sent) {
         CHECK(d.find(message_type::announce, dead.key()) == nullptr);
         CHECK(d.find(message_type::dead, dead.key()) == nullptr);

@@ -391,9 +391,16 @@ TEST_CASE("a member is dialled at its next address when another node answers at 
     p.self.addresses.push_back({ip_address::v4(192, 168, 1, 1), 0, address_kind::local});
     s.announce(p);
     puppet& other = s.add_member(2);
-    while (s.dials.empty()) s.now_is_next();
+    for (int i = 0; i < 1000 && s.dials.empty(); ++i) {
+        s.forget();
+        s.now_is_next();
+        // The seed decides which member is probed first. The other one answers, so the node never connects to it.
+        for (auto const& datagram : s.sent_to(other)) {
+            if (auto const* ping = datagram.find(message_type::ping)) s.ack(other, ping->nonce);
+        }
+    }
     REQUIRE(s.dials.size() == 1);
-    if (s.dials[0].to == other.where) return; // the seed decides who is probed first
+    REQUIRE(s.dials[0].to == p.where);
     s.answerer = &other;
     s.opened(s.dials[0].id);
     CHECK(s.frames.empty()); // it is not asked anything
