@@ -10,11 +10,6 @@
 #    include <unistd.h>
 #endif
 
-#if defined(__linux__)
-#    include <sched.h>
-#    include <sys/mount.h>
-#endif
-
 #include <cstddef>
 #include <cstdlib>
 #include <filesystem>
@@ -65,33 +60,6 @@ private:
 /// In memory, where there is such a place: a disk that takes its time with every fsync leaves a test little to see.
 [[nodiscard]] inline std::filesystem::path fast_parent() {
     return ::access("/dev/shm", W_OK) == 0 ? std::filesystem::path{"/dev/shm"} : std::filesystem::temp_directory_path();
-}
-
-/// Puts a file system of that size at `path`, for this process alone; false where the system does not allow it.
-[[nodiscard]] inline bool mount_small(std::string const& path, std::size_t capacity) {
-#    if defined(__linux__)
-    uid_t const user = ::geteuid();
-    gid_t const group_id = ::getegid();
-    if (user != 0) {
-        // The only place where anybody may mount; users that are not mapped could make no files.
-        if (::unshare(CLONE_NEWUSER) != 0) return false;
-        auto const say = [](char const* file, std::string const& text) {
-            std::ofstream to{file};
-            return static_cast<bool>(to << text << std::flush);
-        };
-        std::string const group = std::to_string(group_id), own = std::to_string(user);
-        if (!say("/proc/self/uid_map", own + " " + own + " 1\n") || !say("/proc/self/setgroups", "deny") ||
-            !say("/proc/self/gid_map", group + " " + group + " 1\n")) {
-            return false;
-        }
-    }
-    std::string const options = "mode=0700,size=" + std::to_string(capacity);
-    return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-           ::mount("peerkit-test", path.c_str(), "tmpfs", 0, options.c_str()) == 0;
-#    else
-    (void)path, (void)capacity;
-    return false;
-#    endif
 }
 
 /// Runs `body` in a child process, as a user without privileges if this is root; true if it returned true.

@@ -157,6 +157,15 @@ struct field {
                        });
         return state;
     }
+    /// Like `ask`, but returns only when the server has the request and all that follows from it has run.
+    std::shared_ptr<asked> deliver(net::registry_server const& of, std::string target,
+                                   std::vector<discovery::http_header> headers = {}) {
+        auto const before = of.http_counters().requests;
+        auto state = ask(of, std::move(target), {}, std::move(headers));
+        REQUIRE(eventually(loop, [&] { return of.http_counters().requests > before; }));
+        run_ready(loop);
+        return state;
+    }
     discovery::http_reply answer(net::registry_server const& of, std::string target, std::string body = {}) {
         auto const one = ask(of, std::move(target), std::move(body));
         REQUIRE(eventually(loop, [&] { return one->ended; }));
@@ -198,13 +207,12 @@ TEST_CASE("an answer waits until what it says is stored, reads as well, while th
     disk.set(disk.blocked, true);
     auto const write = f.ask(server, "/api/register", body);
     CHECK(eventually(f.loop, [&] { return server.logic().table().size() == 1; }));
-    auto const read = f.ask(server, "/api/nodes");
-    f.loop.run_for(200ms);
+    auto const read = f.deliver(server, "/api/nodes");
     CHECK_FALSE(write->ended);
     CHECK_FALSE(read->ended);
     std::vector<std::shared_ptr<field::asked>> much;
-    for (int i = 0; i < 20; ++i) much.push_back(f.ask(server, "/api/nodes"));
-    f.loop.run_for(300ms);
+    for (int i = 0; i < 20; ++i) much.push_back(f.deliver(server, "/api/nodes"));
+    CHECK(eventually(f.loop, [&] { return much.back()->ended; }));
     std::size_t refused = 0;
     for (auto const& one : much) refused += one->ended && one->got && has(one->got->body, "busy") ? 1U : 0U;
     CHECK(refused > 0);
@@ -293,9 +301,8 @@ TEST_CASE("requests that wait are answered by the change, and bounded in number"
     config.polls = 2;
     auto server = f.start(std::move(config));
     std::string const body = f.registration(server, "n1");
-    auto const one = f.ask(server, "/api/nodes?wait=50&version=0");
-    auto const two = f.ask(server, "/api/nodes?wait=50&version=0");
-    f.loop.run_for(100ms);
+    auto const one = f.deliver(server, "/api/nodes?wait=50&version=0");
+    auto const two = f.deliver(server, "/api/nodes?wait=50&version=0");
     CHECK_FALSE(one->ended);
     auto const refused = f.answer(server, "/api/nodes?wait=50&version=0");
     CHECK(refused.status == 503);
@@ -318,16 +325,14 @@ TEST_CASE("replicas wait beside all others, of whom one source has no more than 
     store_big(epoch.data(), state.epoch);
     std::string const target =
         "/api/changes?since=" + std::to_string(state.version) + "&epoch=" + to_hex(epoch) + "&wait=50";
-    std::vector<std::shared_ptr<field::asked>> waiting{f.ask(server, target), f.ask(server, target)};
-    f.loop.run_for(100ms);
+    std::vector<std::shared_ptr<field::asked>> waiting{f.deliver(server, target), f.deliver(server, target)};
     auto const refused = f.answer(server, target);
     CHECK(refused.status == 503);
     CHECK(has(refused.body, "busy"));
     for (int i = 0; i < 10; ++i) {
         waiting.push_back(
-            f.ask(server, target, {}, {{"peerkit-replica", "east"}, {"authorization", "Bearer 0123456789abcdef"}}));
+            f.deliver(server, target, {{"peerkit-replica", "east"}, {"authorization", "Bearer 0123456789abcdef"}}));
     }
-    f.loop.run_for(100ms);
     for (auto const& one : waiting) CHECK_FALSE(one->ended);
     CHECK(f.answer(server, "/api/register", f.registration(server, "n1")).status == 200);
     CHECK(eventually(f.loop, [&] {
@@ -339,10 +344,12 @@ TEST_CASE("replicas wait beside all others, of whom one source has no more than 
 
 TEST_CASE("a replica follows its root, hands on writes, keeps them while the root is away, and says so") {
     field f;
-    std::optional<net::registry_server> root{f.start(config_of())};
+    auto first = config_of();
+    first.http.port = free_port(); // the system gives it to no other test while the root is away
+    std::optional<net::registry_server> root{f.start(std::move(first))};
     auto wanted = config_of(registry::registry_role::secondary);
     wanted.options.retry_first = wanted.options.retry_most = 100ms;
-    wanted.options.answer_wait = 500ms;
+    wanted.options.answer_wait = 5s;
     wanted.root = "http://" + root->local().to_string();
     wanted.client = plain_client{&f.loop};
     std::uint16_t const port = root->port();
@@ -372,8 +379,9 @@ TEST_CASE("a replica follows its root, hands on writes, keeps them while the roo
     CHECK(told);
 }
 
+#if defined(PEERKIT_TEST_SUSPENSION)
 TEST_CASE("a replica that was suspended while its root was away says how old its copy is") {
-    CHECK(holds_when_suspended([](auto const& suspend) {
+    check_when_suspended([](auto const& suspend) {
         field f;
         std::optional<net::registry_server> root{f.start(config_of())};
         auto wanted = config_of(registry::registry_role::secondary);
@@ -383,8 +391,9 @@ TEST_CASE("a replica that was suspended while its root was away says how old its
         auto const replica = f.start(std::move(wanted));
         suspend();
         return has(f.answer(replica, "/health").body, "\"behind_s\":36");
-    }));
+    });
 }
+#endif
 
 TEST_CASE("a replica whose storage fails does not say that a write is queued, though its root is silent") {
     field f;
@@ -505,8 +514,7 @@ TEST_CASE("a registry ends at once with everything it has under way") {
     auto config = config_of();
     config.storage = disk.storage();
     std::optional<net::registry_server> server{f.start(std::move(config))};
-    auto const poll = f.ask(*server, "/api/nodes?wait=50&version=0");
-    f.loop.run_for(50ms);
+    auto const poll = f.deliver(*server, "/api/nodes?wait=50&version=0");
     server.reset();
     CHECK(eventually(f.loop, [&] { return poll->ended; }));
     CHECK(disk.applied == 1); // the epoch

@@ -2,6 +2,7 @@
 // Tests of single checks, against servers and programs that work, fail, hang or say nothing.
 #include <peerkit/net/service_check.hpp>
 
+#include "support/skip.hpp"
 #include "unit/net/support.hpp"
 
 #include <peerkit/discovery/error.hpp>
@@ -184,8 +185,12 @@ TEST_CASE("a pid file passes while its process runs, and fails once it has ended
     ::kill(child, SIGKILL);
     siginfo_t ended{};
     REQUIRE(::waitid(P_PID, static_cast<id_t>(child), &ended, WEXITED | WNOWAIT) == 0);
-    // Some sandboxes, and systems other than Linux, have no handles of processes.
-    if (peerkit::sys::watch_process(child)) CHECK(run(what).health == service_health::critical);
+#if defined(__linux__)
+    if (peerkit::sys::watch_process(child))
+        CHECK(run(what).health == service_health::critical);
+    else
+        tests::skip("this kernel or sandbox has no pidfd_open");
+#endif
     REQUIRE(::waitpid(child, nullptr, 0) == child);
     auto const found = run(what);
     CHECK(found.health == service_health::critical);

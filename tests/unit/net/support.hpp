@@ -59,6 +59,29 @@ bool eventually(asio::io_context& loop, Done done, steady::duration limit = pati
     return true;
 }
 
+/// Waits for another thread or process, without running a loop.
+template <typename Done>
+bool becomes_true(Done done) {
+    asio::io_context idle;
+    return eventually(idle, std::move(done));
+}
+
+/// Runs all handlers that are ready, and those that they make ready. It waits for no timer.
+inline void run_ready(asio::io_context& loop) {
+    if (loop.stopped()) loop.restart();
+    loop.poll();
+}
+
+/// For a timeout that one operation must reach and another must not: repeats `attempt(timeout)` with a longer timeout
+/// until it returns true. So the test is quick on an idle machine and passes on a busy one.
+template <typename Attempt>
+bool holds_with_some_timeout(std::chrono::milliseconds shortest, Attempt attempt) {
+    for (auto timeout = shortest; timeout < patience; timeout *= 4) {
+        if (attempt(timeout)) return true;
+    }
+    return false;
+}
+
 /// True if the loop runs out of work within the limit.
 inline bool runs_out(asio::io_context& loop, steady::duration limit = patience) {
     if (loop.stopped()) loop.restart();
@@ -79,6 +102,16 @@ T finish(asio::io_context& loop, asio::awaitable<T> what) {
     if (thrown) std::rethrow_exception(thrown);
     REQUIRE_MESSAGE((ended && got.has_value()), "the coroutine did not end");
     return std::move(*got);
+}
+
+/// Whether the loopback interface has an IPv6 address.
+inline bool has_ipv6() {
+    asio::io_context loop;
+    asio::ip::tcp::acceptor probe{loop};
+    asio::error_code ec;
+    probe.open(asio::ip::tcp::v6(), ec);
+    if (!ec) probe.bind({asio::ip::address_v6::loopback(), 0}, ec);
+    return !ec;
 }
 
 /// A port that nobody uses now, below those that the system hands out to tests beside this one.

@@ -3,67 +3,47 @@
 #ifndef PEERKIT_TESTS_UNIT_NET_SUSPENSION_HPP
 #define PEERKIT_TESTS_UNIT_NET_SUSPENSION_HPP
 
+#include "support/namespaces.hpp"
+
 #include <doctest/doctest.h>
 
 #include <fcntl.h>
 #include <sched.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <cstdlib>
-#include <exception>
 #include <fstream>
-#include <iostream>
-#include <string_view>
+
+// The thread sanitizer runs a thread of its own, and a process with threads may not enter a time namespace.
+#if defined(CLONE_NEWTIME) && !defined(__SANITIZE_THREAD__)
+#    define PEERKIT_TEST_SUSPENSION
+#endif
+#if defined(__has_feature)
+#    if __has_feature(thread_sanitizer)
+#        undef PEERKIT_TEST_SUSPENSION
+#    endif
+#endif
+
+#if defined(PEERKIT_TEST_SUSPENSION)
 
 namespace net_test {
 
-/// Gives what `act(suspend)` returns in a child process. There `suspend()` moves CLOCK_BOOTTIME on by an hour while
-/// CLOCK_MONOTONIC stands still, as a suspension does: it enters another time namespace (time_namespaces(7)). Where
-/// that is not permitted nothing is tested: true, and false if the environment has CI=true. The thread sanitizer runs a
-/// thread of its own, and a process with threads may not enter a namespace: nothing is tested there either.
+/// Checks that `act(suspend)` returns true in a child process. There `suspend()` moves CLOCK_BOOTTIME on by an hour
+/// while CLOCK_MONOTONIC stands still, as a suspension does: it enters another time namespace (time_namespaces(7)).
 template <typename Act>
-bool holds_when_suspended(Act act) {
-    constexpr int good = 0, bad = 1, not_permitted = 77;
-    std::cout.flush(); // or both processes print what waits there
-    pid_t const child = ::fork();
-    REQUIRE(child >= 0);
-    if (child == 0) {
-        int status = not_permitted;
-#ifdef CLONE_NEWTIME
-        std::ofstream offsets;
-        if (::unshare(CLONE_NEWTIME) == 0) offsets.open("/proc/self/timens_offsets");
+void check_when_suspended(Act act) {
+    int later = -1;
+    auto const prepare = [&] {
+        if (!tests::enter_namespace(CLONE_NEWTIME)) return false;
+        std::ofstream offsets{"/proc/self/timens_offsets"};
         offsets << "boottime 3600 0" << std::flush;
-        int const later = offsets ? ::open("/proc/self/ns/time_for_children", O_RDONLY | O_CLOEXEC) : -1;
-        auto const suspend = [later] {
-            if (::setns(later, CLONE_NEWTIME) != 0) ::_exit(not_permitted);
-        };
-        try {
-            if (later >= 0) status = act(suspend) ? good : bad;
-        } catch (std::exception const& e) {
-            std::cout << e.what() << '\n';
-            status = bad;
-        } catch (...) { // REQUIRE
-            status = bad;
-        }
-        std::cout.flush();
-#endif
-        ::_exit(status);
-    }
-    int status = 0;
-    REQUIRE(::waitpid(child, &status, 0) == child);
-    if (WIFEXITED(status) && WEXITSTATUS(status) == not_permitted) {
-        MESSAGE("not tested: no time namespaces here");
-#ifdef __SANITIZE_THREAD__
-        return true;
-#else
-        char const* const ci = std::getenv("CI");
-        return ci == nullptr || std::string_view{ci} != "true";
-#endif
-    }
-    return status == good;
+        if (offsets) later = ::open("/proc/self/ns/time_for_children", O_RDONLY | O_CLOEXEC);
+        return later >= 0;
+    };
+    auto const suspend = [&] { REQUIRE(::setns(later, CLONE_NEWTIME) == 0); };
+    tests::check_in_child("this process may not create a time namespace", prepare, [&] { return act(suspend); });
 }
 
 } // namespace net_test
+
+#endif
 
 #endif

@@ -3,6 +3,7 @@
 #include <peerkit/store/file_store.hpp>
 #include <peerkit/store/snapshot.hpp>
 
+#include "support/namespaces.hpp"
 #include "support/scratch_directory.hpp"
 #include "support/store_behaviour.hpp"
 
@@ -195,17 +196,18 @@ TEST_CASE("a file that cannot be read is an error, not damage") {
     CHECK(scratch.has("state/gossip_state.json"));
 }
 
+#if defined(__linux__)
 TEST_CASE("on a full disk a save fails by name and the state before stays") {
     scratch_directory const scratch;
-    CHECK(in_child([&] {
-        if (!tests::mount_small(scratch.path(), 64 * 1024)) return true; // not allowed here
+    tests::check_on_small_disk(scratch.path(), 64 * 1024, [&] {
         file_store one{scratch.path("state")};
         if (!one.save(numbered(3)) || !one.save(numbered(6))) return false;
         auto const done = one.save(tests::stored_sample(200));
         bool const refused = !done && done.error() == store_error::full;
         return refused && one.load()->state == numbered(6) && one.save(numbered(9)) && one.load()->state == numbered(9);
-    }));
+    });
 }
+#endif
 
 TEST_CASE("without room a save fails by name and the state before stays") {
     scratch_directory const scratch;
@@ -238,6 +240,8 @@ TEST_CASE("a process killed while it saves leaves what it saved or was saving, t
             }
         }
         ::close(said[1]);
+        // On a busy machine the child might otherwise never get to write.
+        if (round % 10 == 9) REQUIRE(::read(said[0], &known, sizeof known) == sizeof known);
         std::this_thread::sleep_for(std::chrono::microseconds{300 + round * 37 % 3000});
         ::kill(child, SIGKILL);
         REQUIRE(::waitpid(child, nullptr, 0) == child);

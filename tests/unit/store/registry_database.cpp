@@ -2,6 +2,7 @@
 // Tests of a registry's database: changes as a whole or not at all, and nothing acknowledged is lost.
 #include <peerkit/store/registry_database.hpp>
 
+#include "support/namespaces.hpp"
 #include "support/registry_rows.hpp"
 #include "support/scratch_directory.hpp"
 
@@ -24,7 +25,6 @@ using registry::saved_state;
 using store::registry_database;
 using store::sqlite_connection;
 using store::store_error;
-using tests::in_child;
 using tests::registry_row;
 using tests::same;
 using tests::scratch_directory;
@@ -134,10 +134,10 @@ TEST_CASE("of changes that cannot all be stored none is") {
     CHECK(db->load()->rows.size() == 2);
 }
 
+#if defined(__linux__)
 TEST_CASE("on a full disk changes are refused by name, and can be stored when there is room") {
     scratch_directory const scratch;
-    CHECK(in_child([&] {
-        if (!tests::mount_small(scratch.path(), 512 * 1024)) return true; // not allowed here
+    tests::check_on_small_disk(scratch.path(), 512 * 1024, [&] {
         auto db = open(scratch);
         if (!db || !db->apply(changes{registry::table_reset{1}, registry::row_put{registry_row(2, 1)}})) return false;
         saved_state const before = db->load().value();
@@ -147,8 +147,9 @@ TEST_CASE("on a full disk changes are refused by name, and can be stored when th
         if (done || done.error() != store_error::full || !same(db->load().value(), before)) return false;
         many.resize(10);
         return db->apply(many) && db->load()->rows.size() == 11;
-    }));
+    });
 }
+#endif
 
 TEST_CASE("a database belongs to one registry at a time, and people may read it") {
     scratch_directory const scratch{tests::fast_parent()};
@@ -332,6 +333,8 @@ TEST_CASE("a registry killed while it writes has lost nothing that was acknowled
             ::_exit(1);
         }
         ::close(said[1]);
+        // On a busy machine the child might otherwise never get to write.
+        if (round % 10 == 9) REQUIRE(::read(said[0], &known, sizeof known) == sizeof known);
         std::this_thread::sleep_for(std::chrono::microseconds{1000 + round * 137 % 9000});
         ::kill(child, SIGKILL);
         REQUIRE(::waitpid(child, nullptr, 0) == child);

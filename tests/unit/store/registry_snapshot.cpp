@@ -4,6 +4,7 @@
 
 #include <peerkit/store/registry_database.hpp>
 
+#include "support/namespaces.hpp"
 #include "support/registry_rows.hpp"
 #include "support/scratch_directory.hpp"
 
@@ -73,8 +74,8 @@ TEST_CASE("snapshots are whole databases, numbered upwards, and the oldest go") 
 
 TEST_CASE("a snapshot that cannot be written is an error by name, and those before stay") {
     scratch_directory const scratch;
-    CHECK(tests::in_child([&] {
-        if (!tests::mount_small(scratch.path(), 512 * 1024)) return true; // not allowed here
+#if defined(__linux__)
+    tests::check_on_small_disk(scratch.path(), 512 * 1024, [&] {
         auto db = registry_database::open(scratch.path("data/registry.sqlite"), network);
         if (!db) return false;
         (void)fill(*db, 2);
@@ -86,7 +87,8 @@ TEST_CASE("a snapshot that cannot be written is an error by name, and those befo
         return first && !second && second.error() == store_error::full &&
                store::registry_snapshots(directory) == std::vector<std::string>{*first} &&
                !scratch.has("snapshots/registry.new");
-    }));
+    });
+#endif
     auto db = registry_database::open(scratch.path("data/registry.sqlite"), network);
     REQUIRE(db);
     scratch.write("file", "x");

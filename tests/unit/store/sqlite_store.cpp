@@ -2,6 +2,7 @@
 // Tests of the store in SQLite: older, newer, damaged and foreign databases, and processes killed while they save.
 #include <peerkit/store/sqlite_store.hpp>
 
+#include "support/namespaces.hpp"
 #include "support/scratch_directory.hpp"
 #include "support/store_behaviour.hpp"
 
@@ -222,15 +223,16 @@ TEST_CASE("a database that another program holds is waited for, not for ever") {
 
 TEST_CASE("on a full disk a save fails by name and the state before stays") {
     scratch_directory const scratch;
-    CHECK(in_child([&] {
-        if (!tests::mount_small(scratch.path(), 256 * 1024)) return true; // not allowed here
+#if defined(__linux__)
+    tests::check_on_small_disk(scratch.path(), 256 * 1024, [&] {
         sqlite_store one{scratch.path("state")};
         if (!one.save(numbered(3))) return false;
         auto const done = one.save(tests::stored_sample(800));
         bool const refused = !done && done.error() == store_error::full;
         return refused && sorted(one.load()->state) == sorted(numbered(3)) && one.save(numbered(4)) &&
                sorted(one.load()->state) == sorted(numbered(4));
-    }));
+    });
+#endif
     CHECK(in_child([&] {
         std::signal(SIGXFSZ, SIG_IGN);
         sqlite_store one{scratch.path("state")};
@@ -264,6 +266,8 @@ TEST_CASE("a process killed while it saves to SQLite leaves what it saved or was
             }
         }
         ::close(said[1]);
+        // On a busy machine the child might otherwise never get to write.
+        if (round % 10 == 9) REQUIRE(::read(said[0], &known, sizeof known) == sizeof known);
         std::this_thread::sleep_for(std::chrono::microseconds{1000 + round * 137 % 9000});
         ::kill(child, SIGKILL);
         REQUIRE(::waitpid(child, nullptr, 0) == child);

@@ -2,6 +2,8 @@
 // Tests of the pieces of netlink in use: what the kernel says, and what it would not say.
 #include <peerkit/sys/netlink.hpp>
 
+#include "support/skip.hpp"
+
 #include <doctest/doctest.h>
 
 #include <ifaddrs.h>
@@ -121,6 +123,7 @@ TEST_CASE("the kernel knows the same IPv6 addresses as the C library") {
     }
     ::freeifaddrs(list);
     CHECK(told == listed);
+    if (listed.empty()) tests::skip("this machine has no IPv6 address");
 }
 
 TEST_CASE("the kind of an interface, and what it is a port of, are read from the message the kernel sends") {

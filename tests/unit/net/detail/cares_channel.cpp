@@ -3,6 +3,8 @@
 #include <peerkit/net/detail/cares_channel.hpp>
 
 #include "support/dns_server.hpp"
+#include "support/namespaces.hpp"
+#include "support/skip.hpp"
 #include "unit/net/support.hpp"
 
 #include <asio/io_context.hpp>
@@ -11,7 +13,7 @@
 #include <arpa/inet.h>
 #include <net/if.h>
 #include <netinet/in.h>
-#include <sched.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -19,7 +21,6 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <cstdlib>
 #include <functional>
 #include <memory>
 #include <string>
@@ -112,25 +113,33 @@ TEST_CASE("cancelled, all that is under way is answered at once, and the channel
 TEST_CASE("a channel that goes answers what is under way, and its loop has nothing left to do") {
     world w;
     w.ask("silent.test");
-    w.loop.run_for(10ms);
+    run_ready(w.loop);
     w.channel.reset();
     CHECK(w.statuses == std::vector<int>{ARES_EDESTRUCTION});
     CHECK(runs_out(w.loop));
 }
 
+#if defined(__linux__)
+
 namespace {
 
-/// Answers one query at a link-local address, and has a network of its own to do so. False: that is not permitted here.
-bool with_link_local_server(std::function<void(std::uint16_t port)> const& use) {
-    if (::unshare(CLONE_NEWNET) != 0) return false;
-    if (std::system("ip link set lo up && ip addr add fe80::1/64 dev lo nodad") != 0) return false;
+/// Answers one query at a link-local address. Call it only inside `tests::in_own_network`.
+void with_link_local_server(std::function<void(std::uint16_t port)> const& use) {
+    REQUIRE(tests::set_loopback(true));
     int const udp = ::socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     sockaddr_in6 here{};
     here.sin6_family = AF_INET6;
     REQUIRE(::inet_pton(AF_INET6, "fe80::1", &here.sin6_addr) == 1);
     here.sin6_scope_id = ::if_nametoindex("lo");
+    struct { // in6_ifreq of netdevice(7), which the C library does not declare
+        in6_addr address;
+        std::uint32_t prefix_length;
+        int interface_index;
+    } request{here.sin6_addr, 64, static_cast<int>(here.sin6_scope_id)};
+    REQUIRE(::ioctl(udp, SIOCSIFADDR, &request) == 0);
     socklen_t size = sizeof here;
-    REQUIRE(::bind(udp, reinterpret_cast<sockaddr*>(&here), size) == 0);
+    // A new address is tentative at first.
+    REQUIRE(becomes_true([&] { return ::bind(udp, reinterpret_cast<sockaddr*>(&here), size) == 0; }));
     REQUIRE(::getsockname(udp, reinterpret_cast<sockaddr*>(&here), &size) == 0);
     std::thread server{[udp] {
         std::array<std::byte, 512> bytes{};
@@ -150,7 +159,6 @@ bool with_link_local_server(std::function<void(std::uint16_t port)> const& use) 
     ::shutdown(udp, SHUT_RDWR); // whoever still waits for the query
     server.join();
     ::close(udp);
-    return true;
 }
 
 } // namespace
@@ -158,17 +166,21 @@ bool with_link_local_server(std::function<void(std::uint16_t port)> const& use) 
 // c-ares has known interfaces since 1.24 (src/lib/ares_update_servers.c); 1.18 passes such servers over in resolv.conf
 // (src/lib/ares_init.c, config_nameserver). Routers announce link-local name servers, RFC 8106.
 TEST_CASE("a name server at a link-local address is reached through its interface") {
-    std::thread{[] {
-        bool const could = with_link_local_server([](std::uint16_t port) {
+    if (!has_ipv6()) return tests::skip("the loopback interface has no IPv6 address");
+    tests::in_own_network([] {
+        int status = -1;
+        bool loop_ended = false;
+        with_link_local_server([&](std::uint16_t port) {
             asio::io_context loop;
             name_server const server = name_server::parse("[fe80::1%lo]:" + std::to_string(port)).value();
             auto const channel = cares_channel::open(loop.get_executor(), {}, server);
             REQUIRE(channel);
-            int status = -1;
             (*channel)->ask("ok.test", dns_type::a, [&status](int ended, byte_view) { status = ended; });
-            CHECK(runs_out(loop));
-            CHECK(status == ARES_SUCCESS);
+            loop_ended = runs_out(loop);
         });
-        if (!could) MESSAGE("not tested: no network namespaces here");
-    }}.join();
+        REQUIRE(loop_ended);
+        REQUIRE(status == ARES_SUCCESS);
+    });
 }
+
+#endif

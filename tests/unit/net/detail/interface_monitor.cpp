@@ -2,6 +2,7 @@
 // Tests of watching interfaces: with a lister played by the test, and against the kernel in a namespace of its own.
 #include <peerkit/net/detail/interface_monitor.hpp>
 
+#include "support/namespaces.hpp"
 #include "unit/net/support.hpp"
 
 #include <doctest/doctest.h>
@@ -9,7 +10,6 @@
 #if defined(__linux__)
 #    include <arpa/inet.h>
 #    include <net/if.h>
-#    include <sched.h>
 #    include <sys/ioctl.h>
 #endif
 
@@ -17,7 +17,6 @@
 #include <cstring>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
 using namespace net_test;
@@ -118,7 +117,7 @@ TEST_CASE("a stop ends the watch at once, with and without word from the system"
         slow.look = slow.poll = std::chrono::hours{1};
         asio::co_spawn(
             loop, watch_interfaces(loop.get_executor(), stop, {}, [](auto const&) {}, slow), [](std::exception_ptr) {});
-        loop.run_for(20ms);
+        run_ready(loop);
         CHECK_FALSE(loop.stopped());
         stop->stop();
         CHECK(runs_out(loop));
@@ -146,7 +145,7 @@ TEST_CASE("a stop from within the handler is no surprise") {
 
 namespace {
 
-/// Gives `lo` another address of that label, or takes the interface up or down. False if the system refuses.
+/// Gives `lo` another address of that label. False if the system refuses.
 bool set_address(char const* label, char const* text) {
     owned_fd const socket{::socket(AF_INET, SOCK_DGRAM, 0)};
     ifreq request{};
@@ -157,27 +156,12 @@ bool set_address(char const* label, char const* text) {
     std::memcpy(&request.ifr_addr, &name, sizeof name);
     return ::ioctl(socket.get(), SIOCSIFADDR, &request) == 0;
 }
-bool set_up(char const* interface, bool up) {
-    owned_fd const socket{::socket(AF_INET, SOCK_DGRAM, 0)};
-    ifreq request{};
-    std::strncpy(request.ifr_name, interface, IFNAMSIZ - 1);
-    request.ifr_flags = up ? IFF_UP : 0;
-    return ::ioctl(socket.get(), SIOCSIFFLAGS, &request) == 0;
-}
 
 } // namespace
 
 TEST_CASE("in a network namespace every change of an interface is noticed, at once and as one change") {
-    bool skipped = false;
-    std::vector<list> told;
-    std::vector<steady::duration> took;
-    bool all_seen = true, heard_of_nothing = false;
-    // A namespace is a thread's; this one ends with it.
-    std::thread{[&] {
-        if (::unshare(CLONE_NEWNET) != 0) {
-            skipped = true;
-            return;
-        }
+    tests::in_own_network([] {
+        std::vector<list> told;
         asio::io_context loop;
         auto const stop = std::make_shared<stop_state>();
         interface_monitor_options options;
@@ -191,41 +175,34 @@ TEST_CASE("in a network namespace every change of an interface is noticed, at on
                            },
                            options),
                        [](std::exception_ptr) {});
+        run_ready(loop);
         loop.run_for(100ms);
-        heard_of_nothing = told.empty(); // there is nothing in a new namespace
+        REQUIRE(told.empty()); // there is nothing in a new namespace
         auto const noticed = [&](auto&& change) {
             std::size_t const before = told.size();
-            auto const begun = steady::now();
-            all_seen = all_seen && change();
-            all_seen = eventually(loop, [&] { return told.size() > before; }) && all_seen;
-            took.push_back(steady::now() - begun);
+            REQUIRE(change());
+            REQUIRE(eventually(loop, [&] { return told.size() > before; }));
             loop.run_for(150ms); // nothing more comes of it
-            all_seen = all_seen && told.size() == before + 1;
+            REQUIRE(told.size() == before + 1);
         };
-        noticed([] { return set_up("lo", true); });
+        noticed([] { return tests::set_loopback(true); });
         noticed([] {
             return set_address("lo:1", "10.77.0.1") && set_address("lo:2", "10.77.0.2") &&
                    set_address("lo:3", "10.77.0.3");
         });
-        noticed([] { return set_up("lo", false); });
+        noticed([] { return tests::set_loopback(false); });
         stop->stop();
-        all_seen = runs_out(loop) && all_seen;
-    }}.join();
-    if (skipped) {
-        MESSAGE("skipped: this process may not make a network namespace");
-        return;
-    }
-    CHECK(heard_of_nothing);
-    CHECK(all_seen);
-    REQUIRE(told.size() == 3);
-    auto const has = [](list const& in, std::uint8_t last) {
-        return std::any_of(in.begin(), in.end(),
-                           [&](auto const& one) { return one.address == ip_address::v4(10, 77, 0, last); });
-    };
-    CHECK(std::any_of(told[0].begin(), told[0].end(), [](auto const& one) { return one.address.is_loopback(); }));
-    CHECK_FALSE(has(told[0], 1));
-    for (std::uint8_t last = 1; last <= 3; ++last) CHECK(has(told[1], last));
-    CHECK(told[2].empty());
+        REQUIRE(runs_out(loop));
+        REQUIRE(told.size() == 3);
+        auto const has = [](list const& in, std::uint8_t last) {
+            return std::any_of(in.begin(), in.end(),
+                               [&](auto const& one) { return one.address == ip_address::v4(10, 77, 0, last); });
+        };
+        REQUIRE(std::any_of(told[0].begin(), told[0].end(), [](auto const& one) { return one.address.is_loopback(); }));
+        REQUIRE_FALSE(has(told[0], 1));
+        for (std::uint8_t last = 1; last <= 3; ++last) REQUIRE(has(told[1], last));
+        REQUIRE(told[2].empty());
+    });
 }
 
 #endif

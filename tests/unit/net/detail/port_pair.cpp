@@ -2,6 +2,7 @@
 // Tests of binding UDP and TCP to the same port.
 #include <peerkit/net/detail/port_pair.hpp>
 
+#include "support/skip.hpp"
 #include "unit/net/support.hpp"
 
 #include <asio/io_context.hpp>
@@ -25,15 +26,6 @@ listen_options on_loopback(std::uint16_t port = 0) {
     options.address = ip_address::v4(127, 0, 0, 1);
     options.port = port;
     return options;
-}
-
-bool has_ipv6() {
-    asio::io_context loop;
-    asio::ip::tcp::acceptor probe{loop};
-    asio::error_code ec;
-    probe.open(asio::ip::tcp::v6(), ec);
-    if (!ec) probe.bind({asio::ip::address_v6::loopback(), 0}, ec);
-    return !ec;
 }
 
 } // namespace
@@ -126,17 +118,17 @@ TEST_CASE("without an address both families are heard where there are both, or t
     auto any = port_pair::open(loop.get_executor(), options);
     REQUIRE(any);
     CHECK(any->local().address.is_unspecified());
-    if (!has_ipv6()) {
-        MESSAGE("no IPv6 on this machine");
-        CHECK_FALSE(any->dual());
-        return;
-    }
-    CHECK(any->dual());
+    asio::ip::tcp::socket probe{loop};
+    asio::error_code no_ipv6_sockets;
+    probe.open(asio::ip::tcp::v6(), no_ipv6_sockets);
+    CHECK(any->dual() == !no_ipv6_sockets);
+    if (!net_test::has_ipv6()) return tests::skip("the loopback interface has no IPv6 address");
     asio::ip::tcp::socket from_v4{loop}, from_v6{loop};
     CHECK_NOTHROW(from_v4.connect({asio::ip::address_v4::loopback(), any->local().port}));
     CHECK_NOTHROW(from_v6.connect({asio::ip::address_v6::loopback(), any->local().port}));
 
     options.family = ip_family::v6;
+    options.port = net_test::free_port(); // no other test listens there with IPv4
     auto v6 = port_pair::open(loop.get_executor(), options);
     REQUIRE(v6);
     CHECK_FALSE(v6->dual());

@@ -22,19 +22,22 @@ TEST_CASE("the clock shows the time since the machine was started, suspensions i
     CHECK(std::chrono::duration<double>{after.time_since_epoch()}.count() >= up);
 }
 
+#if defined(PEERKIT_TEST_SUSPENSION)
 TEST_CASE("the clock goes on during a suspension, in which a steady clock stands still") {
-    CHECK(net_test::holds_when_suspended([](auto const& suspend) {
+    net_test::check_when_suspended([](auto const& suspend) {
         auto const boot = boot_clock{}.now(), steady = peerkit::system_steady_clock{}.now();
         suspend();
         return boot_clock{}.now() - boot >= 1h && peerkit::system_steady_clock{}.now() - steady < 1h;
-    }));
+    });
 }
+#endif
 
 TEST_CASE("a timer set by the clock ends when its moment comes, and never for never") {
     boot_clock const clock;
+    auto const before = std::chrono::steady_clock::now();
     auto const end = clock.timer_end(clock.now() + 10min);
-    auto const left = end - std::chrono::steady_clock::now();
-    CHECK(left <= 10min);
-    CHECK(left > 9min);
+    auto const after = std::chrono::steady_clock::now();
+    CHECK(end <= after + 10min);
+    CHECK(end >= before + 10min - (after - before)); // the two clocks are read one after the other
     CHECK(clock.timer_end(peerkit::never) == std::chrono::steady_clock::time_point::max());
 }

@@ -3,6 +3,7 @@
 #include <peerkit/store/detail/state_directory.hpp>
 
 #include "support/scratch_directory.hpp"
+#include "support/skip.hpp"
 
 #include <doctest/doctest.h>
 
@@ -87,7 +88,7 @@ TEST_CASE("a Kubernetes volume with fsGroup is a state directory: root owns it, 
         return text && *text == "text";
     };
     CHECK(in_child(keep_and_read, true));
-    if (::geteuid() != 0) return;
+    if (::geteuid() != 0) return tests::skip("only root can create the files of a volume that root owns");
     // After the pod has started again, with the files of the earlier run.
     for (char const* const name : {"/a", "/peerkit.lock"}) {
         REQUIRE(::chown((path + name).c_str(), 0, 65534) == 0);
@@ -113,8 +114,10 @@ TEST_CASE("a directory of another user, or one that may not be written, is told 
                        of_another.error().position() == 12345;
             },
             true));
+        REQUIRE(::chown(path.c_str(), 65534, 65534) == 0);
+    } else {
+        tests::skip("only root can give a directory to another user");
     }
-    if (::geteuid() == 0) REQUIRE(::chown(path.c_str(), 65534, 65534) == 0);
     REQUIRE(::chmod(path.c_str(), 0500) == 0);
     CHECK(in_child(
         [&] {
