@@ -95,11 +95,13 @@ std::string numbered(std::size_t number, std::size_t size) {
 TEST_CASE("lines wait for their reader, further ones are dropped, and their number stands in their place") {
     captured pipe{{STDOUT_FILENO}};
     std::vector<std::string> troubles, lines;
+    constexpr std::size_t more = 200'000;
     {
         output const out{note};
-        auto const begun = std::chrono::steady_clock::now();
         for (std::size_t i = 0; i < 2000; ++i) out.put(stream::out, numbered(i, i % 7 == 0 ? 20000 : 300));
-        CHECK(std::chrono::steady_clock::now() - begun < 10s); // a wait for each line would take longer
+        // A wait for each dropped line would take hours.
+        std::string const dropped = numbered(0, 300);
+        for (std::size_t i = 0; i < more; ++i) out.put(stream::out, dropped);
         troubles = out.troubles();
         std::string text = pipe.read_until("note: ");
         out.put(stream::out, "the last");
@@ -111,22 +113,23 @@ TEST_CASE("lines wait for their reader, further ones are dropped, and their numb
     REQUIRE(lines.size() > 100);
     for (std::size_t i = 0; i + 2 < lines.size(); ++i) REQUIRE(lines[i] == numbered(i, i % 7 == 0 ? 20000 : 300));
     CHECK(lines[lines.size() - 2] ==
-          "note: lines dropped here, because this output was not read: " + std::to_string(2002 - lines.size()));
+          "note: lines dropped here, because this output was not read: " + std::to_string(2002 + more - lines.size()));
 }
 
 TEST_CASE("a program whose output is not read ends, and leaves no part of a line behind") {
     captured pipe{{STDOUT_FILENO, STDERR_FILENO}};
-    auto const begun = std::chrono::steady_clock::now();
     pid_t const program = ::fork();
     if (program == 0) {
+        ::alarm(60); // ends a program that waits for its reader
         {
             output const out{note};
             for (std::size_t i = 0; i < 100; ++i) out.put(i % 2 == 0 ? stream::out : stream::error, numbered(i, 20000));
         }
         ::_exit(0);
     }
-    REQUIRE(::waitpid(program, nullptr, 0) == program);
-    CHECK(std::chrono::steady_clock::now() - begun < output::patience + 2s);
+    int status = -1;
+    REQUIRE(::waitpid(program, &status, 0) == program);
+    CHECK(status == 0);
     std::string const text = pipe.rest();
     CHECK(text.ends_with("x\n"));
     std::vector<std::string> const lines = lines_of(text);

@@ -3,6 +3,8 @@
 #include <settings/file.hpp>
 #include <settings/text.hpp>
 
+#include "support/scratch_directory.hpp"
+
 #include <doctest/doctest.h>
 
 #include <cerrno>
@@ -68,6 +70,7 @@ TEST_CASE("a line has its heading, and none of a shell's words") {
 }
 
 TEST_CASE("the home directory stands in place of ~ and $HOME, and other variables are refused") {
+    REQUIRE(::setenv("HOME", "/home/test", 0) == 0); // only if it is not set
     std::string const home = std::getenv("HOME");
     for (std::string const begin : {"~", "$HOME", "${HOME}"})
         CHECK(at_home(begin + "/x", "--state-dir") == home + "/x");
@@ -77,13 +80,14 @@ TEST_CASE("the home directory stands in place of ~ and $HOME, and other variable
 }
 
 TEST_CASE("what cannot be made is known before") {
-    CHECK(why_not_made("/tmp/not-there/at/all", true) == 0);
-    CHECK(why_not_made("/tmp", true) == 0);
-    CHECK(why_not_made("/tmp/not-there.sqlite", false) == 0);
+    tests::scratch_directory const scratch;
+    CHECK(why_not_made(scratch.path("not-there/at/all"), true) == 0);
+    CHECK(why_not_made(scratch.path(), true) == 0);
+    CHECK(why_not_made(scratch.path("not-there.sqlite"), false) == 0);
     CHECK(why_not_made("/dev/null/x", true) == ENOTDIR);
     CHECK(why_not_made("/dev/null", true) == ENOTDIR);
-    CHECK(why_not_made("/tmp", false) == EISDIR);
-    CHECK(why_not_made("/tmp/not-there/x.sqlite", false) == ENOENT);
+    CHECK(why_not_made(scratch.path(), false) == EISDIR);
+    CHECK(why_not_made(scratch.path("not-there/x.sqlite"), false) == ENOENT);
 }
 
 TEST_CASE("other encodings are named") {

@@ -121,7 +121,7 @@ TEST_CASE("a gate lets everybody pass who waits, and whoever comes later") {
     };
     asio::co_spawn(loop, pass, [](std::exception_ptr) {});
     asio::co_spawn(loop, pass, [](std::exception_ptr) {});
-    loop.run_for(5ms);
+    run_ready(loop);
     CHECK(passed == 0);
     door.open();
     CHECK(runs_out(loop));

@@ -15,6 +15,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstddef>
+#include <cstdlib>
 #include <memory>
 #include <string>
 #include <thread>
@@ -31,7 +32,7 @@ namespace {
 peerkit::discovery::run_command shell(std::string script) {
     peerkit::discovery::run_command made;
     made.argv = {"sh", "-c", std::move(script)};
-    made.timeout = 30s;
+    made.timeout = 1h;
     return made;
 }
 
@@ -100,34 +101,37 @@ TEST_CASE("a command that does not end is killed with everything it started, whe
     scratch_directory const scratch;
     auto what = shell("trap '' TERM INT; (sleep 1000; :) & echo $! > " + scratch.file("pid") + "; wait; sleep 1000");
     what.timeout = 300ms;
-    auto const begun = steady::now();
-    auto const got = run(std::move(what));
+    asio::io_context loop;
+    result<command_exit> got;
+    asio::co_spawn(loop,
+                   peerkit::net::run_command(loop.get_executor(), std::make_shared<stop_state>(), std::move(what)),
+                   [&](std::exception_ptr, result<command_exit> ended) { got = std::move(ended); });
+    REQUIRE(eventually(loop, [] { return !no_children(); }));
+    // The loop stands still here, so the timeout cannot end the shell before it has started its child.
+    int background = 0;
+    REQUIRE(becomes_true([&] { return static_cast<bool>(std::ifstream{scratch.file("pid")} >> background); }));
+    REQUIRE(runs_out(loop));
     REQUIRE_FALSE(got);
     CHECK(got.error() == discovery_error::timed_out);
     CHECK(got.error().position() == 300);
-    CHECK(steady::now() - begun < 20s);
     CHECK(no_children());
-    int background = 0;
-    std::ifstream{scratch.file("pid")} >> background;
     REQUIRE(background > 1);
     // The orphan is reaped by whoever adopts orphans; until then it is a zombie, which no longer runs.
-    bool gone = false;
-    for (int i = 0; i < 500 && !gone; ++i) {
+    CHECK(becomes_true([&] {
         std::string state = "gone";
         std::ifstream stat{"/proc/" + std::to_string(background) + "/stat"};
         if (stat) stat >> state >> state >> state;
-        gone = ::kill(background, 0) != 0 || state == "Z" || state == "X" || state == "gone";
-        if (!gone) std::this_thread::sleep_for(10ms);
-    }
-    CHECK(gone);
+        return ::kill(background, 0) != 0 || state == "Z" || state == "X" || state == "gone";
+    }));
 }
 
 TEST_CASE("a descendant that keeps the pipes open does not hold up the answer") {
-    auto const begun = steady::now();
-    auto const got = run(shell("echo answer; setsid sleep 20 & exit 0"));
+    scratch_directory const scratch; // the descendant runs until this is removed
+    auto const got = run(shell("echo answer; cd " + scratch.path() +
+                               "; setsid sh -c ': > started; while [ -e started ]; do sleep 0.1; done' & "
+                               "until [ -e started ]; do sleep 0.01; done"));
     REQUIRE(got);
     CHECK(got->output == "answer\n");
-    CHECK(steady::now() - begun < 15s);
 }
 
 TEST_CASE("a command ended by a signal says which") {
@@ -139,7 +143,12 @@ TEST_CASE("a command ended by a signal says which") {
 TEST_CASE("a program that does not exist or cannot be executed is unavailable, with the reason") {
     peerkit::discovery::run_command what;
     what.argv = {"peerkit-no-such-program"};
+    // A directory in PATH that this user may not search would turn the error into EACCES.
+    char const* const inherited = std::getenv("PATH");
+    std::string const path = inherited != nullptr ? inherited : "/usr/bin:/bin";
+    ::setenv("PATH", "/usr/bin:/bin", 1);
     auto const missing = run(what);
+    ::setenv("PATH", path.c_str(), 1);
     REQUIRE_FALSE(missing);
     CHECK(missing.error() == discovery_error::unavailable);
     CHECK(missing.error().position() == ENOENT);
@@ -159,12 +168,10 @@ TEST_CASE("the stop kills a command and comes back at once") {
     auto const stop = std::make_shared<stop_state>();
     asio::steady_timer later{loop, 50ms};
     later.async_wait([&](asio::error_code) { stop->stop(); });
-    auto const begun = steady::now();
     auto const got = finish(loop, peerkit::net::run_command(loop.get_executor(), stop, shell("sleep 1000")));
     REQUIRE_FALSE(got);
     CHECK(got.error() == discovery_error::unavailable);
     CHECK(got.error().position() == ECANCELED);
-    CHECK(steady::now() - begun < 20s);
     CHECK(no_children());
 }
 
@@ -200,8 +207,7 @@ TEST_CASE("orphans are collected, and commands keep their exit status") {
         auto const got = run(shell("(sleep 0.01 &) ; exit " + std::to_string(status)));
         CHECK((got && got->status == status));
     }
-    for (auto const begun = steady::now(); collected < 20 && steady::now() - begun < patience;)
-        std::this_thread::sleep_for(1ms);
+    CHECK(becomes_true([&] { return collected >= 20; }));
     ends = true;
     collector.join();
     CHECK(collected == 20);
@@ -221,10 +227,5 @@ TEST_CASE("a context destroyed while a command runs kills it") {
                        [](std::exception_ptr, result<command_exit>) { FAIL("ended"); });
         REQUIRE(eventually(loop, [&] { return static_cast<bool>(std::ifstream{scratch.file("pid")} >> child); }));
     }
-    bool gone = false;
-    for (int i = 0; i < 1000 && !gone; ++i) {
-        gone = ::kill(child, 0) != 0;
-        if (!gone) std::this_thread::sleep_for(10ms);
-    }
-    CHECK(gone);
+    CHECK(becomes_true([&] { return ::kill(child, 0) != 0; }));
 }

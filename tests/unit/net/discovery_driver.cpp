@@ -185,18 +185,27 @@ TEST_CASE("effects that fail are outcomes, and the run goes on") {
 }
 
 TEST_CASE("effects of one step run at the same time, those of the next one after them") {
+    constexpr std::size_t count = 20;
+    scratch_directory const scratch;
+    // Each command ends only after all have started.
+    std::string const meet = "cd " + scratch.path() +
+                             "; : > started.$$; until set -- started.*; [ $# = " + std::to_string(count) +
+                             " ]; do sleep 0.1; done; printf x >> ended";
+    auto const got = run({std::vector<effect>(count, run_command{.argv = {"sh", "-c", meet}, .timeout = 1h}),
+                          {run_command{.argv = {"cat", scratch.file("ended")}, .timeout = 1h}}});
+    auto const* const ended = std::get_if<command_exit>(&got.of(1, 0));
+    REQUIRE(ended != nullptr);
+    CHECK(ended->output == std::string(count, 'x'));
+}
+
+TEST_CASE("a wait does not end before its moment") {
     auto const begun = steady::now();
-    auto const got = run({std::vector<effect>(20, in(500ms)), {in(0ms)}});
-    auto const took = steady::now() - begun;
-    CHECK(got.told.size() == 2);
-    CHECK(took >= 500ms);
-    CHECK(took < 8s); // one after the other would be 10 s
+    CHECK(run({{in(100ms)}}).told.size() == 1);
+    CHECK(steady::now() - begun >= 100ms);
 }
 
 TEST_CASE("a wait for a moment that has passed is over at once") {
-    auto const begun = steady::now();
     CHECK(run({{wait_until{peerkit::time_point::min()}}, {wait_until{peerkit::time_point{}}}}).told.size() == 2);
-    CHECK(steady::now() - begun < 10s);
 }
 
 TEST_CASE("an outcome arrives as soon as it is there, whatever else is under way") {

@@ -111,5 +111,6 @@ TEST_CASE("the age of a service's health begins again when the health changes, a
     writer.observe(member);
     auto const of_sql = writer.health_age(member, "sql");
     CHECK(of_sql > 50ms);
-    CHECK(writer.health_age(member, "web") < writer.health_age(member, "sql") - 49ms);
+    auto const of_web = writer.health_age(member, "web"); // first, so that a delay only adds to the other age
+    CHECK(of_web < writer.health_age(member, "sql") - 49ms);
 }

@@ -101,9 +101,9 @@ TEST_CASE("a check that still runs is not started again") {
 TEST_CASE("checks that are added together do not begin together") {
     checked_node s;
     health_checks checks{s.of};
+    auto const begun = steady::now();
     REQUIRE(checks.add("sql", s.hanging(), quickly));
     REQUIRE(checks.add("web", s.hanging(), quickly));
-    auto const begun = steady::now();
     REQUIRE(eventually(s.loop, [&] { return s.runs() == 2; }));
     CHECK(steady::now() - begun >= 100ms);
 }

@@ -106,6 +106,7 @@ struct http_client {
     void settle(std::chrono::milliseconds time) {
         auto const end = steady::now() + time;
         while (steady::now() < end) of.loop.run_one_for(5ms);
+        run_ready(of.loop); // on a busy machine the time can pass before the loop has run
     }
 
     http_bench& of;

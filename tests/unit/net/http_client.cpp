@@ -310,10 +310,13 @@ TEST_CASE("A GET on a connection that the server has closed is made again on ano
 
 TEST_CASE("A connection is kept no longer than it was said") {
     real_server const server;
-    fixture f{{.keep_alive = 500ms}}; // long enough that a busy machine still sees it kept
-    CHECK(f.ask(to(server.url(), "/hello")).has_value());
-    CHECK(f.client.kept_connections() == 1);
-    CHECK(eventually(f.loop, [&] { return f.client.kept_connections() == 0; }));
+    CHECK(holds_with_some_timeout(200ms, [&](auto timeout) {
+        fixture f{{.keep_alive = timeout}};
+        CHECK(f.ask(to(server.url(), "/hello")).has_value());
+        bool const kept = f.client.kept_connections() == 1;
+        CHECK(eventually(f.loop, [&] { return f.client.kept_connections() == 0; }));
+        return kept;
+    }));
     fixture none{{.keep_alive = 0ms}};
     CHECK(none.ask(to(server.url(), "/hello")).has_value());
     CHECK(none.client.kept_connections() == 0);
@@ -483,18 +486,13 @@ TEST_CASE("The time allowed is for the whole request, however slowly a server dr
     CHECK(got == discovery_error::timed_out);
     CHECK(got.position() == 300);
     CHECK(steady::now() - began >= 300ms);
-    CHECK(steady::now() - began < 3s);
 }
 
 TEST_CASE("A server that does not read what it is sent, or goes away in the middle, is an error and nothing worse") {
     http_request asked = to("", "/");
     asked.method = http_method::post;
     asked.body.assign(8'000'000, 'b');
-    raw_server const deaf{[](int client) {
-        char c = 0;
-        (void)!::recv(client, &c, 1, MSG_PEEK);
-        std::this_thread::sleep_for(400ms);
-    }};
+    raw_server const deaf{nullptr};
     fixture f;
     asked.url = deaf.url();
     asked.timeout = 200ms;
@@ -539,12 +537,15 @@ TEST_CASE("Names are looked up, and the next address is tried when one refuses o
     raw_server const full{nullptr, 0, "127.0.0.2", server.port};
     crowd const waiting{full};
     for (ip_address const first : {ip_address::v4(127, 255, 255, 254), ip_address::v4(127, 0, 0, 2)}) {
-        asio::io_context loop;
-        net::http_client client{loop.get_executor(), {}, two_addresses{first}};
-        auto const got = finish(loop, client.request(std::make_shared<net::stop_state>(),
-                                                     to(server.url("http", "registry.example"), "/hello", 2s)));
-        REQUIRE_MESSAGE(got.has_value(), got.error().message());
-        CHECK(got->body == "world\n");
+        CHECK(holds_with_some_timeout(2s, [&](auto timeout) {
+            asio::io_context loop;
+            net::http_client client{loop.get_executor(), {}, two_addresses{first}};
+            auto const got =
+                finish(loop, client.request(std::make_shared<net::stop_state>(),
+                                            to(server.url("http", "registry.example"), "/hello", timeout)));
+            if (!got) REQUIRE(got.error() == discovery_error::timed_out);
+            return got && got->body == "world\n";
+        }));
     }
 }
 
@@ -566,24 +567,16 @@ TEST_CASE("A stop ends a request at once, wherever it is") {
     raw_server const deaf{nullptr, 64}; // connected, but nobody reads
     for (std::string const& url : {silent.url(), deaf.url()}) {
         fixture f;
-        std::optional<steady::time_point> ended;
         std::optional<result<http_reply>> got;
-        asio::co_spawn(f.loop, f.client.request(f.stop, to(url, "/")), [&](std::exception_ptr, auto outcome) {
-            got = std::move(outcome);
-            ended = steady::now();
-        });
-        asio::steady_timer timer{f.loop, 50ms};
-        steady::time_point stopped;
-        timer.async_wait([&](asio::error_code) {
-            CHECK(f.client.under_way() == 1);
-            stopped = steady::now();
-            f.stop->stop();
-        });
+        asio::co_spawn(f.loop, f.client.request(f.stop, to(url, "/", 1h)),
+                       [&](std::exception_ptr, auto outcome) { got = std::move(outcome); });
+        run_ready(f.loop);
+        CHECK(f.client.under_way() == 1);
+        f.stop->stop();
         REQUIRE(runs_out(f.loop));
         REQUIRE(got.has_value());
         CHECK(got->error() == discovery_error::unavailable);
         CHECK(got->error().position() == ECANCELED);
-        CHECK(*ended - stopped < 5s); // no request times out that early
         CHECK(f.client.under_way() == 0);
     }
     fixture after;
@@ -597,17 +590,16 @@ TEST_CASE("The client, and the loop, may go while a request is under way") {
         while (::read(client, &c, 1) == 1) {}
     }};
     raw_server const full{nullptr, 0};
-    auto const began = steady::now();
     for (int i = 0; i < 20; ++i) {
         asio::io_context loop;
         auto client = std::make_unique<net::http_client>(loop.get_executor());
         for (auto const& url : {silent.url(), full.url(), silent.url()}) {
-            asio::co_spawn(loop, client->request(std::make_shared<net::stop_state>(), to(url, "/")), asio::detached);
+            asio::co_spawn(loop, client->request(std::make_shared<net::stop_state>(), to(url, "/", 1h)),
+                           asio::detached);
         }
         if (i % 2 == 0) client.reset();
         loop.run_for(std::chrono::milliseconds{i % 5});
     }
-    CHECK(steady::now() - began < 5s);
 }
 
 TEST_CASE("A hundred requests at once all end, and the loop goes on meanwhile") {

@@ -7,6 +7,7 @@
 #include <asio/steady_timer.hpp>
 #include <doctest/doctest.h>
 
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <memory>
@@ -144,12 +145,10 @@ TEST_CASE("a server that says nothing is left when the time is over") {
                              }};
     auto what = request(scratch.file("s"));
     what.timeout = 50ms;
-    auto const begun = steady::now();
     auto const got = get(std::move(what));
     REQUIRE_FALSE(got);
     CHECK(got.error() == discovery_error::timed_out);
     CHECK(got.error().position() == 50);
-    CHECK(steady::now() - begun < patience);
 }
 
 TEST_CASE("a missing socket, and a socket nobody listens on, say which error the system gave") {
@@ -205,8 +204,10 @@ TEST_CASE("the stop ends a request at once") {
 
 TEST_CASE("a context destroyed in the middle of a request takes everything with it") {
     scratch_directory const scratch;
-    unix_server const server{scratch.file("s"), [](int client) {
+    std::atomic<bool> received{false};
+    unix_server const server{scratch.file("s"), [&](int client) {
                                  (void)read_request(client);
+                                 received = true;
                                  char c = 0;
                                  (void)::read(client, &c, 1);
                              }};
@@ -215,7 +216,7 @@ TEST_CASE("a context destroyed in the middle of a request takes everything with 
         asio::io_context loop;
         asio::co_spawn(loop, peerkit::net::http_get(loop.get_executor(), stop, request(scratch.file("s"))),
                        [](std::exception_ptr, result<http_reply>) { FAIL("ended"); });
-        loop.run_for(30ms);
+        REQUIRE(eventually(loop, [&] { return received.load(); }));
     }
     CHECK(stop.use_count() == 1);
 }

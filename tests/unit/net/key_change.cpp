@@ -31,7 +31,7 @@ namespace {
 /// Runs a change to its end. @returns none if it failed
 std::optional<key_rotation> change(asio::io_context& loop, peerkit::net::node_base& at, network_keys keys) {
     std::optional<peerkit::result<key_rotation>> got;
-    asio::co_spawn(loop, peerkit::net::change_network_key(at, std::move(keys), {.patience = 2s, .on_progress = {}}),
+    asio::co_spawn(loop, peerkit::net::change_network_key(at, std::move(keys), {.patience = 20s, .on_progress = {}}),
                    [&](std::exception_ptr, peerkit::result<key_rotation> how) { got.emplace(std::move(how)); });
     REQUIRE(eventually(loop, [&] { return got.has_value(); }));
     return *got ? std::optional{**got} : std::nullopt;

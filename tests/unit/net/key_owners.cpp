@@ -73,7 +73,7 @@ TEST_CASE("all members agree on the owner of a key, and its request is answered 
         for (auto const& others : c.owners) CHECK(others->of(key) == owner);
         CHECK(c.owners[0]->has(key) == (owner.front() == c.nodes[0].id()));
         CHECK_FALSE(c.owners[3]->has(key, 4));
-        auto const got = c.ask(key, 1s);
+        auto const got = c.ask(key, 1h);
         REQUIRE(got);
         CHECK(peerkit::as_text(*got) == c.with(owner.front()).self().name);
     }
@@ -84,10 +84,10 @@ TEST_CASE("the next owner answers if the first one declines") {
     c.answer_with_names();
     auto const owners = c.owners[3]->of("key", 2);
     REQUIRE(c.with(owners[0]).on_message("who", [](incoming const&) { return peerkit::error{gossip_error::stale}; }));
-    CHECK(c.ask("key", 1s).error() == gossip_error::request_failed);
+    CHECK(c.ask("key", 1h).error() == gossip_error::request_failed);
     node& first = c.with(owners[0]);
     REQUIRE(first.on_message("who", [&first](incoming const& m) { (void)first.decline(m.what.request); }));
-    auto const got = c.ask("key", 1s);
+    auto const got = c.ask("key", 1h);
     REQUIRE(got);
     CHECK(peerkit::as_text(*got) == c.with(owners[1]).self().name);
 }
@@ -98,9 +98,10 @@ TEST_CASE("an owner that does not answer is passed over only if the request may 
     auto const owners = c.owners[3]->of("key", 2);
     REQUIRE(c.with(owners[0]).on_message("who", [](incoming const&) {}));
     CHECK(c.ask("key", 300ms).error() == gossip_error::request_timed_out);
-    auto const got = c.ask("key", 300ms, handled::at_least_once);
-    REQUIRE(got);
-    CHECK(peerkit::as_text(*got) == c.with(owners[1]).self().name);
+    CHECK(holds_with_some_timeout(300ms, [&](auto timeout) {
+        auto const got = c.ask("key", timeout, handled::at_least_once);
+        return got && peerkit::as_text(*got) == c.with(owners[1]).self().name;
+    }));
 }
 
 TEST_CASE("a program learns which members own a key after another one has gone") {
@@ -145,7 +146,8 @@ TEST_CASE("a key without owners is an error at once") {
     std::optional<answer> got;
     asio::co_spawn(loop, owners.request("key", "who", "", 1min),
                    [&](std::exception_ptr, answer a) { got = std::move(a); });
-    REQUIRE(eventually(loop, [&] { return got.has_value(); }, 1s));
+    run_ready(loop);
+    REQUIRE(got);
     CHECK(got->error() == gossip_error::unknown_subject);
 }
 

@@ -201,7 +201,7 @@ TEST_CASE("the caller's own stop ends its browse and nothing else") {
     std::optional<result<service_instances>> got;
     asio::co_spawn(w.loop, one.link->browse(mine, {"_peerkit._udp", 1h}),
                    [&](std::exception_ptr, result<service_instances> r) { got = std::move(r); });
-    w.loop.run_for(20ms);
+    run_ready(w.loop);
     mine->stop();
     REQUIRE(eventually(w.loop, [&] { return got.has_value(); }));
     CHECK(got->error().position() == ECANCELED);

@@ -59,7 +59,13 @@ TEST_CASE("a node of another network on the same link is not called, one of the 
     // Published before the others look: whoever hears c has had as much time to hear b.
     REQUIRE(b.start());
     REQUIRE(c.start());
-    CHECK_FALSE(eventually(loop, [] { return false; }, 2s));
+    for (char const* const network : {"one", "two"}) {
+        node observer = make(loop.get_executor(), on_link("observer", port, false, network));
+        REQUIRE(observer.start());
+        REQUIRE(eventually(loop, [&] { return observer.alive_count() == 2; }));
+        asio::co_spawn(loop, observer.leave(), [](std::exception_ptr) {});
+        REQUIRE(eventually(loop, [&] { return !observer.running(); }));
+    }
     REQUIRE(a.start());
     std::size_t runs = 0;
     a.on_event([&](event const& e) {

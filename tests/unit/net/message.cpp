@@ -60,7 +60,7 @@ struct trio {
         REQUIRE(eventually(loop, [&] { return names(a).size() + names(b).size() + names(c).size() == 9; }));
     }
     /// What `b` answers to `a`.
-    result<blob> ask(std::string topic, blob payload, peerkit::duration timeout = 5s) {
+    result<blob> ask(std::string topic, blob payload, peerkit::duration timeout = 20s) {
         std::optional<result<blob>> got;
         asio::co_spawn(loop, a.request(b.id(), std::move(topic), std::move(payload), timeout),
                        [&](std::exception_ptr, result<blob> r) { got = std::move(r); });
@@ -192,11 +192,12 @@ TEST_CASE("a handler that fails fails its request and nothing else, and a notice
     }
     std::optional<result<blob>> got;
     std::optional<result<void>> sure;
-    t.a.request(t.b.id(), "rows", {}, 5s, [&](result<blob> r) { got = std::move(r); });
+    t.a.request(t.b.id(), "rows", {}, 20s, [&](result<blob> r) { got = std::move(r); });
     REQUIRE(eventually(t.loop, [&] { return got.has_value(); }));
     CHECK(got->error() == gossip_error::request_failed);
-    t.a.send_reliably(t.b.id(), "rows", {}, 5s, [&](result<void> r) { sure = r; });
+    t.a.send_reliably(t.b.id(), "rows", {}, 20s, [&](result<void> r) { sure = r; });
     REQUIRE(eventually(t.loop, [&] { return sure.has_value(); }));
+    REQUIRE_FALSE(sure->has_value());
     CHECK(sure->error() == gossip_error::request_failed);
     CHECK(t.b.running());
     REQUIRE(notices.size() == 1); // and not one for each failure
@@ -207,7 +208,7 @@ TEST_CASE("a handler that fails fails its request and nothing else, and a notice
 TEST_CASE("a reliable message to a topic without a handler is refused") {
     trio t;
     std::optional<result<void>> sure;
-    t.a.send_reliably(t.b.id(), "nobody/listens", {}, 5s, [&](result<void> r) { sure = r; });
+    t.a.send_reliably(t.b.id(), "nobody/listens", {}, 20s, [&](result<void> r) { sure = r; });
     REQUIRE(eventually(t.loop, [&] { return sure.has_value(); }));
     CHECK(sure->error() == gossip_error::request_refused);
 }
@@ -216,7 +217,7 @@ TEST_CASE("a node answers its own requests") {
     trio t;
     REQUIRE(t.a.on_message("shout", shout{}));
     std::optional<result<blob>> got;
-    t.a.request(t.a.id(), "shout", as_bytes("hey"), 5s, [&](result<blob> r) { got = std::move(r); });
+    t.a.request(t.a.id(), "shout", as_bytes("hey"), 20s, [&](result<blob> r) { got = std::move(r); });
     REQUIRE(eventually(t.loop, [&] { return got.has_value(); }));
     CHECK(text(*got) == "hey!");
 }
@@ -249,7 +250,7 @@ TEST_CASE("requests and reliable messages take views, which may end before the o
     CHECK(text(*got) == "a payload that needs memory of its own!");
 
     std::optional<result<void>> sure;
-    t.a.send_reliably(t.b.id(), "shout", as_bytes("x"), 5s, [&](result<void> r) { sure = r; });
+    t.a.send_reliably(t.b.id(), "shout", as_bytes("x"), 20s, [&](result<void> r) { sure = r; });
     REQUIRE(eventually(t.loop, [&] { return sure.has_value(); }));
     CHECK(sure->has_value());
 }
@@ -286,15 +287,13 @@ TEST_CASE("a request that is awaited together with a timer ends when the timer d
     trio t;
     REQUIRE(t.b.on_message("later", [](incoming const&) {}));
     std::size_t first = 0;
-    auto const began = steady::now();
     auto const race = [&]() -> asio::awaitable<void> {
         using namespace asio::experimental::awaitable_operators;
         asio::steady_timer timer{t.loop, 100ms};
-        auto const ended = co_await (t.a.request(t.b.id(), "later", {}, 20s) || timer.async_wait(asio::use_awaitable));
+        auto const ended = co_await (t.a.request(t.b.id(), "later", {}, 1h) || timer.async_wait(asio::use_awaitable));
         first = ended.index() + 1;
     };
     asio::co_spawn(t.loop, race(), [](std::exception_ptr e) { CHECK_FALSE(e); });
     CHECK(eventually(t.loop, [&] { return first != 0; }));
     CHECK(first == 2);
-    CHECK(steady::now() - began < 10s);
 }

@@ -172,7 +172,10 @@ TEST_CASE("a member is suspected as soon as its machine reports that its program
     asio::io_context loop;
     auto const start = [&](std::string name, std::vector<ip_endpoint> known) {
         node_config config = quick(std::move(name), std::move(known));
-        config.tunables = peerkit::gossip::wan(); // no probe fails before 2.9 s
+        config.tunables = peerkit::gossip::wan();
+        config.tunables.verdict_after = 1h; // no probe times out
+        config.tunables.probe_period = config.tunables.stream_timeout = 2h;
+        config.tunables.exchange_period = config.tunables.contact_period = 2h;
         node made = make(loop.get_executor(), std::move(config));
         REQUIRE(made.start().has_value());
         return made;
@@ -180,14 +183,12 @@ TEST_CASE("a member is suspected as soon as its machine reports that its program
     node one = start("one", {});
     node two = start("two", {one.local()});
     node three = start("three", {one.local()});
-    REQUIRE(eventually(
-        loop, [&] { return one.alive_count() == 3 && two.alive_count() == 3 && three.alive_count() == 3; }, 10s));
+    REQUIRE(
+        eventually(loop, [&] { return one.alive_count() == 3 && two.alive_count() == 3 && three.alive_count() == 3; }));
     peerkit::node_id const gone = three.id();
     three.stop(); // without a leave message
-    auto const began = std::chrono::steady_clock::now();
     REQUIRE(one.send_message(gone, "topic", peerkit::as_bytes("text")).has_value());
-    CHECK(eventually(loop, [&] { return one.find(gone)->state == member_state::suspect; }, 10s));
-    CHECK(std::chrono::steady_clock::now() - began < 2s);
+    CHECK(eventually(loop, [&] { return one.find(gone)->state == member_state::suspect; }));
     one.stop();
     two.stop();
     CHECK(runs_out(loop));
@@ -385,7 +386,7 @@ TEST_CASE("an open node and a sealed node understand nothing of each other") {
     REQUIRE(open->start());
     REQUIRE(second->start());
     CHECK(eventually(loop, [&] { return open->alive_count() == 2 && second->alive_count() == 2; }));
-    loop.run_for(500ms);
+    CHECK(eventually(loop, [&] { return a.sockets().streams_accepted >= 2 && a.sockets().streams_open == 0; }));
     CHECK(a.alive_count() == 1);
 }
 
@@ -630,7 +631,7 @@ TEST_CASE("a wait for other members ends when it is cancelled and when the node 
     auto const note = [&](peerkit::result<void> how) { ended.push_back(how); };
     a.async_joined(asio::bind_cancellation_slot(signal.slot(), note));
     a.async_joined(note);
-    loop.run_for(20ms);
+    run_ready(loop);
     signal.emit(asio::cancellation_type::terminal);
     REQUIRE(eventually(loop, [&] { return ended.size() == 1; }));
     CHECK(ended[0].error() == peerkit::net::net_error::cancelled);

@@ -56,12 +56,13 @@ TEST_CASE("a node that one member bans stays with the others, and comes back onc
 TEST_CASE("a request fails at once when its receiver is banned") {
     three_nodes s;
     std::optional<peerkit::result<std::vector<std::byte>>> got;
-    REQUIRE(s.b.on_message("slow", [](peerkit::gossip::incoming const&) {})); // leaves the request open
-    s.a.request(s.b.id(), "slow", {}, 1min, [&](peerkit::result<std::vector<std::byte>> answer) { got = answer; });
-    s.loop.run_for(50ms);
+    bool received = false;
+    REQUIRE(s.b.on_message("slow", [&](peerkit::gossip::incoming const&) { received = true; })); // leaves it open
+    s.a.request(s.b.id(), "slow", {}, 1h, [&](peerkit::result<std::vector<std::byte>> answer) { got = answer; });
+    REQUIRE(eventually(s.loop, [&] { return received; }));
     REQUIRE_FALSE(got);
     REQUIRE(s.a.ban(s.b.id()));
-    REQUIRE(eventually(s.loop, [&] { return got.has_value(); }, 5s));
+    REQUIRE(eventually(s.loop, [&] { return got.has_value(); }));
     CHECK(got->error() == peerkit::gossip::gossip_error::not_admitted);
 }
 

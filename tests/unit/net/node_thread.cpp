@@ -33,10 +33,11 @@ node_thread start(node_config config) {
 template <typename Done>
 bool eventually(std::vector<node_thread*> nodes, Done done) {
     auto const end = steady::now() + patience;
-    while (!done() && steady::now() < end) {
+    while (!done()) {
+        if (steady::now() > end) return false;
         for (node_thread* n : nodes) n->poll(5ms);
     }
-    return done();
+    return true;
 }
 
 struct pair_of_threads {
@@ -58,7 +59,7 @@ TEST_CASE("a program on another thread reads the members and calls them, and wai
     CHECK(as_text(*answer) == "hello");
     CHECK(s.a.request(s.b.id(), "other", "").error() == gossip_error::request_refused);
     CHECK(s.a.send_reliably(s.b.id(), "echo", "note"));
-    CHECK(s.a.call([](node& n) { return n.request_all({}, "echo", "x", 1s); }).value().size() == 2);
+    CHECK(s.a.call([](node& n) { return n.request_all({}, "echo", "x", 20s); }).value().size() == 2);
 }
 
 TEST_CASE("handlers of events and messages run on the thread that polls") {
@@ -92,9 +93,8 @@ TEST_CASE("the descriptor is readable while something waits for the program") {
     node_thread one = start(quick("one"));
     ::pollfd waits{one.descriptor(), POLLIN, 0};
     CHECK(::poll(&waits, 1, 30'000) == 1); // the events of the start
-    while (one.poll(200ms) != 0) {}
-    CHECK(::poll(&waits, 1, 0) == 0);
-    CHECK(one.poll() == 0);
+    // Discovery can add an event at any time.
+    CHECK(eventually({&one}, [&] { return ::poll(&waits, 1, 0) == 0 && one.poll() == 0; }));
 }
 
 TEST_CASE("messages that the program does not take fail at their sender") {

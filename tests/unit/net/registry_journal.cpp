@@ -219,6 +219,6 @@ TEST_CASE("the end stores what is left, and nothing is told after it") {
     b.journal.reset();
     CHECK(b.on.order() == std::vector<std::uint64_t>{1});
     CHECK(b.on.figures().size() == 1);
-    b.loop.run_for(50ms);
+    run_ready(b.loop);
     CHECK(b.durable == 0);
 }

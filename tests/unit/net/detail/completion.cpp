@@ -95,7 +95,8 @@ TEST_CASE("a completion handler runs on its associated executor, which runs unti
         asio::bind_executor(other, [&](std::exception_ptr) { where = std::this_thread::get_id(); }));
     std::thread thread{[&] { other.run(); }};
     auto const expected = thread.get_id();
-    loop.run_for(20ms);
+    REQUIRE(eventually(loop, [&] { return held != nullptr; }));
+    loop.run_for(20ms); // time for `other` to run out of work, which it must not
     std::exchange(held, nullptr)->finish({});
     CHECK(runs_out(loop));
     thread.join();
@@ -108,7 +109,7 @@ TEST_CASE("a cancelled operation ends with net_error::cancelled and is withdrawn
     int withdrawn = 0;
     std::vector<result<void>> ended;
     wait(loop, withdrawn, asio::bind_cancellation_slot(signal.slot(), [&](result<void> how) { ended.push_back(how); }));
-    loop.run_for(10ms);
+    run_ready(loop);
     CHECK(ended.empty());
     signal.emit(asio::cancellation_type::terminal);
     signal.emit(asio::cancellation_type::terminal);

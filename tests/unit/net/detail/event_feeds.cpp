@@ -2,6 +2,8 @@
 // Tests of what a node keeps of its subscriptions, without a node.
 #include <peerkit/net/detail/event_feeds.hpp>
 
+#include "unit/net/support.hpp"
+
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
@@ -30,11 +32,11 @@ TEST_CASE("a channel returns its events in order, and none after it was closed")
         over = true;
     };
     asio::co_spawn(loop, consume(), asio::detached);
-    loop.run_for(20ms);
+    net_test::run_ready(loop);
     CHECK(read == std::vector{event_kind::member_up, event_kind::member_dead});
     CHECK_FALSE(over);
     channel->close();
-    loop.run_for(1s);
+    CHECK(net_test::runs_out(loop));
     CHECK(over);
 }
 
@@ -49,11 +51,10 @@ TEST_CASE("a feed calls its handler once for several changes, and not after it w
         key[0] = static_cast<std::byte>(i);
         feed->push({.kind = event_kind::member_up, .subject = peerkit::node_id::from_bytes(key)});
     }
-    loop.run_for(1s);
+    CHECK(net_test::runs_out(loop));
     CHECK(batches == std::vector<std::size_t>{3});
-    loop.restart();
     feed->push({.kind = event_kind::member_dead, .subject = peerkit::node_id::from_bytes(key)});
     feed->close();
-    loop.run_for(1s);
+    CHECK(net_test::runs_out(loop));
     CHECK(batches.size() == 1);
 }

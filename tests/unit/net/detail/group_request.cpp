@@ -34,7 +34,7 @@ TEST_CASE("a request to all members returns the answer or the error of each") {
     three_nodes s;
     REQUIRE(s.a.on_message("name", [](peerkit::gossip::incoming const&) { return std::string{"a"}; }));
     REQUIRE(s.b.on_message("name", [](peerkit::gossip::incoming const& m) { return "b" + std::string{m.text()}; }));
-    auto const answers = ask_all(s.loop, s.a.request_all({}, "name", "?", 2s));
+    auto const answers = ask_all(s.loop, s.a.request_all({}, "name", "?", 1h));
     REQUIRE(answers);
     REQUIRE(answers->size() == 3);
     for (peerkit::net::member_answer const& one : *answers) {
@@ -42,18 +42,20 @@ TEST_CASE("a request to all members returns the answer or the error of each") {
         if (one.from == s.b.id()) CHECK(one.text() == "b?");
         if (one.from == s.c.id()) CHECK(one.answer.error() == peerkit::gossip::gossip_error::request_refused);
     }
-    CHECK(ask_all(s.loop, s.a.request_all({.name = "nobody"}, "name", "?", 2s))->empty());
+    CHECK(ask_all(s.loop, s.a.request_all({.name = "nobody"}, "name", "?", 1h))->empty());
 }
 
 TEST_CASE("a request to many members ends at the time limit with those that have answered") {
     three_nodes s;
     REQUIRE(s.b.on_message("name", [](peerkit::gossip::incoming const&) {})); // never answers
     REQUIRE(s.c.on_message("name", [](peerkit::gossip::incoming const&) { return std::string{"c"}; }));
-    auto const answers = ask_all(s.loop, s.a.request_all({.others = true}, "name", "", 200ms));
-    REQUIRE(answers);
-    REQUIRE(answers->size() == 2);
-    CHECK(answers->front().text() == "c");
-    CHECK(answers->back().answer.error() == peerkit::gossip::gossip_error::request_timed_out);
+    CHECK(holds_with_some_timeout(200ms, [&](auto timeout) {
+        auto const answers = ask_all(s.loop, s.a.request_all({.others = true}, "name", "", timeout));
+        REQUIRE(answers);
+        REQUIRE(answers->size() == 2);
+        CHECK(answers->back().answer.error() == peerkit::gossip::gossip_error::request_timed_out);
+        return answers->front().answer && answers->front().text() == "c";
+    }));
 }
 
 TEST_CASE("a request to many members can end with the first answer") {
@@ -61,22 +63,21 @@ TEST_CASE("a request to many members can end with the first answer") {
     REQUIRE(s.b.on_message("name", [](peerkit::gossip::incoming const&) {})); // never answers
     REQUIRE(s.c.on_message("name", [](peerkit::gossip::incoming const&) { return std::string{"c"}; }));
     std::string found;
-    auto const begun = steady::now();
-    CHECK(ask_all(s.loop, s.a.request_each({.others = true}, "name", "", 1min, [&](peerkit::net::member_answer a) {
+    CHECK(ask_all(s.loop, s.a.request_each({.others = true}, "name", "", 1h, [&](peerkit::net::member_answer a) {
         found += a.text();
         return false;
     })));
     CHECK(found == "c");
-    CHECK(steady::now() - begun < 30s);
 }
 
 TEST_CASE("a request to many members ends when its node stops") {
     three_nodes s;
-    for (node* n : {&s.b, &s.c}) REQUIRE(n->on_message("name", [](peerkit::gossip::incoming const&) {}));
+    int received = 0;
+    for (node* n : {&s.b, &s.c}) REQUIRE(n->on_message("name", [&](peerkit::gossip::incoming const&) { ++received; }));
     std::optional<peerkit::result<std::vector<peerkit::net::member_answer>>> got;
     asio::co_spawn(s.loop, s.a.request_all({}, "name", "", 1min),
                    [&](std::exception_ptr, auto answers) { got = std::move(answers); });
-    s.loop.run_for(50ms);
+    REQUIRE(eventually(s.loop, [&] { return received == 2; }));
     s.a.stop();
     REQUIRE(eventually(s.loop, [&] { return got.has_value(); }));
     CHECK(got->error() == peerkit::net::net_error::stopped);
@@ -91,12 +92,12 @@ TEST_CASE("a coroutine can write the query of a request in braces") {
         peerkit::label_filter const no_zone = peerkit::label_filter::parse("!zone").value();
         peerkit::gossip::member_query const kept{.others = true};
         std::string_view const name = "c";
-        auto const by_name = co_await a.request_all({.name = "b,c", .labels = no_zone}, "any", "", 2s);
-        auto const by_entry = co_await a.request_all({.entry = "shard/with-a-key-that-is-long"}, "any", "", 2s);
+        auto const by_name = co_await a.request_all({.name = "b,c", .labels = no_zone}, "any", "", 1h);
+        auto const by_entry = co_await a.request_all({.entry = "shard/with-a-key-that-is-long"}, "any", "", 1h);
         auto const by_function = co_await a.request_all(
-            {.where = [name](auto const& m) { return m.record().name() != name; }}, "any", "", 2s);
-        auto const by_variable = co_await a.request_all(kept, "any", "", 2s);
-        auto const all = co_await a.request_all({}, "any", "", 2s);
+            {.where = [name](auto const& m) { return m.record().name() != name; }}, "any", "", 1h);
+        auto const by_variable = co_await a.request_all(kept, "any", "", 1h);
+        auto const all = co_await a.request_all({}, "any", "", 1h);
         co_return std::vector{by_name->size(), by_entry->size(), by_function->size(), by_variable->size(), all->size()};
     };
     CHECK(ask_all(s.loop, asks(s.a)) == std::vector<std::size_t>{2, 1, 2, 2, 3});

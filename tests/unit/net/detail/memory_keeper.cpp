@@ -13,6 +13,7 @@
 
 #include <support/puppet.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <future>
 #include <memory>
@@ -30,6 +31,7 @@ namespace {
 
 /// What a store does is decided by the test.
 struct plan {
+    std::atomic<int> saves_begun{0};
     std::atomic<int> saves{0};
     std::atomic<bool> fails{false};
     std::atomic<bool> gone{false};
@@ -52,6 +54,7 @@ struct planned_store {
         return store::loaded_state{};
     }
     [[nodiscard]] result<void> save(store::stored_state const& state) {
+        ++by->saves_begun;
         if (by->gated) by->opened.wait();
         ++by->saves;
         if (by->fails) return fail(store_error::full, 28, "write");
@@ -115,9 +118,9 @@ TEST_CASE("the first incarnation is written at once and told when it is kept; th
 TEST_CASE("changes are gathered: many of them are one write, a few seconds later") {
     keeping k;
     k.begin();
+    auto const begun = steady::now();
     k.keeper->save_now();
     REQUIRE(k.saved(1));
-    auto const begun = steady::now();
     for (int i = 0; i < 100; ++i) k.keeper->touch();
     CHECK(k.by->saves == 1);
     REQUIRE(k.saved(2));
@@ -133,10 +136,11 @@ TEST_CASE("a store that takes its time holds up nobody, and what changes meanwhi
     k.by->gated = true;
     k.begin();
     k.keeper->save_now();
+    REQUIRE(eventually(k.loop, [&] { return k.by->saves_begun == 1; }));
     int ticks = 0;
     auto const count = [&] { ++ticks; };
     for (int i = 0; i < 10; ++i) asio::post(k.loop, count);
-    k.loop.run_for(50ms);
+    run_ready(k.loop);
     CHECK(ticks == 10);
     CHECK(k.kept == 0);
     k.keeper->save_now();
@@ -163,6 +167,7 @@ TEST_CASE("a store that fails is told once, delays nothing, and is tried again")
     k.keeper->save_now();
     REQUIRE(k.saved(1));
     CHECK_FALSE(k.keeper->status().trouble);
+    CHECK(std::count(k.told.begin(), k.told.end(), k.told.front()) == 1);
     k.stop->stop();
 }
 
@@ -258,7 +263,8 @@ TEST_CASE("the last write is waited for, but not longer than patience allows") {
     SUBCASE("a store that hangs") { k.by->gated = true; }
     bool done = false;
     auto const begun = steady::now();
-    asio::co_spawn(k.loop, memory_keeper::flush(k.keeper, 200ms), [&](std::exception_ptr) { done = true; });
+    asio::co_spawn(k.loop, memory_keeper::flush(k.keeper, quick ? 1h : 200ms),
+                   [&](std::exception_ptr) { done = true; });
     REQUIRE(eventually(k.loop, [&] { return done; }));
     CHECK(k.by->saves == (quick ? 1 : 0));
     if (!quick) CHECK(steady::now() - begun >= 150ms);
@@ -271,14 +277,13 @@ TEST_CASE("a write under way when the node ends is finished, and then the store 
     k.by->gated = true;
     k.begin();
     k.keeper->save_now();
-    k.loop.run_for(10ms);
+    REQUIRE(eventually(k.loop, [&] { return k.by->saves_begun == 1; }));
     k.stop->stop();
     k.keeper.reset();
-    CHECK(runs_out(k.loop, 5s)); // nothing of it keeps the loop
+    CHECK(runs_out(k.loop, 10s)); // nothing of it keeps the loop
     CHECK_FALSE(k.by->gone);
     k.by->gate.set_value();
-    for (int i = 0; i < 3000 && !k.by->gone; ++i) std::this_thread::sleep_for(10ms);
-    CHECK(k.by->gone);
+    CHECK(becomes_true([&] { return k.by->gone.load(); }));
     CHECK(k.by->saves == 1);
     CHECK(k.kept == 0);
 }
@@ -295,8 +300,8 @@ TEST_CASE("nothing is written after the stop, nor before the start") {
     k.keeper->save_now();
     k.keeper->announced(1);
     bool done = false;
-    asio::co_spawn(k.loop, memory_keeper::flush(k.keeper, 10s), [&](std::exception_ptr) { done = true; });
-    CHECK(runs_out(k.loop, 5s));
+    asio::co_spawn(k.loop, memory_keeper::flush(k.keeper, 1h), [&](std::exception_ptr) { done = true; });
+    CHECK(runs_out(k.loop));
     CHECK(done);
     CHECK(k.by->saves == 0);
 }

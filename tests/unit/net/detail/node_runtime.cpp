@@ -143,11 +143,9 @@ struct interrupted {
         try {
             bool const started = other.start() && self->start();
             REQUIRE(started);
-            bool const over = eventually(loop, [&] { return called && !(self && self->running()); }, 10s);
+            bool const over = eventually(loop, [&] { return called && !(self && self->running()); });
             CHECK(over);
-            // What a coroutine threw comes after it has ended, on a busy machine later than that.
-            loop.run_for(100ms);
-            loop.poll();
+            run_ready(loop); // what a coroutine threw comes after it has ended
         } catch (std::runtime_error const&) {
             return true;
         }
@@ -244,7 +242,7 @@ TEST_CASE("a stop during a dial that nobody answers leaves nothing to wait for")
         fillers.back().open(asio::ip::tcp::v4());
         fillers.back().async_connect(full.local_endpoint(), [](asio::error_code) {});
     }
-    loop.run_for(50ms);
+    run_ready(loop);
     {
         node a = make(loop.get_executor(), quick("a", {peerkit::net::from_asio(full.local_endpoint())}));
         REQUIRE(a.start());
@@ -269,7 +267,9 @@ TEST_CASE("a stop during discovery, whatever it waits for, leaves nothing to wai
     get.host = "h";
     get.target = "/";
     get.timeout = 1h;
-    unix_server const silent{scratch.file("s"), [](int client) {
+    std::atomic<bool> connected{false};
+    unix_server const silent{scratch.file("s"), [&](int client) {
+                                 connected = true;
                                  char c = 0;
                                  while (::read(client, &c, 1) == 1) {}
                              }};
@@ -285,7 +285,8 @@ TEST_CASE("a stop during discovery, whatever it waits for, leaves nothing to wai
         nodes.push_back(make(loop.get_executor(), std::move(config)));
         REQUIRE(nodes.back().start());
     }
-    loop.run_for(50ms);
+    run_ready(loop);
+    CHECK(eventually(loop, [&] { return connected.load(); }));
     for (node& n : nodes) n.stop();
     CHECK(runs_out(loop, 10s));
 }
@@ -385,10 +386,9 @@ TEST_CASE("discovery says farewell when the node leaves, once, and not for longe
     asio::co_spawn(loop, a.leave(), [](std::exception_ptr) {});
     loop.poll();
     CHECK(log.farewells == 1);
-    auto const began = steady::now();
     a.stop();
-    CHECK(runs_out(loop));
-    CHECK(steady::now() - began < 1500ms);
+    run_ready(loop);
+    CHECK(loop.stopped()); // no timer is left
 }
 
 TEST_CASE("a run of discovery that has not ended is abandoned when the node leaves") {
@@ -632,7 +632,7 @@ TEST_CASE("a member that datagrams do not reach stays a member by its streams") 
     CHECK(eventually(loop, [&] { return a.alive_count() == 2 && deaf.alive_count() == 2; }));
     (void)eventually(loop, [&] { return dead; }, 6s); // a dozen probe periods
     CHECK_FALSE(dead);
-    CHECK(blocked);
+    CHECK(eventually(loop, [&] { return blocked; }));
     CHECK(a.alive_count() == 2);
     CHECK(deaf.alive_count() == 2);
     CHECK(deaf.sockets().datagrams_received == 0);

@@ -160,14 +160,13 @@ TEST_CASE("a request has one deadline however it drips in, a length that lies in
     http_client dripping{b}, lying{b}, silent{b}, idle{b};
     lying.send("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nshort");
     idle.ask("/idle");
-    auto const begin = steady::now();
     std::string_view rest = "GET /slowly-slowly-slowly-slowly-slowly-slowly-slowly-slowly-slowly HTTP/1.1\r\n";
     while (!dripping.take() && !rest.empty()) {
         dripping.send(rest.substr(0, 1));
         rest.remove_prefix(1);
         dripping.settle(100ms);
     }
-    CHECK(steady::now() - begin < 5s);
+    CHECK(rest.size() > 30); // the bytes that arrived did not extend the deadline
     CHECK(dripping.got.starts_with("HTTP/1.1 408 "));
     CHECK(lying.sees_end());
     CHECK(lying.got.starts_with("HTTP/1.1 408 "));
@@ -186,7 +185,6 @@ TEST_CASE("who does not take the answer loses the connection, and its memory is 
     http_bench b{std::move(options)};
     http_client slow{b}, other{b};
     slow.ask("/large");
-    REQUIRE(eventually(b.loop, [&] { return b.server->counters().requests == 1; }));
     other.ask("/large"); // together they would be too many bytes
     CHECK(other.sees("HTTP/1.1 503 "));
     CHECK(eventually(b.loop, [&] { return b.server->counters().timed_out == 1; }));
