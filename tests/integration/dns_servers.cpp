@@ -3,10 +3,10 @@
 #include <peerkit/net/cares_resolver.hpp>
 
 #include "support/dns_programs.hpp"
+#include "support/skip_program.hpp"
 
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
-#include <asio/steady_timer.hpp>
 
 #include <algorithm>
 #include <cerrno>
@@ -15,6 +15,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -64,7 +65,9 @@ public:
         return false;
     }
     /// 99 names at the same time: how many have the address of their number, and how many have none.
-    std::pair<int, int> fleet(peerkit::duration timeout, unsigned tries) {
+    /// Calls `when_begun` as soon as the loop has nothing to do but wait.
+    std::pair<int, int> fleet(
+        peerkit::duration timeout, unsigned tries, std::function<void()> const& when_begun = [] {}) {
         int right = 0, failed = 0;
         for (int i = 1; i <= 99; ++i) {
             std::string number = std::to_string(i);
@@ -83,10 +86,12 @@ public:
                            });
         }
         loop_.restart();
+        loop_.poll();
+        when_begun();
         loop_.run();
         return {right, failed};
     }
-    asio::io_context& loop() { return loop_; }
+    [[nodiscard]] std::size_t queries() const { return resolver_.under_way() + resolver_.in_line(); }
     net::stop_state& stop() { return *stop_; }
 
 private:
@@ -173,14 +178,16 @@ void ask_nobody() {
     auto const begun = steady::now();
     auto const [right, none] = ask.fleet(100ms, 2);
     auto const took = steady::now() - begun;
-    // All at the same time: 99 times 200 ms one after the other would be 20 s.
-    expect(right == 0 && none == 99 && took >= 200ms && took < 10s, "silence: 99 names cost what one costs");
+    expect(right == 0 && none == 99 && took >= 200ms, "silence: 99 names time out");
 
-    asio::steady_timer later{ask.loop(), 50ms};
-    later.async_wait([&](asio::error_code) { ask.stop().stop(); });
-    auto const again = steady::now();
-    auto const stopped = ask.fleet(1h, 2);
-    expect(stopped.second == 99 && steady::now() - again < 10s, "silence: 99 names are cancelled at once");
+    // No lookup ends by itself here, so one after the other they would never all begin.
+    bool all_begun = false;
+    auto const stopped = ask.fleet(1h, 2, [&] {
+        all_begun = ask.queries() == 2 * 99;
+        ask.stop().stop();
+    });
+    expect(all_begun, "silence: the timeouts of 99 names run in parallel");
+    expect(stopped.second == 99, "silence: a stop cancels 99 names");
 }
 
 } // namespace
@@ -189,10 +196,8 @@ int main() {
     std::string const data = PEERKIT_TEST_DATA "/dns/";
     auto dnsmasq = peerkit_test::dns_program::dnsmasq(data + "dnsmasq.conf", 99);
     auto knot = peerkit_test::dns_program::knot(data + "knot.conf", data + "kz.zone");
-    if (!dnsmasq || !knot) {
-        std::printf("there is no %s here (Debian: dnsmasq-base, knot)\n", dnsmasq ? "knotd" : "dnsmasq");
-        return std::getenv("CI") != nullptr && std::string_view{std::getenv("CI")} == "true" ? 1 : 77;
-    }
+    if (!dnsmasq) return tests::skip_program("dnsmasq is missing (Debian: dnsmasq-base)");
+    if (!knot) return tests::skip_program("knotd is missing (Debian: knot)");
     client first{dnsmasq->at()};
     if (!first.reaches("node01.pk.test")) {
         std::printf("dnsmasq does not answer:\n%s", dnsmasq->printed().c_str());

@@ -3,9 +3,14 @@
 #include <peerkit/net/detail/child_process.hpp>
 #include <peerkit/net/detail/port_pair.hpp>
 
+#include "support/scratch_directory.hpp"
+#include "support/skip_program.hpp"
+
 #include <asio/io_context.hpp>
 
+#include <fcntl.h>
 #include <poll.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -78,6 +83,29 @@ private:
     std::size_t seen_ = 0;
 };
 
+/// The standard input of a program. The program leaves when this is closed.
+class keyboard {
+public:
+    keyboard() {
+        if (::mkfifo(path_.c_str(), 0600) == 0)
+            pipe_ = peerkit::net::owned_fd{::open(path_.c_str(), O_RDWR | O_CLOEXEC)};
+    }
+    /// The command that runs `argv` with this input.
+    [[nodiscard]] std::vector<std::string> attached_to(std::vector<std::string> argv) const {
+        argv.insert(argv.begin(), {"/bin/sh", "-c", R"(exec "$@" < "$0")", path_});
+        return argv;
+    }
+    [[nodiscard]] bool type(std::string_view text) const {
+        return ::write(pipe_.get(), text.data(), text.size()) == std::ssize(text);
+    }
+    void close() { pipe_ = {}; }
+
+private:
+    tests::scratch_directory folder_;
+    std::string path_ = folder_.path("input");
+    peerkit::net::owned_fd pipe_;
+};
+
 std::string free_port() {
     asio::io_context loop;
     peerkit::net::listen_options options;
@@ -116,33 +144,31 @@ bool find_leave_die_and_return(char const* name, Command command) {
 bool talks(std::string const& chat, std::string const& key) {
     std::printf("chat\n");
     std::string const here = free_port(), there = free_port();
-    // The shell types; when it is done the program leaves.
-    auto const typing = [&](std::string const& typed, std::string const& port, std::string const& peers,
-                            std::string const& name) {
-        return std::vector<std::string>{
-            "/bin/sh", "-c", "(" + typed + ") | exec " + chat + " " + key + " " + port + " \"" + peers + "\" " + name};
-    };
-    program ann{typing("sleep 6; echo /who; sleep 3", here, "", "ann")};
-    program bob{typing("sleep 3; echo good morning; sleep 5", there, "127.0.0.1:" + here, "bob")};
-    return bob.says("came: ann") && ann.says("came: bob") && ann.says("bob: good morning") &&
-           ann.says("bob: I am bob, ann") && bob.ended_well() && ann.ended_well();
+    keyboard of_ann, of_bob;
+    program ann{of_ann.attached_to({chat, key, here, "", "ann"})};
+    program bob{of_bob.attached_to({chat, key, there, "127.0.0.1:" + here, "bob"})};
+    if (!bob.says("came: ann") || !ann.says("came: bob")) return false;
+    if (!of_bob.type("good morning\n") || !ann.says("bob: good morning")) return false;
+    if (!of_ann.type("/who\n") || !ann.says("bob: I am bob, ann")) return false;
+    for (keyboard* input : {&of_ann, &of_bob}) input->close();
+    return bob.ended_well() && ann.ended_well();
 }
 
 /// Two share their settings: one sets and erases, the other is told, and a third that comes later is told what is left.
 bool shares(std::string const& settings, std::string const& key) {
     std::printf("shared_settings\n");
     std::string const here = free_port(), there = free_port(), later = free_port();
-    auto const typing = [&](std::string const& typed, std::string const& port, std::string const& peers,
-                            std::string const& name) {
-        return std::vector<std::string>{"/bin/sh", "-c",
-                                        "(" + typed + ") | exec " + settings + " " + key + " " + port + " \"" + peers +
-                                            "\" " + name};
-    };
-    program ann{typing("echo color=red; echo size=7; sleep 4; echo size; echo no such key; sleep 8", here, "", "ann")};
-    program bob{typing("sleep 8", there, "127.0.0.1:" + here, "bob")};
-    if (!bob.says("ann: color = red") || !bob.says("ann: size is gone") || !ann.says("no such key: ")) return false;
-    program eve{typing("sleep 4", later, "127.0.0.1:" + here, "eve")};
-    return eve.says("ann: color = red") && bob.ended_well() && ann.ended_well() && eve.ended_well();
+    keyboard of_ann, of_bob, of_eve;
+    program ann{of_ann.attached_to({settings, key, here, "", "ann"})};
+    program bob{of_bob.attached_to({settings, key, there, "127.0.0.1:" + here, "bob"})};
+    if (!of_ann.type("color=red\n") || !bob.says("ann: color = red")) return false;
+    if (!of_ann.type("size=7\n") || !bob.says("ann: size = 7")) return false;
+    if (!of_ann.type("size\n") || !bob.says("ann: size is gone")) return false;
+    if (!of_ann.type("no such key\n") || !ann.says("no such key: ")) return false;
+    program eve{of_eve.attached_to({settings, key, later, "127.0.0.1:" + here, "eve"})};
+    if (!eve.says("ann: color = red")) return false;
+    for (keyboard* input : {&of_ann, &of_bob, &of_eve}) input->close();
+    return bob.ended_well() && ann.ended_well() && eve.ended_well();
 }
 
 } // namespace
@@ -152,8 +178,7 @@ int main() {
     std::string const examples = directory != nullptr ? directory : ".";
     std::string const sans_io = examples + "/sans_io", hello = examples + "/hello";
     if (::access(sans_io.c_str(), X_OK) != 0 || ::access(hello.c_str(), X_OK) != 0) {
-        std::printf("skipped: no examples in %s\n", examples.c_str());
-        return 77;
+        return tests::skip_program("no examples in " + examples);
     }
     bool const plain = find_leave_die_and_return("sans_io", [&](std::string const& port, std::string const& peer) {
         std::vector<std::string> argv{sans_io, port};
