@@ -2,8 +2,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The page of a node in a real browser, in each of its states: with real nodes, and with scripted API answers.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it, and chromedriver; exits with 77 without them. With
-PEERKIT_FULL=1 it fetches axe-core with npm into PEERKIT_BUILD_DIR and checks accessibility. With
-PEERKIT_SCREENSHOTS=docs/images it also makes the pictures of the documentation anew."""
+PEERKIT_FULL=1 it fetches axe-core with npm into PEERKIT_BUILD_DIR and checks accessibility."""
 import functools
 import os
 import pathlib
@@ -13,7 +12,6 @@ import shutil
 import signal
 import subprocess
 import tarfile
-import time
 import unittest
 import urllib.request
 
@@ -155,29 +153,6 @@ class RealNodes(PageCase):
         self.sees("#members .state, #hidden", "alive")
         self.look_at(node, "node.test")
         self.sees("#members .state, #hidden", "alive", ".*write localhost.*")
-
-    if "PEERKIT_SCREENSHOTS" in os.environ:
-
-        def test_pictures_for_the_documentation(self):
-            self.restore_window_later()
-            to = pathlib.Path(os.environ["PEERKIT_SCREENSHOTS"])
-            ports = {"api": 8080, "cache": 6379, "db": 5432, "web": 443}
-            for number, name in enumerate(["api1", "api2", "cache1", "cache2", "db1", "db2", "web1", "web2", "web3"]):
-                kind = name[:-1]
-                check = f"http://127.0.0.1:{self.nodes[0].api}/missing" if name == "web2" else "command:true"
-                flags = ["--service", f"{kind}={ports[kind]}", "--check-service", f"{kind}={check}", "--check-failures", "1"]
-                self.add(name, "--label", f"zone={'abc'[number % 3]}", *flags)
-            time.sleep(110)  # the charts need something to show
-            self.nodes[5].kill()
-            time.sleep(25)
-            self.look_at(self.nodes[0])
-            self.says("db2 has been dead .*")
-            time.sleep(1)
-            self.browser.screenshot(to / "page.png")
-            self.browser.prefer_dark(True)
-            self.browser.resize(*PHONE)
-            time.sleep(1)
-            self.browser.screenshot(to / "page-phone.png")
 
 
 def cluster(size, **changes):
