@@ -53,10 +53,13 @@ class ClusterExamples(unittest.TestCase):
 
     def test_a_cache_keeps_its_values_when_one_process_is_killed(self) -> None:
         nodes = [self.start("cache", number) for number in range(3)]
-        # All know each other once a value that one has set is found by the others, whoever owns its key.
-        for number, node in enumerate(nodes):
-            self.until(lambda n=node, i=number: self.ask(n, f"set probe{i} x") == "ok", "no owner answers")
-        time.sleep(2)
+
+        def shares_a_value(writer: "subprocess.Popen[str]") -> bool:
+            key = secrets.token_hex(8)
+            return self.ask(writer, f"set {key} x") == "ok" and all(self.ask(n, f"get {key}") == "x" for n in nodes)
+
+        # The program does not print its members. Many keys cover every order of owners.
+        self.until(lambda: all(map(shares_a_value, nodes * 50)), "the processes do not share their values")
         for number in range(30):
             self.assertEqual(self.ask(nodes[0], f"set key{number} value {number}"), "ok")
         nodes[1].kill()
@@ -82,36 +85,39 @@ class ClusterExamples(unittest.TestCase):
         players = [self.start("lobby", number, name) for number, name in enumerate(("ann", "bob", "cy"))]
         for player in players:
             player.stdin.write("blue\n")
-        for line in players[0].stdout:
-            if line.startswith("blue:") and len(line.split()) == 4:
-                break
+        teams = (line for line in players[0].stdout if line.startswith("blue:"))
+        self.assertIn("bob", next(line for line in teams if len(line.split()) == 4))
         players[1].kill()
-        for line in players[0].stdout:
-            if line.startswith("blue:") and len(line.split()) == 3:
-                break
-        self.assertNotIn("bob", line)
+        self.assertNotIn("bob", next(line for line in teams if len(line.split()) == 3))
 
     def test_a_rate_limiter_answers_every_request_while_a_process_is_killed(self) -> None:
         web = free_ports(3)
         nodes = [self.start("rate_limiter", number, str(web[number])) for number in range(3)]
+        connections = [http.client.HTTPConnection("127.0.0.1", port, timeout=30) for port in web]
+        for connection in connections:
+            self.addCleanup(connection.close)
 
-        def take(key: str) -> int:
-            self.connection.request("GET", f"/take?key={key}")
-            answer = self.connection.getresponse()
+        def take(key: str, number: int = 0) -> int:
+            connections[number].request("GET", f"/take?key={key}")
+            answer = connections[number].getresponse()
             answer.read()
             return answer.status
 
-        def listens() -> bool:
+        def listens(number: int) -> bool:
             try:
-                self.connection = http.client.HTTPConnection("127.0.0.1", web[0], timeout=10)
-                return take("first") == 200
+                return take("first", number) in (200, 429)
             except OSError:
-                self.connection.close()
+                connections[number].close()
                 return False
 
-        self.until(listens, "no answer")
-        self.addCleanup(lambda: self.connection.close())
-        time.sleep(2)
+        def shares_a_limit() -> bool:
+            """A process with a bucket of its own would allow all ten requests."""
+            key = secrets.token_hex(8)
+            answers = [[take(key, number) for _ in range(10)] for number in range(3)]
+            return 429 in answers[1] and 429 in answers[2]
+
+        self.until(lambda: all(map(listens, range(3))), "no answer")
+        self.until(lambda: all(shares_a_limit() for _ in range(10)), "the processes do not share their limits")
         answers = [take("often") for _ in range(20)]
         self.assertEqual(answers[:10], [200] * 10)
         self.assertIn(429, answers)

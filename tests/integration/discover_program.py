@@ -160,7 +160,7 @@ class Sources(unittest.TestCase):
         document = DATA / "tailscale" / "s5_running_everything.json"
         run = look(f"tailscale file={document}")
         self.assertEqual(run["status"], 0)
-        self.assertTrue(all(one["source"] == "tailscale" for one in run["found"]))
+        self.assertEqual({one["source"] for one in run["found"]}, {"tailscale"})
         nobody = look(f"tailscale file={document} prefix=nobody-is-called-so")
         self.assertEqual((nobody["status"], nobody["found"]), (1, []))
 
@@ -228,9 +228,7 @@ class Sources(unittest.TestCase):
     def test_a_file_that_is_no_status_document_ends_the_run_at_once(self):
         path = self.directory / "peers.txt"
         path.write_text("192.0.2.7\n")
-        since = time.monotonic()
-        run = look(f"tailscale file={path}")
-        self.assertLess(time.monotonic() - since, 30)
+        run = look(f"tailscale file={path} interval=1h", "--timeout", "0")
         self.assertEqual(run["status"], 1)
         self.assertIn("tailscale status --json", run["providers"][0]["notices"][0]["text"])
 
@@ -267,9 +265,8 @@ class Lists(unittest.TestCase):
         self.assertIn("1 of 2 candidates kept", run["notices"][0]["text"])
 
     def test_a_run_that_takes_too_long_is_cut_off(self):
-        since = time.monotonic()
-        ended = call('command run="sleep 1000" run_timeout=10m', "--timeout", "0.3")
-        self.assertLess(time.monotonic() - since, PATIENCE / 2)
+        # Within the default limit of 30 s, this command would end by itself.
+        ended = call('command run="sleep 28" run_timeout=10m', "--timeout", "0.3")
         self.assertEqual(ended.returncode, 1)
         self.assertIn(": cut off\n", ended.stdout)
         self.assertIn("failed in ", ended.stdout)
@@ -323,9 +320,10 @@ class BadInput(unittest.TestCase):
         self.assertIn("Exit status", call("--help").stdout)
 
     def test_nothing_found_moves_the_cursor(self):
-        ended = call("command run=\"printf 192.0.2.1\\040k=\\033[2J\"")
-        self.assertNotIn("\033", ended.stdout)
-        self.assertNotIn("\033", call("environment variable=X", X="\033[2J").stdout)
+        ended = call('command run="printenv X"', X="192.0.2.1 k=\033[2J")
+        for printed in (ended.stdout, call("environment variable=X", X="\033[2J").stdout):
+            self.assertIn("[2J", printed)
+            self.assertNotIn("\033", printed)
 
 
 class NameServer(unittest.TestCase):

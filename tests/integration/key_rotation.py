@@ -3,6 +3,7 @@
 # One command changes the network key of a cluster, twice, while its members work.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built. Runs in a network
 namespace of its own where it may make one. Five nodes, or fifty with PEERKIT_FULL=1."""
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -91,11 +92,14 @@ class KeyRotation(unittest.TestCase):
             {other.id for other in self.nodes} <= n.alive() for n in self.nodes
         )
 
-    def rotate(self, new_key, *more):
+    def rotation(self, new_key):
         peers = ",".join(f"127.0.0.1:{BASE + seed}" for seed in range(3))
         words = ["--bind", "127.0.0.1", "--peers", peers, "--profile", "lan" if FULL else "local"]
         words += ["--identity-file", self.where / "operator.key", "--network-key-file", self.where / "net.psk"]
-        return run("rotate-key", *words, "--new-key-file", self.where / new_key, *more)
+        return ["rotate-key", *words, "--new-key-file", self.where / new_key]
+
+    def rotate(self, new_key, *more):
+        return run(*self.rotation(new_key), *more)
 
     def check_changed(self, new_key):
         """Every key file has the new key and no other, and no member was declared dead."""
@@ -116,18 +120,19 @@ class KeyRotation(unittest.TestCase):
                 node.put(key, value)
                 written[(node.id, key)] = value
 
-        writer = threading.Thread(target=write)
-        writer.start()
+        pool = concurrent.futures.ThreadPoolExecutor(1)
+        self.addCleanup(pool.shutdown)
+        writer = pool.submit(write)
         try:
             for new_key in ("second.psk", "third.psk"):
                 code, said = self.rotate(new_key)
                 self.assertEqual(code, 0, said)
                 self.assertIn(f"{COUNT + 1} members have the new key", said)
                 self.check_changed(new_key)
+            self.until(lambda: len(written) > 50 or writer.done(), "the members have written entries")
         finally:
             ends.set()
-            writer.join()
-        self.assertGreater(len(written), 50)
+        writer.result()  # raises the error of a write that failed
         self.until(lambda: all(written.items() <= n.entries().items() for n in self.nodes), "all have all entries")
 
     def test_a_member_that_comes_back_during_the_change_follows(self):
@@ -135,12 +140,14 @@ class KeyRotation(unittest.TestCase):
         away.process.terminate()
         away.process.wait(timeout=PATIENCE)
         self.until(lambda: len(self.nodes[0].alive()) == COUNT - 1, "one member is away")
-        comes_back = threading.Timer(6, away.start)
-        comes_back.start()
-        code, said = self.rotate("second.psk")
-        comes_back.join()
-        self.assertEqual(code, 0, said)
-        self.assertIn(f"waiting for n{away.number} (away)", said)
+        output = self.where / "rotation.log"
+        with output.open("w") as log:
+            rotation = subprocess.Popen([PROGRAM, *self.rotation("second.psk")], stdout=log, stderr=log)
+        self.addCleanup(rotation.wait)
+        self.addCleanup(rotation.kill)
+        self.until(lambda: f"waiting for n{away.number} (away)" in output.read_text(), "the command waits for the member")
+        away.start()
+        self.assertEqual(rotation.wait(timeout=5 * PATIENCE), 0, output.read_text())
         self.check_changed("second.psk")
 
     def test_members_that_do_not_follow_are_listed_whether_they_died_or_left(self):
@@ -173,19 +180,22 @@ class KeyRotation(unittest.TestCase):
         self.until(self.complete, "it is back")
         first = self.where / "operator.key"
         first.rename(self.where / "first.key")
-        self.rotate("unused.psk")  # joins with an identity that no member lists, and leaves
+        code, said = self.rotate("unused.psk")  # joins with an identity that no member lists, and leaves
+        self.assertIn("no member lets this node change its key", said)
         (self.where / "first.key").replace(first)
-        began = time.monotonic()
-        code, said = self.rotate("second.psk")
+        code, said = self.rotate("second.psk", "--wait", "3600")
         self.assertEqual(code, 0, said)
-        self.assertLess(time.monotonic() - began, 30)
 
     def test_a_replaced_key_is_gone_from_the_memory_of_the_members(self):
         key = bytes.fromhex((self.where / "net.psk").read_text().split()[-1])
+
+        def places(node, wanted):
+            return [where for where, bytes_ in memory_of(node.process.pid) if wanted in bytes_ or wanted.hex().encode() in bytes_]
+
         self.assertEqual(self.rotate("second.psk")[0], 0)
         for node in self.nodes:
-            found = [where for where, bytes_ in memory_of(node.process.pid) if key in bytes_ or key.hex().encode() in bytes_]
-            self.assertEqual(found, [])
+            self.assertNotEqual(places(node, bytes.fromhex(node.id)), [], "the search finds the id of the node")
+            self.assertEqual(places(node, key), [])
 
     def test_without_an_operator_in_their_lists_members_keep_their_key(self):
         before = (self.where / "net.psk").read_text()

@@ -222,9 +222,9 @@ class SeveralAddresses(LabTest):
         # Although it shares a subnet with the first, and still when an interface comes and goes. On a busy machine answers
         # to the other address may come first for a moment.
         late.link("site1", "down")
-        time.sleep(1)
+        time.sleep(1)  # the outage itself
         late.link("site1", "up")
-        time.sleep(3)
+        time.sleep(3)  # no event shows that the node has ignored the change
         until(lambda: one.uses(late) == late.address("overlay"), "it is still where it says it is", *self.machines)
 
 

@@ -611,6 +611,7 @@ class Network(Case):
         kept_in = self.node("--name", "kept-in", "--dial-only", "192.0.2.0/24,2001:db8::/32", *peers)
         free = self.node("--name", "free", "--dial-only", "192.0.2.0/24,127.0.0.0/8", *peers)
         until(lambda: free.states().keys() == {"first", "free"}, "they meet", first, free)
+        until(lambda: str(kept_in.lines).count("discovery-found") >= 2, "it is still alone and searches again", kept_in)
         self.assertEqual(kept_in.states(), {"kept-in": "alive"})
         self.assertRefused(call("--open-network", "--dial-only", "10.0.0.0/40"), 2, "--dial-only '10.0.0.0/40'")
 
@@ -661,7 +662,7 @@ class Network(Case):
         friend = self.node("--name", "friend", *peers)
         until(lambda: "friend" in first.states(), "who has the key is let in", first, friend)
         until(lambda: first.health()["refused"] >= 3, "the strangers are counted", first, *strangers)
-        time.sleep(2)
+        until(lambda: all("join-failed" in str(one.lines) for one in strangers), "each has failed to join", *strangers)
         self.assertEqual(set(first.states()), {"first", "friend"})
         for stranger in strangers:
             self.assertEqual(set(stranger.states()), {stranger.name})

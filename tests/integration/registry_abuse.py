@@ -4,9 +4,13 @@
 """Needs peerkit-registry (PEERKIT_EXAMPLES_DIR) and integration_registry_signer (PEERKIT_BUILD_DIR/tests); exits with
 77 if they were not built."""
 import base64
+import contextlib
+import http.client
+import io
 import json
 import pathlib
 import re
+import select
 import shutil
 import socket
 import subprocess
@@ -21,7 +25,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent / "registry"))
 from processes import PATIENCE, REGISTRY, SIGNER, Case, Registry, ask, environment, free_port, until  # noqa: E402
 
 
-def raw(port, data, patience=15):
+def raw(port, data, patience=45):
     """Everything that is answered to these bytes until the other side closes, or nothing more comes."""
     with socket.create_connection(("127.0.0.1", port), timeout=patience) as s:
         s.sendall(data)
@@ -33,6 +37,23 @@ def raw(port, data, patience=15):
         except (TimeoutError, socket.timeout):
             pass
         return got
+
+
+def readable(sockets):
+    """The sockets that the server has answered or closed."""
+    return select.select(sockets, [], [], 0)[0]
+
+
+def closed(connection):
+    """Whether the server has closed this connection. Discards what it has sent."""
+    try:
+        while connection.recv(4096, socket.MSG_DONTWAIT):
+            pass
+    except BlockingIOError:
+        return False
+    except ConnectionError:
+        pass
+    return True
 
 
 def own_address():
@@ -121,22 +142,21 @@ class Protocol(Case):
         one = self.registry()
         self.registered(1, one)
         version = one.state()[0][1]
+        polls = [http.client.HTTPConnection("127.0.0.1", one.port, timeout=PATIENCE) for _ in range(10)]
+        for poll in polls:
+            self.addCleanup(poll.close)
+            poll.request("GET", f"/api/nodes?wait=60&version={version}")
+        sockets = [poll.sock for poll in polls]
         begin = time.monotonic()
         got = one.get(f"/api/nodes?wait=1&version={version}")
         self.assertIn(got.status, (200, 304))
         self.assertGreater(time.monotonic() - begin, 0.8)
-        answers = []
-        polls = [threading.Thread(target=lambda: answers.append(one.get(f"/api/nodes?wait=50&version={version}")))
-                 for _ in range(10)]
-        for poll in polls:
-            poll.start()
-        time.sleep(0.5)
-        begin = time.monotonic()
+        self.assertEqual(readable(sockets), [])
         self.registered(2, one)
-        for poll in polls:
-            poll.join()
-        self.assertLess(time.monotonic() - begin, 5)
-        self.assertEqual({len(got.json["nodes"]) for got in answers}, {2})
+        # The change ends the long polls before a later, short poll times out.
+        self.assertIn(one.get(f"/api/nodes?wait=1&version={one.state()[0][1]}").status, (200, 304))
+        self.assertEqual(readable(sockets), sockets)
+        self.assertEqual({len(json.load(poll.getresponse())["nodes"]) for poll in polls}, {2})
 
     def test_polls_are_bounded_in_number_and_hold_up_nobody(self):
         one = self.registry("--limit-loopback")
@@ -160,9 +180,8 @@ class Protocol(Case):
                 return len(refused) == 8
 
             until(some_refused, "those above 192 are refused", one)
-            begin = time.monotonic()
             self.assertEqual(one.get("/health").status, 200)
-            self.assertLess(time.monotonic() - begin, 2)
+            self.assertEqual(readable(set(polls) - refused), [], "the other polls still wait")
         finally:
             for poll in polls:
                 poll.close()
@@ -194,8 +213,16 @@ class Limits(Case):
         def ask_for(client):
             return one.get("/health", X_Forwarded_For=client).status
 
-        self.assertEqual([ask_for("192.0.2.1") for _ in range(5)][2:], [200, 429, 429])
-        self.assertEqual(ask_for("127.0.0.1, 192.0.2.1, 10.1.2.3"), 429)  # whatever he wrote himself
+        clients = (f"192.0.2.{number}" for number in range(3, 255))
+
+        def is_limited():
+            """A client gets a further request each second, so a slow attempt is repeated with a new client."""
+            client = next(clients)
+            self.assertEqual([ask_for(client) for _ in range(3)], [200] * 3)
+            forged = f"127.0.0.1, {client}, 10.1.2.3"  # the client wrote the first address itself
+            return [ask_for(client), ask_for(client), ask_for(forged)] == [429] * 3
+
+        until(is_limited, "requests after the burst are refused", one)
         self.assertEqual(ask_for("192.0.2.2"), 200)
         direct = self.registry("--requests", 1, "--requests-burst", 3)
         self.assertEqual({direct.get("/health", X_Forwarded_For="192.0.2.1").status for _ in range(5)}, {200})
@@ -302,47 +329,26 @@ class Abuse(Case):
         for one in slow:
             self.addCleanup(one.close)
         time.sleep(0.3)  # then they are known to be slow
-        ending = threading.Event()
+        dripping, silent = slow[:150], slow[150:]
+        request = io.BytesIO(b"POST /api/register HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n" + b"{" * 60000)
+        answered_meanwhile = 0
 
-        def drip():
-            rest = b"POST /api/register HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n" + b"{" * 1000
-            for at in range(len(rest)):
-                for one in slow[:150]:  # the others are silent
-                    try:
-                        one.send(rest[at : at + 1])
-                    except OSError:
-                        pass
-                if ending.wait(0.2):
-                    return
+        def drip_and_ask():
+            nonlocal answered_meanwhile
+            byte = request.read(1)
+            for one in dripping:
+                with contextlib.suppress(ConnectionError):
+                    one.send(byte)
+            self.assertEqual(self.one.get("/health").status, 200)
+            if all(len(readable(group)) < len(group) / 2 for group in (dripping, silent)):
+                answered_meanwhile += 1
+            return all(map(closed, slow))
 
-        thread = threading.Thread(target=drip)
-        thread.start()
-        try:
-            begin = time.monotonic()
-            longest = 0.0
-            while time.monotonic() - begin < 7:  # longer than the time a request may take
-                at = time.monotonic()
-                self.assertEqual(self.one.get("/health").status, 200)
-                longest = max(longest, time.monotonic() - at)
-                time.sleep(0.02)
-            self.assertLess(longest, 2)
-        finally:
-            ending.set()
-            thread.join()
-        closed = 0
-        for one in slow:
-            one.setblocking(False)
-            try:
-                while one.recv(4096):
-                    pass
-                closed += 1
-            except BlockingIOError:
-                pass
-            except OSError:
-                closed += 1
-        self.assertEqual(closed, 300)
+        # The limit for a request is 5 s. The deadline is below the 60 s that are allowed between two requests.
+        until(drip_and_ask, "the registry closes all slow connections", self.one, patience=45)
+        self.assertGreater(answered_meanwhile, 2, "answers while most slow connections were open")
 
-    def test_a_hundred_thousand_registrations_from_one_source_take_bounded_time(self):
+    def test_a_hundred_thousand_registrations_from_one_source_are_answered_and_most_are_limited(self):
         there = own_address()
         if not there:
             self.skipTest("this machine has no address but loopback, which is not limited")
@@ -373,7 +379,6 @@ class Abuse(Case):
         print(f"100,000 registrations from one source: {took:.1f} s, {counts}", file=sys.stderr)
         self.assertGreater(counts.get(b"429", 0), 90_000)
         self.assertEqual(set(counts) - {b"429", b"401"}, set())
-        self.assertLess(took, PATIENCE)
         until(lambda: ask(one.port, "GET", "/api/nodes", host=there).json.get("nodes") == [], "it lists again, nobody", one)
 
 

@@ -27,10 +27,10 @@ class Reader:
         while not self.ending:
             begin = time.monotonic()
             try:
-                got = ask(self.port, "GET", "/api/nodes", timeout=5)
+                got = ask(self.port, "GET", "/api/nodes")
                 if got.status != 200 or len(got.json["nodes"]) < self.least:
                     self.failures.append((got.status, got.body[:200]))
-            except OSError as e:
+            except Exception as e:  # would otherwise end only this thread
                 self.failures.append(e)
             self.longest = max(self.longest, time.monotonic() - begin)
             self.reads += 1
@@ -50,7 +50,8 @@ class Cluster(Case):
             wanted, _ = root.state()
             return all(one.state() == (wanted, False) for one in replicas)
 
-        until(same, "the replicas have the root's state", root, *replicas)
+        # After 55 s a long poll would end even if the root did not report the change.
+        until(same, "the replicas have the root's state", root, *replicas, patience=45)
         nodes = root.nodes()
         for one in replicas:
             theirs = one.nodes()
@@ -61,13 +62,12 @@ class Cluster(Case):
 
     def test_a_registration_anywhere_is_known_everywhere_at_once(self):
         root = self.root()
-        one, other = self.replica(root), self.replica(root, role="integrated")
+        rarely = ("--refresh", 3600)  # so only long polls bring the changes
+        one, other = self.replica(root, *rarely), self.replica(root, *rarely, role="integrated")
         first = self.registered(1, root)
         second = self.registered(2, one)
         third = self.registered(3, other)
-        begin = time.monotonic()
         self.converged(root, one, other)
-        self.assertLess(time.monotonic() - begin, 20)  # by long poll, not every minute
         self.assertEqual(sorted(root.nodes()), ["n1", "n2", "n3"])
         for node, there in ((first, root), (second, one), (third, other)):
             self.assertEqual(node.beat(there.port).status, 200)
@@ -108,6 +108,8 @@ class Cluster(Case):
                 self.assertEqual(got.json["status"], "queued")
                 late.append(one)
             until(lambda: all(one.state()[1] for one in replicas), "they say that they are stale", *replicas)
+            enough = max(reader.reads for reader in readers) + 50
+            until(lambda: all(reader.reads > enough for reader in readers), "reads go on without the root", *replicas)
             health = replicas[0].get("/health").json
             self.assertTrue(health["stale"])
             # Of two writes of one node, the later one counts.
@@ -125,7 +127,6 @@ class Cluster(Case):
                 reader.stop()
         for reader in readers:
             self.assertEqual(reader.failures, [])
-            self.assertGreater(reader.reads, 50)
         print(f"reads while the root was away: {sum(r.reads for r in readers)}, failed: 0, "
               f"longest: {max(r.longest for r in readers) * 1000:.0f} ms", file=sys.stderr)
 
@@ -168,7 +169,7 @@ class Cluster(Case):
                 while not ending.is_set():
                     one = self.node(at)
                     try:
-                        if one.register(root.port, timeout=5).status == 200:
+                        if one.register(root.port).status == 200:
                             acknowledged[one.name] = one.record
                     except (OSError, ValueError):
                         return
@@ -275,7 +276,12 @@ class Cluster(Case):
         stranger = self.registry("--role", "secondary", "--root", f"http://127.0.0.1:{root.port}", "--token-file", other)
         self.registered(1, root)
         got = self.node(2).register(stranger.port)
-        time.sleep(1)
+
+        def refusals():
+            return sum(int(line.split()[-1]) for line in root.get("/metrics").body.splitlines() if b'status="403"' in line)
+
+        before = refusals()
+        until(lambda: refusals() > before, "the root refuses the replica again after the write", root, stranger)
         self.assertNotIn("n2", root.nodes())
         self.assertNotEqual(got.status, 500)
 

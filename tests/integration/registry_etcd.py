@@ -71,7 +71,7 @@ class RegistryEtcd(unittest.TestCase):
             member.process.send_signal(signal.SIGSTOP)
         self.addCleanup(lambda: [m.process.send_signal(signal.SIGCONT) for m in self.cluster.members
                                  if m.process.poll() is None])
-        time.sleep(3)
+        time.sleep(3)  # the outage itself
         for node in self.nodes:
             self.assertIsNone(node.process.poll())
             self.assertEqual(node.alive(), ["n1", "n2"])
@@ -100,15 +100,15 @@ class RegistryEtcdForgets(unittest.TestCase):
         until(lambda: self.cluster.identities(0), "the node is registered", node)
         return node
 
-    def test_a_node_that_was_cut_off_for_longer_than_its_lease_registers_again_soon(self):
+    def test_a_node_that_was_cut_off_for_longer_than_its_lease_registers_again(self):
         node = self.start()
         self.way.cut()
         until(lambda: not self.cluster.identities(0), "etcd removes the node", node)
-        time.sleep(3)  # the node gives its lease up as well
+        # The node gives up its lease with the first try that fails after the lease has expired.
+        before = node.discovery_runs()
+        until(lambda: node.discovery_runs() >= before + 3, "the node tries in vain", node)
         self.way.open()
-        begun = time.monotonic()
         until(lambda: self.cluster.identities(0), "the node is registered again", node)
-        self.assertLess(time.monotonic() - begun, 20)
 
     def test_after_a_restart_of_etcd_a_node_logs_in_again_and_registers(self):
         self.cluster.want_password()

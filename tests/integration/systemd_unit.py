@@ -91,11 +91,11 @@ class Unit(unittest.TestCase):
         except (urllib.error.URLError, OSError):
             return None
 
-    def until_well(self, uptime: int = PATIENCE) -> dict:
-        """What a node says that runs for no longer than this."""
+    def until_well(self) -> dict:
+        """Waits until a node answers, and returns its health."""
         deadline = time.monotonic() + PATIENCE
-        while not (found := self.health()) or found["uptime_s"] > uptime:
-            self.assertLess(time.monotonic(), deadline, f"no new node answers within {PATIENCE} s")
+        while not (found := self.health()):
+            self.assertLess(time.monotonic(), deadline, f"no node answers within {PATIENCE} s")
             time.sleep(0.1)
         return found
 
@@ -139,9 +139,9 @@ class Unit(unittest.TestCase):
         node = self.node()
         status = dict(line.split(":\t", 1) for line in pathlib.Path(f"/proc/{node}/status").read_text().splitlines())
         self.assertEqual((status["Seccomp"], status["NoNewPrivs"], int(status["CapBnd"], 16)), ("2", "1", 0))
-        time.sleep(2)
         os.kill(node, signal.SIGKILL)
-        self.assertEqual(self.until_well(first["uptime_s"] + 1)["id"], first["id"])
+        self.assertEqual(self.until_well()["id"], first["id"])
+        self.assertNotEqual(self.node(), node)
 
     def test_systemctl_waits_until_the_node_listens_and_reports_a_start_that_fails(self):
         self.start()

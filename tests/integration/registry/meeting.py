@@ -108,6 +108,10 @@ class Node(Program):
             NODE, "run", "--name", name, "--bind", "127.0.0.1", "--port", "0", "--api-port", self.api, "--open-network",
             "--profile", "local", *find)
 
+    def discovery_runs(self):
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.api}/metrics", timeout=10) as got:
+            return sum(int(line.split()[-1]) for line in got if line.startswith(b"peerkit_node_discovery_runs_total"))
+
     def alive(self):
         with urllib.request.urlopen(f"http://127.0.0.1:{self.api}/members", timeout=10) as got:
             members = json.load(got)

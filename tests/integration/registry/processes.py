@@ -89,6 +89,7 @@ class Registry:
         until(lambda: ready.search("\n".join(self.log)) or self.process.poll() is not None, "it starts", self)
         said = ready.search("\n".join(self.log))
         if not said:
+            self.ended()  # the log is complete then
             raise AssertionError("the registry does not start: " + "\n".join(self.log))
         self.port = int(said[1])
 
