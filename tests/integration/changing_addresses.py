@@ -59,12 +59,13 @@ class ChangingAddresses(LabTest):
         change(late, "add", 3)
         self.all_meet()
         change(moving, "del", 2)
-        time.sleep(1)
+        time.sleep(1)  # the outage itself
         change(moving, "add", 77)
         new = f"{SUBNETS['site1']}.77"
         until(lambda: one.uses(moving) == new and late.uses(moving) == new, "it has moved", *self.machines)
         for machine in (one, late):
             told = [e["endpoint"] for e in machine.events("up", "updated")]
+            self.assertTrue(told, machine.name)
             self.assertFalse([where for where in told if where.startswith("127.")], machine.name)
 
     def test_an_address_that_two_machines_have_is_named_and_harms_no_other(self):

@@ -139,6 +139,7 @@ class Files(Case):
     def test_keys_are_closed_to_others_and_no_container_runs_as_root(self):
         self.assertMade(self.network)
         services = json.loads((self.out / "compose.yaml").read_text())["services"]
+        self.assertEqual(set(services), {"lab01", "lab02"})
         for name, service in services.items():
             user = re.fullmatch(r"\$\{PEERKIT_USER:-(.*)\}", service["user"])[1]
             self.assertNotEqual(user.split(":")[0], "0")

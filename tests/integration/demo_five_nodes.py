@@ -105,12 +105,15 @@ class Demo(unittest.TestCase):
 
     def test_it_fails_when_the_killed_one_comes_back_as_another(self):
         what = '[[ "$*" != *"--name tw-node04"* ]] || rm -rf "$(sed "s/.*--state-dir \\([^ ]*\\).*/\\1/" <<<"$*")"'
-        self.assertFails(self.run_demo(what=what, patience=4), "tw-node04")
+        outcome = self.run_demo(what=what, patience=15)
+        self.assertFails(outcome)
+        self.assertRegex(outcome[1], "FAILED: tw-node04 (is back|did not come back)")
 
     def test_it_cleans_up_when_it_is_interrupted(self):
         process = self.start(what="sleep 0.2")
         deadline = time.monotonic() + PATIENCE
-        while len(self.alive()) < 5 and time.monotonic() < deadline:
+        while len(self.alive()) < 5:
+            self.assertLess(time.monotonic(), deadline, "the five nodes do not start")
             time.sleep(0.02)
         process.send_signal(signal.SIGTERM)
         output = process.communicate(timeout=PATIENCE)[0]

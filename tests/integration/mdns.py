@@ -185,7 +185,7 @@ class OneMachine(Base):
 
     def quiet(self, interface, prefix=()):
         """Waits until no IPv6 address is on trial any more: sending from one fails."""
-        eventually(lambda: "tentative" not in run(*prefix, "ip", "-6", "address", "show", "dev", interface).stdout)
+        self.assertTrue(eventually(lambda: "tentative" not in must(*prefix, "ip", "-6", "address", "show", "dev", interface)))
 
     def test_avahi_lists_a_peerkit_node_with_port_and_text_until_it_leaves(self):
         self.avahi("pk0", "pk-avahi", dbus=True)

@@ -37,12 +37,15 @@ class Operating(NodeCase):
     def test_every_list_shows_or_counts_a_dead_member(self):
         self.three_with_one_dead()
         members = self.call("members")
+        self.assertIn("n1", members.stdout)
         self.assertNotIn("n2", members.stdout)
         self.assertEqual(members.stderr, "Not shown: 1 dead (n2). --departed lists them.\n")
         self.assertRegex(self.call("members", "--departed").stdout.splitlines()[1], r"^n2 .* dead ")
         self.assertIn("n2  is dead\n1 of 1 other members answer; 1 more is dead", self.call("reachability").stdout)
         self.assertRegex(self.call("services").stdout.splitlines()[1], r"^web +n2 .* critical .* its member is dead$")
-        self.assertNotIn("n2", self.call("services", "w*", "--passing").stdout)
+        passing = self.call("services", "w*", "--passing").stdout
+        self.assertIn("n1", passing)
+        self.assertNotIn("n2", passing)
         self.assertRegex(self.call("status", "--format", "text").stdout, r"(?s)^Problems:\n.*  n2 at \S+ has been dead for")
 
     def test_force_leave_makes_a_dead_member_left_at_all_nodes(self):
@@ -116,7 +119,7 @@ class Operating(NodeCase):
         self.start(0, "--service", "job,web=80", "--check-service", "web=command:true", "--check-interval", "1")
         self.until(lambda: "passing" in self.call("services").stdout, "web passes")
         self.assertRegex(self.call("maintenance", "on", "--reason", "new disk").stdout, r"^In maintenance.*: job and web\n$")
-        self.call("reload")
+        self.assertEqual(self.call("reload").returncode, 0)
         web = lambda: json.loads(self.call("services", "web", "--format", "json").stdout)["services"][0]  # noqa: E731
         self.until(lambda: web()["since_s"] >= 2, "a check would have run")
         self.assertEqual(self.call("services").stdout.count("maintenance: new disk"), 2)

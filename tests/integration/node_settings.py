@@ -157,6 +157,7 @@ class Variables(Case):
     def test_each_program_keeps_quiet_about_the_variables_of_the_others(self):
         names = {program: set(re.findall(r"variable: (\w+)", self.run_program(program, *words, "--help").stdout))
                  for program, words in ((NODE, ["run"]), (REGISTRY, []), (DISCOVER, []))}  # fmt: skip
+        self.assertTrue(all(names.values()), names)
         for program, words in ((NODE, ["--open-network"]), (REGISTRY, []), (DISCOVER, ["none"])):
             others = set.union(*names.values()) - names[program]
             ended = self.run_program(program, "--check", *words, **dict.fromkeys(others, "x"))
@@ -455,6 +456,7 @@ class Secrets(Case):
 
     def test_a_strategy_is_printed_without_its_token_and_password(self):
         ended = self.run_program(DISCOVER, "--timeout", "0.1", "etcd servers=127.0.0.1:1 password=geheim user=me")
+        self.assertIn("user=me", ended.stdout)
         self.assertNotIn("geheim", ended.stdout + ended.stderr)
         ended = self.run_program(DISCOVER, "registry token=geheim colour=red")
         self.assertEqual(ended.returncode, 2)

@@ -124,6 +124,7 @@ class Alerts(PrometheusCase):
         return set(self.query(f'last_over_time(ALERTS{{alertstate="firing", alertname=~"{name}"}}[1h])', label))
 
     def only_fired(self, *names):
+        self.assertTrue(self.query("up", "instance"), "Prometheus does not answer")
         self.assertEqual(self.fired() - OVERLOAD, set(names) - OVERLOAD, self.explain())
 
     def follow(self, summary, node):

@@ -269,7 +269,7 @@ class Tailnet(unittest.TestCase):
         # One dies: the others notice over the tailnet.
         nodes[2].process.kill()
         for machine in (a, b):
-            gone = lambda: {m["name"]: m["state"] for m in machine.members()}.get("pk-c") not in ("alive", "suspect")
+            gone = lambda: {m["name"]: m["state"] for m in machine.members()}.get("pk-c") == "dead"
             until(gone, f"{machine.name} sees pk-c dead", *nodes)
 
     def test_3_userspace_networking_is_warned_of_and_still_lists_the_peers(self):

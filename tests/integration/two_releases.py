@@ -100,7 +100,8 @@ class TwoReleases(unittest.TestCase):
         while len(self.nodes) > 2:
             killed = self.nodes.pop()
             killed.process.kill()
-            self.until(lambda gone=killed.id: all(gone not in n.alive() for n in self.nodes), "the killed node is found")
+            rest = {n.id for n in self.nodes}
+            self.until(lambda rest=rest: all(n.alive() == rest for n in self.nodes), "the killed node is found")
 
 
 if __name__ == "__main__":

@@ -118,6 +118,8 @@ class World:
         refuses functions that are missing or defined twice."""
         libraries = [f"-l{name}" for dependency in dependencies for name in LINKED.get(dependency, "").split(";") if name]
         compiled = sorted(build.glob("**/libpeerkit_*_bodies.a"))
+        if not compiled:
+            raise Failed(f"{build} has no compiled library of peerkit")
         (self.own / "whole.cpp").write_text("int main() {}\n")
         self.run(
             self.cache["CMAKE_CXX_COMPILER"], self.own / "whole.cpp", "-o", self.own / "whole",
