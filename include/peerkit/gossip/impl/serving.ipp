@@ -303,13 +303,17 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
         stream_id const before = std::exchange(known->stream, stream != stream_id{} ? stream : known->stream);
         bool const arrives =
             known->size > limits::datagram_payload && before == known->stream && node.find_stream(before) != nullptr;
+        // For a reliable message, "confirmed" is final, and the application may still refuse it.
+        if (known->waiting && known->confirms) return false;
         if (known->waiting && over != nullptr && !over->lasting) return false;
         if (known->waiting || arrives) {
             known->told = true;
             return respond(wire::response_status::confirmed);
         }
+        // Such a message may be among the answers that wait for the next tick.
+        bool const alone = by->ready.empty();
         served_.make_ready(*by, *known);
-        send_ready(node, *by);
+        if (alone) send_ready(node, *by);
         return false;
     }
     if (served_.is_over(*by, what->id)) {

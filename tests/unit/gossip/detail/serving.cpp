@@ -157,6 +157,26 @@ TEST_CASE("the host can refuse a reliable message until the next tick") {
     }
 }
 
+TEST_CASE("a repeated datagram does not confirm a reliable message that the application may still refuse") {
+    stage s{quiet()};
+    puppet& p = s.add_member(1);
+    numbered(s, p, 100, 100, text("x"), request_view::confirm_only);
+    s.advance(0s);
+    s.forget();
+    numbered(s, p, 100, 101, text("x"), request_view::confirm_only);
+    request_id const which = s.delivered.back().what.confirms;
+
+    outcome_list expected{{101, response_status::refused}};
+    SUBCASE("of the same message") { numbered(s, p, 100, 101, text("x"), request_view::confirm_only); }
+    SUBCASE("of an earlier message") {
+        numbered(s, p, 100, 100, text("x"), request_view::confirm_only);
+        expected.emplace_back(100, response_status::confirmed);
+    }
+    CHECK(s.call([&](auto& e, auto now, auto& out) { return e.decline(which, now, out); }));
+    s.advance(0s);
+    CHECK(outcomes(s.sent) == expected);
+}
+
 TEST_CASE("a handler that failed is named as such, to members of earlier releases as a refusal") {
     stage s{quiet()};
     puppet &now = s.add_member(1), &before = s.add_member(2);
