@@ -51,6 +51,16 @@ foreach(name IN LISTS subdirectories)
     add_subdirectory(${name})
 endforeach()
 
+# One target for all of the above.
+add_custom_target(peerkit_examples)
+foreach(directory IN LISTS subdirectories ITEMS .)
+    get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
+    list(REMOVE_ITEM targets peerkit_examples)
+    if(targets)
+        add_dependencies(peerkit_examples ${targets})
+    endif()
+endforeach()
+
 if(PROJECT_IS_TOP_LEVEL AND TARGET peerkit_node AND NOT WIN32)
     include("${PROJECT_SOURCE_DIR}/cmake/packaging/debian/package.cmake")
 endif()

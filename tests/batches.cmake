@@ -1,7 +1,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Compiles many test files as one. The variable `generated` names the folder for these files.
 
-# peerkit_batch(<variable> <target> <source>...): files that include about two dozen of the sources each, one after the other
+# peerkit_batch(<variable> <target> <source>...): files that include up to about 50 of the sources each, one after the other
 # in a namespace of its own, after the headers of all of them. The same text wherever the project lies, and a new source
 # changes one file alone, for ccache. A file that specialises a template of the library stays alone. The name in
 # peerkit_batch_renames becomes <name>_<path> in each source.
@@ -26,7 +26,7 @@ function(peerkit_batch variable target)
     list(REMOVE_DUPLICATES layers)
     foreach(layer IN LISTS layers)
         list(LENGTH layer_${layer} count)
-        math(EXPR count "(${count} + 23) / 24")
+        math(EXPR count "(${count} + 47) / 48")
         set(numbers "")
         foreach(relative IN LISTS layer_${layer})
             string(MD5 number "${relative}")

@@ -5,9 +5,9 @@
 
 text  only bugs whose name contains it
 
-Builds the tests of the engine, the registry and the stores in BUILD_TREE, once. Then each bug is compiled into one object
-file, of which the linker takes the changed functions before those that were built. Only if no test notices the bug that
-way, every file that reads the changed header is compiled again. Environment: CXX is the compiler (g++)."""
+BUILD_TREE is configured with the preset test-gcc. This builds the tests of the engine, the registry and the stores there,
+once. Then each bug is compiled into one object file, of which the linker takes the changed functions before those that were
+built. Only if no test notices the bug that way, every file that reads the changed header is compiled again."""
 
 import argparse
 import concurrent.futures
@@ -26,10 +26,19 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "tests/lint"))
 import mutations  # noqa: E402
 
-# The folders whose tests may notice a bug in each folder. Only the stores have tests that need sockets or SQLite.
-ENGINE = ("membership", "gossip", "node")
-NEAR = {**dict.fromkeys(ENGINE, ENGINE), "registry": ("registry",), "store": ("store",)}
-PURE, NET = "tests/peerkit_unit_pure", "tests/peerkit_unit_net"
+MEMBERSHIP, GOSSIP, NODE, REGISTRY, STORE = (
+    f"tests/peerkit_unit_{layer}" for layer in ("membership", "gossip", "node", "registry", "store")
+)
+TRUST = "tests/peerkit_trust"
+PROGRAMS = (MEMBERSHIP, GOSSIP, NODE, REGISTRY, STORE, TRUST)
+# The programs that may notice a bug in each layer, the most likely one first.
+NEAR = {
+    "membership": (MEMBERSHIP, GOSSIP, NODE, TRUST),
+    "gossip": (GOSSIP, NODE, TRUST),
+    "node": (NODE, TRUST),
+    "registry": (REGISTRY,),
+    "store": (STORE,),
+}
 # The first definition wins. gold links these programs in half the time.
 LINK = ["-fuse-ld=gold", "-Wl,--allow-multiple-definition"]
 
@@ -53,24 +62,15 @@ class Tests:
 
     def __init__(self, build: pathlib.Path, jobs: int) -> None:
         self.build, self.jobs = build, jobs
-        settings = {
-            "CMAKE_CXX_COMPILER": os.environ.get("CXX", "g++"),
-            "CMAKE_CXX_FLAGS": "-O0",
-            "PEERKIT_BUILD_EXAMPLES": "OFF",
-            "PEERKIT_FUZZ_REPLAY": "OFF",
-            "PEERKIT_TEST_BATCHES": "ON",
-            "PEERKIT_TESTS": "/unit/(membership|gossip|node|registry|store)/|/trust/[^d]",
-            "CMAKE_EXPORT_COMPILE_COMMANDS": "ON",
-        }
-        self.must(["cmake", "-S", str(ROOT), "-B", str(build), "-G", "Ninja", *(f"-D{k}={v}" for k, v in settings.items())])
-        self.must(["cmake", "--build", str(build), "-j", str(jobs), "--target", *(p.split("/")[1] for p in (PURE, NET))])
+        self.must(["cmake", "--build", str(build), "-j", str(jobs), "--target", *(p.split("/")[1] for p in PROGRAMS)])
         entries = json.loads((build / "compile_commands.json").read_text())
         commands = [shlex.split(entry["command"]) for entry in entries]
         self.compile = {command[command.index("-o") + 1]: command for command in commands}
         self.link = {}
-        for program in (PURE, NET):
+        for program in PROGRAMS:
             last = self.must(["ninja", "-t", "commands", program]).splitlines()[-1]
-            self.link[program] = shlex.split(last.removeprefix(": && ").removesuffix(" && :"))
+            words = shlex.split(last.removeprefix(": && ").removesuffix(" && :"))
+            self.link[program] = [word for word in words if "_bodies.dir/" not in word]  # self.bodies replace these
         self.readers: dict[str, set[str]] = {}
         for block in self.must(["ninja", "-t", "deps"]).split("\n\n"):
             output, *read = block.splitlines() or [""]
@@ -103,7 +103,7 @@ class Tests:
         command[command.index("-o") + 1] = str(to)
         if source:
             command[command.index("-c") + 1] = str(source)
-        done = run([command[0], *first, *command[1:], "-w", *last], self.build)
+        done = run([command[0], *first, *command[1:], "-w", "-O0", *last], self.build)
         if done.returncode != 0:
             raise Broken(done.stderr[-2000:])
 
@@ -114,8 +114,8 @@ class Tests:
             word.split("/")[-1] == f"lib{library}.a" for word in self.link[program]
         )
 
-    def complaint(self, program: str, replaced: dict[str, pathlib.Path], files: list[str], room: pathlib.Path) -> str | None:
-        """Links the program with these object files and runs the tests of `files`. Returns the first that fails."""
+    def complaint(self, program: str, replaced: dict[str, pathlib.Path], filters: list[str], room: pathlib.Path) -> str | None:
+        """Links the program with these object files and runs it with each filter. Returns the first test that fails."""
         link = [str(replaced.pop(word, word)) for word in self.link[program]]
         changed = room / "changed"
         link[link.index("-o") + 1] = str(changed)
@@ -124,12 +124,13 @@ class Tests:
         done = run([link[0], *LINK, *map(str, before), *link[1:]], self.build)
         if done.returncode != 0:
             raise Broken(done.stderr[-2000:])
-        for some in files:
+        for some in filters:
             try:
-                done = run([str(changed), "--abort-after=1", "--no-colors", f"--source-file={some}"], self.build, 300)
+                done = run([str(changed), "--abort-after=1", "--no-colors", some], self.build / "tests", 300)
             except subprocess.TimeoutExpired:
                 return "it does not end"
-            if done.returncode != 0:
+            # A program also fails if it skips a case, or has none in these files.
+            if done.returncode != 0 and "Status: SUCCESS" not in done.stdout:
                 case = re.search(r"^TEST CASE: +(.*)$", done.stdout, re.MULTILINE)
                 return case.group(1) if case else "it crashed"
         return None
@@ -137,10 +138,9 @@ class Tests:
 
 def notice(tests: Tests, bug: Mutation) -> str | None:
     """Returns the test that notices the bug, or None."""
-    floors = NEAR[bug.path.split("/")[0]]
     own = re.sub(r"/impl/(.*)\.[hi]pp$", r"/*\1.cpp", bug.path).replace(".hpp", ".cpp")
     own = re.sub(r"engine_\w+\.cpp$", "engine_core*", own)
-    files = [f"*/unit/{own}", ",".join(["*/trust/*"] * (floors == ENGINE) + [f"*/unit/{floor}/*" for floor in floors])]
+    filters = [f"--source-file=*/unit/{own}", f"--source-file-exclude=*/unit/{own}"]
     with tempfile.TemporaryDirectory(dir=tests.build) as scratch:
         room = pathlib.Path(scratch)
         changed = room / "peerkit" / bug.path
@@ -153,20 +153,20 @@ def notice(tests: Tests, bug: Mutation) -> str | None:
         (room / "bug.cpp").write_text(f"{parts}#include <peerkit/{whole}>\n{stage}")
         options = ["-I", str(room), *(["-fkeep-inline-functions"] if bug.path.endswith(".hpp") else [])]
         readers = tests.readers.get(str(ROOT / "include/peerkit" / bug.path), set()) & set(tests.compile)
-        some = (PURE, NET) if "store" in floors else (PURE,)
+        some = NEAR[bug.path.split("/")[0]]
         programs = [program for program in some if any(tests.has(program, output) for output in readers)]
         outputs = sorted(output for output in readers if any(tests.has(program, output) for program in programs))
+        like = next(word for word in tests.link[some[0]] if word in tests.compile and "/generated/" in word)
+        tests.translate(like, room / "bug.o", room / "bug.cpp", options)
         for program in programs:
-            like = next(word for word in tests.link[program] if word in tests.compile and "/generated/" in word)
-            tests.translate(like, room / "bug.o", room / "bug.cpp", options)
-            if found := tests.complaint(program, {"": room / "bug.o"}, files, room):
+            if found := tests.complaint(program, {"": room / "bug.o"}, filters, room):
                 return found
         replaced = {output: room / f"{number}.o" for number, output in enumerate(outputs)}
         with concurrent.futures.ThreadPoolExecutor(tests.jobs) as pool:
             list(pool.map(lambda output: tests.translate(output, replaced[output], first=["-I", str(room)]), outputs))
         for program in programs:
             linked = {output: made for output, made in replaced.items() if tests.has(program, output)}
-            if found := tests.complaint(program, linked, files, room):
+            if found := tests.complaint(program, linked, filters, room):
                 return f"{found}; everything compiled again"
     return None
 
@@ -192,8 +192,8 @@ def main() -> int:
     given = parser.parse_args()
     bugs = read_bugs(given.text)
     tests = Tests(given.build.resolve(), given.jobs)
-    for program in (PURE, NET):
-        if run([program], tests.build).returncode != 0:
+    for program in PROGRAMS:
+        if run([str(tests.build / program)], tests.build / "tests").returncode != 0:
             sys.exit(f"{program} fails without any bug")
 
     def look(bug: Mutation) -> bool:

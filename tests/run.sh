@@ -1,94 +1,99 @@
 #!/usr/bin/env bash
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Builds and tests everything, from an empty machine to one line that sums it up.
+# Runs jobs one after the other, from an empty machine to one line that sums them up. tests/run/jobs.sh has the jobs.
 set -uo pipefail
-
-usage() {
-    cat <<'USAGE'
-usage: tests/run.sh [--quick|--full] [--format] [step...]
-
-  --quick   what a change needs (the default). Unit tests run with clang and its sanitizers, g++ compiles the programs and the
-            simulations. The steps tsan and newest, most tests of packages, and three seconds of fuzzing for each
-            fuzz target run only if their inputs changed since an earlier run in the same build folder. The summary names
-            what was left to --full
-  --full    everything: all tests with both compilers and their sanitizers, each file also compiled by itself; 20 seconds for
-            each fuzz target; seeded bugs that the tests must notice; the benchmarks built; and two tailscaled built from source
-            that nodes find each other through (needs a recent Go). As root also networks of containers, and the tests of c-ares
-            and OpenSSL with their newest releases, in a root directory of Debian's unstable suite. It takes hours. Run again,
-            it leaves out the steps that have passed with the same sources in the same build folder
-  --format  also check the formatting with clang-format 19, and new files with ruff, mypy and clang-tidy 19 (always under
-            CI=true)
-
-Steps, in this order:
-  gcc       g++: the library, every header, programs and simulations; lints, packages, and integration tests
-  clang     clang with the address and undefined behaviour sanitizers: unit tests, programs of earlier releases, fuzz corpora
-  asan      the same sanitizers of g++ (only with --full, or if named)
-  tsan      the thread sanitizer: the tests of what runs threads
-  fuzz      clang: new inputs for the fuzz targets
-  newest    the newest releases of the dependencies
-  platforms every header compiled for macOS; unit tests of Windows under Wine, and its hello and peerkit-node in one cluster
-            with those of this machine. With --full also the other programs of Windows, FreeBSD's headers, musl, arm64 and s390x,
-            and the presets and packages for them
-  mutations the tests notice each seeded bug (only with --full, or if named)
-  demo      the demonstration
-Without a step all run; a step that is named runs whether its inputs changed or not.
-What is missing is installed by apt when this runs as root or sudo asks for no password.
-
-Environment: CI=true makes a skipped test a failure. JOBS is the number of compilers and tests at a time (all cores).
-PEERKIT_BUILD_ROOT is where the build trees go (build/). CLANGXX names a clang++ (clang++-14, else the newest found).
-PEERKIT_MSVC_STL names a checkout of microsoft/STL to compile the headers with, and VCPKG_ROOT a vcpkg to install the port with;
-without them, --full counts these two checks as skipped.
-USAGE
-}
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root" || exit 1
-build_root=${PEERKIT_BUILD_ROOT:-$root/build}
-jobs=${JOBS:-$(nproc)}
-mode=quick
-format=no
-[ "${CI:-}" = true ] && format=yes
-named=()
+
+# Prints the name of each job and the comment behind it.
+list_jobs() {
+    sed -n 's/^job_\([a-z0-9_]*\)() { # /\1 /p' tests/run/jobs.sh tests/run/platforms.sh |
+        while read -r name text; do printf '  %-16s %s\n' "${name//_/-}" "$text"; done
+}
+
+usage() {
+    cat <<USAGE
+usage: tests/run.sh [--quick|--full] [--format] [JOB...]
+
+Without a JOB it runs the job quick, or with --full all jobs, which takes hours. --format adds the job style.
+
+$(list_jobs)
+
+These names stand for jobs, too: gcc (quick, programs, released), clang (sanitizers), tsan (threads), and platforms
+(windows, macos). With --full, the names gcc, clang, asan and platforms also run the longer jobs of their kind.
+
+On Debian, a job installs the packages that it needs when this runs as root or sudo asks for no password.
+
+Environment: CI=true makes a skipped test a failure. JOBS is the number of cores to use (all). PEERKIT_BUILD_ROOT is
+where the build trees go (build/). CLANGXX names a clang++ (clang++-14, else the newest found).
+USAGE
+}
+
+# jobs_named <name>: prints the jobs for which a name stands.
+jobs_named() {
+    case $mode:$1 in
+        quick:gcc) echo quick programs released ;;
+        full:gcc) echo quick programs released packages servers headers without-cmake sweep benchmarks ;;
+        full:asan) echo asan asan-programs ;;
+        quick:platforms) echo windows macos ;;
+        full:platforms) echo windows arm64 s390x musl mixed macos freebsd msvc ;;
+        quick:clang) echo sanitizers ;;
+        full:clang) echo sanitizers clang-programs ;;
+        *:tsan) echo threads ;;
+        *) grep -x -F -e "$1" <<<"$all_jobs" ;;
+    esac
+}
+
+all_jobs=$(list_jobs | awk '{ print $1 }')
+mode=quick wanted='' added=''
 for argument in "$@"; do
     case $argument in
-        --quick) mode=quick ;;
-        --full) mode=full ;;
-        --format) format=yes ;;
+        --quick | --full) mode=${argument#--} ;;
+        --format) added=style ;;
         -h | --help) usage; exit 0 ;;
-        gcc | clang | asan | tsan | fuzz | newest | platforms | mutations | demo) named+=("$argument") ;;
-        *) usage >&2; exit 2 ;;
     esac
 done
-steps=("${named[@]}")
-if [ ${#steps[@]} -eq 0 ]; then
-    steps=(gcc clang tsan fuzz newest platforms demo)
-    [ "$mode" = full ] && steps=(gcc clang asan tsan fuzz newest platforms mutations demo)
+for argument in "$@"; do
+    case $argument in --quick | --full | --format) continue ;; esac
+    if ! wanted+=" $(jobs_named "$argument")"; then
+        echo "tests/run.sh: \"$argument\" is not a job or a flag; --help lists them" >&2
+        exit 2
+    fi
+done
+if [ -z "$wanted" ]; then
+    wanted=quick
+    [ "$mode" = full ] && wanted=$all_jobs
 fi
-mkdir -p "$build_root/results"
-rm -f "$build_root"/results/*.xml
-# Another clone, or the same one moved, finds what was compiled before.
-export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$root} CCACHE_NOHASHDIR=${CCACHE_NOHASHDIR:-1}
-# What is compiled anew is not preprocessed before.
-export CCACHE_DEPEND=${CCACHE_DEPEND:-1}
+
+build_root=${PEERKIT_BUILD_ROOT:-build}
+mkdir -p "$build_root" && build_root=$(cd "$build_root" && pwd) || exit 1
+export JOBS=${JOBS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}
+# Where there is ccache, another clone finds what was compiled before, and what is new is not preprocessed twice.
+export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$root} CCACHE_NOHASHDIR=${CCACHE_NOHASHDIR:-1} CCACHE_DEPEND=${CCACHE_DEPEND:-1}
 # ccache hashes the content of this file, so its path need not count.
 export CCACHE_IGNOREOPTIONS=${CCACHE_IGNOREOPTIONS:--fsanitize-blacklist=*}
 
-. tests/run/report.sh
-. tests/run/changes.sh
 . tests/run/tools.sh
 . tests/run/pypi.sh
 . tests/run/steps.sh
+. tests/run/jobs.sh
 . tests/run/platforms.sh
 
-heading "tools"
-if ! step "tools" install_tools; then
-    echo "0 passed, 1 failed, 0 skipped"
-    exit 1
-fi
-read_inputs
-for name in "${steps[@]}"; do
-    run_step "$name"
+results=$(mktemp) || exit 1
+trap 'rm -f "$results"' EXIT
+trap 'exit 130' INT
+times=''
+for job in $(printf '%s\n' $wanted $added | awk '!seen[$0]++'); do
+    printf '\n==== %s\n' "$job"
+    SECONDS=0
+    # Within an `if` or before `||`, bash would ignore -e.
+    (set -e; "job_${job//-/_}")
+    [ $? -eq 0 ] || record failed "the job stopped at an error"
+    times+=$(printf '\n%3d:%02d  %s' $((SECONDS / 60)) $((SECONDS % 60)) "$job")
 done
-[ "$format" = yes ] && check_format
-finish_all_tests
-summary
+
+echo "$times"
+grep -v '^passed' "$results"
+echo "$(count passed) passed, $(count failed) failed, $(count skipped) skipped"
+[ "$(count failed)" -eq 0 ]

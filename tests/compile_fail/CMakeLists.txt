@@ -31,14 +31,11 @@ foreach(source IN LISTS sources)
         list(APPEND together_sources "${source}")
     endif()
 endforeach()
+set(check ${python} "${CMAKE_CURRENT_SOURCE_DIR}/check.py")
 foreach(case IN LISTS cases)
     foreach(mode IN ITEMS good bad)
-        add_test(NAME compile_fail.${case}.${mode}
-            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check.py" ${mode}
-                "${CMAKE_CXX_COMPILER}" "${CMAKE_CURRENT_BINARY_DIR}/flags.txt" ${${case}_sources})
-        set_tests_properties(compile_fail.${case}.${mode} PROPERTIES LABELS compile_fail TIMEOUT 120)
+        peerkit_add_test(compile_fail.${case}.${mode} LABELS compiler
+            COMMAND ${check} ${mode} "${CMAKE_CXX_COMPILER}" "${CMAKE_CURRENT_BINARY_DIR}/flags.txt" ${${case}_sources})
     endforeach()
 endforeach()
-add_test(NAME compile_fail.selftest
-    COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check.py" selftest "${CMAKE_CXX_COMPILER}")
-set_tests_properties(compile_fail.selftest PROPERTIES LABELS compile_fail TIMEOUT 120)
+peerkit_add_test(compile_fail.selftest LABELS compiler COMMAND ${check} selftest "${CMAKE_CXX_COMPILER}")

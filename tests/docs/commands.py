@@ -45,9 +45,11 @@ CONTAINERS = "tests/integration/compose_containers.py"
 PODS = "tests/integration/kubernetes.py"
 ELSEWHERE = (
     ("apt install", "tests/run/tools.sh", "apt-get install -y"),
-    ("tests/run.sh", "tests/run/steps.sh", "run_ctest gcc-debug"),
-    ("examples/demo.sh", "tests/run/steps.sh", "examples/demo.sh"),
-    ("cmake --build build/programs", "tests/run/steps.sh", 'cmake --build "$build_root/$preset"'),
+    ("tests/run.sh", ".ci/run", "exec tests/run.sh"),
+    ("examples/demo.sh", "tests/run/jobs.sh", "examples/demo.sh"),
+    ("cmake --build build/programs", "tests/run/steps.sh", 'cmake --build "$tree"'),
+    ("cmake --build build/gcc-debug", "tests/run/steps.sh", 'cmake --build "$tree"'),
+    ("ctest --test-dir build/gcc-debug", "tests/run/steps.sh", 'ctest --test-dir "$tree"'),
     ("g++ -std=c++20 -I include examples/members.cpp", "tests/package/check.py", 'documented("g++ ")'),
     ("vcpkg install", "tests/package/check.py", 'documented("vcpkg install")'),
     ("conan profile detect", "tests/package/check.py", 'documented("conan create")'),

@@ -1,6 +1,6 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # tests/fuzz/<name>.cpp defines LLVMFuzzerTestOneInput. One program has all of them: the test fuzz.<name> replays
-# tests/fuzz/corpus/<name>/, and where clang compiles with sanitizers, `peerkit_fuzz --fuzz <name>` looks for new inputs.
+# tests/fuzz/corpus/<name>/, and where clang compiles with sanitizers, the test fuzz.<name>.search looks for new inputs.
 
 if(NOT PEERKIT_FUZZ_REPLAY)
     return()
@@ -73,11 +73,14 @@ if(PEERKIT_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
     endforeach()
     target_compile_definitions(peerkit_fuzz PRIVATE PEERKIT_HAS_LIBFUZZER)
     target_link_libraries(peerkit_fuzz PRIVATE "${driver}")
+    foreach(name IN LISTS names)
+        peerkit_add_test(fuzz.${name}.search LONG LABELS fuzzing NEEDS peerkit_fuzz
+            COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/search.sh" $<TARGET_FILE:peerkit_fuzz> ${name})
+    endforeach()
 endif()
 
 foreach(name IN LISTS names)
-    add_test(NAME fuzz.${name} COMMAND peerkit_fuzz ${name} "${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}")
-    set_tests_properties(fuzz.${name} PROPERTIES
-        LABELS fuzz TIMEOUT ${sim_timeout} ENVIRONMENT "${test_environment}")
+    peerkit_add_test(fuzz.${name} LABELS corpora NEEDS peerkit_fuzz
+        COMMAND peerkit_fuzz ${name} "${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}")
 endforeach()
 set_tests_properties(fuzz.engine_ops PROPERTIES COST 100) # begins early, because it takes long

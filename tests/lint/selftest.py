@@ -130,7 +130,6 @@ GOOD_FOR = {
         "include/peerkit/registry/error.hpp": CODES,
     },
     "links": {"README.md": PAGE, "docs/a.md": "# A page\n\n[back](../README.md#two-words)\n"},
-    "length": {"README.md": "word " * 14_000, "docs/reference/a.md": "word\n", "docs/internals/a.md": "word\n"},
     "words": {
         "README.md": "The file `nobody.txt` has a lifetime.\n\n```\ntold\n```\n",
         "include/peerkit/core/a.hpp": header(
@@ -317,7 +316,6 @@ BAD = {
         "page": [core("// See docs/b.md."), {"tests/x.sh": "echo docs/b.md\n"}],
         "unreached": [{"docs/b.md": "[a](a.md)\n"}],
     },
-    "length": {"length": [{"README.md": "word " * 7_000, "docs/a.md": "word\n" * 7_001}]},
     "words": {
         "word": [
             {"README.md": "A member is told.\n"},

@@ -8,17 +8,14 @@ endif()
 foreach(case IN ITEMS
         install everything node libraries_between core_alone each_component what_is_present missing_is_named unknown_component wrong_version
         subdirectory vcpkg conan readme tested_versions)
-    add_test(NAME package.${case}
-        COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/check.py" ${case}
+    peerkit_add_test(package.${case} LABELS package
+        COMMAND ${python} "${CMAKE_CURRENT_SOURCE_DIR}/check.py" ${case}
             --source "${PROJECT_SOURCE_DIR}"
             --build "${PROJECT_BINARY_DIR}"
             --scratch "${CMAKE_CURRENT_BINARY_DIR}/scratch")
-    set_tests_properties(package.${case} PROPERTIES
-        LABELS package_more TIMEOUT 600 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED package_installed)
+    set_tests_properties(package.${case} PROPERTIES FIXTURES_REQUIRED package_installed)
 endforeach()
-# tests/run.sh runs the others only if something changed that they depend on.
-set_tests_properties(package.install PROPERTIES LABELS package)
 # All of these compile the library, and the first fills the cache for the others.
 set_tests_properties(package.everything package.node package.libraries_between package.core_alone package.each_component
-    PROPERTIES RESOURCE_LOCK compiled_library TIMEOUT 1200)
-set_tests_properties(package.install PROPERTIES FIXTURES_REQUIRED "" FIXTURES_SETUP package_installed)
+    PROPERTIES RESOURCE_LOCK compiled_library)
+set_tests_properties(package.install PROPERTIES LABELS "package;compiler" FIXTURES_REQUIRED "" FIXTURES_SETUP package_installed)

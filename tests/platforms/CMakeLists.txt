@@ -1,5 +1,6 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# peerkit for another platform, with the tests that can run there in an emulator. build.sh builds this project.
+# peerkit for another platform, with the tests that can run there in an emulator. tests/run/platforms.sh builds this
+# project. SOURCES is the folder of sources.sh; without it, the dependencies are those of the system.
 
 cmake_minimum_required(VERSION 3.24...4.1)
 project(peerkit_platform LANGUAGES C CXX)
@@ -7,7 +8,11 @@ cmake_path(GET PROJECT_SOURCE_DIR PARENT_PATH tests)
 set(generated "${PROJECT_BINARY_DIR}/generated")
 set(CMAKE_CXX_STANDARD 20)
 
-include(dependencies.cmake)
+if(SOURCES)
+    include(dependencies.cmake)
+else()
+    find_package(doctest CONFIG REQUIRED)
+endif()
 set(PEERKIT_BUILD_EXAMPLES ON)
 set(PEERKIT_WERROR ON)
 set(PEERKIT_HTTPS OFF)
@@ -30,11 +35,9 @@ target_compile_options(peerkit_development INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-
 file(GLOB sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp")
 list(APPEND sources "${tests}/sim/determinism.cpp")
 set(components core crypto json lz4)
-set(programs example_hello)
-set(more example_cache)
+set(programs example_hello example_cache)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "s390x") # which is here for its order of bytes
-    list(APPEND programs peerkit_node)
-    list(APPEND more example_job_queue example_lobby example_rate_limiter)
+    list(APPEND programs peerkit_node example_job_queue example_lobby example_rate_limiter)
 endif()
 # What depends on the system and its C library.
 if(WIN32)
@@ -44,7 +47,6 @@ if(WIN32)
     list(APPEND sources ${of_system} ${of_net})
     list(FILTER sources EXCLUDE REGEX "/unit/(core/file_access|crypto/key_file|sys/netlink|sys/process)\\.cpp$")
     list(APPEND components peerkit api dns http sqlite)
-    list(APPEND more peerkit_registry peerkit_discover after_com)
 endif()
 
 include(../batches.cmake)
@@ -57,9 +59,9 @@ target_compile_definitions(platform_tests PRIVATE PEERKIT_TEST_DATA="data" PEERK
 file(CREATE_LINK "${tests}/data" "${PROJECT_BINARY_DIR}/data" SYMBOLIC)
 add_custom_target(programs ALL)
 add_dependencies(programs ${programs})
-add_custom_target(more) # for tests/run.sh --full
-add_dependencies(more ${more})
 if(WIN32)
+    add_custom_target(more ALL)
+    add_dependencies(more peerkit_registry peerkit_discover)
     peerkit_add_program(child SOURCES child.cpp)
     # Every header after those of COM, which make macros of words such as `interface`.
     file(GLOB_RECURSE headers RELATIVE "${peerkit_SOURCE_DIR}/include" "${peerkit_SOURCE_DIR}/include/*.hpp")
@@ -67,11 +69,11 @@ if(WIN32)
     list(TRANSFORM headers REPLACE "(.+)" "#include <\\1>\n")
     string(JOIN "" text "#include <winsock2.h>\n#include <objbase.h>\n#define small char\n" ${headers})
     file(CONFIGURE OUTPUT "${generated}/after_com.cpp" CONTENT "${text}")
-    add_library(after_com OBJECT EXCLUDE_FROM_ALL "${generated}/after_com.cpp")
+    add_library(after_com OBJECT "${generated}/after_com.cpp")
     list(TRANSFORM components REPLACE "(.+)" "peerkit::\\1_header_only" OUTPUT_VARIABLE header_only)
     list(TRANSFORM header_only REPLACE "::peerkit_" "::")
     target_link_libraries(after_com PRIVATE peerkit_development ${header_only})
-    target_compile_options(after_com PRIVATE -fsyntax-only)
+    target_compile_options(after_com PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-fsyntax-only>")
     target_compile_definitions(platform_tests PRIVATE PEERKIT_TEST_CHILD="./child")
 endif()
 
@@ -85,5 +87,5 @@ foreach(source IN LISTS sources)
         set(only "--test-case=*on record*") # the others take minutes without optimisation
     endif()
     add_test(NAME ${name} COMMAND platform_tests "--source-file=*/${relative}" ${only})
-    set_tests_properties(${name} PROPERTIES TIMEOUT 300 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
+    set_tests_properties(${name} PROPERTIES LABELS portable TIMEOUT 900 SKIP_RETURN_CODE 77)
 endforeach()

@@ -1,17 +1,15 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Programs of several platforms form one cluster.
-"""usage: mixed_cluster.py --quick|--full PLATFORM...    in with_wine.sh; see programs.py for its variables
-
---quick runs only hello and peerkit-node."""
+"""usage: mixed_cluster.py PLATFORM...    in with_wine.sh or own_loopback.sh; see programs.py for its variables"""
+import secrets
 import sys
-import time
 import unittest
 import urllib.request
 
 from programs import PlatformCase, get
 
-PLATFORMS = ["native", *sys.argv[2:]]
+PLATFORMS = ["native", *sys.argv[1:]]
 COMPLETE = [one for one in PLATFORMS if one != "s390x"]  # that one has only hello and cache
 PEERS = "127.0.0.1:9000"
 
@@ -59,9 +57,12 @@ class Examples(MixedCluster):
             self.until(lambda: cache.said().count("\n") > before, "an answer")
             return cache.said().splitlines()[-1]
 
-        for cache in caches:
-            self.until(lambda c=cache: ask(caches[0], "set probe x") == "ok" and ask(c, "get probe") == "x", "joined")
-        time.sleep(2)
+        def shares_a_value(writer):
+            key = secrets.token_hex(8)
+            return ask(writer, f"set {key} x") == "ok" and all(ask(one, f"get {key}") == "x" for one in caches)
+
+        # The program does not print its members. With many keys, each member is the owner of some.
+        self.until(lambda: all(map(shares_a_value, caches * 20)), "all share their values")
         # The largest needs a connection.
         for size in (1, 900, 50_000):
             for i, cache in enumerate(caches):
@@ -99,4 +100,4 @@ class Examples(MixedCluster):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], defaultTest={"--quick": "Nodes", "--full": None}[sys.argv[1]])
+    unittest.main(argv=sys.argv[:1])

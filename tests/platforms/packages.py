@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The preset, the Conan recipe and the vcpkg port, for other platforms.
-"""usage: packages.py PLATFORM...    in with_wine.sh, after build.sh; see programs.py for its variables
+"""usage: packages.py PLATFORM...    in with_wine.sh or own_loopback.sh; see programs.py for its variables
 
 PEERKIT_CONAN is the program conan. The port is installed only if VCPKG_ROOT is set and vcpkg is in PATH. Neither downloads
-anything: the dependencies are those that build.sh has built."""
+anything: the dependencies are those that tests/run.sh has built."""
 import json
 import os
 import pathlib
@@ -17,6 +17,9 @@ import unittest
 from programs import EMULATORS
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests/integration/harness"))
+import skipping  # noqa: E402
+
 GCC = "compiler=gcc compiler.version=12 compiler.libcxx=libstdc++11"
 # The settings of Conan, and the triplet of vcpkg.
 NAMES = {
@@ -72,7 +75,7 @@ class Packages:
             self.call(os.environ["PEERKIT_CONAN"], *words, CONAN_HOME=self.folder / "home")
         self.run_consumer()
 
-    @unittest.skipUnless("VCPKG_ROOT" in os.environ, "VCPKG_ROOT is not set")  # tests/run.sh counts this
+    @unittest.skipUnless("VCPKG_ROOT" in os.environ, "VCPKG_ROOT is not set, and there is no micromamba to install vcpkg")
     def test_a_program_that_uses_the_vcpkg_port_runs(self):
         for name, version in DEPENDENCIES.items():
             port = self.folder / "ports" / name
@@ -103,4 +106,4 @@ def load_tests(loader, *_):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    skipping.main(argv=sys.argv[:1], verbosity=2)

@@ -1,6 +1,6 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Starts the programs of several platforms for a test.
-"""PEERKIT_EXAMPLES_DIR has the programs of this machine, and PEERKIT_PLATFORMS_DIR is the folder of build.sh."""
+"""PEERKIT_EXAMPLES_DIR has the programs of this machine, and PEERKIT_PLATFORMS_DIR has a build tree for each platform."""
 import json
 import os
 import pathlib
@@ -82,4 +82,4 @@ class PlatformCase(unittest.TestCase):
         while not condition():
             if time.monotonic() > end:
                 self.fail(f"not so in {PATIENCE} s: {what}\n" + "\n".join(f"{one.name}:\n{one.read_text()}" for one in self.logs))
-            time.sleep(0.1)
+            time.sleep(0.02)

@@ -1,50 +1,48 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # What was released keeps working: its state is opened whole, its programs compile unchanged and do what they did. This folder
-# has what commit 2489ad5 left, 4db5e07e/ what came with that commit.
+# has what commit 2489ad5 left. Each folder that is named after a commit has what was new in that commit.
 
-# Headers that programs include.
-file(STRINGS public-headers.txt headers)
-file(STRINGS 4db5e07e/public-headers.txt more)
-list(APPEND headers ${more})
-set(missing)
-foreach(header IN LISTS headers)
-    if(NOT EXISTS "${PROJECT_SOURCE_DIR}/include/${header}")
-        string(APPEND missing " ${header}")
+file(GLOB header_lists CONFIGURE_DEPENDS public-headers.txt */public-headers.txt)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${header_lists})
+foreach(header_list IN LISTS header_lists)
+    cmake_path(GET header_list PARENT_PATH folder)
+    cmake_path(GET folder FILENAME release)
+    if(folder STREQUAL CMAKE_CURRENT_SOURCE_DIR)
+        set(release 2489ad5)
     endif()
-endforeach()
-if(missing)
-    message(SEND_ERROR "peerkit: programs of earlier releases include these headers, which are missing:${missing}")
-endif()
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS public-headers.txt 4db5e07e/public-headers.txt)
 
-# State of nodes and registries; flags, variables, settings files, commands and HTTP routes.
-if(PEERKIT_BUILD_EXAMPLES)
-    add_test(NAME released.state
-        COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/tell.py" "${PROJECT_BINARY_DIR}/examples" --check)
-    add_test(NAME released.4db5e07e.state
-        COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/4db5e07e/tell.py" "${PROJECT_BINARY_DIR}/examples" --check)
-    add_test(NAME released.4db5e07e.settings
-        COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/4db5e07e/cli.py" "${PROJECT_BINARY_DIR}/examples")
-    set_tests_properties(released.state released.4db5e07e.state released.4db5e07e.settings PROPERTIES
-        LABELS released TIMEOUT ${integration_timeout} COST 500 ENVIRONMENT "${test_environment}")
-endif()
+    file(STRINGS "${header_list}" headers)
+    foreach(header IN LISTS headers)
+        if(NOT EXISTS "${PROJECT_SOURCE_DIR}/include/${header}")
+            message(SEND_ERROR "peerkit: ${header} is missing, and programs of release ${release} may include it")
+        endif()
+    endforeach()
 
-# Programs, as a user of the CMake targets builds them; programs/run.sh compiles them with the headers alone.
-file(GLOB programs CONFIGURE_DEPENDS
-    "${CMAKE_CURRENT_SOURCE_DIR}/programs/*.cpp" "${CMAKE_CURRENT_SOURCE_DIR}/4db5e07e/programs/*.cpp")
-if(PEERKIT_TESTS)
-    list(FILTER programs INCLUDE REGEX "${PEERKIT_TESTS}")
-endif()
-if(NOT programs)
-    return()
-endif()
-add_custom_target(peerkit_released)
-foreach(source IN LISTS programs)
-    cmake_path(GET source STEM name)
-    peerkit_add_program(released_${name} COMPONENTS peerkit api http sqlite SOURCES "${source}")
-    target_compile_options(released_${name} PRIVATE -w) # a new warning does not break a program
-    add_dependencies(peerkit_released released_${name})
-    add_test(NAME released.programs.${name} COMMAND released_${name})
-    set_tests_properties(released.programs.${name} PROPERTIES
-        LABELS released TIMEOUT ${sim_timeout} ENVIRONMENT "${test_environment}")
+    # State of nodes and registries; flags, variables, settings files, commands and HTTP routes.
+    if(PEERKIT_BUILD_EXAMPLES)
+        peerkit_add_test(released.${release}.state LABELS released NEEDS peerkit_examples
+            COMMAND ${python} "${folder}/tell.py" "${PROJECT_BINARY_DIR}/examples" --check)
+        set_tests_properties(released.${release}.state PROPERTIES RESOURCE_LOCK loopback)
+        if(NOT release STREQUAL 2489ad5)
+            peerkit_add_test(released.${release}.settings LABELS released NEEDS peerkit_examples
+                COMMAND ${python} "${folder}/cli.py" "${PROJECT_BINARY_DIR}/examples")
+            set_tests_properties(released.${release}.settings PROPERTIES RESOURCE_LOCK loopback)
+        endif()
+    endif()
+
+    # Programs, as a user of the CMake targets builds them, and without CMake.
+    file(GLOB programs CONFIGURE_DEPENDS "${folder}/programs/*.cpp")
+    if(PEERKIT_TESTS)
+        list(FILTER programs INCLUDE REGEX "${PEERKIT_TESTS}")
+    endif()
+    file(GLOB recordings "${folder}/*.rec")
+    foreach(source IN LISTS programs)
+        cmake_path(GET source STEM name)
+        set(target released_${release}_${name})
+        peerkit_add_program(${target} COMPONENTS peerkit api http sqlite SOURCES "${source}")
+        target_compile_options(${target} PRIVATE -w) # a new warning does not break a program
+        peerkit_add_test(released.${release}.programs.${name} LABELS released NEEDS ${target}
+            COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/in_new_folder.sh" $<TARGET_FILE:${target}> ${recordings})
+    endforeach()
+    peerkit_add_test(released.${release}.without_cmake LONG LABELS without_cmake COMMAND sh "${folder}/programs/run.sh")
 endforeach()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Checks that each source file of the tests and programs compiles by itself, as it does after a change. The builds of
-# tests/run.sh compile a dozen at a time, where a missing #include may go unnoticed.
+# tests/run.sh compile many at a time, where a missing #include may go unnoticed.
 """usage: alone.py BUILD_TREE JOBS
 
 BUILD_TREE is configured with CMAKE_EXPORT_COMPILE_COMMANDS and without batches. Nothing is written to it."""

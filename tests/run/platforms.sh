@@ -1,67 +1,102 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Part of tests/run.sh: the step for other platforms.
+# Part of tests/run.sh: the jobs for other platforms. --help shows the comment behind each name.
 
-run_platforms() {
-    heading "other systems: headers compiled; tests and one cluster in emulators"
-    local folder=$build_root/platforms compiled=(aarch64-macos) compiling=() target
-    [ "$mode" = full ] && compiled+=(x86_64-freebsd)
-    step "platforms: Zig" from_pypi "$folder" ziglang || return
-    # One file each, so they take what the emulators leave of the processor.
-    for target in "${compiled[@]}"; do
-        nice bash tests/platforms/headers.sh "$folder" "$target" >"$folder/$target.log" 2>&1 &
-        compiling+=($!)
-    done
-    run_in_emulators
-    for target in "${!compiled[@]}"; do
-        step "compiles for ${compiled[target]}" wait_and_show "${compiling[target]}" "$folder/${compiled[target]}.log"
-    done
-    if [ -n "${PEERKIT_MSVC_STL:-}" ]; then
-        step "compiles with Microsoft's standard library" bash tests/platforms/headers.sh "$folder" msvc "$PEERKIT_MSVC_STL"
-    elif [ "$mode" = full ]; then
-        skip "Microsoft's standard library: PEERKIT_MSVC_STL names no checkout of it"
-    fi
+job_windows() { # MinGW and Wine: unit tests, programs, a cluster with this machine's programs, and packages
+    test_in_emulator windows
+    check "programs" "${within[@]}" python3 -B tests/platforms/windows_programs.py
 }
 
-# wait_and_show <process> <its log>
-wait_and_show() {
-    wait "$1" || { cat "$2"; return 1; }
+job_arm64() { # QEMU: unit tests, a cluster with this machine's programs, and packages
+    test_in_emulator arm64
 }
 
-run_in_emulators() {
-    local target built=() emulated=(windows) packages=(g++-mingw-w64-x86-64-posix wine wine64 lld-14 llvm-14 tcl make)
-    # Without it, one program in some thousands does not start: Linux has put its heap at an address that Wine needs.
-    packages+=(wine64-preloader)
-    if [ "$mode" = full ]; then
-        emulated+=(arm64 s390x musl)
-        packages+=(g++-aarch64-linux-gnu g++-s390x-linux-gnu qemu-user)
-    fi
-    if ! unshare --net true 2>/dev/null || ! command -v apt-get >/dev/null; then
-        skip "platforms: the emulators need Debian's packages, and permission to make a network namespace"
-        return
-    fi
-    step "platforms: tools" install_packages "${packages[@]}" || return
-    for target in "${emulated[@]}"; do
-        step "$target: build" bash tests/platforms/build.sh "$folder" "$target" "--$mode" && built+=("$target")
-    done
-    [ ${#built[@]} -gt 0 ] || return
-
-    finish_all_tests
-    heading "other systems: tests"
-    { [ -f "$build_root/gcc-debug/build.ninja" ] || configure gcc-debug; } && build gcc-debug examples/all
-    local within=(env "PEERKIT_PLATFORMS_DIR=$folder" "PEERKIT_EXAMPLES_DIR=$build_root/gcc-debug/examples"
-        sh tests/platforms/with_wine.sh "$folder/wine")
-    for target in "${built[@]}"; do
-        step "$target: unit tests" "${within[@]}" ctest --test-dir "$folder/$target" -j "$jobs" --output-on-failure
-    done
-    step "one cluster with ${built[*]}" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "--$mode" "${built[@]}"
-    [ "$mode" = full ] || return 0
-    step "windows: programs" "${within[@]}" python3 -B tests/platforms/windows_programs.py
-    [ -n "${VCPKG_ROOT:-}" ] || skip "the vcpkg port for ${built[*]}: VCPKG_ROOT is not set"
-    step "presets and packages for ${built[*]}" check_platform_packages
+job_s390x() { # the same on a big-endian processor
+    test_in_emulator s390x
 }
 
-check_platform_packages() (
-    local zig conan
-    use_zig "$folder" && conan=$(from_pypi "$folder" conan)/bin/conan || return
-    PATH=$PATH:$zig PEERKIT_CONAN=$conan "${within[@]}" python3 -B tests/platforms/packages.py "${built[@]}"
-)
+job_musl() { # the same with musl and libc++
+    test_in_emulator musl
+}
+
+job_mixed() { # the programs of these four platforms in one cluster
+    build_for_platforms programs windows arm64 s390x musl
+    check "one cluster" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py windows arm64 s390x musl
+}
+
+job_macos() { # all headers compile for macOS
+    compile_headers aarch64-macos
+}
+
+job_freebsd() { # all headers compile for FreeBSD
+    compile_headers x86_64-freebsd
+}
+
+job_msvc() { # all headers compile with Microsoft's standard library, whose checkout PEERKIT_MSVC_STL names
+    [ -n "${PEERKIT_MSVC_STL:-}" ] || skip_job "PEERKIT_MSVC_STL does not name a checkout of microsoft/STL"
+    compile_headers msvc "$PEERKIT_MSVC_STL"
+}
+
+job_native() { # the portable unit tests with this system's own compiler, for a real macOS or Windows
+    install_basics
+    tree=$build_root/native
+    cmake -S tests/platforms -B "$tree" -G Ninja
+    build all
+    run_tests portable
+}
+
+platforms=$build_root/platforms
+
+compile_headers() {
+    install_basics python3-venv
+    check "all headers" bash tests/platforms/headers.sh "$platforms" "$@"
+}
+
+# build_for_platforms <target> <platforms...>: also builds this machine's programs, and sets `within`.
+build_for_platforms() {
+    local target=$1 platform launcher network=(sh tests/integration/harness/own_loopback.sh)
+    shift
+    if ! command -v apt-get >/dev/null || ! unshare --net true; then
+        skip_job "this job needs Debian's packages, and permission to make a network namespace"
+    fi
+    install_basics ccache dpkg-dev tcl make iproute2 python3-venv git
+    bash tests/platforms/sources.sh "$platforms/sources"
+    configure test-gcc
+    build peerkit_examples
+    export PEERKIT_PLATFORMS_DIR=$platforms PEERKIT_EXAMPLES_DIR=$tree/examples
+
+    for platform in "$@"; do
+        launcher=ccache
+        case $platform in
+            windows)
+                # Without the preloader, one program in some thousands does not start: Linux has put its heap at an
+                # address that Wine needs.
+                install_packages g++-mingw-w64-x86-64-posix wine wine64 wine64-preloader lld-14 llvm-14
+                network=(sh tests/platforms/with_wine.sh "$platforms/wine")
+                ;;
+            arm64) install_packages g++-aarch64-linux-gnu qemu-user ;;
+            s390x) install_packages g++-s390x-linux-gnu qemu-user ;;
+            musl)
+                use_zig "$platforms"
+                PATH=$PATH:$zig
+                launcher='' # Zig has a cache of its own
+                ;;
+        esac
+        tree=$platforms/$platform
+        cmake -S tests/platforms -B "$tree" -G Ninja "-DSOURCES=$platforms/sources" \
+            --toolchain "$root/cmake/toolchains/$platform.cmake" -DCMAKE_{C,CXX}_COMPILER_LAUNCHER=$launcher
+        build "$target"
+    done
+    within=("${network[@]}")
+}
+
+test_in_emulator() {
+    local conan vcpkg
+    build_for_platforms all "$1"
+    conan=$(from_pypi "$platforms" conan)
+    if [ -z "${VCPKG_ROOT:-}" ] && vcpkg=$(from_conda "$platforms" vcpkg); then
+        export VCPKG_ROOT=$vcpkg/share/vcpkg PATH=$PATH:$vcpkg/bin
+    fi
+    tests_per_core=1 run_tests portable
+    check "one cluster" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "$1"
+    PEERKIT_CONAN=$conan/bin/conan check "preset and packages" "${within[@]}" python3 -B tests/platforms/packages.py "$1"
+}

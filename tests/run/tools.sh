@@ -1,27 +1,21 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Part of tests/run.sh: finds or installs compilers and libraries, and checks the formatting.
+# Part of tests/run.sh: finds or installs compilers, libraries and tools.
 
-install_tools() {
-    local packages=(
-        g++ clang-14 libclang-rt-14-dev cmake ninja-build ccache pkg-config git python3 python3-venv
-        libasio-dev libsodium-dev libsimdjson-dev libc-ares-dev liblz4-dev libexpected-dev doctest-dev
-        libssl-dev libsqlite3-dev iproute2 util-linux nftables python3-jsonschema python3-yaml doxygen
-        dpkg-dev file man-db procps bind9-dnsutils
-    )
-    # Servers and a browser that the integration tests start and stop. Elsewhere than on a build server, installing them
-    # would leave servers running: machines that have them run those tests, others skip them.
+# install_basics <more packages...>: what every build of the tests needs.
+install_basics() {
+    install_packages g++ cmake ninja-build python3 doctest-dev libasio-dev libsodium-dev libsimdjson-dev libexpected-dev \
+        libc-ares-dev liblz4-dev libssl-dev libsqlite3-dev "$@"
+}
+
+# install_for_integration <more packages...>
+install_for_integration() {
+    # Debian starts some of these servers when it installs them, so only a build server gets them. Other machines run the
+    # tests of the servers that they have, and skip the rest.
     if [ "${CI:-}" = true ]; then
-        packages+=(dnsmasq-base knot avahi-daemon avahi-utils dbus etcd-server prometheus chromium-driver)
+        set -- dnsmasq-base knot avahi-daemon avahi-utils dbus etcd-server prometheus chromium-driver systemd "$@"
     fi
-    if [ "$mode" = full ]; then
-        packages+=(libbenchmark-dev nlohmann-json3-dev mmdebstrap podman runc netavark aardvark-dns iptables curl)
-        packages+=(zsh fish) # for the completion in the Debian package
-        packages+=(libcli11-dev libcpp-httplib-dev) # the programs of earlier releases need them
-    fi
-    if [ "$format" = yes ]; then
-        packages+=(clang-format-19 clang-tidy-19)
-    fi
-    install_packages "${packages[@]}"
+    install_basics git pkg-config make iproute2 util-linux nftables procps curl openssl bind9-dnsutils dpkg-dev file man-db \
+        python3-jsonschema python3-yaml "$@"
 }
 
 # install_packages <names of Debian...>
@@ -40,6 +34,7 @@ install_packages() {
     if [ ${#missing[@]} -eq 0 ]; then
         return 0
     fi
+    echo "installing: ${missing[*]}"
     local as_root=()
     if [ "$(id -u)" -ne 0 ]; then
         if ! sudo -n true 2>/dev/null; then
@@ -48,8 +43,8 @@ install_packages() {
         fi
         as_root=(sudo -n)
     fi
-    "${as_root[@]}" apt-get update
-    "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"
+    "${as_root[@]}" apt-get update -qq
+    "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
 }
 
 find_clang() {
@@ -63,15 +58,11 @@ find_clang() {
     return 1
 }
 
-check_format() {
-    heading "formatting and linters"
-    all_formatted() {
-        python3 -B -c 'import pathlib, sys; sys.path.insert(0, "tests/lint"); import tree
-print(*tree.sources(pathlib.Path(".")), sep="\0", end="\0")' | xargs -0 clang-format-19 --dry-run --Werror
-    }
-    step "formatting" all_formatted
-    local tool
-    for tool in ruff mypy clang-tidy; do
-        step "new files: $tool" bash tests/lint/tools.sh "$tool" "$build_root/tools"
-    done
+# from_conda <folder> <package>: installs a tool that Debian lacks from conda-forge, and prints its environment.
+from_conda() {
+    command -v micromamba >/dev/null || return
+    if [ ! -x "$1/$2/bin/$2" ]; then
+        micromamba create --quiet --yes --prefix "$1/$2" --channel conda-forge "$2" >&2 || return
+    fi
+    echo "$1/$2"
 }

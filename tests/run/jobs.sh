@@ -1,0 +1,137 @@
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# Part of tests/run.sh: the jobs for this machine. --help shows the comment behind each name.
+
+job_quick() { # unit tests of every layer, real nodes on loopback, and the simulator's scenarios
+    install_basics
+    configure test-gcc
+    build_and_test unit determinism simulations
+}
+
+job_programs() { # the programs and examples as real processes, the manual's commands, and compiler messages
+    install_for_integration
+    configure test-gcc
+    build_tests program_parts compiler short_sweep integration
+    run_tests program_parts compiler short_sweep
+    run_tests integration
+    check "the demonstration" bash examples/demo.sh --node "$tree/examples/peerkit-node"
+}
+
+job_released() { # programs, settings and stored state of earlier releases
+    install_basics git iproute2 util-linux
+    configure test-gcc
+    build_and_test released versions
+}
+
+job_sanitizers() { # unit tests and fuzz corpora with clang's address and undefined behaviour sanitizers
+    configure_clang
+    build_and_test unit program_parts determinism corpora
+}
+
+job_threads() { # the layers that run threads, with the thread sanitizer
+    install_basics
+    configure test-tsan
+    build_and_test net store
+}
+
+job_style() { # formatting, linters, the rules of the layers, and the manual's links and examples
+    install_basics git clang-format-19 clang-tidy-19 doxygen python3-venv python3-jsonschema python3-yaml libbenchmark-dev
+    configure test-gcc
+    run_tests lint manual
+    local tool
+    for tool in clang-format ruff mypy actionlint clang-tidy; do
+        check $tool bash tests/lint/tools.sh $tool "$build_root/tools"
+    done
+}
+
+job_packages() { # the installed package, FetchContent, vcpkg, Conan and the tutorial
+    install_basics ccache git pkg-config make openssl python3-venv iproute2 util-linux procps curl
+    configure test-gcc
+    tests_per_core=1 build_and_test package tutorial
+}
+
+job_servers() { # real Consul, Tailscale, DNS forwarders and containers, and the long integration tests; needs Go
+    install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish make python3-venv
+    configure test-gcc
+    build_tests servers
+    check "building Consul" bash tests/integration/consul/build.sh "$tree/consul"
+    check "building Tailscale" bash tests/integration/tailscale/build.sh "$tree/tailscale"
+    tests_per_core=1 run_tests servers
+}
+
+job_fuzz() { # 20 seconds of new inputs for each fuzz target
+    configure_clang
+    tests_per_core=1 build_and_test fuzzing
+}
+
+job_sweep() { # a release build: 2,000 node-hours of random faults, and the long form of each scenario
+    install_basics
+    configure test-release
+    tests_per_core=1 build_and_test sweep determinism canaries
+}
+
+job_mutations() { # the unit tests notice each seeded bug of tests/mutations.txt
+    install_basics
+    configure test-gcc
+    check "seeded bugs" python3 -B tests/mutate.py --jobs "$JOBS" "$tree"
+}
+
+job_newest() { # unit tests with the newest compiler and libraries, those of Debian unstable; needs root
+    if ! command -v apt-get >/dev/null || ! unshare --mount true; then
+        skip_job "this job needs apt-get, root and permission to mount"
+    fi
+    install_packages mmdebstrap
+    check "the newest releases" bash tests/newest.sh "$build_root/newest" env "CI=${CI:-}" bash -euc '
+        cmake --preset test-gcc -B /tmp/build -DCMAKE_CXX_SCAN_FOR_MODULES=OFF
+        cmake --build /tmp/build -j "$1" --target tests_{all_headers,discovery,registry,store,net} -- -k 0
+        ctest --test-dir /tmp/build -j "$1" -L "^(all_headers|discovery|registry|store|net)$" \
+            --output-on-failure --no-tests=error' bash "$JOBS"
+}
+
+job_asan() { # unit tests and scenarios with the sanitizers of g++, which also find a use after scope
+    install_basics
+    configure test-asan
+    build_and_test unit determinism simulations
+}
+
+job_asan_programs() { # integration tests and programs of earlier releases with the same sanitizers
+    install_for_integration
+    configure test-asan
+    build_and_test program_parts integration released
+}
+
+job_clang_programs() { # clang with its sanitizers: programs of earlier releases, all headers, and compiler messages
+    configure_clang
+    build_and_test released all_headers compiler
+}
+
+job_headers() { # each file compiles by itself, all headers link together, and the pure layers need no exceptions
+    install_basics
+    configure test-gcc
+    build_and_test all_headers corpora
+    # Every unit test includes its header first, so this also shows that each header compiles by itself.
+    configure_in alone gcc-debug
+    check "each file by itself" python3 -B tests/run/alone.py "$tree" "$JOBS"
+}
+
+job_without_cmake() { # the library and the programs of earlier releases, compiled by hand
+    install_basics pkg-config libcpp-httplib-dev
+    configure test-gcc
+    tests_per_core=1 run_tests without_cmake
+}
+
+job_benchmarks() { # the benchmarks compile; bench/run.sh runs them
+    install_basics libbenchmark-dev nlohmann-json3-dev
+    configure test-release -DPEERKIT_BUILD_BENCH=ON
+    check "building the benchmarks" build peerkit_bench
+}
+
+job_demo() { # examples/demo.sh, with its own build
+    check "the demonstration" bash examples/demo.sh
+}
+
+configure_clang() {
+    local compiler
+    install_basics clang-14 libclang-rt-14-dev
+    compiler=$(find_clang) || skip_job "there is no clang++"
+    configure test-clang "-DCMAKE_CXX_COMPILER=$compiler"
+}

@@ -1,0 +1,94 @@
+#!/usr/bin/env python3
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# tests/run.sh notices each kind of failure, and its jobs leave no test out.
+"""PEERKIT_BUILD_DIR is a configured build tree."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+TESTS = """
+add_test(good true)
+add_test(bad false)
+add_test(unable sh -c "echo skipped: no printer; exit 77")
+add_test(unbuilt ./no-such-program)
+add_test(endless sleep 3600)
+foreach(name good bad unable unbuilt endless)
+    set_tests_properties(${name} PROPERTIES LABELS ${name} SKIP_RETURN_CODE 77)
+endforeach()
+set_tests_properties(endless PROPERTIES TIMEOUT 0.1)
+"""
+
+
+class Results(unittest.TestCase):
+    def run_job(self, body, *arguments, ci=""):
+        """Runs a copy of the script whose job quick has this body. Returns the exit status and the last line."""
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            shutil.copytree(ROOT / "tests/run", folder / "tests/run")
+            script = shutil.copy(ROOT / "tests/run.sh", folder / "tests")
+            (folder / "CTestTestfile.cmake").write_text(TESTS)
+            jobs = f"job_quick() {{ # a\ntree=$root\n{body}\n}}\njob_threads() {{ # b\ncheck other true\n}}\n"
+            (folder / "tests/run/jobs.sh").write_text(jobs)
+            environment = {"PATH": os.environ["PATH"], "CI": ci}
+            done = subprocess.run([script, *arguments], env=environment, capture_output=True, text=True)
+        self.printed = done.stdout or done.stderr
+        return done.returncode, self.printed.splitlines()[-1]
+
+    def test_tests_and_checks_that_pass_are_counted(self):
+        self.assertEqual(self.run_job("run_tests good; check it true"), (0, "2 passed, 0 failed, 0 skipped"))
+
+    def test_each_kind_of_failure_fails_the_run(self):
+        for body in ("run_tests bad", "run_tests unbuilt", "run_tests endless", "run_tests misspelt", "check it false"):
+            with self.subTest(body):
+                status, line = self.run_job(f"{body}; run_tests good")
+                self.assertEqual(status, 1)
+                self.assertIn("1 passed, 1 failed", line)
+
+    def test_a_build_that_fails_ends_its_job_but_not_the_next(self):
+        ended = self.run_job("build nothing; run_tests good", "quick", "threads")
+        self.assertEqual(ended, (1, "1 passed, 1 failed, 0 skipped"))
+
+    def test_a_skipped_test_says_why_and_fails_only_on_a_build_server(self):
+        for body in ("run_tests unable", "skip_job 'no printer'", "check it sh -c 'echo no printer; exit 77'"):
+            with self.subTest(body):
+                self.assertEqual(self.run_job(body), (0, "0 passed, 0 failed, 1 skipped"))
+                self.assertIn("no printer", self.printed)
+                self.assertEqual(self.run_job(body, ci="true"), (1, "0 passed, 1 failed, 0 skipped"))
+
+    def test_a_job_runs_once_under_its_two_names(self):
+        self.assertEqual(self.run_job("false", "--full", "tsan", "threads"), (0, "1 passed, 0 failed, 0 skipped"))
+
+    def test_an_unknown_name_is_refused_before_any_job_runs(self):
+        status, line = self.run_job("true", "quick", "quack")
+        self.assertEqual(status, 2)
+        self.assertIn('"quack" is not a job', line)
+
+
+class Completeness(unittest.TestCase):
+    def test_each_test_has_a_label_that_a_job_runs(self):
+        calls = re.findall(r"(?:run_tests|build_and_test) (.*)", (ROOT / "tests/run/jobs.sh").read_text())
+        run = set(" ".join(calls).split())
+        # In the root of the tree, this would overwrite the log of the ctest that is running.
+        command = ["ctest", "--test-dir", os.environ["PEERKIT_BUILD_DIR"] + "/tests", "-C", "long", "--show-only=json-v1"]
+        tests = json.loads(subprocess.check_output(command))["tests"]
+        self.assertTrue(tests)
+        for test in tests:
+            properties = {one["name"]: one["value"] for one in test["properties"]}
+            self.assertTrue(run.intersection(properties.get("LABELS", ())), test["name"])
+
+    def test_the_workflow_and_the_manual_name_each_job(self):
+        usage = subprocess.check_output([ROOT / "tests/run.sh", "--help"], text=True)
+        jobs = set(re.findall(r"^  (\S+)", usage, re.MULTILINE))
+        self.assertIn("quick", jobs)
+        for path, name in ((".github/workflows/tests.yml", r"[\w-]+"), ("docs/contributing.md", r"`([\w-]+)`")):
+            self.assertEqual(jobs - set(re.findall(name, (ROOT / path).read_text())), set(), path)
+
+
+if __name__ == "__main__":
+    unittest.main()
