@@ -77,7 +77,7 @@ private:
 /// An engine and its scripted peers. The seed decides what the peers do.
 class random_traffic : public basic_stage<switchable_engine> {
 public:
-    random_traffic(std::uint64_t seed, bool has_short_way) : basic_stage{with(small_budget())}, rng_{seed} {
+    random_traffic(std::uint64_t seed, bool has_short_way) : basic_stage{engine_settings()}, rng_{seed} {
         (*this)->has_short_way = has_short_way;
         REQUIRE(start());
         for (std::uint64_t n = 1; n <= 4; ++n) {
@@ -124,10 +124,12 @@ public:
 private:
     static constexpr std::uint32_t budget = 20;
 
-    static gossip::tunables small_budget() {
+    static fake_engine::options engine_settings() {
         gossip::tunables t;
         t.packets_per_source = budget;
-        return t;
+        auto made = with(t);
+        made.subnets = {{address_of(own_seed).address, 16}}; // so that a member's first address is the better one
+        return made;
     }
     static ip_endpoint second_address(puppet const& peer) {
         return {ip_address::v4(198, 51, 100, static_cast<std::uint8_t>(peer.seed)), 9000};
