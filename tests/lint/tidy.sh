@@ -14,10 +14,9 @@ rm -f "$folder"/*.cpp
 declare -A side_by_side=() batches=()
 for file in "${files[@]}"; do
     case $file in
-        include/*) side_by_side[library]+=" $file" ;;
-        examples/*/* | bench/support/* | tests/docs/context/* | tests/support/* | tests/versions/*)
-            side_by_side[$(dirname "$file")]+=" $file"
-            ;;
+        include/* | tests/odr/headers_alone.cpp) side_by_side[library]+=" $file" ;;
+        examples/*/* | bench/support/* | tests/support/*) side_by_side[$(dirname "$file")]+=" $file" ;;
+        tests/docs/context/* | tests/versions/*.cpp) side_by_side[$file]=$file ;;
         *.hpp) side_by_side[headers]+=" $file" ;;
         *)
             if grep -q -E '^(template <>|#define PEERKIT_|// alone: )' "$file"; then
