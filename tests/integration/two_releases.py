@@ -33,7 +33,7 @@ def build_first() -> None:
         skipping.skip(f"the history of this tree lacks commit {commit}: {taken.stderr.strip()}")
     with tarfile.open(archive) as files:
         files.extractall(BUILD / "source")
-    options = ["-DCMAKE_BUILD_TYPE=Debug", "-DPEERKIT_BUILD_TESTS=OFF", "-DPEERKIT_BUILD_EXAMPLES=ON"]
+    options = ["-DCMAKE_BUILD_TYPE=None", "-DPEERKIT_BUILD_TESTS=OFF", "-DPEERKIT_BUILD_EXAMPLES=ON"]
     subprocess.run(["cmake", "-S", BUILD / "source", "-B", BUILD / "build", *options], check=True)
     subprocess.run(["cmake", "--build", BUILD / "build", "--target", "peerkit_node", "-j", "2"], check=True)
     (BUILD / "build/examples/peerkit-node").rename(FIRST)

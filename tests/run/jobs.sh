@@ -50,7 +50,8 @@ job_packages() { # the installed package, FetchContent, vcpkg, Conan and the tut
 }
 
 job_servers() { # real Consul, Tailscale, DNS forwarders and containers, and the long integration tests; needs Go
-    install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish make python3-venv
+    install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish python3-venv
+    install_packages libcli11-dev libcpp-httplib-dev # for peerkit-node of an earlier release
     configure test-gcc
     build_tests servers
     check "building Consul" bash tests/integration/consul/build.sh "$tree/consul"
