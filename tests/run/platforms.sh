@@ -94,7 +94,10 @@ test_in_emulator() {
     build_for_platforms all "$1"
     conan=$(from_pypi "$platforms" conan)
     if [ -z "${VCPKG_ROOT:-}" ] && vcpkg=$(from_conda "$platforms" vcpkg); then
-        export VCPKG_ROOT=$vcpkg/share/vcpkg PATH=$PATH:$vcpkg/bin
+        # With that environment in PATH, CMake would find its OpenSSL, which is for this machine.
+        mkdir -p "$platforms/bin"
+        ln -sf "$vcpkg/bin/vcpkg" "$platforms/bin"
+        export VCPKG_ROOT=$vcpkg/share/vcpkg PATH=$PATH:$platforms/bin
     fi
     tests_per_core=1 run_tests portable
     check "one cluster" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py "$1"
