@@ -25,9 +25,9 @@ jobs:
         job: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
           && '["quick", "programs", "released", "sanitizers", "threads", "style"]'
-          || '["packages", "servers", "fuzz", "sweep", "mutations", "newest", "asan", "asan-programs", "clang-programs",
-          "headers", "without-cmake", "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed", "macos",
-          "freebsd"]') }}
+          || '["packages", "servers", "consul", "fuzz", "sweep", "mutations", "newest", "asan", "asan-programs",
+          "clang-programs", "headers", "without-cmake", "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed",
+          "macos", "freebsd"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
@@ -42,7 +42,7 @@ jobs:
         with:
           fetch-depth: 0 # tests build earlier releases
       - uses: mamba-org/setup-micromamba@v2
-      - if: matrix.job == 'servers'
+      - if: matrix.job == 'servers' || matrix.job == 'consul'
         uses: actions/setup-go@v6
         with:
           go-version: stable

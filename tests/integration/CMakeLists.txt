@@ -13,7 +13,7 @@ set(also_long cold_start debian_package key_rotation kubernetes node_page)
 # A test has a loopback of its own, so that no other takes its ports. Where the system does not allow that, one runs at a
 # time. So do these, which use this machine's address or fetch something.
 set(in_this_network integration.registry_abuse servers.compose_containers servers.dns_forwarders servers.kubernetes
-    servers.node_page servers.registry_consul servers.tailscale_real servers.two_releases)
+    consul.registry_consul servers.node_page servers.tailscale_real servers.two_releases)
 set(own_loopback sh "${CMAKE_CURRENT_SOURCE_DIR}/harness/own_loopback.sh")
 execute_process(COMMAND ${own_loopback} true RESULT_VARIABLE refused OUTPUT_QUIET ERROR_QUIET)
 
@@ -34,7 +34,9 @@ foreach(script IN LISTS scripts)
     if(NOT name IN_LIST only_long)
         add_integration_test(integration ${name} "${python};${script}")
     endif()
-    if(name IN_LIST only_long OR name IN_LIST also_long)
+    if(name STREQUAL "registry_consul") # building its server takes a job of its own
+        add_integration_test(consul ${name} "${python};${script}" LONG)
+    elseif(name IN_LIST only_long OR name IN_LIST also_long)
         add_integration_test(servers ${name} "${python};${script}" LONG)
     endif()
 endforeach()
@@ -50,4 +52,5 @@ foreach(source IN LISTS sources)
     # Scripts start some of these programs, too.
     add_dependencies(tests_integration integration_${name})
     add_dependencies(tests_servers integration_${name})
+    add_dependencies(tests_consul integration_${name})
 endforeach()

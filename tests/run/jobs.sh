@@ -49,14 +49,21 @@ job_packages() { # the installed package, FetchContent, vcpkg, Conan and the tut
     tests_per_core=1 build_and_test package tutorial
 }
 
-job_servers() { # real Consul, Tailscale, DNS forwarders and containers, and the long integration tests; needs Go
+job_servers() { # real Tailscale, DNS forwarders and containers, and the long integration tests; needs Go
     install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish python3-venv
     install_packages libcli11-dev libcpp-httplib-dev # for peerkit-node of an earlier release
     configure test-gcc
     build_tests servers
-    check "building Consul" bash tests/integration/consul/build.sh "$tree/consul"
     check "building Tailscale" bash tests/integration/tailscale/build.sh "$tree/tailscale"
     tests_per_core=1 run_tests servers
+}
+
+job_consul() { # nodes that find each other through a real Consul; needs Go
+    install_basics iproute2 util-linux
+    configure test-gcc
+    build_tests consul
+    check "building Consul" bash tests/integration/consul/build.sh "$tree/consul"
+    run_tests consul
 }
 
 job_fuzz() { # 20 seconds of new inputs for each fuzz target
