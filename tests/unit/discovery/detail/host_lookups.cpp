@@ -65,7 +65,7 @@ void run(host_lookups& lookups, std::initializer_list<outcome> outcomes) {
     for (outcome got : outcomes) CHECK(lookups.take(id++, got));
 }
 /// Does a run with a single name, and returns the name after it.
-known_host const& given(host_lookups& lookups, outcome got) {
+known_host given(host_lookups& lookups, outcome got) {
     run(lookups, {std::move(got)});
     return lookups.hosts().front();
 }
@@ -116,7 +116,7 @@ TEST_CASE("a name that is an address is its own answer") {
 
 TEST_CASE("an answer replaces the addresses and says how long they are valid") {
     host_lookups lookups = lookups_of({"a"});
-    known_host const& host = given(lookups, addresses({"192.0.2.2", "192.0.2.1", "192.0.2.2"}, 30s));
+    known_host const host = given(lookups, addresses({"192.0.2.2", "192.0.2.1", "192.0.2.2"}, 30s));
     CHECK(host.end == lookup_end::found);
     CHECK(host.addresses == std::vector{ip("192.0.2.2"), ip("192.0.2.1")});
     CHECK(host.time_to_live == 30s);
@@ -279,7 +279,7 @@ TEST_CASE("a name that is taken out of a run is neither counted nor remembered")
 TEST_CASE("a name is one node with two families, and several with several addresses of one") {
     auto const made = [](std::initializer_list<std::string_view> there, bool each = false) {
         host_lookups lookups = lookups_of({"n."}, {.strategy = "test", .one_per_address = each});
-        known_host const& host = given(lookups, addresses(there, 7s));
+        known_host const host = given(lookups, addresses(there, 7s));
         std::vector<candidate> found;
         lookups.add_candidates(found, host, 9);
         for (candidate const& c : found) {
