@@ -95,10 +95,16 @@ job_newest() { # unit tests with the newest compiler and libraries, those of Deb
             --output-on-failure --no-tests=error' bash "$JOBS"
 }
 
-job_asan() { # unit tests and scenarios with the sanitizers of g++, which also find a use after scope
+job_asan() { # unit tests with the sanitizers of g++, which also find a use after scope
     install_basics
     configure test-asan
-    build_and_test unit determinism simulations
+    build_and_test unit
+}
+
+job_asan_simulations() { # the simulator's scenarios with the same sanitizers
+    install_basics
+    configure test-asan
+    build_and_test determinism simulations
 }
 
 job_asan_programs() { # integration tests and programs of earlier releases with the same sanitizers
