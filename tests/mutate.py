@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The unit tests must notice each seeded bug of tests/mutations.txt.
-"""usage: tests/mutate.py [--jobs N] BUILD_TREE [text]
+"""usage: tests/mutate.py [--jobs N] [--part K N] BUILD_TREE [text]
 
-text  only bugs whose name contains it
+--part K N  only every Nth bug, beginning with the Kth
+text        only bugs whose name contains it
 
 BUILD_TREE is configured with the preset test-gcc. This builds the tests of the engine, the registry and the stores there,
 once. Then each bug is compiled into one object file, of which the linker takes the changed functions before those that were
@@ -187,10 +188,14 @@ def read_bugs(wanted: str) -> list[Mutation]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
+    parser.add_argument("--part", type=int, nargs=2, default=(1, 1), metavar=("K", "N"))
     parser.add_argument("build", type=pathlib.Path)
     parser.add_argument("text", nargs="?", default="")
     given = parser.parse_args()
-    bugs = read_bugs(given.text)
+    part, parts = given.part
+    if not 1 <= part <= parts:
+        parser.error("--part K N: K must be between 1 and N")
+    bugs = read_bugs(given.text)[part - 1 :: parts]
     tests = Tests(given.build.resolve(), given.jobs)
     for program in PROGRAMS:
         if run([str(tests.build / program)], tests.build / "tests").returncode != 0:

@@ -20,8 +20,9 @@ Without a JOB it runs the job quick, or with --full all jobs, which takes hours.
 
 $(list_jobs)
 
-These names stand for jobs, too: gcc (quick, programs, released), clang (sanitizers), tsan (threads), and platforms
-(windows, macos). With --full, the names gcc, clang, asan and platforms also run the longer jobs of their kind.
+These names stand for jobs, too: gcc (quick, programs, released), clang (sanitizers), tsan (threads), mutations (its
+three parts), and platforms (windows, macos). With --full, the names gcc, clang, asan and platforms also run the longer jobs
+of their kind.
 
 On Debian, a job installs the packages that it needs when this runs as root or sudo asks for no password.
 
@@ -41,6 +42,7 @@ jobs_named() {
         quick:clang) echo sanitizers ;;
         full:clang) echo sanitizers clang-programs ;;
         *:tsan) echo threads ;;
+        *:mutations) echo mutations-1 mutations-2 mutations-3 ;;
         *) grep -x -F -e "$1" <<<"$all_jobs" ;;
     esac
 }

@@ -25,9 +25,9 @@ jobs:
         job: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
           && '["quick", "programs", "released", "sanitizers", "threads", "style"]'
-          || '["packages", "servers", "consul", "fuzz", "sweep", "mutations", "newest", "asan", "asan-simulations", "asan-programs",
-          "clang-programs", "headers", "without-cmake", "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed",
-          "macos", "freebsd"]') }}
+          || '["packages", "servers", "consul", "fuzz", "sweep", "mutations-1", "mutations-2", "mutations-3",
+          "newest", "asan", "asan-simulations", "asan-programs", "clang-programs", "headers", "without-cmake",
+          "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed", "macos", "freebsd"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:

@@ -77,10 +77,16 @@ job_sweep() { # a release build: 2,000 node-hours of random faults, and the long
     tests_per_core=1 build_and_test sweep determinism canaries
 }
 
-job_mutations() { # the unit tests notice each seeded bug of tests/mutations.txt
-    install_basics
-    configure test-gcc
-    check "seeded bugs" python3 -B tests/mutate.py --jobs "$JOBS" "$tree"
+job_mutations_1() { # the unit tests notice each seeded bug of tests/mutations.txt: the first third
+    notice_seeded_bugs 1
+}
+
+job_mutations_2() { # the second third
+    notice_seeded_bugs 2
+}
+
+job_mutations_3() { # the last third
+    notice_seeded_bugs 3
 }
 
 job_newest() { # unit tests with the newest compiler and libraries, those of Debian unstable; needs root
@@ -141,6 +147,12 @@ job_benchmarks() { # the benchmarks compile; bench/run.sh runs them
 
 job_demo() { # examples/demo.sh, with its own build
     check "the demonstration" bash examples/demo.sh
+}
+
+notice_seeded_bugs() {
+    install_basics
+    configure test-gcc
+    check "seeded bugs" python3 -B tests/mutate.py --jobs "$JOBS" --part "$1" 3 "$tree"
 }
 
 configure_clang() {
