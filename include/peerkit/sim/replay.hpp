@@ -234,8 +234,12 @@ private:
     template <typename Result, typename... Arguments>
     std::uint64_t call(Result (node::node_core::*function)(Arguments...), node::value_reader& in) {
         std::tuple<node_type*, decltype(argument<Arguments>(in))...> given{node_.get(), argument<Arguments>(in)...};
-        if (!in) return 0;
-        auto const made = [&]() -> Result { return std::apply(function, std::move(given)); };
+        return in ? call_with(function, given) : 0;
+    }
+    /// If this is inlined, g++ 12 warns that an empty `std::optional` among the arguments is read uninitialised.
+    template <typename Function, typename Arguments>
+    [[gnu::noinline]] static std::uint64_t call_with(Function function, Arguments& given) {
+        auto const made = [&]() -> decltype(auto) { return std::apply(function, std::move(given)); };
         if constexpr (requires { gossip::output_digest::returned(made()); }) {
             return gossip::output_digest::returned(made());
         } else {
