@@ -112,7 +112,7 @@ PEERKIT_DECL result<void> restore_registry(std::string const& snapshot, std::str
     if (*version >= detail::registry_schema_with_network) {
         if (auto const ours = detail::check_network(*from, network); !ours) return fail(ours.error());
     }
-    auto const sound = from->integer("SELECT integrity_check = 'ok' FROM pragma_integrity_check(1)");
+    auto const sound = from->integer("SELECT integrity_check = 'ok' FROM pragma_integrity_check");
     if (!sound) return fail(sound.error());
     if (*sound == 0) return fail(store_error::damaged, 0, "snapshot");
 

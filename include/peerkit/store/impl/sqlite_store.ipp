@@ -178,7 +178,7 @@ PEERKIT_DECL result<void> sqlite_store::set_aside(error why) {
 }
 
 PEERKIT_DECL result<loaded_state> sqlite_store::read() {
-    auto const sound = db_->integer("SELECT quick_check = 'ok' FROM pragma_quick_check(1)");
+    auto const sound = db_->integer("SELECT quick_check = 'ok' FROM pragma_quick_check");
     if (!sound) return fail(sound.error());
     if (*sound == 0) return fail(store_error::damaged, 0, "quick check");
     loaded_state found;
