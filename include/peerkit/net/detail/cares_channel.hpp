@@ -143,10 +143,10 @@ private:
             channel_ = nullptr;
             return status;
         }
-#if ARES_VERSION >= 0x011800
-        std::string const where = server.to_string();
+        std::string where = server.where.to_string();
+#if ARES_VERSION >= 0x011800 // takes the interface behind the port
+        if (!zone_.empty()) where += '%' + zone_;
 #else // knows no interfaces: the socket gets it
-        std::string const where = server.where.to_string();
         if (!zone_.empty()) ::ares_set_socket_configure_callback(channel_, &on_new_socket, this);
 #endif
         return ::ares_set_servers_ports_csv(channel_, where.c_str());
@@ -259,7 +259,7 @@ private:
 
     asio::any_io_executor executor_;
     asio::steady_timer timer_;
-    [[maybe_unused]] std::string zone_; ///< of the server
+    std::string zone_; ///< of the server
     std::vector<std::shared_ptr<watched>> sockets_;
     std::size_t under_way_ = 0;
     bool armed_ = false;
