@@ -43,6 +43,7 @@ unshare --mount mmdebstrap --variant=apt --dpkgopt=force-unsafe-io "${settings[@
 unshare --mount --pid --fork --kill-child sh -euc '
     root=$1 here=$2
     shift 2
+    mount --bind "$root" "$root" # tests mount small disks, and can only do so if their root is a mount point
     mkdir -p "$root$here"
     mount --bind "$here" "$root$here"
     mount -o remount,bind,ro "$root$here"
