@@ -69,7 +69,8 @@ class Operating(NodeCase):
 
     def test_info_and_status_say_that_a_node_with_another_key_cannot_join(self):
         self.start(0)
-        (self.scratch / "net.psk").unlink()
+        self.scratch /= "other"  # n0 would read a new key in its own file
+        self.scratch.mkdir()
         subprocess.run([PROGRAM, "psk", self.scratch / "net.psk"], check=True, capture_output=True, timeout=PATIENCE)
         self.start(1)
         self.until(lambda: "cannot join" in self.call("info", node=1).stdout, "info says that n1 cannot join")
