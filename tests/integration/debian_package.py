@@ -24,7 +24,7 @@ from harness.machine_copy import MOUNT_COPY
 BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve()
 FULL = os.environ.get("PEERKIT_FULL") == "1"
 PROGRAMS = ("peerkit-node", "peerkit-registry", "peerkit-discover")
-TIMEOUT = 120  # seconds, for the slowest of sanitizers
+TIMEOUT = 400  # seconds; programs with sanitizers take minutes to pack
 SCRATCH = tempfile.TemporaryDirectory(prefix="pk-", dir="/tmp")
 PACKAGE = pathlib.Path(SCRATCH.name) / "peerkit.deb"
 FILES = pathlib.Path(SCRATCH.name) / "files"
