@@ -59,6 +59,10 @@ public:
     template <typename T>
         requires std::convertible_to<T const&, byte_view> || std::convertible_to<T const&, std::string_view>
     constexpr payload_view(T const& from) noexcept : byte_view{view(from)} {}
+    /// Views the bytes that two values describe, as `byte_view` does: a pointer and a size, or two iterators.
+    template <typename First, typename SizeOrEnd>
+        requires std::constructible_from<byte_view, First, SizeOrEnd>
+    constexpr payload_view(First first, SizeOrEnd size_or_end) noexcept : byte_view(first, size_or_end) {}
 
 private:
     template <typename T>
