@@ -117,6 +117,12 @@ public:
         ++changes_;
     }
 
+    /// Limits what all streams from one node to another one carry together, in bytes per second; 0 lifts the limit.
+    /// Frames wait until it is their turn. Datagrams are not limited.
+    void set_stream_rate(std::uint64_t bytes_per_second) noexcept { stream_rate_ = bytes_per_second; }
+    /// Returns that limit.
+    [[nodiscard]] std::uint64_t stream_rate() const noexcept { return stream_rate_; }
+
     /// Cuts one direction: nothing gets from `from` to `to`. Streams between the two nodes stall.
     void cut(node_index from, node_index to) {
         auto const where = std::lower_bound(cuts_.begin(), cuts_.end(), key(from, to));
@@ -264,6 +270,7 @@ private:
     std::vector<std::uint64_t> cuts_; // sorted
     std::vector<per_node> nodes_;
     std::uint64_t changes_ = 0;
+    std::uint64_t stream_rate_ = 0;
 };
 
 } // namespace sim

@@ -20,6 +20,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -143,6 +144,14 @@ public:
         }
     }
 
+    /// Drops everything on the open connections of a node from now on. Neither end is notified.
+    void silence(node_index node) {
+        for (end_of const& e : ends_[node]) {
+            connection& one = connections_[e.connection];
+            one.silenced = one.stage == dial_stage::established;
+        }
+    }
+
     /// Sets the id that the accepting node gives to a connection. The host calls it within `tell_accepted`.
     void bind(std::uint32_t c, gossip::stream_id id) {
         half& acceptor = connections_[c].halves[1];
@@ -204,7 +213,7 @@ public:
         if (from.first == none) return;
         if (to.state == half_state::closed) return drop_queue(from);
         bool const gone = !host_.process_up(to.node) || host_.life(to.node) != to.life;
-        if (cut_off(from.node, to.node) || !host_.machine_up(to.node) || !host_.machine_up(from.node)) {
+        if (c.silenced || cut_off(from.node, to.node) || !host_.machine_up(to.node) || !host_.machine_up(from.node)) {
             if (from.stalled == never) from.stalled = host_.now();
             if (host_.now() - from.stalled >= options_.break_after) return give_up(index);
             return pump_at(index, sending, host_.now() + options_.retransmit);
@@ -292,6 +301,7 @@ private:
         std::uint32_t generation = 0;
         time_point deadline{};
         duration retry{};
+        bool silenced = false;
     };
     struct end_of {
         gossip::stream_id id;
@@ -312,6 +322,15 @@ private:
         return nullptr;
     }
 
+    /// Returns when the last of these bytes has left. Handshakes are so short that they do not wait for their turn.
+    [[nodiscard]] time_point transmit(node_index from, node_index to, std::uint32_t bytes) {
+        constexpr std::uint32_t longest_handshake = 256;
+        std::uint64_t const rate = host_.net().stream_rate();
+        if (rate == 0 || bytes <= longest_handshake) return host_.now();
+        time_point& busy_until = busy_until_[{from, to}];
+        duration const takes{static_cast<duration::rep>(bytes * std::uint64_t{1'000'000'000} / rate)};
+        return busy_until = std::max(busy_until, host_.now()) + takes;
+    }
     void push(std::uint32_t index, std::uint32_t sending, item what) {
         connection& c = connections_[index];
         half& from = c.halves[sending];
@@ -322,7 +341,8 @@ private:
             delay += again;
             again *= 2;
         }
-        from.ready = std::max(from.ready, saturating_add(host_.now(), delay));
+        time_point const sent = c.silenced ? host_.now() : transmit(from.node, to, what.size);
+        from.ready = std::max(from.ready, saturating_add(sent, delay));
         what.ready = from.ready;
         std::uint32_t const slot = take_slot(items_, free_items_);
         items_[slot] = what;
@@ -405,6 +425,7 @@ private:
     std::vector<item> items_;
     std::vector<std::uint32_t> free_items_;
     std::vector<std::vector<end_of>> ends_; // per node
+    std::map<std::pair<node_index, node_index>, time_point> busy_until_;
     std::uint64_t broken_ = 0;
 };
 

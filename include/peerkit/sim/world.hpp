@@ -231,6 +231,10 @@ public:
     [[nodiscard]] network const& net() const noexcept { return net_; }
     /// @}
 
+    /// Drops everything on the open TCP connections of a node from now on, as a firewall does after its restart.
+    /// Neither end is notified, and new connections work.
+    void silence_streams(node_index i) { streams_.silence(i); }
+
     /// Sets the nodes whose addresses the default discovery finds; node 0 at first. They need not exist yet. A node
     /// never finds itself.
     void set_seeds(std::vector<node_index> const& seeds) {
