@@ -45,7 +45,7 @@ enum class event_kind : std::uint8_t {
     peer_found,          ///< a member became a candidate that neither the host nor a discovery strategy had named
     peer_named,          ///< reverse DNS found a host name for a candidate that had no name
     refused,             ///< the node refused something that the host should know about; `what` is the reason
-    lagged,              ///< the host was too slow, and `count` events were dropped here; see `event_queue`
+    lagged,              ///< the application was too slow: `count` events were dropped, or with `what` messages
     cluster_merged,      ///< two clusters met at this node: `by` brought `count` members at once
     address_observed,    ///< `count` members see this node at `where`; without `where`, they do not agree any more
     entry_changed,       ///< a member set the entry `key` to a new value
@@ -54,6 +54,8 @@ enum class event_kind : std::uint8_t {
     listening,           ///< during the start: the node reads packets now; `what` names a step it did not wait for
     announced,           ///< the start is over: the node has contacted the `count` peers that it knew
     unreachable_address, ///< members do not reach `subject` at `where`, which it announces; may be this node itself
+    broadcasts_lost,     ///< this node will never get `count` broadcasts of `subject`, whose short id is `by`
+    member_restarted,    ///< a member began a new run before it was declared dead; what it had in memory is gone
 };
 
 /// Why an event happened.
@@ -80,7 +82,7 @@ enum class cause : std::uint8_t {
 };
 
 /// Number of values of `event_kind`.
-inline constexpr std::size_t event_kind_count = static_cast<std::size_t>(event_kind::unreachable_address) + 1;
+inline constexpr std::size_t event_kind_count = static_cast<std::size_t>(event_kind::member_restarted) + 1;
 
 /// Returns a short name of the kind, such as "up", "dead" or "join-failed".
 [[nodiscard]] constexpr std::string_view to_string(event_kind kind) noexcept {
@@ -114,6 +116,8 @@ inline constexpr std::size_t event_kind_count = static_cast<std::size_t>(event_k
     case event_kind::listening: return "listening";
     case event_kind::announced: return "announced";
     case event_kind::unreachable_address: return "unreachable-address";
+    case event_kind::broadcasts_lost: return "broadcasts-lost";
+    case event_kind::member_restarted: return "restarted";
     }
     return "unknown";
 }

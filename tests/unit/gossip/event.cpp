@@ -34,11 +34,11 @@ bool accepted(std::vector<event_kind> const& kinds) {
 
 TEST_CASE("every kind of event and every cause has a name of its own") {
     std::set<std::string_view> kinds, causes;
-    for (unsigned i = 0; i <= static_cast<unsigned>(event_kind::unreachable_address); ++i)
+    for (unsigned i = 0; i < peerkit::gossip::event_kind_count; ++i)
         kinds.insert(to_string(static_cast<event_kind>(i)));
     for (unsigned i = 0; i <= static_cast<unsigned>(cause::address_taken); ++i)
         causes.insert(to_string(static_cast<cause>(i)));
-    CHECK(kinds.size() == static_cast<unsigned>(event_kind::unreachable_address) + 1);
+    CHECK(kinds.size() == peerkit::gossip::event_kind_count);
     CHECK(causes.size() == static_cast<unsigned>(cause::address_taken) + 1);
     CHECK(kinds.count("unknown") == 0);
     CHECK(causes.count("unknown") == 0);

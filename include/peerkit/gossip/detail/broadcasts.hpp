@@ -13,6 +13,7 @@
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/message_store.hpp>
+#include <peerkit/gossip/detail/message_windows.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
@@ -43,9 +44,13 @@ class engine_context;
 ///    fetched from the member that offered it is fetched from the origin.
 ///
 /// `message_windows` knows which broadcasts were received, so that the host gets each once. A node does not get
-/// broadcasts that are older than its own start.
+/// broadcasts that are older than its own start. A gap that lasts for `tunables::message_keep` is reported as lost.
 class broadcasts : detail::part_names {
 public:
+    /// The sequences of this node's broadcasts that are being sent differ by less than this. Members of commit d8fd2c26
+    /// and before do not accept a broadcast that is so far behind the newest.
+    static constexpr std::uint64_t most_apart = 256;
+
     broadcasts(tunables const& numbers, short_id self);
 
     /// The node starts: broadcasts sent before are not for it.
@@ -71,7 +76,7 @@ public:
     PEERKIT_DECL void on_stream_ended(short_id partner, time_point now) noexcept;
 
     /// When `tick` is due.
-    [[nodiscard]] time_point next() const noexcept { return std::min(next_send_, next_offer_); }
+    [[nodiscard]] time_point next() const noexcept { return std::min({next_send_, next_report_, next_offer_}); }
     PEERKIT_DECL void tick(engine_context& node);
 
     /// Whether some broadcast was not sent to enough members yet.
@@ -130,6 +135,7 @@ private:
                                                   short_id reporter) noexcept;
     PEERKIT_DECL void keep(engine_context& node, wire::broadcast_view const& what, time_point sent);
     PEERKIT_DECL void send_round(engine_context& node);
+    PEERKIT_DECL void report_losses(engine_context& node);
     [[nodiscard]] PEERKIT_DECL slot next_in_order(engine_context const& node) noexcept;
     [[nodiscard]] PEERKIT_DECL slot random_receiver(engine_context& node, std::array<slot, 4>& latest) noexcept;
     [[nodiscard]] PEERKIT_DECL bool write(engine_context const& node, slot to, message_store::entry const& what,
@@ -158,6 +164,7 @@ private:
     std::vector<std::byte> room_;
 
     time_point next_send_ = never;
+    time_point next_report_ = never; ///< of lost broadcasts
     time_point next_offer_ = never;
     slot next_in_order_ = no_slot;
     std::uint64_t order_version_ = 0; ///< of the members, when `next_in_order_` was found

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Broadcasts: which ones were received, and those that are being spread or may still be asked for.
+// The broadcasts that are being spread, or that members may still ask for.
 #ifndef PEERKIT_GOSSIP_DETAIL_MESSAGE_STORE_HPP
 #define PEERKIT_GOSSIP_DETAIL_MESSAGE_STORE_HPP
 
@@ -7,7 +7,6 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/user_message.hpp>
 
@@ -24,105 +23,13 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-/// The newest sequence of an origin's newest session and which of the 255 before it were heard. Value-initialised it
-/// has heard nothing.
-struct message_window {
-    static constexpr std::uint64_t width = 256;
-
-    std::uint64_t session = 0;
-    std::uint64_t highest = 0;
-    std::array<std::uint64_t, width / 64> heard{}; ///< bit i, from the lowest of the first word: `highest - i`
-
-    /// Not heard yet, and recent enough that this is certain.
-    [[nodiscard]] constexpr bool fresh(std::uint64_t of_session, std::uint64_t sequence) const noexcept {
-        if (of_session != session) return of_session > session;
-        if (sequence > highest) return true;
-        std::uint64_t const behind = highest - sequence;
-        return behind < width && (heard[behind / 64] >> behind % 64 & 1U) == 0;
-    }
-    constexpr void mark(std::uint64_t of_session, std::uint64_t sequence) noexcept {
-        if (!fresh(of_session, sequence)) return;
-        if (of_session > session) *this = {of_session, sequence, {}};
-        if (sequence > highest) {
-            shift(sequence - highest);
-            highest = sequence;
-        }
-        std::uint64_t const behind = highest - sequence;
-        heard[behind / 64] |= std::uint64_t{1} << behind % 64;
-    }
-
-private:
-    constexpr void shift(std::uint64_t by) noexcept {
-        if (by >= width) {
-            heard = {};
-            return;
-        }
-        std::size_t const words = by / 64, bits = by % 64;
-        for (std::size_t i = heard.size(); i-- > 0;) {
-            std::uint64_t const low = i >= words ? heard[i - words] : 0;
-            std::uint64_t const carry = i >= words + 1 && bits != 0 ? heard[i - words - 1] >> (64 - bits) : 0;
-            heard[i] = low << bits | carry;
-        }
-    }
-};
-
-/// One window per origin, at most `capacity`. When there is no room for another origin, the one that was silent for
-/// the longest time makes room, if that was `keep` or longer: what it said is not repeated by honest members any more.
-/// (A dishonest member could then repeat it once more.) If all were heard lately the newcomer has to wait.
-///
-/// Sorted by origin: found in logarithmic time with no hash that somebody could aim at. Memory grows to the capacity
-/// and stays; nothing is allocated once the origins settle.
-class message_windows {
-public:
-    message_windows(std::size_t capacity, duration keep, std::uint32_t rate, std::uint32_t burst) noexcept
-        : capacity_{capacity}, keep_{keep}, rate_{rate}, burst_{burst} {}
-
-    /// Whether a broadcast was not heard yet. True for an origin that nothing is known of.
-    [[nodiscard]] bool fresh(short_id origin, std::uint64_t session, std::uint64_t sequence) const noexcept;
-    /// It is of a session that is over.
-    [[nodiscard]] bool stale(short_id origin, std::uint64_t session) const noexcept;
-    /// Whether `take` would succeed.
-    [[nodiscard]] bool ready(short_id origin, time_point now) const noexcept;
-    /// Takes one broadcast from the origin's budget. False if that is used up, or there is no room for the origin.
-    [[nodiscard]] bool take(short_id origin, time_point now);
-    /// From now on it was heard. Only for origins that `take` has admitted.
-    void mark(short_id origin, std::uint64_t session, std::uint64_t sequence) noexcept;
-    /// What of an offer was not heard yet, as a bitmap of the same shape; 0 if nothing.
-    [[nodiscard]] std::uint64_t missing(wire::broadcast_range const& offered) const noexcept;
-
-    [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
-    [[nodiscard]] std::size_t memory() const noexcept { return entries_.capacity() * sizeof(entry); }
-
-    /// 0, or: 61 over the capacity, 62 not sorted.
-    [[nodiscard]] int check_invariants() const noexcept;
-
-private:
-    struct entry {
-        short_id origin{};
-        message_window window{};
-        token_bucket budget{};
-        time_point used{};
-    };
-
-    [[nodiscard]] std::size_t place(short_id origin) const noexcept;
-    [[nodiscard]] entry const* find(short_id origin) const noexcept;
-    [[nodiscard]] entry* find(short_id origin) noexcept;
-    [[nodiscard]] entry* make(short_id origin, time_point now);
-
-    std::size_t capacity_;
-    duration keep_;
-    std::uint32_t rate_;
-    std::uint32_t burst_;
-    membership::plain_vector<entry> entries_;
-};
-
 /// Signed broadcasts in one block of memory, which grows by doubling up to `max_bytes` and is then reused. Each is told
 /// to others up to a limit, least told first, and kept beyond that so that members who missed it can ask for it, until
 /// it is too old or newer ones need the room.
 ///
 /// One that was told less than `limit` times, or is held until later than now, is being spread and makes no room:
 /// `admits` tells whether another one fits beside those. This node has a quarter of the room for itself, and what
-/// others say pushes out nothing of that; they have five eighths, one of them no more than half, and an eighth less of
+/// others send evicts only what it keeps beyond that; they have five eighths, one of them no more than half, and an eighth less of
 /// both for what is large. When they have used that up, the member with the most under way yields to those with less,
 /// so that no few members keep all others from being received. What is dropped then is at other members, too.
 class message_store {
@@ -141,6 +48,7 @@ public:
         std::uint32_t size = 0;
         bool large = false;
         bool known = false;    ///< somebody else has it
+        bool spread = false;   ///< it has reached the limit once, which grows with the cluster
         std::uint8_t told = 0; ///< times it was written into a packet for somebody new
     };
 
@@ -196,6 +104,7 @@ public:
         for (std::size_t i = 0; i < count; ++i) {
             entry& e = entries_[taken[i]];
             e.told = static_cast<std::uint8_t>(std::min<unsigned>(e.told + times, max_told));
+            e.spread = e.spread || e.told >= limit;
             e.known = e.known || !e.large; // of what is large only the name was told
         }
         return count;
@@ -227,6 +136,10 @@ private:
             bytes += size;
             ++count;
         }
+        constexpr void remove(std::size_t size) noexcept {
+            bytes -= size;
+            --count;
+        }
         [[nodiscard]] constexpr bool within(std::size_t max_bytes, std::size_t eighths) const noexcept {
             return bytes <= max_bytes / 8 * eighths && count <= max_entries / 8 * eighths;
         }
@@ -257,12 +170,10 @@ private:
     void make_share(std::size_t size, bool large, time_point now, unsigned limit);
     /// The least number of times, at least `from`, that something was told; `limit` if nothing was told less.
     [[nodiscard]] unsigned lowest(unsigned limit, unsigned from) const noexcept;
-    /// Forgets the oldest that are spread, of this node or of others, until `kept` takes no more than so many eighths.
-    void thin(load kept, std::size_t capacity, std::size_t eighths, bool own, time_point now, unsigned limit);
-    void make_own_room(std::size_t size, time_point now, unsigned limit);
-    /// `size` free bytes behind `used_` and a free entry: in a larger block, or where the oldest of others were. So
-    /// many of these go that the next ones need not move anything.
-    void make_room(std::size_t size, time_point now, unsigned limit);
+    /// Makes `size` free bytes behind `used_` and a free entry: in a larger block, or where the oldest were. So many of
+    /// these go that the next ones need not move anything.
+    /// @param is_own whether the room is for a broadcast of this node
+    void make_room(std::size_t size, bool is_own, time_point now, unsigned limit);
     /// Everything held, without gaps, in a block of that size.
     void move(std::size_t capacity);
 
@@ -277,83 +188,6 @@ private:
 };
 
 #ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool message_windows::fresh(short_id origin, std::uint64_t session,
-                                           std::uint64_t sequence) const noexcept {
-    entry const* const e = find(origin);
-    return e == nullptr || e->window.fresh(session, sequence);
-}
-
-PEERKIT_INLINE bool message_windows::stale(short_id origin, std::uint64_t session) const noexcept {
-    entry const* const e = find(origin);
-    return e != nullptr && session < e->window.session;
-}
-
-PEERKIT_INLINE void message_windows::mark(short_id origin, std::uint64_t session, std::uint64_t sequence) noexcept {
-    if (entry* const e = find(origin); e != nullptr) e->window.mark(session, sequence);
-}
-
-PEERKIT_INLINE message_windows::entry* message_windows::find(short_id origin) noexcept {
-    return const_cast<entry*>(static_cast<message_windows const&>(*this).find(origin));
-}
-
-PEERKIT_INLINE bool message_windows::ready(short_id origin, time_point now) const noexcept {
-    if (entry const* const e = find(origin); e != nullptr) {
-        token_bucket trial = e->budget;
-        return trial.take(now);
-    }
-    return entries_.size() < capacity_ ||
-           entries_.find_if([&](entry const& e) { return now - e.used >= keep_; }) != nullptr;
-}
-
-PEERKIT_INLINE bool message_windows::take(short_id origin, time_point now) {
-    entry* const e = make(origin, now);
-    if (e == nullptr || !e->budget.take(now)) return false;
-    e->used = now;
-    return true;
-}
-
-PEERKIT_INLINE std::uint64_t message_windows::missing(wire::broadcast_range const& offered) const noexcept {
-    entry const* const e = find(offered.origin);
-    if (e == nullptr) return offered.bitmap;
-    std::uint64_t lacking = 0;
-    for (std::uint64_t i = 0; i < 64; ++i) {
-        std::uint64_t const bit = std::uint64_t{1} << i;
-        if ((offered.bitmap & bit) == 0) continue;
-        if (e->window.fresh(offered.session, offered.highest - i)) lacking |= bit;
-    }
-    return lacking;
-}
-
-PEERKIT_INLINE int message_windows::check_invariants() const noexcept {
-    if (entries_.size() > capacity_) return 61;
-    for (std::size_t i = 1; i < entries_.size(); ++i) {
-        if (entries_[i - 1].origin >= entries_[i].origin) return 62;
-    }
-    return 0;
-}
-
-PEERKIT_INLINE std::size_t message_windows::place(short_id origin) const noexcept {
-    auto const at = std::lower_bound(entries_.begin(), entries_.end(), origin,
-                                     [](entry const& e, short_id key) { return e.origin < key; });
-    return static_cast<std::size_t>(at - entries_.begin());
-}
-
-PEERKIT_INLINE message_windows::entry const* message_windows::find(short_id origin) const noexcept {
-    std::size_t const at = place(origin);
-    return at < entries_.size() && entries_[at].origin == origin ? &entries_[at] : nullptr;
-}
-
-PEERKIT_INLINE message_windows::entry* message_windows::make(short_id origin, time_point now) {
-    if (entry* const e = find(origin); e != nullptr) return e;
-    if (entries_.size() >= capacity_) {
-        auto const oldest = std::min_element(entries_.begin(), entries_.end(),
-                                             [](entry const& a, entry const& b) { return a.used < b.used; });
-        if (oldest == entries_.end() || now - oldest->used < keep_) return nullptr;
-        entries_.erase(oldest);
-    }
-    return &entries_.insert(place(origin), {origin, {}, token_bucket{rate_, burst_}, now});
-}
-
 PEERKIT_INLINE message_store::message_store(std::size_t max_bytes, short_id self) noexcept
     : max_bytes_{std::min<std::size_t>(max_bytes, 1U << 31U)}, self_{self} {}
 
@@ -403,8 +237,7 @@ PEERKIT_INLINE void message_store::make_share(std::size_t size, bool large, time
         };
         auto const at = std::max_element(entries_.begin() + first_, entries_.end(), later);
         if (at == entries_.end() || at->origin != yields) return;
-        of_others.bytes -= at->size;
-        --of_others.count;
+        of_others.remove(at->size);
         ++dropped_;
         entries_.erase(at);
     }
@@ -422,16 +255,13 @@ PEERKIT_INLINE bool message_store::push(wire::broadcast_view const& what, time_p
                                         time_point now, unsigned limit) {
     byte_view const bytes = what.bytes();
     if (!admits(what.origin(), bytes.size(), !what.fits_datagram(), now, limit)) return false;
-    if (what.origin() == self_)
-        make_own_room(bytes.size(), now, limit);
-    else
-        make_share(bytes.size(), !what.fits_datagram(), now, limit);
-    make_room(bytes.size(), now, limit);
+    if (what.origin() != self_) make_share(bytes.size(), !what.fits_datagram(), now, limit);
+    make_room(bytes.size(), what.origin() == self_, now, limit);
     copy_bytes(bytes, {arena_.get() + used_, bytes.size()});
     auto const size = static_cast<std::uint32_t>(bytes.size());
     bool const known = what.origin() != self_;
-    entries_.push_back({what.origin(), what.session(), what.sequence(), since, now, held, used_, size,
-                        !what.fits_datagram(), known, 0});
+    entries_.push_back(
+        {what.origin(), what.session(), what.sequence(), since, now, held, used_, size, !what.fits_datagram(), known});
     used_ += size;
     return true;
 }
@@ -528,7 +358,7 @@ PEERKIT_INLINE std::span<message_store::entry const> message_store::held() const
 }
 
 PEERKIT_INLINE bool message_store::spreading(entry const& e, time_point now, unsigned limit) noexcept {
-    return e.told < limit || e.held > now;
+    return (e.told < limit && !e.spread) || e.held > now;
 }
 
 PEERKIT_INLINE unsigned message_store::lowest(unsigned limit, unsigned from) const noexcept {
@@ -539,33 +369,29 @@ PEERKIT_INLINE unsigned message_store::lowest(unsigned limit, unsigned from) con
     return found;
 }
 
-PEERKIT_INLINE void message_store::thin(load kept, std::size_t capacity, std::size_t eighths, bool own, time_point now,
-                                        unsigned limit) {
-    entries_.erase(entries_.begin(), std::exchange(first_, 0));
-    entries_.erase_if([&](entry const& e) {
-        if (kept.within(capacity, eighths) || (e.origin == self_) != own || spreading(e, now, limit)) return false;
-        kept.bytes -= e.size;
-        --kept.count;
-        ++dropped_;
-        return true;
-    });
-}
-
-PEERKIT_INLINE void message_store::make_own_room(std::size_t size, time_point now, unsigned limit) {
-    load kept{size, 1};
-    for (entry const& e : held()) {
-        if (e.origin == self_) kept.add(e.size);
-    }
-    if (!kept.within(max_bytes_, 2)) thin(kept, max_bytes_, 2, true, now, limit);
-}
-
-PEERKIT_INLINE void message_store::make_room(std::size_t size, time_point now, unsigned limit) {
+PEERKIT_INLINE void message_store::make_room(std::size_t size, bool is_own, time_point now, unsigned limit) {
     if (entries_.size() < max_entries && capacity_ - used_ >= size) return;
-    load kept{size, 1};
-    for (entry const& e : held()) kept.add(e.size);
+    entries_.erase(entries_.begin(), std::exchange(first_, 0));
+    load kept{size, 1}, own = is_own ? kept : load{};
+    for (entry const& e : entries_) {
+        kept.add(e.size);
+        if (e.origin == self_) own.add(e.size);
+    }
     std::size_t const capacity =
         kept.bytes <= capacity_ / 8 * 7 ? capacity_ : std::min(max_bytes_, std::max<std::size_t>(kept.bytes * 2, 4096));
-    thin(kept, capacity, 7, false, now, limit);
+    auto const evict = [&](auto may_go) {
+        entries_.erase_if([&](entry const& e) {
+            if (kept.within(capacity, 7) || !may_go(e) || (e.origin == self_ && own.within(max_bytes_, 2)))
+                return false;
+            kept.remove(e.size);
+            if (e.origin == self_) own.remove(e.size);
+            ++dropped_;
+            return true;
+        });
+    };
+    evict([&](entry const& e) { return !spreading(e, now, limit); });
+    // What this node sent while it was alone is being spread from the moment it has a member, whatever room that takes.
+    evict([&](entry const& e) { return e.origin == self_ && e.held <= now; });
     move(capacity);
 }
 

@@ -518,7 +518,7 @@ const ofMembers = ['up', 'suspected', 'refuted', 'dead', 'left', 'removed'];
 const shades = new Map(Object.entries({
   alive: ['up', 'refuted', 'joined', 'cluster-merged'],
   suspect: ['suspected', 'self-refuted', 'join-failed', 'discovery-failed', 'refused', 'datagrams-blocked',
-    'unreachable-address', 'lagged', 'warning'],
+    'unreachable-address', 'lagged', 'broadcasts-lost', 'warning'],
   dead: ['dead', 'conflict', 'isolated', 'error'],
   left: ['left', 'removed'],
 }).flatMap(([shade, kinds]) => kinds.map(kind => [kind, shade])));

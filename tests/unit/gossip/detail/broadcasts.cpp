@@ -146,7 +146,7 @@ TEST_CASE("large broadcasts are refused while too much of them was not fetched, 
     s.advance(s->numbers().offer_interval);
     CHECK(say(limits::payload));
     CHECK_FALSE(say(limits::payload));
-    CHECK(s->counters().broadcasts_dropped == 1);
+    CHECK(s->counters().broadcasts_dropped == 0); // the first one stays while there is room
     CHECK(s.fault == "");
 }
 
@@ -164,7 +164,7 @@ TEST_CASE("nothing new is said that would make the others take something for hea
         said += say(1) ? 1U : 0U;
         s.advance(20ms);
     }
-    CHECK(said == gossip::message_window::width);
+    CHECK(said == gossip::broadcasts::most_apart);
     CHECK(s.fault == "");
 }
 
