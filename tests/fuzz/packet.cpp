@@ -22,6 +22,7 @@ void write_again(message const& m, wire::packet_writer& out) {
     case message_type::ping: return require(out.ping(m.nonce, m.incarnation, m.epoch));
     case message_type::ack: return require(out.ack(m.nonce, m.incarnation, m.epoch));
     case message_type::nack: return require(out.nack(m.nonce));
+    case message_type::progress: return require(out.progress(m.nonce));
     case message_type::indirect_ping: return require(out.indirect_ping(m.nonce, m.subject));
     case message_type::prove_to: return require(out.prove_to(m.nonce, m.subject));
     case message_type::proof_for: return require(out.proof_for(m.record));
@@ -72,7 +73,7 @@ void check_known_part(byte_view written, byte_view plain) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
         require(static_cast<bool>(theirs));
-        if (type > 129) continue;
+        if (type > 130) continue;
         require(ours.u8() == type);
         byte_view const known = ours.bytes(ours.u16());
         require(ours && !known.empty() && known.size() <= whole.size());

@@ -235,6 +235,12 @@ public:
     /// @par Errors
     /// `no_such_request`, `message_too_large`, `not_running`
     [[nodiscard]] PEERKIT_DECL result<void> respond(request_id to, byte_view payload, time_point now, outbox& out);
+    /// Keeps a reliable message from being confirmed at the next `on_tick`, because its handler has not ended. Confirm it
+    /// later with `respond`, or call `decline` or `report_failure`.
+    /// @param which `delivery::confirms` of the message
+    /// @par Errors
+    /// `no_such_request`
+    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which, time_point now);
     /// Refuses a request of another member, which gets `request_refused`. For a reliable message, pass
     /// `delivery::confirms`.
     /// @par Errors
@@ -488,6 +494,11 @@ private:
                                                          reply& answer);
     [[nodiscard]] PEERKIT_DECL bool answer_frame(stream_state& s, reply& answer);
     PEERKIT_DECL void tick_streams();
+    PEERKIT_DECL void share(stream_state& s) noexcept;
+    PEERKIT_DECL void on_progress(stream_state& s, std::uint64_t bytes_read);
+    PEERKIT_DECL void report_progress();
+    PEERKIT_DECL void on_report_overdue(stream_state& s);
+    PEERKIT_DECL void outdate_connections(wire::record_view const& before, wire::record_view const& now) noexcept;
     PEERKIT_DECL void make_place(ip_address const& from);
     [[nodiscard]] PEERKIT_DECL bool write_handshake(stream_state& s);
     PEERKIT_DECL void read_handshake(stream_state& s, byte_span message);

@@ -53,6 +53,7 @@ enum class input_kind : std::uint8_t {
     unreachable = 33,
     report_failure = 34,
     measure = 35,
+    defer_confirmation = 36,
 };
 
 /// Returns the kind in words, such as "discovery failed".
@@ -93,12 +94,13 @@ enum class input_kind : std::uint8_t {
     case input_kind::unreachable: return "unreachable";
     case input_kind::report_failure: return "report failure";
     case input_kind::measure: return "measure";
+    case input_kind::defer_confirmation: return "defer confirmation";
     }
     return "unknown";
 }
 
 /// The kind with the highest number.
-inline constexpr input_kind last_input_kind = input_kind::measure;
+inline constexpr input_kind last_input_kind = input_kind::defer_confirmation;
 
 /// What a policy returned while the node handled an input. Recordings have these answers in the order of the calls,
 /// each followed by the data that the comment names.

@@ -236,6 +236,9 @@ public:
     /// @see gossip::engine_core::respond
     [[nodiscard]] PEERKIT_DECL result<void> respond(gossip::request_id to, byte_view payload, time_point now,
                                                     gossip::outbox& out);
+    /// Keeps a reliable message from being confirmed until `respond` is called.
+    /// @see gossip::engine_core::defer_confirmation
+    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(gossip::request_id which, time_point now);
     /// Refuses a request of another member.
     /// @see gossip::engine_core::decline
     [[nodiscard]] PEERKIT_DECL result<void> decline(gossip::request_id which, time_point now, gossip::outbox& out);

@@ -68,6 +68,7 @@ namespace sim {
     case wire::message_type::entry_marks: return "entry_marks";
     case wire::message_type::observed: return "observed";
     case wire::message_type::arrived: return "arrived";
+    case wire::message_type::progress: return "progress";
     }
     return "unknown";
 }
@@ -159,6 +160,7 @@ namespace detail {
     case cancel_request:
     case respond:
     case decline:
+    case defer_confirmation:
     case report_failure: return text.append(" " + std::to_string(in.number()));
     case stream_closed:
         text.append(" " + std::to_string(in.number()));

@@ -225,6 +225,7 @@ private:
         case unban: return call(&to::unban, in);
         case force_leave: return call(&to::force_leave, in);
         case report_failure: return call(&to::report_failure, in);
+        case defer_confirmation: return call(&to::defer_confirmation, in);
         case measure: return call(&to::measure, in);
         }
         return 0;

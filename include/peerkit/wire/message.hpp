@@ -59,6 +59,7 @@ enum class message_type : std::uint8_t {
     entry_marks = 49,    ///< which entries of a member the sender has
     observed = 128,      ///< the address that the answered packet came from, if its sender does not announce it
     arrived = 129,       ///< which requests of the sender have ended; see wire/user_message.hpp
+    progress = 130,      ///< nonce: how many bytes the sender has read from this stream
 };
 
 /// Flags of an `exchange_begin` message.
@@ -175,6 +176,7 @@ inline constexpr auto all_limits = [] {
         {entry_marks, 13, 13 + 4 * limits::entries},
         {observed, 1},
         {arrived, 9, 9 + 64 + 8 * 16},
+        {progress, 8},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;
@@ -293,7 +295,7 @@ public:
             std::byte const* const body = rest_.data() + message_head;
             if (size > rest_.size() - message_head) break; // not in a checked packet
             rest_ = rest_.subspan(message_head + size);
-            if (type > message_type::arrived) continue;
+            if (type > message_type::progress) continue;
             read(type, body, size, out);
             return true;
         }
@@ -331,6 +333,7 @@ private:
         case ack:
         case hello: next(out.nonce, out.incarnation, out.epoch); break;
         case nack:
+        case progress:
         case heard:
         case unheard: next(out.nonce); break;
         case indirect_ping:
@@ -439,6 +442,7 @@ public:
         return incarnation < limits::incarnation && put<message_type::ack>(nonce, incarnation, epoch);
     }
     bool nack(std::uint64_t nonce) noexcept { return put<message_type::nack>(nonce); }
+    bool progress(std::uint64_t bytes_read) noexcept { return put<message_type::progress>(bytes_read); }
     bool check(std::uint64_t nonce, short_id subject, std::uint64_t incarnation) noexcept {
         return incarnation < limits::incarnation && put<message_type::check>(nonce, subject, incarnation);
     }

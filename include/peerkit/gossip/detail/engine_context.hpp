@@ -347,7 +347,10 @@ public:
         std::size_t const head = s.session.head();
         wire::packet_writer packet{
             buffer.subspan(wire::stream_prefix + head, limits::stream_frame - head - wire::envelope::tail)};
+        if (s.flow.owes_report()) (void)packet.progress(s.flow.report());
+        std::size_t const report = packet.size();
         fill(packet);
+        s.flow.on_written(packet.size() - report, now());
         if (!packet.empty()) finish_frame(s, buffer, packet.size());
     }
 
@@ -358,7 +361,7 @@ public:
     // Streams.
     [[nodiscard]] PEERKIT_DECL std::span<stream_state const> streams() const noexcept;
     [[nodiscard]] PEERKIT_DECL stream_state* find_stream(stream_id id) noexcept;
-    /// The stream that this node and a member keep open for requests; null if there is none.
+    /// The stream that this node and a member keep open for requests: the newest that works. Null if there is none.
     [[nodiscard]] PEERKIT_DECL stream_state* connection_to(short_id partner) noexcept;
     /// Closes the one of these streams that was not used for the longest time. False if there is none.
     PEERKIT_DECL bool drop_idlest();

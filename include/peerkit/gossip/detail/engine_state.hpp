@@ -9,6 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
+#include <peerkit/gossip/detail/stream_flow.hpp>
 #include <peerkit/gossip/detail/stream_session.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/outbox.hpp>
@@ -36,8 +37,12 @@ struct stream_state {
     bool exchanging = false; ///< `exchange_begin` was received
     bool lasting = false;    ///< the other side keeps it open for further requests
     bool shared = false;     ///< and both sides send requests on it
+    bool reports = false;    ///< the other side reports what it has read from a shared stream
+    bool stalled = false;    ///< it has stopped carrying anything: requests and answers take another one
+    bool outdated = false;   ///< it leads to an earlier run or address of the member, and ends with the next tick
     ip_endpoint where{};
     stream_session session{};
+    stream_flow flow{};
     time_point deadline = never;
     std::size_t received = 0;
     std::uint64_t partner_session = 0;     ///< the run of the node at the other end
@@ -49,6 +54,8 @@ struct stream_state {
     std::uint64_t nonce = 0;               ///< of the probe or request it was dialled for
     std::optional<gossip_error> refused{}; ///< the latest refusal of something it carried
 
+    /// New requests and answers may be written to it.
+    [[nodiscard]] bool works() const noexcept { return !stalled && !outdated; }
     /// It was accepted, and the node at the other end has not proven yet which one it is.
     [[nodiscard]] bool unproven() const noexcept { return use == purpose::serve && !session.proven(); }
 };

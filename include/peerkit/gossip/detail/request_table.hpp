@@ -90,7 +90,8 @@ struct pending_request {
     static constexpr std::uint8_t most_refusals = 4;
     static constexpr duration pause = std::chrono::milliseconds{10};
 
-    request_id id{}; ///< zero: the place is free
+    request_id id{};          ///< zero: the place is free
+    std::uint64_t number = 0; ///< its id on the wire: the same, unless it was renumbered
     node_id to{};
     std::uint64_t life = 0; ///< of `to`, by its incarnation then: no later life is asked the same
     bounded_text<limits::topic> topic{};
@@ -100,17 +101,22 @@ struct pending_request {
     bool by_stream = false;             ///< too large for a datagram, or datagrams went unanswered
     bool running = false;               ///< the receiver said that it has the request
     bool ready = false;                 ///< stands in `request_route::ready`
+    bool queued = false;                ///< stands in `request_route::queued`
     std::optional<gossip_error> over{}; ///< it ends with this error at the next tick
     stream_id stream{};                 ///< under way on this one; zero: none
     bool repeated = false;              ///< its answer does not tell how long one takes
     std::uint8_t tries = 0;
-    std::uint8_t refusals = 0;  ///< for lack of room there
-    std::uint64_t datagram = 0; ///< number of the datagram that carried it last
+    std::uint32_t copies = 0;           ///< sent so far
+    std::uint32_t refusals = 0;         ///< copies that the receiver had no room for
+    std::uint64_t responses_before = 0; ///< `request_route::responses` when it began
+    std::uint64_t datagram = 0;         ///< number of the datagram that carried it last
     time_point sent{};
     duration wait{}; ///< until the next repetition
     time_point next{};
     time_point deadline{};
 
+    /// The receiver has not handled it, and no copy can still arrive there.
+    [[nodiscard]] bool surely_unhandled() const noexcept { return refusals >= copies; }
     /// Arms the next repetition: each wait is twice the one before.
     void tried(time_point now) noexcept;
 };
@@ -120,14 +126,16 @@ struct request_route {
     explicit request_route(short_id to, std::uint64_t first) noexcept : key{to}, next{first}, places{first} {}
 
     short_id key;
-    std::uint64_t next;                 ///< id of the next request: they count up
-    number_window places;               ///< of the requests that have not ended; one more than their index
-    std::vector<std::uint16_t> ready{}; ///< places of those to be sent next
-    std::vector<std::uint64_t> late{};  ///< ended requests that the bitmap may not cover, to be told one by one
-    std::uint32_t under_way = 0;        ///< sent, and not known to be handled
-    std::uint64_t datagrams = 0;        ///< with requests, sent so far
-    std::uint64_t answered = 0;         ///< the latest of them that was answered
-    duration trip{};                    ///< until an answer comes; smoothed, as its variation
+    std::uint64_t next;                  ///< id of the next request: they count up
+    number_window places;                ///< of the requests that have not ended; one more than their index
+    std::vector<std::uint16_t> ready{};  ///< places of those to be sent next
+    std::vector<std::uint16_t> queued{}; ///< places of those that wait for room on a connection
+    std::vector<std::uint64_t> late{};   ///< ended requests that the bitmap may not cover, to be told one by one
+    std::uint32_t under_way = 0;         ///< sent, and not known to be handled
+    std::uint64_t datagrams = 0;         ///< with requests, sent so far
+    std::uint64_t responses = 0;         ///< received so far
+    std::uint64_t answered = 0;          ///< the latest of them that was answered
+    duration trip{};                     ///< until an answer comes; smoothed, as its variation
     duration variation{};
     time_point second{};           ///< when the count of `this_second` began
     std::uint32_t this_second = 0; ///< datagrams with requests
@@ -199,6 +207,10 @@ public:
 
     /// To be sent with the next datagram or frame to its receiver.
     void make_ready(request_route& by, pending_request& r);
+    /// It is not under way on its stream any more, and does not wait for room there.
+    void take_off_stream(request_route& by, pending_request& r) noexcept;
+    /// Gives a request that is `surely_unhandled` the next number, so that the window can pass its present one.
+    void renumber(request_route& by, pending_request& r);
     /// The receiver has it: later requests need not wait for it.
     void running(request_route& by, pending_request& r) noexcept;
     /// Writes which requests have ended, for `wire::arrived_view`. Returns the size of the bitmap.
@@ -330,6 +342,8 @@ PEERKIT_INLINE pending_request& request_table::add(request_route& by, node_id co
     made.payload = std::move(kept);
     made.payload.assign(payload.begin(), payload.end());
     made.id = request_id{by.next};
+    made.number = by.next;
+    made.responses_before = by.responses;
     made.to = to;
     made.topic = bounded_text<limits::topic>::cut(topic);
     by.places.set(by.next++, static_cast<number_window::value>(place + 1));
@@ -354,9 +368,10 @@ PEERKIT_INLINE void request_table::erase(pending_request& gone) noexcept {
     std::uint16_t const place = place_of(gone);
     if (request_route* const by = route(gone.to.short_id())) {
         if (gone.ready) std::erase(by->ready, place);
+        take_off_stream(*by, gone);
         if (!gone.running) --by->under_way;
         if (gone.payload.size() > limits::datagram_payload) --by->large;
-        auto const id = static_cast<std::uint64_t>(gone.id);
+        std::uint64_t const id = gone.number;
         // Without word of those beyond the bitmap, the receiver would fill up and drop answers that are still needed.
         bool const beyond = id >= by->places.low() + wire::arrived_view::most_bytes * 8;
         if ((gone.repeated || beyond) && by->late.size() < request_route::most_late) by->late.push_back(id);
@@ -372,6 +387,17 @@ PEERKIT_INLINE void request_table::erase(pending_request& gone) noexcept {
 PEERKIT_INLINE void request_table::make_ready(request_route& by, pending_request& r) {
     if (std::exchange(r.ready, true)) return;
     by.ready.push_back(place_of(r));
+}
+
+PEERKIT_INLINE void request_table::take_off_stream(request_route& by, pending_request& r) noexcept {
+    r.stream = stream_id{};
+    if (std::exchange(r.queued, false)) std::erase(by.queued, place_of(r));
+}
+
+PEERKIT_INLINE void request_table::renumber(request_route& by, pending_request& r) {
+    by.places.set(std::exchange(r.number, by.next), 0);
+    by.places.set(by.next++, static_cast<number_window::value>(place_of(r) + 1));
+    advance(by);
 }
 
 PEERKIT_INLINE void request_table::running(request_route& by, pending_request& r) noexcept {

@@ -32,6 +32,7 @@ class engine_context;
 ///
 /// A request is repeated until an answer comes or its time is over. Requests to one member share datagrams. Large ones,
 /// those whose datagrams go unanswered, and those of busy pairs of members go over one connection, which stays open.
+/// They wait here until it has room (`stream_flow`).
 /// `serving` describes the other side.
 class requests : detail::part_names {
 public:
@@ -59,6 +60,10 @@ public:
     [[nodiscard]] PEERKIT_DECL bool on_stream_opened(engine_context& node, stream_state& s);
     /// What was under way on the stream is sent again.
     PEERKIT_DECL void on_stream_lost(engine_context& node, stream_state const& s, bool failed);
+    /// The same for a stream that carries nothing any more, and for answers that may be on it.
+    PEERKIT_DECL void on_stream_stalled(engine_context& node, stream_state const& s);
+    /// The connection with a member may have room for requests that wait.
+    PEERKIT_DECL void on_room(engine_context& node, short_id key);
     /// The requests go over another stream instead.
     PEERKIT_DECL void redialled(stream_id failed, stream_id next) noexcept;
     /// Whether requests of this node wait for answers on the stream.
@@ -91,13 +96,17 @@ private:
     PEERKIT_DECL void make_ready(engine_context& node, request_route& by, pending_request& r);
     PEERKIT_DECL void send_held(engine_context& node, pending_request& r);
     PEERKIT_DECL void repeat(engine_context& node, pending_request& r);
+    PEERKIT_DECL void check_connection(engine_context& node, request_route& by, pending_request& r);
+    PEERKIT_DECL void send_copy(engine_context& node, request_route& by, pending_request& r);
+    PEERKIT_DECL void pass_stuck(engine_context& node, request_route& by);
+    PEERKIT_DECL void note_ready(engine_context& node, short_id key);
     PEERKIT_DECL void repeat_overtaken(engine_context& node, request_route& by);
     PEERKIT_DECL void send_ready(engine_context& node);
     PEERKIT_DECL void send_ready(engine_context& node, request_route& by);
     PEERKIT_DECL void send_datagrams(engine_context& node, request_route& by, slot to);
     PEERKIT_DECL void send_frames(engine_context& node, request_route& by, stream_state& over);
-    [[nodiscard]] PEERKIT_DECL bool write_next(request_route& by, std::size_t& at, time_point now,
-                                               wire::packet_writer& packet);
+    [[nodiscard]] PEERKIT_DECL static bool write(request_route const& by, pending_request& r, time_point now,
+                                                 wire::packet_writer& packet);
     PEERKIT_DECL static void write_ended(request_route& by, wire::packet_writer& packet);
     [[nodiscard]] PEERKIT_DECL stream_id dial(engine_context& node, request_route& by, slot to);
     PEERKIT_DECL void give_up(engine_context& node, pending_request& r, gossip_error why);

@@ -18,9 +18,11 @@
 #include <peerkit/wire/user_message.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -38,23 +40,27 @@ struct served_request {
     bool confirms = false; ///< a reliable message: confirmed unless the host refuses it
     bool told = false;     ///< the sender knows that this node has it
     bool ready = false;    ///< the answer stands in `request_source::ready`
+    bool queued = false;   ///< it stands in `request_source::queued`
     bool sent = false;     ///< the whole answer was sent, and not only that it needs a stream
     wire::response_status status{};
     stream_id stream{};   ///< where the sender waits for the answer; zero: for a datagram
     time_point until{};   ///< by then the sender has given up
-    std::size_t size = 0; ///< of the answer, if that went over a stream
+    std::size_t size = 0; ///< of the answer, if that went over a stream or is queued for one
     std::vector<std::byte> answer{};
 };
 
 /// A member that sends requests.
 struct request_source {
     short_id key{};
-    std::uint64_t session = 0;          ///< the run of the member that the numbers are of
-    number_window places{};             ///< of its requests; 1: handled and forgotten, else two more than their index
-    std::size_t held = 0;               ///< its requests that must be remembered
-    std::size_t kept = 0;               ///< bytes of its answers that are kept
-    std::size_t unread = 0;             ///< bytes of answers on streams that it may not have read yet
-    std::vector<std::uint16_t> ready{}; ///< places of answers to be sent
+    std::uint64_t session = 0;           ///< the run of the member that the numbers are of
+    number_window places{};              ///< of its requests; 1: handled and forgotten, else two more than their index
+    std::size_t held = 0;                ///< its requests that must be remembered
+    std::size_t kept = 0;                ///< bytes of its answers that are kept
+    std::size_t unread = 0;              ///< bytes of answers on streams that it may not have read yet
+    std::vector<std::uint16_t> ready{};  ///< places of answers to be sent
+    std::vector<std::uint16_t> queued{}; ///< places of large answers that wait for room on a connection
+    std::size_t queued_bytes = 0;        ///< their part of `kept`
+    time_point retired = never;          ///< since then it is not a member
 
     /// Its ids count up. Those of earlier releases are random.
     [[nodiscard]] bool numbered() const noexcept { return places.low() != number_window::unordered; }
@@ -68,10 +74,14 @@ struct request_source {
 /// more than half are taken. Answered ones yield only when there are eight times as many in all, because their sender
 /// may have lost the answer. Answers are kept up to `max_bytes`, and a quarter of that for each member. One that waits
 /// for a stream is always kept, but no further request of its member is taken while these fill its share.
+/// Those that wait for room on an open connection count as unread instead, up to `limits::stream_total` in all.
 class served_requests {
 public:
     /// Answers that one member may leave unread on its streams.
     static constexpr std::size_t most_unread = limits::stream_total / 3;
+
+    /// A request is remembered so much longer than its sender waits, which may have a slower clock.
+    static constexpr duration grace = std::chrono::seconds{2};
 
     served_requests(std::size_t capacity, std::size_t max_bytes) noexcept
         : capacity_{std::min(capacity, most_places)}, max_bytes_{max_bytes} {}
@@ -97,6 +107,13 @@ public:
     PEERKIT_DECL void answered(served_request& of, wire::response_status status, byte_view answer);
     /// The answer is to be sent again.
     PEERKIT_DECL void make_ready(request_source& by, served_request& of);
+    /// A reliable message is not to be confirmed yet.
+    PEERKIT_DECL void withhold(served_request& of);
+    /// A large answer begins or ends its wait for room on a connection. The caller changes `request_source::queued`.
+    PEERKIT_DECL void set_queued(request_source& by, served_request& of, bool queued) noexcept;
+    /// When queued answers may expire; `never` if there are none.
+    [[nodiscard]] time_point next_expiry() const noexcept { return queued_bytes_ == 0 ? never : first_until_; }
+    PEERKIT_DECL void let_go_expired(time_point now) noexcept;
     /// What is ready was sent: answers that are too many or too large are not kept.
     PEERKIT_DECL void trim(request_source& by);
     /// The sender says which of its requests have ended.
@@ -106,7 +123,10 @@ public:
     [[nodiscard]] PEERKIT_DECL bool awaits_answer_on(stream_id stream) const noexcept;
     /// The requests of this member are not answered any more. They still count as handled.
     PEERKIT_DECL void forget(short_id from) noexcept;
-    /// This member is not known any more.
+    /// The same, for a node that is not a member any more. It may come back and repeat its requests, so they count as
+    /// handled until it has given up. That holds for the latest `capacity` of such nodes.
+    PEERKIT_DECL void retire(short_id from, time_point now);
+    /// Forgets everything about the requests of a member.
     PEERKIT_DECL void drop(short_id from) noexcept;
 
     /// 0, or: 66 over a cap, 67 something is miscounted.
@@ -123,7 +143,6 @@ private:
     PEERKIT_DECL void keep(request_source& by, served_request& of, byte_view answer);
     PEERKIT_DECL void release(request_source& by, served_request& of) noexcept;
     PEERKIT_DECL void release_all(request_source& by) noexcept;
-    PEERKIT_DECL void let_go_expired(time_point now) noexcept;
     template <typename Fits>
     [[nodiscard]] served_request* next_of(Fits&& fits) noexcept;
 
@@ -132,8 +151,10 @@ private:
     membership::plain_vector<served_request> entries_;
     std::vector<std::uint16_t> free_;
     std::unordered_map<short_id, request_source> sources_;
-    std::size_t held_ = 0; ///< requests that must be remembered
+    std::size_t held_ = 0;                                 ///< requests that must be remembered
+    std::vector<std::pair<short_id, time_point>> retired_; ///< the oldest first
     std::size_t bytes_ = 0;
+    std::size_t queued_bytes_ = 0; ///< a part of `bytes_`
     std::uint64_t last_ = 0;
     std::size_t hand_ = 0;           ///< where the search for something that yields goes on
     time_point first_until_ = never; ///< none expires earlier
@@ -160,8 +181,13 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> finish(engine_context& node, request_id which, wire::response_status status,
                                                    byte_view payload);
 
+    /// A reliable message waits for `finish`. @par Errors `no_such_request`
+    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which);
+    /// The connection with a member may have room for answers that wait.
+    PEERKIT_DECL void on_room(engine_context& node, short_id key);
+
     /// When `tick` is due.
-    [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? never : ready_since_; }
+    [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? served_.next_expiry() : ready_since_; }
     /// Sends the answers that wait for each other.
     PEERKIT_DECL void tick(engine_context& node);
     /// Whether requests that came over the stream are still to be answered.
@@ -170,7 +196,7 @@ public:
     /// A member is not admitted any more: its requests are not answered.
     void forget(short_id key) noexcept { served_.forget(key); }
     /// A member is not known any more.
-    void drop(short_id key) noexcept { served_.drop(key); }
+    void retire(short_id key, time_point now) { served_.retire(key, now); }
     /// A member continues from an earlier state, as a restored machine does: its numbers begin anew.
     void begin_anew(short_id key) noexcept { served_.drop(key); }
 
@@ -190,7 +216,13 @@ private:
                                                       bool numbered);
     PEERKIT_DECL void deliver(engine_context& node, request_source& by, node_id const& from,
                               wire::request_view const& what, served_request& made);
+    [[nodiscard]] PEERKIT_DECL bool on_repetition(engine_context& node, request_source& by, served_request& known,
+                                                  stream_id stream);
+    PEERKIT_DECL static bool send_status(engine_context& node, short_id to, stream_id stream, std::uint64_t id,
+                                         wire::response_status status);
+    PEERKIT_DECL static bool send_receipt(engine_context& node, served_request& of, stream_id stream);
     PEERKIT_DECL void note_ready(engine_context& node, short_id key);
+    PEERKIT_DECL void pace(engine_context& node, request_source& to);
     PEERKIT_DECL void send_ready(engine_context& node, request_source& to);
     [[nodiscard]] PEERKIT_DECL static stream_id way_of(engine_context& node, request_source const& to,
                                                        served_request const& of) noexcept;
@@ -208,7 +240,7 @@ PEERKIT_INLINE std::uint16_t served_requests::place_of(served_request const& of)
 }
 
 PEERKIT_INLINE bool served_requests::yields(served_request const& of) noexcept {
-    return of.handle != request_id{} && !of.held && !of.ready;
+    return of.handle != request_id{} && !of.held && !of.ready && !of.queued;
 }
 #endif
 

@@ -58,6 +58,8 @@ public:
     static constexpr std::size_t proof = 1 + node_id::size + sizeof(crypto::signature) + 8 + 8;
     /// A flag: the node keeps the stream open for further requests.
     static constexpr std::byte lasting{1};
+    /// A flag: the node reports what it has read from such a stream; see `stream_flow`.
+    static constexpr std::byte reports{2};
     /// The longest message.
     static constexpr std::size_t most = wire::envelope::head + crypto::stream_keys::overhead + opening;
 
@@ -67,6 +69,7 @@ public:
         std::uint64_t session = 0;
         std::uint64_t counter = 0; ///< of the latest frame that it had sent
         bool lasting = false;      ///< it keeps the stream open for further requests
+        bool reports = false;      ///< and reports what it has read
     };
 
     /// The first message was written or read.
@@ -158,7 +161,7 @@ PEERKIT_INLINE result<std::size_t> stream_session::write(stream_owner const& nod
     to.bytes(node.policies.sign(crypto::stream_key_to_sign(node.network, ours)));
     to.u64(node.session);
     to.u64(node.frames);
-    to.u8(std::to_integer<std::uint8_t>(lasting));
+    to.u8(std::to_integer<std::uint8_t>(lasting | reports));
     auto const size = seal_message(node, head, plain, room);
     if (!size) return fail(size.error());
     step();
@@ -277,6 +280,7 @@ PEERKIT_INLINE result<stream_session::peer> stream_session::check(stream_owner c
     who.counter = load_big<std::uint64_t>(plain.data() + sizeof(crypto::signature) + 8);
     byte_view const flags = plain.subspan(sizeof(crypto::signature) + 16);
     who.lasting = !flags.empty() && (flags[0] & lasting) != std::byte{0};
+    who.reports = who.lasting && (flags[0] & reports) != std::byte{0};
     return who;
 }
 

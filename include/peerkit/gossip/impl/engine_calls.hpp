@@ -68,6 +68,11 @@ PEERKIT_DECL result<void> engine_core::respond(request_id to, byte_view payload,
     return serving_.finish(*this, to, wire::response_status::answered, payload);
 }
 
+PEERKIT_DECL result<void> engine_core::defer_confirmation(request_id which, time_point now) {
+    enter(now, nullptr);
+    return serving_.defer_confirmation(which);
+}
+
 PEERKIT_DECL result<void> engine_core::decline(request_id which, time_point now, outbox& out) {
     enter(now, &out);
     return serving_.finish(*this, which, wire::response_status::refused, {});

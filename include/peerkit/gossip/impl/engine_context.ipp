@@ -178,10 +178,11 @@ PEERKIT_DECL detail::stream_state* engine_context::find_stream(stream_id id) noe
 }
 
 PEERKIT_DECL detail::stream_state* engine_context::connection_to(short_id partner) noexcept {
+    stream_state* newest = nullptr;
     for (stream_state& s : streams_) {
-        if (s.shared && s.partner == partner) return &s;
+        if (s.shared && s.partner == partner && s.works() && (newest == nullptr || s.id > newest->id)) newest = &s;
     }
-    return nullptr;
+    return newest;
 }
 
 PEERKIT_DECL bool engine_context::drop_idlest() {
@@ -341,6 +342,7 @@ PEERKIT_DECL void engine_context::finish_frame(stream_state& s, byte_span buffer
     byte_span const body = buffer.subspan(wire::stream_prefix);
     std::size_t const left = compressed(table_.find(s.partner), body.subspan(s.session.head()), size);
     send_sealed(s.id, buffer, s.session.seal(as_owner(), body, left));
+    if (s.flow.paced()) arm_streams();
 }
 
 PEERKIT_DECL void engine_context::send_sealed(stream_id to, byte_span buffer, std::size_t size) {

@@ -165,6 +165,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
 PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record) {
     bool const same_run = equal(table_[at].record().run_key(), record.run_key());
     bool const named = table_[at].revoked();
+    outdate_connections(table_[at].record(), record);
     table_.replace(at, record);
     if (named || record.revoked()) find_heirs();
     sources_known_.forget(at);
@@ -243,6 +244,8 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
         return set_state(at, member_state::dead);
     }
     bool const changed = !equal(row.record().said(), record.said());
+    byte_view const run = row.record().run_key(); // the record that registries get has none
+    bool const restarted = !run.empty() && !record.run_key().empty() && !equal(run, record.run_key());
     remember(at);
     if (changed && !paths_.empty() && !membership::covers(record, row.record())) paths_.forget(row, at);
     suspicions_.stop(table_, at);
@@ -270,6 +273,8 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     } else if (changed) {
         notify(event_kind::member_updated, learnt(from, row.key), at, from.sender);
     }
+    if (restarted && before <= member_state::suspect)
+        notify(event_kind::member_restarted, learnt(from, row.key), at, from.sender);
     if (moved || before >= member_state::dead) displace(at, from);
 }
 
@@ -434,7 +439,7 @@ PEERKIT_DECL void engine_core::forget(slot at, cause why) {
     if (why != cause::not_admitted) forgotten_.add(table_[at].key, table_[at].incarnation());
     pairs_.forget(at);
     requests_.forget(*this, table_[at].key, gossip_error::not_reachable);
-    serving_.drop(table_[at].key);
+    serving_.retire(table_[at].key, now());
     entries_.forget(*this, at);
     bool const named = table_[at].revoked();
     table_.erase(at);

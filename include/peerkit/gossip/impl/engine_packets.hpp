@@ -213,6 +213,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case wire::message_type::broadcast: broadcasts_.on_broadcast(*this, m.record, from, answer); break;
     case user_message: serving_.on_message(*this, m.record, from, answer); break;
     case arrived: serving_.on_arrived(*this, m.record, from, stream_id{}); break;
+    case progress: refuse(gossip_error::message_out_of_place); break;
     case wire::message_type::request: (void)serving_.on_request(*this, m.record, from, stream_id{}, answer); break;
     case response: requests_.on_response(*this, m.record, from); break;
     case offer: broadcasts_.on_offer(*this, m.record, from, answer); break;

@@ -65,7 +65,10 @@ void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
     last_received_ = saturating_add(last_received_, gap);
     suspicions_.postpone(gap);
     broadcasts_.postpone(gap);
-    for (stream_state& s : streams_) s.deadline = saturating_add(s.deadline, gap);
+    for (stream_state& s : streams_) {
+        s.deadline = saturating_add(s.deadline, gap);
+        s.flow.postpone(gap);
+    }
     next_stream_ = saturating_add(next_stream_, gap);
 }
 
@@ -91,6 +94,7 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (broadcasts_.next() <= now) broadcasts_.tick(*this);
     if (serving_.next() <= now) serving_.tick(*this);
     if (requests_.next() <= now) requests_.tick(*this);
+    if (next_stream_ <= now) report_progress(); // last, because requests and answers take the reports along
     if (active() && next_contact_ <= now) {
         if (traits_.selective) drop_refused(false);
         contact_dead();

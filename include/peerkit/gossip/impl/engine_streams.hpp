@@ -93,6 +93,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
     if (at != no_slot && table_[at].revoked()) return end(gossip_error::not_admitted);
     s.partner_session = who.session;
     s.lasting = who.lasting;
+    s.reports = who.reports;
     if (s.use == purpose::serve) {
         unproven_.give_back(contact_budget::handshake, s.where.address, now());
         if (!may_stay(key) && !(drop_idlest() && may_stay(key))) return end(gossip_error::too_many_streams);
@@ -205,7 +206,7 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
     switch (s.use) {
     case purpose::exchange: exchanges::begin(*this, s); break;
     case purpose::request:
-        s.shared = s.lasting;
+        if (s.lasting) share(s);
         used = requests_.on_stream_opened(*this, s);
         break;
     case purpose::fetch: used = broadcasts_.on_stream_opened(*this, s); break;
@@ -249,6 +250,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
         s->deadline = now + numbers().stream_timeout;
     }
     s->received += packet->bytes().size(); // what a compressed frame expands to is work, too
+    s->flow.on_read(detail::bytes_to_report(packet->bytes()));
     allowance_ = frame.size() * 3;
     reply answer;
     bool done = false;
@@ -260,6 +262,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     });
     s = find_stream(id);
     if (s == nullptr) return;
+    if (s->flow.paced()) arm_streams();
     if (last_refusal_) s->refused = last_refusal_;
     s->brought += exchanges_.newcomers() - newcomers;
     // Two members that probe over a stream take turns until one of them has nothing to say.
@@ -317,7 +320,11 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
     case wire::message_type::exchange_end: return exchanges_.on_end(*this, s) ? true : misplaced("exchange_end");
     case wire::message_type::ack: on_ack(m, from, answer); return false;
     case wire::message_type::announce: on_record(m.record, from, answer); return false;
-    case wire::message_type::arrived: serving_.on_arrived(*this, m.record, from, id); return false;
+    case wire::message_type::progress: on_progress(s, m.nonce); return false;
+    case wire::message_type::arrived:
+        if (s.reports && !s.shared && sender_row(from) != no_slot) share(s);
+        serving_.on_arrived(*this, m.record, from, id);
+        return false;
     case wire::message_type::request: return serving_.on_request(*this, m.record, from, id, answer);
     case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return true;
     default: apply(m, from, answer); return false;
@@ -352,15 +359,24 @@ PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<erro
 
 PEERKIT_DECL void engine_context::arm_streams() noexcept {
     next_stream_ = never;
-    for (stream_state const& s : streams_) next_stream_ = std::min(next_stream_, s.deadline);
+    for (stream_state const& s : streams_) {
+        bool const is_due = s.outdated || s.flow.owes_report();
+        next_stream_ = std::min({next_stream_, is_due ? now() : s.deadline, s.flow.report_due()});
+    }
 }
 
 PEERKIT_DECL void engine_core::tick_streams() {
     for (std::size_t i = 0; i < streams_.size();) {
         stream_state& s = streams_[i];
-        if (s.deadline > now()) {
+        if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
+            if (!s.outdated) refuse(gossip_error::stream_timed_out);
+            drop_stream(s.id, std::nullopt, true);
+            i = 0;
+        } else if (s.flow.report_due() <= now()) {
+            on_report_overdue(s);
+        } else if (s.deadline > now()) {
             ++i;
-        } else if (s.shared && (requests_.uses(s.id) || serving_.uses(s.id))) {
+        } else if (s.shared && (s.flow.report_due() != never || requests_.uses(s.id) || serving_.uses(s.id))) {
             s.deadline = now() + numbers().stream_timeout;
         } else if (s.shared) {
             drop_stream(s.id, std::nullopt, true); // idle
@@ -374,6 +390,53 @@ PEERKIT_DECL void engine_core::tick_streams() {
         }
     }
     arm_streams();
+}
+
+// ---- Connections that stay open for requests ------------------------------------------------------------------------
+
+PEERKIT_DECL void engine_core::share(stream_state& s) noexcept {
+    s.shared = true;
+    if (s.reports) s.flow.begin(numbers().stream_timeout / 5);
+}
+
+PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_read) {
+    s.flow.on_report(bytes_read, now());
+    s.stalled = s.stalled && s.flow.overdue();
+    requests_.on_room(*this, s.partner);
+    serving_.on_room(*this, s.partner);
+}
+
+PEERKIT_DECL void engine_core::report_progress() {
+    for (stream_state& s : streams_) {
+        if (s.flow.owes_report()) send_frame(s, [](wire::packet_writer&) {});
+    }
+}
+
+/// Requests and answers take another connection, and this one stays for a while: its link may only be slow. Further
+/// connections would make that worse, so only one of each member counts as stalled.
+PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
+    s.flow.wait_until(now() + numbers().stream_timeout);
+    if (streams_.find_if([&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
+        return;
+    s.stalled = true;
+    requests_.on_stream_stalled(*this, s);
+}
+
+/// A member has a new record. A connection with its earlier run, or to an address that it has given up, may look open
+/// for minutes.
+PEERKIT_DECL void engine_core::outdate_connections(wire::record_view const& before,
+                                                   wire::record_view const& now) noexcept {
+    for (stream_state& s : streams_) {
+        if (s.partner != now.short_id() || (!s.shared && s.use != purpose::request)) continue;
+        auto const announces = [&](wire::record_view const& record) {
+            return membership::announcement_of(record, s.where).as != announced_as::nothing;
+        };
+        bool const of_earlier_run =
+            s.session.proven() && s.partner_session <= before.incarnation() && !equal(before.run_key(), now.run_key());
+        if (!of_earlier_run && (announces(now) || !announces(before))) continue;
+        s.outdated = true;
+        arm_streams();
+    }
 }
 
 } // namespace gossip

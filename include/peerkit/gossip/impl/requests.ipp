@@ -111,6 +111,7 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
     bool const by_datagram = r->stream == stream_id{};
     if (by_datagram) by->closed_until = {};
     by->failed_dials = 0;
+    ++by->responses;
     if (!r->repeated) by->measured(node.now() - r->sent);
     if (by_datagram) by->answered = std::max(by->answered, r->datagram);
     auto const failed = [&](gossip_error why) {
@@ -126,25 +127,28 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
             end(node, *r, delivery_kind::confirmed, std::nullopt, {});
             break;
         }
-        r->tries = 1; // the receiver's host is working on it
+        [[fallthrough]];
+    case wire::response_status::busy:
+        // The application there is working on it. Members of commit 4db5e07e also say "busy" if they have no room or
+        // no answer any more, but handle a request only once.
+        r->tries = 1;
+        r->repeated = true;
         pending_.running(*by, *r);
         break;
     case wire::response_status::refused: failed(gossip_error::request_refused); break;
     case wire::response_status::failed: failed(gossip_error::request_failed); break;
     case wire::response_status::not_kept: failed(gossip_error::request_answer_lost); break;
     case wire::response_status::overloaded:
-        if (++r->refusals > pending_request::most_refusals) {
+        // The receiver may take another copy that is still on its way, so it must have refused them all.
+        if (++r->refusals > pending_request::most_refusals && r->surely_unhandled()) {
             failed(gossip_error::request_busy);
             break;
         }
-        r->stream = stream_id{}; // a large request goes out again on a stream of its own
+        pending_.take_off_stream(*by, *r); // so that it is written again
         r->tries = 1;
+        if (r->refusals > pending_request::most_refusals) break;
         r->next = node.now() + r->refusals * pending_request::pause;
         pending_.sooner(*r);
-        break;
-    case wire::response_status::busy:
-        // An earlier release does not say whether it has handled the request, but does so only once: ask again later.
-        r->tries = 1;
         break;
     case wire::response_status::by_stream:
         if (r->by_stream) break;
@@ -251,13 +255,55 @@ PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) 
 PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     request_route& by = *pending_.route(r.to.short_id());
     if (!r.running) by.note_loss();
-    // Where datagrams do not pass a stream may.
+    // Where a stream does not get through, a datagram may, and the other way round.
+    if (r.by_stream && r.payload.size() <= limits::datagram_payload) send_copy(node, by, r);
     if (r.tries >= pending_request::datagrams && node.numbers().stream_fallback) r.by_stream = true;
-    // A stream repeats by itself what is lost. But it may stand still, where a datagram still passes.
-    if (r.stream != stream_id{} && !r.by_stream) r.stream = stream_id{};
+    if (!r.by_stream) pending_.take_off_stream(by, r);
+    if (r.repeated) check_connection(node, by, r);
+    // A stream repeats by itself what is lost.
     if (r.stream == stream_id{}) make_ready(node, by, r);
     r.repeated = true;
     r.tried(node.now());
+}
+
+/// Finds out whether the connection that a request or its answer takes still works.
+PEERKIT_DECL void requests::check_connection(engine_context& node, request_route& by, pending_request& r) {
+    stream_state* const open = node.connection_to(by.key);
+    if (open == nullptr || !open->flow.paced() || (r.stream == stream_id{} && !r.running)) return;
+    stream_state* const own = r.stream == stream_id{} ? open : node.find_stream(r.stream);
+    if (own == nullptr || !own->shared) return pending_.take_off_stream(by, r); // no need to wait for that dial
+    if (r.queued) return note_ready(node, by.key);
+    // Any frame asks for a report.
+    if (own->flow.in_flight() == 0)
+        node.send_frame(*own, [&](wire::packet_writer& packet) { write_ended(by, packet); });
+}
+
+PEERKIT_DECL void requests::send_copy(engine_context& node, request_route& by, pending_request& r) {
+    slot const to = node.table().find(by.key);
+    if (to == no_slot || node.now() < by.closed_until) return;
+    by.note_datagram(node.now());
+    node.send(to, [&](wire::packet_writer& packet) {
+        write_ended(by, packet);
+        (void)write(by, r, node.now(), packet);
+    });
+}
+
+/// The receiver takes no request that is a whole window ahead of one that it may lack. So a request that does not get
+/// through moves to the end. If a copy may have arrived, that could have it handled twice: it fails, once its way has
+/// failed and the receiver has answered many later ones.
+PEERKIT_DECL void requests::pass_stuck(engine_context& node, request_route& by) {
+    constexpr std::uint64_t window = wire::arrived_view::window;
+    for (std::uint64_t const end = by.next; by.places.low() + window < end;) {
+        pending_request& first = *pending_.find(by, by.places.low());
+        stream_state const* const way = node.find_stream(first.stream);
+        bool const has_way = first.tries < pending_request::datagrams || (way != nullptr && way->shared);
+        if (first.surely_unhandled())
+            pending_.renumber(by, first);
+        else if (!has_way && by.responses - first.responses_before >= window / 2)
+            give_up(node, first, gossip_error::not_reachable);
+        else
+            return;
+    }
 }
 
 /// A request counts as lost once three later datagrams were answered (RFC 9002, 6.1.1). The search ends at the first
@@ -278,17 +324,24 @@ PEERKIT_DECL void requests::repeat_overtaken(engine_context& node, request_route
 // ---- Sending -------------------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void requests::make_ready(engine_context& node, request_route& by, pending_request& r) {
-    if (by.ready.empty()) {
-        if (ready_.empty()) ready_since_ = node.now();
-        ready_.push_back(by.key);
-    }
+    if (by.ready.empty()) note_ready(node, by.key);
     pending_.make_ready(by, r);
+}
+
+PEERKIT_DECL void requests::note_ready(engine_context& node, short_id key) {
+    if (ready_.empty()) ready_since_ = node.now();
+    if (ready_.empty() || ready_.back() != key) ready_.push_back(key);
+}
+
+PEERKIT_DECL void requests::on_room(engine_context& node, short_id key) {
+    request_route const* const by = pending_.route(key);
+    if (by != nullptr && !by->queued.empty()) note_ready(node, key);
 }
 
 PEERKIT_DECL void requests::send_ready(engine_context& node) {
     for (std::size_t i = 0; i < ready_.size(); ++i) {
         request_route* const by = pending_.route(ready_[i]);
-        if (by != nullptr && !by->ready.empty()) send_ready(node, *by);
+        if (by != nullptr && (!by->ready.empty() || !by->queued.empty())) send_ready(node, *by);
     }
     ready_.clear();
 }
@@ -298,6 +351,7 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     time_point const now = node.now();
     slot const to = node.table().find(by.key);
     stream_state* const open = node.connection_to(by.key);
+    if (by.next - by.places.low() > wire::arrived_view::window) pass_stuck(node, by);
     by.note_load();
     // Members take a limited number of datagrams from one address.
     bool const too_many =
@@ -308,7 +362,7 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     for (std::uint16_t const place : by.ready) {
         pending_request& r = pending_.at(place);
         // The receiver does not take later ones before it has the first.
-        bool const beyond = static_cast<std::uint64_t>(r.id) >= by.places.low() + wire::arrived_view::window;
+        bool const beyond = r.number >= by.places.low() + wire::arrived_view::window;
         if (to == no_slot || beyond) {
             r.ready = false;
         } else if (r.by_stream || now < by.closed_until || (prefers && open != nullptr && !r.repeated)) {
@@ -320,7 +374,7 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     by.ready.resize(left);
     if (left != 0) send_datagrams(node, by, to);
     if (prefers && open == nullptr && !by.single && to != no_slot && by.dial_again <= now) (void)dial(node, by, to);
-    if (over_stream_.empty()) return;
+    if (over_stream_.empty() && by.queued.empty()) return;
     if (open != nullptr) {
         by.ready = over_stream_;
         return send_frames(node, by, *open);
@@ -338,7 +392,7 @@ PEERKIT_DECL void requests::send_datagrams(engine_context& node, request_route& 
         by.note_datagram(node.now());
         node.send(to, [&](wire::packet_writer& packet) {
             write_ended(by, packet);
-            while (at < by.ready.size() && write_next(by, at, node.now(), packet)) {}
+            while (at < by.ready.size() && write(by, pending_.at(by.ready[at]), node.now(), packet)) ++at;
         });
         if (at == before) break; // no room yet for so large a packet at that address: they are repeated
     }
@@ -346,30 +400,40 @@ PEERKIT_DECL void requests::send_datagrams(engine_context& node, request_route& 
     by.ready.clear();
 }
 
+/// Queues what is ready, and writes what the stream has room for.
 PEERKIT_DECL void requests::send_frames(engine_context& node, request_route& by, stream_state& over) {
+    for (std::uint16_t const place : by.ready) {
+        pending_request& r = pending_.at(place);
+        r.ready = false;
+        r.stream = over.id;
+        if (!std::exchange(r.queued, true)) by.queued.push_back(place);
+    }
+    by.ready.clear();
+    over.flow.choose(by.queued, by.ready, node.now(), [&](std::uint16_t place) {
+        return detail::stream_flow::item{pending_.at(place).payload.size(), pending_.at(place).deadline};
+    });
     for (std::size_t at = 0; at < by.ready.size();) {
         std::size_t const before = at;
         node.send_frame(over, [&](wire::packet_writer& packet) {
             write_ended(by, packet);
-            while (at < by.ready.size()) {
-                pending_.at(by.ready[at]).stream = over.id;
-                if (!write_next(by, at, node.now(), packet)) break;
-            }
+            while (at < by.ready.size() && write(by, pending_.at(by.ready[at]), node.now(), packet)) ++at;
         });
         if (at == before) break;
     }
-    for (std::uint16_t const place : by.ready) pending_.at(place).ready = false;
+    for (std::uint16_t const place : by.ready) {
+        pending_.at(place).queued = false;
+        pending_.at(place).stream = over.id;
+    }
     by.ready.clear();
 }
 
-/// Writes the request at `by.ready[at]`, and goes on to the next one if it fits.
-PEERKIT_DECL bool requests::write_next(request_route& by, std::size_t& at, time_point now,
-                                       wire::packet_writer& packet) {
-    pending_request& r = pending_.at(by.ready[at]);
+/// Writes one copy of a request. False if it does not fit.
+PEERKIT_DECL bool requests::write(request_route const& by, pending_request& r, time_point now,
+                                  wire::packet_writer& packet) {
     auto const left = std::chrono::duration_cast<std::chrono::milliseconds>(r.deadline - now).count();
     wire::request_view made;
     made.life = r.life;
-    made.id = static_cast<std::uint64_t>(r.id);
+    made.id = r.number;
     made.flags = wire::request_view::numbered;
     if (r.confirm_only) made.flags |= wire::request_view::confirm_only;
     made.patience = static_cast<std::uint32_t>(std::clamp<std::int64_t>(left, 1, limits::patience));
@@ -377,7 +441,7 @@ PEERKIT_DECL bool requests::write_next(request_route& by, std::size_t& at, time_
     made.payload = r.payload;
     if (!made.write(packet)) return false;
     r.datagram = by.datagrams;
-    ++at;
+    ++r.copies;
     return true;
 }
 
@@ -397,7 +461,8 @@ PEERKIT_DECL void requests::write_ended(request_route& by, wire::packet_writer& 
 /// Dials the member, unless that is under way. Each attempt takes the next of its addresses.
 PEERKIT_DECL stream_id requests::dial(engine_context& node, request_route& by, slot to) {
     for (stream_state const& s : node.streams()) {
-        if (!by.single && s.use == purpose::request && s.partner == by.key && !s.session.proven()) return s.id;
+        if (!by.single && s.use == purpose::request && s.partner == by.key && !s.session.proven() && s.works())
+            return s.id;
     }
     auto const addresses = node.stream_ways(to);
     if (addresses.size == 0) return stream_id{};
@@ -450,11 +515,20 @@ PEERKIT_DECL void requests::on_stream_lost(engine_context& node, stream_state co
     }
     pending_.for_each_to(s.partner, [&](pending_request& r) {
         if (r.stream != s.id) return;
-        r.stream = stream_id{};
+        pending_.take_off_stream(*by, r);
         r.by_stream = true;
         // Otherwise the next repetition dials again.
-        if (opened || closed) make_ready(node, *by, r);
+        if (opened || closed || s.outdated) make_ready(node, *by, r);
     });
+}
+
+PEERKIT_DECL void requests::on_stream_stalled(engine_context& node, stream_state const& s) {
+    request_route* const by = pending_.route(s.partner);
+    if (by == nullptr) return;
+    pending_.for_each_to(s.partner, [&](pending_request& r) {
+        if (r.running && r.stream == stream_id{}) r.stream = s.id;
+    });
+    on_stream_lost(node, s, true);
 }
 
 PEERKIT_DECL void requests::redialled(stream_id failed, stream_id next) noexcept {

@@ -15,6 +15,7 @@ namespace gossip {
 PEERKIT_DECL request_source* served_requests::source(short_id from, std::uint64_t session, bool numbered) {
     request_source& found = sources_[from];
     if (found.session > session) return nullptr;
+    found.retired = never;
     if (found.session < session) {
         found.key = from;
         release_all(found);
@@ -49,7 +50,7 @@ PEERKIT_DECL served_request* served_requests::add(request_source& by, std::uint6
     if (by.numbered() && id >= by.places.low() + wire::arrived_view::window) return nullptr;
     auto const crowded = [&] {
         return held_ >= capacity_ || (held_ >= capacity_ / 2 && by.held > capacity_ / 4) || by.unread > most_unread ||
-               (by.numbered() && by.kept > max_bytes_ / 4);
+               queued_bytes_ > limits::stream_total || (by.numbered() && by.kept - by.queued_bytes > max_bytes_ / 4);
     };
     if (crowded()) {
         let_go_expired(now);
@@ -94,19 +95,31 @@ PEERKIT_DECL void served_requests::make_ready(request_source& by, served_request
     if (!std::exchange(of.ready, true)) by.ready.push_back(place_of(of));
 }
 
+PEERKIT_DECL void served_requests::withhold(served_request& of) {
+    if (std::exchange(of.ready, false)) std::erase(sources_.at(of.from).ready, place_of(of));
+}
+
+PEERKIT_DECL void served_requests::set_queued(request_source& by, served_request& of, bool queued) noexcept {
+    if (std::exchange(of.queued, queued) == queued) return;
+    std::size_t const size = of.answer.size();
+    by.queued_bytes = queued ? by.queued_bytes + size : by.queued_bytes - size;
+    queued_bytes_ = queued ? queued_bytes_ + size : queued_bytes_ - size;
+    by.unread += size - std::exchange(of.size, size);
+}
+
 PEERKIT_DECL void served_requests::trim(request_source& by) {
     auto const drop = [&](auto&& fits) {
-        served_request* const found =
-            next_of([&](served_request const& e) { return e.sent && !e.ready && !e.answer.empty() && fits(e); });
+        served_request* const found = next_of(
+            [&](served_request const& e) { return e.sent && !e.ready && !e.queued && !e.answer.empty() && fits(e); });
         if (found == nullptr) return false;
         request_source& of = sources_.at(found->from);
         keep(of, *found, {});
         found->status = of.numbered() ? wire::response_status::not_kept : wire::response_status::busy;
         return true;
     };
-    while (by.numbered() && by.kept > max_bytes_ / 4 &&
+    while (by.numbered() && by.kept - by.queued_bytes > max_bytes_ / 4 &&
            drop([&](served_request const& e) { return e.from == by.key; })) {}
-    while (bytes_ > max_bytes_ && drop([](served_request const&) { return true; })) {}
+    while (bytes_ - queued_bytes_ > max_bytes_ && drop([](served_request const&) { return true; })) {}
 }
 
 PEERKIT_DECL void served_requests::arrived(request_source& by, wire::arrived_view const& told) {
@@ -143,6 +156,20 @@ PEERKIT_DECL void served_requests::forget(short_id from) noexcept {
     }
 }
 
+PEERKIT_DECL void served_requests::retire(short_id from, time_point now) {
+    request_source* const by = source(from);
+    if (by == nullptr) return;
+    forget(from);
+    by->retired = now;
+    retired_.emplace_back(from, now);
+    time_point const over = now - std::chrono::milliseconds{limits::patience} - grace;
+    while (retired_.size() > capacity_ || retired_.front().second < over) {
+        auto const [key, since] = retired_.front();
+        if (request_source const* const oldest = source(key); oldest != nullptr && oldest->retired == since) drop(key);
+        retired_.erase(retired_.begin());
+    }
+}
+
 PEERKIT_DECL void served_requests::drop(short_id from) noexcept {
     auto const found = sources_.find(from);
     if (found == sources_.end()) return;
@@ -157,13 +184,14 @@ PEERKIT_DECL bool served_requests::awaits_answer_on(stream_id stream) const noex
 
 PEERKIT_DECL int served_requests::check_invariants() const noexcept {
     if (held_ > std::min(size(), capacity_) || size() > most_remembered()) return 66;
-    std::size_t held = 0, kept = 0;
+    std::size_t held = 0, kept = 0, queued = 0;
     for (served_request const& e : entries_) {
         if (e.handle == request_id{}) continue;
         held += e.held ? 1U : 0U;
         kept += e.answer.size();
+        queued += e.queued ? e.answer.size() : 0U;
     }
-    return held == held_ && kept == bytes_ ? 0 : 67;
+    return held == held_ && kept == bytes_ && queued == queued_bytes_ ? 0 : 67;
 }
 
 PEERKIT_DECL void served_requests::hold(request_source& by, served_request& of, bool held) noexcept {
@@ -184,6 +212,8 @@ PEERKIT_DECL void served_requests::keep(request_source& by, served_request& of, 
 
 PEERKIT_DECL void served_requests::release(request_source& by, served_request& of) noexcept {
     if (of.ready) std::erase(by.ready, place_of(of));
+    if (of.queued) std::erase(by.queued, place_of(of));
+    set_queued(by, of, false);
     hold(by, of, false);
     keep(by, of, {});
     by.unread -= of.size;
@@ -267,7 +297,64 @@ PEERKIT_DECL void serving::on_message(engine_context& node, byte_view body, orig
 PEERKIT_DECL void serving::on_arrived(engine_context& node, byte_view body, origin const& from, stream_id stream) {
     auto const told = wire::arrived_view::parse(body);
     request_source* const by = told ? source(node, from, stream, true) : nullptr;
-    if (by != nullptr) served_.arrived(*by, *told);
+    if (by == nullptr) return;
+    served_.arrived(*by, *told);
+    // The sender does not repeat a request that went over a stream, so it has no receipt for it. Its window is about to
+    // fill up behind that one.
+    if (by->places.end() - by->places.low() < wire::arrived_view::window / 2) return;
+    served_request* const first = served_.find(*by, by->places.low());
+    if (first == nullptr || first->ready || (!first->waiting && first->size <= limits::datagram_payload)) return;
+    if (stream != stream_id{} || node.way_is_proven(node.sender_row(from))) send_receipt(node, *first, stream);
+}
+
+/// Sends a response without an answer. True if the stream is not needed any more.
+PEERKIT_DECL bool serving::send_status(engine_context& node, short_id to, stream_id stream, std::uint64_t id,
+                                       wire::response_status status) {
+    auto const write = [&](wire::packet_writer& packet) { (void)wire::response_view{id, status, {}}.write(packet); };
+    stream_state* const over = node.find_stream(stream);
+    if (over == nullptr) {
+        node.send(node.table().find(to), write, engine_context::response_room);
+        return false;
+    }
+    node.send_frame(*over, write);
+    return !over->lasting;
+}
+
+/// Says that this node has a request whose result is still to come. For a reliable message "confirmed" would be final.
+PEERKIT_DECL bool serving::send_receipt(engine_context& node, served_request& of, stream_id stream) {
+    of.told = true;
+    return send_status(node, of.from, stream, of.id,
+                       of.confirms ? wire::response_status::busy : wire::response_status::confirmed);
+}
+
+/// A request that this node has came again. True if the stream is not needed any more.
+PEERKIT_DECL bool serving::on_repetition(engine_context& node, request_source& by, served_request& known,
+                                         stream_id stream) {
+    stream_state const* const over = node.find_stream(stream);
+    stream_id const before = std::exchange(known.stream, over != nullptr ? stream : known.stream);
+    if (known.waiting) {
+        // Members of commit 4db5e07e take any response on a stream, or to a reliable message, for the last one.
+        bool const ends_it = (over != nullptr && !over->lasting) || (known.confirms && !by.numbered());
+        return !known.ready && !ends_it && send_receipt(node, known, stream);
+    }
+    if (known.size > limits::datagram_payload) {
+        // An answer on a stream arrives, unless that has stalled or the sender has turned to another one.
+        stream_state const* const carrier = before == known.stream ? node.find_stream(before) : nullptr;
+        if (!known.queued && carrier != nullptr && carrier->works()) return send_receipt(node, known, stream);
+        if (over == nullptr && !known.answer.empty() && node.connection_to(by.key) == nullptr)
+            return send_status(node, by.key, stream, known.id, wire::response_status::by_stream);
+        if (known.queued) {
+            note_ready(node, by.key);
+            return send_receipt(node, known, stream);
+        }
+    } else if (over == nullptr) {
+        known.stream = stream_id{}; // the answer has not come over that one
+    }
+    // A reliable message that the application may still refuse can be among the answers that wait for the next tick.
+    bool const alone = by.ready.empty();
+    served_.make_ready(by, known);
+    if (alone) send_ready(node, by);
+    return false;
 }
 
 PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, origin const& from, stream_id stream,
@@ -291,36 +378,17 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
     stream_state* const over = node.find_stream(stream);
     if (over != nullptr && over->lasting) over->shared = true;
     auto const respond = [&](wire::response_status status) {
-        auto const write = [&](wire::packet_writer& packet) {
-            (void)wire::response_view{what->id, status, {}}.write(packet);
-        };
-        over != nullptr ? node.send_frame(*over, write) : node.send(at, write, room);
-        return over != nullptr && !over->lasting;
+        return send_status(node, from.sender, stream, what->id, status);
     };
     if (served_request* const known = served_.find(*by, what->id)) {
         ++node.counted().requests_repeated;
-        // A large answer that went over a stream arrives, unless its sender has turned to another one.
-        stream_id const before = std::exchange(known->stream, stream != stream_id{} ? stream : known->stream);
-        bool const arrives =
-            known->size > limits::datagram_payload && before == known->stream && node.find_stream(before) != nullptr;
-        // For a reliable message, "confirmed" is final, and the application may still refuse it.
-        if (known->waiting && known->confirms) return false;
-        if (known->waiting && over != nullptr && !over->lasting) return false;
-        if (known->waiting || arrives) {
-            known->told = true;
-            return respond(wire::response_status::confirmed);
-        }
-        // Such a message may be among the answers that wait for the next tick.
-        bool const alone = by->ready.empty();
-        served_.make_ready(*by, *known);
-        if (alone) send_ready(node, *by);
-        return false;
+        return on_repetition(node, *by, *known, stream);
     }
     if (served_.is_over(*by, what->id)) {
         ++node.counted().requests_repeated;
         return respond(wire::response_status::not_kept);
     }
-    time_point const until = node.now() + std::chrono::milliseconds{what->patience} + std::chrono::seconds{2};
+    time_point const until = node.now() + std::chrono::milliseconds{what->patience} + served_requests::grace;
     served_request* const made = served_.add(*by, what->id, until, node.now());
     if (made == nullptr) {
         node.refuse(gossip_error::too_many_requests);
@@ -384,6 +452,18 @@ PEERKIT_DECL result<void> serving::finish(engine_context& node, request_id which
     return {};
 }
 
+PEERKIT_DECL result<void> serving::defer_confirmation(request_id which) {
+    served_request* const found = served_.find(which);
+    if (found == nullptr || !found->confirms) return fail(gossip_error::no_such_request, 0, "message");
+    served_.withhold(*found);
+    return {};
+}
+
+PEERKIT_DECL void serving::on_room(engine_context& node, short_id key) {
+    request_source const* const to = served_.source(key);
+    if (to != nullptr && !to->queued.empty()) note_ready(node, key);
+}
+
 PEERKIT_DECL void serving::note_ready(engine_context& node, short_id key) {
     if (ready_.empty()) ready_since_ = node.now();
     if (ready_.empty() || ready_.back() != key) ready_.push_back(key);
@@ -405,11 +485,49 @@ PEERKIT_DECL void serving::tick(engine_context& node) {
         }
     }
     ready_.clear();
+    if (served_.next_expiry() <= node.now()) served_.let_go_expired(node.now());
+}
+
+/// Queues the large answers that are ready, and makes those ready for which the connection has room.
+PEERKIT_DECL void serving::pace(engine_context& node, request_source& to) {
+    auto const is_large = [&](std::uint16_t place) {
+        return served_.at(place).answer.size() > limits::datagram_payload;
+    };
+    auto const first_large = std::find_if(to.ready.begin(), to.ready.end(), is_large);
+    if (!to.numbered() || (to.queued.empty() && first_large == to.ready.end())) return;
+    stream_state const* over = node.connection_to(to.key);
+    if (over == nullptr)
+        over = node.find_stream(served_.at(to.queued.empty() ? *first_large : to.queued.back()).stream);
+    if (over == nullptr || !over->flow.paced()) return;
+
+    std::erase_if(to.ready, [&](std::uint16_t place) {
+        if (!is_large(place)) return false;
+        served_.at(place).ready = false;
+        served_.set_queued(to, served_.at(place), true);
+        to.queued.push_back(place);
+        return true;
+    });
+    auto const deadline = [&](std::uint16_t place) { return served_.at(place).until - served_requests::grace; };
+    for (std::size_t i = to.queued.size(); i-- > 0;) {
+        if (deadline(to.queued[i]) <= node.now()) served_.let_go(to, served_.at(to.queued[i]));
+    }
+
+    std::size_t const small_ones = to.ready.size();
+    over->flow.choose(to.queued, to.ready, node.now(), [&](std::uint16_t place) {
+        return detail::stream_flow::item{served_.at(place).answer.size(), deadline(place)};
+    });
+    for (std::size_t i = small_ones; i < to.ready.size(); ++i) {
+        served_request& chosen = served_.at(to.ready[i]);
+        served_.set_queued(to, chosen, false);
+        chosen.ready = true;
+        chosen.stream = over->id;
+    }
 }
 
 /// Answers go where their sender waits for them: on its stream, or in datagrams. Those that stand together share them.
 PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) {
     slot const at = node.table().find(to.key);
+    pace(node, to);
     for (std::size_t i = 0; i < to.ready.size() && at != no_slot;) {
         stream_id const over = way_of(node, to, served_.at(to.ready[i]));
         std::size_t const before = i;
@@ -436,14 +554,15 @@ PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) 
     served_.trim(to);
 }
 
-/// The stream that an answer takes; zero: a datagram. A small one does not wait behind large ones.
+/// The stream that an answer takes; zero: a datagram. A small one does not wait behind large ones, of
+/// which a paced stream has only few.
 PEERKIT_DECL stream_id serving::way_of(engine_context& node, request_source const& to,
                                        served_request const& of) noexcept {
     bool const large = of.answer.size() > limits::datagram_payload;
     stream_state const* over = of.stream == stream_id{} ? nullptr : node.find_stream(of.stream);
     if (over == nullptr && large) over = node.connection_to(to.key);
     if (over == nullptr) return stream_id{};
-    return !large && over->lasting && to.unread > much_unread ? stream_id{} : over->id;
+    return !large && over->lasting && !over->flow.paced() && to.unread > much_unread ? stream_id{} : over->id;
 }
 
 PEERKIT_DECL bool serving::write_answer(request_source& to, served_request& of, stream_id over,

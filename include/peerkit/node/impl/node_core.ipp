@@ -319,6 +319,11 @@ PEERKIT_DECL result<void> node_core::respond(gossip::request_id to, byte_view pa
                   [&] { return engine().respond(to, payload, now, out); });
 }
 
+PEERKIT_DECL result<void> node_core::defer_confirmation(gossip::request_id which, time_point now) {
+    return record(input::defer_confirmation, now, nullptr, arguments(which),
+                  [&] { return engine().defer_confirmation(which, now); });
+}
+
 PEERKIT_DECL result<void> node_core::decline(gossip::request_id which, time_point now, gossip::outbox& out) {
     return record(input::decline, now, &out, arguments(which), [&] { return engine().decline(which, now, out); });
 }
