@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Lives through one plan per seed and prints the seeds that go wrong; see tests/sim/run.
+#include "../random_traffic.hpp"
 #include "../sweep.hpp"
 
 #include <algorithm>
@@ -16,7 +17,8 @@ namespace {
 using namespace sweep;
 
 char const usage[] =
-    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--faults | --hosts] [--shrink] [--trace]\n"
+    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--faults | --hosts | --traffic] [--shrink] "
+    "[--trace]\n"
     "\n"
     "Every seed is a world of its own: random size, faults and weather, then fair weather in which all is to be well.\n"
     "\n"
@@ -25,6 +27,7 @@ char const usage[] =
     "  --nodes N     at most so many nodes in a world (40)\n"
     "  --faults      faults only: hosts leave their nodes alone, and every node keeps its address and its key\n"
     "  --hosts       faults and hosts: every node keeps its address and its key\n"
+    "  --traffic     2 to 8 nodes with many requests and broadcasts, whose history is checked; ignores --nodes\n"
     "  --shrink      makes the plan of every failing seed small and prints it as a program\n"
     "  --trace       prints the trace hash of every seed\n"
     "\n"
@@ -34,7 +37,7 @@ struct options {
     std::uint64_t first = 1, last = 100;
     std::uint64_t hours = ~std::uint64_t{0};
     std::uint32_t nodes = 40;
-    bool faults = false, hosts = false, shrink = false, trace = false;
+    bool faults = false, hosts = false, traffic = false, shrink = false, trace = false;
 };
 
 template <typename T>
@@ -57,6 +60,10 @@ bool read(int count, char** words, options& o) {
         }
         if (word == "--hosts") {
             o.hosts = true;
+            continue;
+        }
+        if (word == "--traffic") {
+            o.traffic = true;
             continue;
         }
         if (word == "--trace") {
@@ -90,14 +97,15 @@ int main(int count, char** words) {
     }
     sim::plan_bounds bounds;
     bounds.nodes_most = o.nodes;
-    bounds.hosts = !o.faults;
+    bounds.hosts = !o.faults && !o.traffic;
     bounds.handovers = !o.faults && !o.hosts;
+    auto const run_plan = [&](sim::plan const& p) { return o.traffic ? run_with_traffic(p) : run(p); };
     auto const begin = std::chrono::steady_clock::now();
     std::array<std::uint64_t, sim::incident_kinds> struck{};
     std::uint64_t seconds = 0, failed = 0, lived = 0;
     for (std::uint64_t seed = o.first; seed <= o.last && seconds / 3600 < o.hours; ++seed) {
-        sim::plan const p = sim::plan::draw(seed, bounds);
-        sim::verdict const v = run(p);
+        sim::plan const p = o.traffic ? plan_for_traffic(seed) : sim::plan::draw(seed, bounds);
+        sim::verdict const v = run_plan(p);
         ++lived;
         seconds += v.seconds;
         for (std::size_t kind = 0; kind < struck.size(); ++kind) struck[kind] += v.struck[kind];
@@ -105,13 +113,14 @@ int main(int count, char** words) {
         if (v.fine()) continue;
         ++failed;
         std::printf("FAILED: seed %ju (--nodes %u%s), %u nodes: %s\n", std::uintmax_t{seed}, o.nodes,
-                    o.faults  ? " --faults"
-                    : o.hosts ? " --hosts"
-                              : "",
+                    o.traffic  ? " --traffic"
+                    : o.faults ? " --faults"
+                    : o.hosts  ? " --hosts"
+                               : "",
                     p.nodes, v.what.c_str());
         if (o.shrink) {
-            sim::plan const small = shrink(p, v, [](sim::plan const& q) { return run(q); });
-            std::printf("%s\n// %s\n", small.code().c_str(), run(small).what.c_str());
+            sim::plan const small = shrink(p, v, run_plan);
+            std::printf("%s\n// %s\n", small.code().c_str(), run_plan(small).what.c_str());
         }
         std::fflush(stdout);
     }

@@ -1,0 +1,94 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// What the applications of a cluster called, what they got back, and which handlers ran. promises.hpp checks it.
+#ifndef PEERKIT_TESTS_SUPPORT_HISTORY_HPP
+#define PEERKIT_TESTS_SUPPORT_HISTORY_HPP
+
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/error.hpp>
+
+#include <chrono>
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace tests {
+
+/// One run of a node, from its start to its end.
+struct node_run {
+    std::uint32_t node = 0;
+    std::uint32_t number = 0;
+
+    friend auto operator<=>(node_run const&, node_run const&) = default;
+};
+
+enum class call_kind : std::uint8_t { message, reliable_message, request };
+enum class handler_end : std::uint8_t { completes, declines, fails };
+
+/// What an application sends, and what the handler will do with it.
+struct call_shape {
+    call_kind kind = call_kind::request;
+    std::size_t size = 100;
+    std::size_t answer_size = 100;
+    peerkit::duration timeout = std::chrono::seconds{5};
+    peerkit::duration work{}; ///< how long the handler takes
+    handler_end end = handler_end::completes;
+};
+
+/// A message or a request to one member.
+struct recorded_call {
+    node_run from{};
+    std::uint32_t to = 0;
+    call_shape shape{};
+    peerkit::duration began{};
+
+    unsigned handler_runs = 0;
+    bool arrived_changed = false; ///< at another member, from another sender, or with other bytes
+    std::optional<peerkit::duration> handler_ended{};
+
+    unsigned results = 0;
+    peerkit::duration ended{};
+    peerkit::duration sender_paused{}; ///< between `began` and `ended`
+    std::optional<peerkit::error> error{};
+    bool answer_changed = false;
+
+    [[nodiscard]] bool succeeded() const { return results != 0 && !error; }
+    template <typename Error>
+    [[nodiscard]] bool failed_with(Error reason) const {
+        return error && *error == reason;
+    }
+};
+
+/// A broadcast that its node has accepted.
+struct recorded_broadcast {
+    node_run from{};
+    std::size_t size = 0;
+    peerkit::duration sent{};
+};
+
+/// What one run of a node got of the broadcasts of one member.
+struct received_broadcasts {
+    std::map<std::uint64_t, std::multiset<std::uint64_t>> sequences; ///< by the session of the sender
+    std::size_t first = ~std::size_t{0};                             ///< the earliest of them in `history::broadcasts`
+    std::uint64_t reported_lost = 0;
+    bool arrived_changed = false;
+};
+
+struct history {
+    std::deque<recorded_call> calls;
+    std::vector<recorded_broadcast> broadcasts;
+    std::map<std::pair<node_run, std::uint32_t>, received_broadcasts> received; ///< by receiver and sender
+    /// The runs that went on until every timeout was over. Only these owe their application every result.
+    std::set<node_run> lasting;
+    peerkit::duration timer_lateness{}; ///< of all nodes, at most
+    bool clocks_leap = false;
+};
+
+} // namespace tests
+
+#endif
