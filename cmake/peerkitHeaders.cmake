@@ -119,6 +119,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/exchanges.hpp
     peerkit/gossip/detail/journal.hpp
     peerkit/gossip/detail/message_store.hpp
+    peerkit/gossip/detail/message_windows.hpp
     peerkit/gossip/detail/newcomers.hpp
     peerkit/gossip/detail/own_record.hpp
     peerkit/gossip/detail/pair_keys.hpp
@@ -130,6 +131,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/requests.hpp
     peerkit/gossip/detail/ring.hpp
     peerkit/gossip/detail/serving.hpp
+    peerkit/gossip/detail/stream_flow.hpp
     peerkit/gossip/detail/stream_session.hpp
     peerkit/gossip/detail/updates.hpp
     peerkit/gossip/detector.hpp
@@ -188,6 +190,7 @@ set(peerkit_core_headers
     peerkit/node/detail/host_name_queue.hpp
     peerkit/node/detail/recollection.hpp
     peerkit/node/detail/recorded_values.hpp
+    peerkit/node/detail/send_queue.hpp
     peerkit/node/discovery_schedule.hpp
     peerkit/node/dns_zone.hpp
     peerkit/node/fallback_order.hpp
@@ -361,6 +364,7 @@ set(peerkit_net_headers
     peerkit/net/detail/node_runtime.hpp
     peerkit/net/detail/port_pair.hpp
     peerkit/net/detail/waiting_callers.hpp
+    peerkit/net/detail/waiting_sends.hpp
     peerkit/net/discovery_driver.hpp
     peerkit/net/dns_server.hpp
     peerkit/net/entry_watch.hpp

@@ -36,7 +36,7 @@ asio::awaitable<void> query_programs::run(net::node_base& node, gossip::request_
                                           net::child_input input) {
     auto const said = co_await runner_->run(std::move(argv), std::move(input));
     --running_;
-    if (!said || !node.respond(to, as_bytes(*said))) (void)node.decline(to);
+    if (!said || !node.respond(to, as_bytes(*said))) (void)node.report_failure(to);
 }
 
 } // namespace node_program

@@ -67,6 +67,15 @@ public:
     /// Calls the functions whose prefix matches, in the order in which they were set. After `stop`, which one of them
     /// may call, no other is called. Functions that are set or removed meanwhile count from the next call on.
     void tell(entry_change const& what, stop_state const* stop = nullptr) const;
+    /// Calls `f(entry_handler const&)` with each of the functions that `tell` would call for a key.
+    template <typename F>
+    void for_each_handler(std::string_view key, stop_state const* stop, F&& f) const {
+        auto const now = all_;
+        for (auto const& w : now) {
+            if (stop != nullptr && stop->stopped()) return;
+            if (key.starts_with(w->prefix)) f(w->handler);
+        }
+    }
 
 private:
     struct watcher {
@@ -84,11 +93,7 @@ PEERKIT_INLINE void entry_watch::set(std::string_view prefix, entry_handler hand
 }
 
 PEERKIT_INLINE void entry_watch::tell(entry_change const& what, stop_state const* stop) const {
-    auto const now = all_;
-    for (auto const& w : now) {
-        if (stop != nullptr && stop->stopped()) return;
-        if (what.key.starts_with(w->prefix)) w->handler(what);
-    }
+    for_each_handler(what.key, stop, [&](entry_handler const& handler) { handler(what); });
 }
 #endif
 

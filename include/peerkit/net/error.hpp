@@ -57,7 +57,10 @@ enum class net_error : std::uint16_t {
     bad_check_url,     ///< The URL is not one that `http_check` takes; position is an offset in it.
     bad_check_options, ///< A time or count of `check_options` is out of range; field names it.
 
-    handler_failed, ///< A message handler threw an exception or returned an error.
+    handler_failed, ///< A handler of what other members send threw an exception or returned an error.
+    send_failed,    ///< A request or reliable message failed, and the application does not read its result.
+    inbox_full,     ///< Messages were dropped because the application did not call `poll` in time.
+    not_joined,     ///< The node does not know its members yet.
 };
 
 } // namespace net
@@ -101,6 +104,9 @@ struct domain_of<net::net_error> {
         {bad_check_url, "a check takes a URL such as http://127.0.0.1:8080/health"},
         {bad_check_options, "a time of the check is not from 10 ms to 1 day, or a count not from 1 to 1000", internal},
         {handler_failed, "a message handler failed"},
+        {send_failed, "a message failed whose result the application does not read"},
+        {inbox_full, "messages were dropped because the application did not call poll in time"},
+        {not_joined, "the node has not joined yet, and does not know its members"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("net");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -19,14 +19,17 @@
 
 #include <asio/awaitable.hpp>
 #include <asio/post.hpp>
+#include <asio/use_awaitable.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -44,11 +47,17 @@ class moved_keys {
 public:
     /// Compares the owners before a change with those after it.
     moved_keys(rendezvous before, rendezvous now) : before_{std::move(before)}, now_{std::move(now)} {}
+    /// The same if some members have `returned`.
+    moved_keys(rendezvous before, rendezvous now, std::vector<node_id> returned)
+        : before_{std::move(before)}, now_{std::move(now)}, returned_{std::move(returned)} {}
 
-    /// Returns the members that are among the first `count` owners of a key now, and were not before.
+    /// Returns the members that are among the first `count` owners of a key now, and may lack what belongs to it: they
+    /// were not among them before, or have `returned`.
     [[nodiscard]] std::vector<node_id> came(std::string_view key, std::size_t count = 1) const {
-        return only_in(now_.of(key, count), before_.of(key, count));
+        return only_in(now_.of(key, count), only_in(before_.of(key, count), returned_));
     }
+    /// Returns the members that have kept their keys, but were restarted, or were suspected and passed over.
+    [[nodiscard]] std::vector<node_id> const& returned() const noexcept { return returned_; }
     /// Returns the members that were among the first `count` owners of a key, and are not any more.
     [[nodiscard]] std::vector<node_id> went(std::string_view key, std::size_t count = 1) const {
         return only_in(before_.of(key, count), now_.of(key, count));
@@ -61,6 +70,7 @@ private:
     }
 
     rendezvous before_, now_;
+    std::vector<node_id> returned_;
 };
 
 /// Says which members own a key, as `rendezvous` decides, and sends them requests. It follows the members of a node.
@@ -88,19 +98,23 @@ public:
           own_changes_{of.follow_self(*events_)} {}
     key_owners(key_owners const&) = delete;
     key_owners& operator=(key_owners const&) = delete;
-    ~key_owners() = default;
+    ~key_owners() { members_->end_reports(); }
 
     /// Returns the first `count` owners of a key. Suspected members come last, because they may not answer.
     [[nodiscard]] std::vector<node_id> of(std::string_view key, std::size_t count = 1) const {
         return members_->ranked().of(key, count);
     }
-    /// Returns whether this node is among the first `count` owners of a key.
+    /// Returns false while the node has not joined: `of` names this node for every key then.
+    /// @see node_base::knows_members
+    [[nodiscard]] bool ready() const noexcept { return members_->node.knows_members(); }
+    /// Returns whether this node is among the first `count` owners of a key. False as long as it is not `ready`.
     [[nodiscard]] bool has(std::string_view key, std::size_t count = 1) const {
+        if (!ready()) return false;
         auto const owners = of(key, count);
         return std::ranges::find(owners, members_->node.id()) != owners.end();
     }
 
-    /// Sets the function that is called when members have come or gone, so that the program can hand over what belongs
+    /// Sets the function that is called when members have come, gone or returned, so that the program can hand over what belongs
     /// to the keys that moved. A member that is only suspected keeps its keys. Replaces the function set before.
     /// @par Example
     /// @code
@@ -114,11 +128,11 @@ public:
 
     /// Sends a request to the owner of a key, which may be this node, and returns its answer. If the owner does not
     /// handle the request, because it is too busy, declines, or has gone, the next owner gets it, and so on for three
-    /// owners.
+    /// owners. The request waits until this object is `ready`, and until the node has room for it.
     /// @param timeout for all of them together; with `at_least_once` each one gets an equal part of the time that is
     /// left
     /// @par Errors
-    /// `gossip_error::unknown_subject` if the key has no owner; those of `node_base::request`, for the last owner asked
+    /// `gossip_error::unknown_subject` if the key has no owner; `net_error::not_joined`; those of `node_base::request`, for the last owner asked
     [[nodiscard]] asio::awaitable<result<std::vector<std::byte>>> request(std::string_view key, std::string_view topic,
                                                                           payload_view payload, duration timeout,
                                                                           handled often = handled::at_most_once) {
@@ -135,6 +149,7 @@ private:
         constexpr std::size_t most_owners = 3;
         system_steady_clock const clock;
         time_point const end = saturating_add(clock.now(), timeout);
+        if (auto const known = co_await until_ready(members, end); !known) co_return fail(known.error());
         result<std::vector<std::byte>> answer = fail(gossip::gossip_error::unknown_subject, 0, "key");
         for (std::vector<node_id> asked; asked.size() < most_owners;) {
             if (members->stop->stopped()) co_return fail(net_error::stopped); // the node may be destroyed
@@ -145,10 +160,23 @@ private:
             if (often == handled::at_least_once)
                 time /= static_cast<int>(std::min(owners.size(), most_owners - asked.size()));
             asked.push_back(owners.front());
-            answer = co_await members->node.request(asked.back(), topic, payload, time);
+            outgoing_request next{asked.back(), topic, payload, time};
+            next.waits = true;
+            answer = co_await members->node.ask<result<std::vector<std::byte>>>(std::move(next), asio::use_awaitable);
             if (answer || !may_go_on(answer.error(), often) || clock.now() >= end) break;
         }
         co_return answer;
+    }
+    [[nodiscard]] static asio::awaitable<result<void>> until_ready(std::shared_ptr<followed> members, time_point end) {
+        try {
+            while (!members->stop->stopped() && members->node.running() && !members->node.knows_members()) {
+                if (system_steady_clock{}.now() >= end) co_return fail(net_error::not_joined);
+                co_await pause_for(members->node.executor(), members->stop, std::chrono::milliseconds{5});
+            }
+        } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
+            co_return fail(net_error::cancelled);
+        }
+        co_return result<void>{};
     }
     [[nodiscard]] static bool may_go_on(error const& why, handled often) noexcept {
         using enum gossip::gossip_error;
@@ -167,6 +195,10 @@ private:
                 e.kind == gossip::event_kind::entry_changed || e.kind == gossip::event_kind::entry_erased;
             if (entry && which_.entry.empty() && !which_.where) return;
             stale_ = true;
+            bool const returns =
+                e.kind == gossip::event_kind::member_restarted || e.kind == gossip::event_kind::member_refuted;
+            if (on_moved_ && returns && std::ranges::find(returned_, e.subject) == returned_.end())
+                returned_.push_back(e.subject);
             if (!on_moved_ || std::exchange(reports_soon_, true)) return;
             asio::post(node.executor(), [weak = weak_from_this()] {
                 if (auto const self = weak.lock(); self && !self->stop->stopped()) self->report();
@@ -177,6 +209,8 @@ private:
             reported_ = all_;
             on_moved_ = std::move(handler);
         }
+        /// Requests that are under way keep this object.
+        void end_reports() noexcept { on_moved_ = nullptr; }
         /// The suspected members are the last ones.
         [[nodiscard]] rendezvous const& ranked() {
             look();
@@ -191,13 +225,13 @@ private:
             if (!std::exchange(stale_, !node.running())) return;
             which_.departed = false;
             which_.unsuspected = false;
-            auto members = node.ids(which_);
+            ids_ = node.ids(which_);
             which_.unsuspected = true;
             auto sure = node.ids(which_);
-            std::ranges::sort(members);
+            std::ranges::sort(ids_);
             std::ranges::sort(sure);
             now_ = all_ = {};
-            for (node_id const& id : members) {
+            for (node_id const& id : ids_) {
                 all_.add(id);
                 now_.add(id, !std::ranges::binary_search(sure, id));
             }
@@ -205,13 +239,16 @@ private:
         void report() {
             reports_soon_ = false;
             look();
-            if (all_ == reported_) return;
-            moved_keys const moved{std::exchange(reported_, all_), all_};
+            std::erase_if(returned_, [&](node_id const& id) { return !std::ranges::binary_search(ids_, id); });
+            if (all_ == reported_ && returned_.empty()) return;
+            moved_keys const moved{std::exchange(reported_, all_), all_, std::exchange(returned_, {})};
             auto const handler = on_moved_; // it may replace itself
             if (handler) handler(moved);
         }
 
         gossip::member_query which_;
+        std::vector<node_id> ids_;      ///< sorted
+        std::vector<node_id> returned_; ///< since the last report
         rendezvous now_, all_, reported_;
         moved_handler on_moved_;
         bool stale_ = true;

@@ -6,9 +6,11 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
+#include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/topics.hpp>
 
 #include <asio/awaitable.hpp>
@@ -131,19 +133,25 @@ struct outgoing_request {
     std::vector<std::byte> payload{};
     duration timeout{};
     bool confirm_only = false; ///< no answer is wanted, only the confirmation that it arrived
+    bool waits = false;        ///< for room, whatever `node_config::wait_for_room` says
 };
 
 /// What a message handler can ask of the node that calls it. Nodes implement it; tests can do so as well.
 class handler_host {
 public:
-    /// Answers a request, unless the node has stopped. If the answer is too large, the sender gets `request_refused` at
-    /// once.
+    /// Answers a request, unless the node has stopped. If the answer is too large, the sender gets `request_failed`.
     virtual void answer(gossip::request_id to, byte_view with) = 0;
     /// Runs a coroutine on the node's executor. An exception in it stops the node and leaves `run()`.
     virtual void spawn(asio::awaitable<void> what) = 0;
     /// A handler has thrown an exception or returned an error, which `why` describes. If `what` is a request or a
     /// reliable message, its sender gets `gossip_error::request_failed`.
     virtual void handler_failed(gossip::delivery const& /*what*/, std::string_view /*why*/) {}
+    /// The handler of a message will run later. A reliable message is not confirmed before `handler_ended`.
+    virtual void handler_deferred(gossip::delivery const& /*what*/) {}
+    /// Such a handler has ended. If it has not failed, this confirms a reliable message.
+    virtual void handler_ended(gossip::delivery const& /*what*/) {}
+    /// Returns false once the node has stopped: no handler may begin any more.
+    [[nodiscard]] virtual bool takes_messages() const noexcept { return true; }
 
 protected:
     ~handler_host() = default;
@@ -159,7 +167,10 @@ struct handler_reply {
     handler_host& on;
     gossip::delivery const& what;
 
-    void operator()(byte_view answer) const { on.answer(what.request, answer); }
+    void operator()(byte_view answer) const {
+        if (answer.size() <= limits::payload) return on.answer(what.request, answer);
+        (*this)(error{gossip::gossip_error::message_too_large, answer.size(), "answer"});
+    }
     void operator()(error const& why) const { on.handler_failed(what, why.message()); }
 };
 /// The text of the exception that is being handled.
@@ -169,6 +180,7 @@ template <MessageCoroutine Handler>
 asio::awaitable<void> run_handler(std::shared_ptr<handler_host> on, std::shared_ptr<Handler> handler, message m) {
     gossip::delivery const what = m.what;
     bool const is_request = m.is_request();
+    if (!on->takes_messages()) co_return;
     try {
         if constexpr (std::is_void_v<handled_t<Handler>>) {
             co_await (*handler)(std::move(m));
@@ -179,6 +191,7 @@ asio::awaitable<void> run_handler(std::shared_ptr<handler_host> on, std::shared_
     } catch (...) {
         on->handler_failed(what, caught_exception());
     }
+    on->handler_ended(what);
 }
 
 /// Calls a handler that is a function. Its failures stay here.
@@ -220,6 +233,7 @@ template <typename Handler>
         if constexpr (gossip::MessageHandler<Handler>) {
             detail::contain(*on, m, [&](auto const& reply) { gossip::call_handler(*shared, m, reply); });
         } else {
+            on->handler_deferred(m.what);
             on->spawn(detail::run_handler(on, shared, message::copy_of(m)));
         }
     };

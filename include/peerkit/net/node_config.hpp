@@ -115,6 +115,12 @@ struct node_config {
     /// Records the run of this node, so that the simulator can replay it (docs/internals/simulator.md). Must outlive
     /// the node. Call its `dump()` on the node's executor, or after the node has ended. Null: nothing is recorded.
     gossip::flight_recorder* recorder = nullptr;
+
+    /// Lets `request` and `send_reliably` wait, within their timeout, while `tunables::max_requests` are under way.
+    /// Otherwise they fail immediately with `too_many_requests`. Requests to groups and to owners of keys always wait.
+    bool wait_for_room = false;
+    /// The memory for sends that wait. Each counts with its payload and 512 bytes; further ones fail immediately.
+    std::size_t max_waiting_bytes = std::size_t{256} << 20U;
 };
 
 /// A copy of what a node knows about one member. It stays valid without the node.

@@ -41,6 +41,7 @@
 #include <exception>
 #include <functional>
 #include <future>
+#include <limits>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -109,9 +110,11 @@ public:
         return [self = shared_from_this(), node = std::move(node),
                 shared = std::make_shared<message_handler>(std::move(handler))](std::shared_ptr<handler_host> const& on,
                                                                                 gossip::incoming const& m) {
-            if (self->is_full()) return on->handler_failed(m.what, "too many messages wait for the program");
+            if (!self->admits(m.what)) return on->handler_failed(m.what, "too many messages wait for the program");
+            on->handler_deferred(m.what);
             self->push([shared, host = std::make_shared<distant_host>(node, on), copy = message::copy_of(m)] {
                 (*shared)(host, gossip::incoming{copy.what, copy.payload});
+                host->handler_ended(copy.what);
             });
         };
     }
@@ -125,9 +128,10 @@ public:
             auto const time = std::min<duration>(patience, std::chrono::hours{24});
             arrived_.wait_for(locked, time, [this] { return !empty(); });
         }
-        std::size_t const count = events_.size() + calls_.size(); // not those that come meanwhile
+        std::size_t const count =
+            events_.size() + calls_.size() + (dropped_ != 0 ? 1U : 0U); // not those that come meanwhile
         for (std::size_t i = 0; i < count && !empty(); ++i) {
-            auto const event = events_.pop();
+            auto const event = next_event();
             std::function<void()> call;
             if (!event) {
                 call = std::move(calls_.front());
@@ -148,6 +152,7 @@ public:
         std::lock_guard const locked{mutex_};
         while (events_.pop()) {}
         calls_.clear();
+        dropped_ = 0;
         rest();
     }
 
@@ -171,6 +176,9 @@ private:
         void handler_failed(gossip::delivery const& what, std::string_view why) override {
             post([what, text = std::string{why}](handler_host& host) { host.handler_failed(what, text); });
         }
+        void handler_ended(gossip::delivery const& what) override {
+            if (what.confirms != gossip::request_id{}) post([what](handler_host& host) { host.handler_ended(what); });
+        }
 
     private:
         template <typename Call>
@@ -183,9 +191,19 @@ private:
         std::weak_ptr<handler_host> host_;
     };
 
-    [[nodiscard]] bool is_full() {
+    /// False if there is no room. A message whose sender does not learn that is counted.
+    [[nodiscard]] bool admits(gossip::delivery const& what) {
         std::lock_guard const locked{mutex_};
-        return calls_.size() >= most;
+        if (calls_.size() < most) return true;
+        bool const has_result = what.request != gossip::request_id{} || what.confirms != gossip::request_id{};
+        if (!has_result && dropped_ != std::numeric_limits<std::uint32_t>::max()) ++dropped_;
+        return false;
+    }
+    [[nodiscard]] std::optional<gossip::event> next_event() {
+        if (dropped_ == 0) return events_.pop();
+        return gossip::event{.kind = gossip::event_kind::lagged,
+                             .what = error{net_error::inbox_full},
+                             .count = std::exchange(dropped_, 0U)};
     }
     [[nodiscard]] bool empty() const noexcept { return events_.empty() && calls_.empty(); }
     void wake() {
@@ -200,6 +218,7 @@ private:
     std::condition_variable arrived_;
     gossip::event_queue events_{most};
     std::deque<std::function<void()>> calls_;
+    std::uint32_t dropped_ = 0; ///< messages, since the last event that said so
     sys::flag waiting_;
     bool awake_ = false; ///< the descriptor is readable
 };
@@ -214,6 +233,9 @@ private:
 /// - a game calls `node.poll()` once a frame;
 /// - a program with `epoll`, `poll` or Qt waits until `descriptor()` is readable, and then calls `poll()`;
 /// - a program without a loop calls `node.poll(100ms)`.
+///
+/// The destructor stops the node. Coroutines and timers that the program has started on the node's executor then have one
+/// second to end, and are destroyed after that.
 ///
 /// @par Thread safety
 /// All functions may be called on any thread, except that one thread at a time calls `poll`, `on_event` and
@@ -303,8 +325,10 @@ public:
     /// Sets the function that `poll` calls for every event. If the program does not call `poll`, the oldest of 1,024
     /// events are dropped, and the event `lagged` says how many.
     void on_event(event_handler handler) { running_->on_event = std::move(handler); }
-    /// Sets the handler that `poll` calls for messages with this topic; see `node_base::on_message`. If 1,024 messages
-    /// wait already, the sender of another one gets `gossip_error::request_failed`.
+    /// Sets the handler that `poll` calls for messages with this topic; see `node_base::on_message`. A reliable message
+    /// is confirmed when its handler has returned. If 1,024 messages wait already, the sender of a further request or
+    /// reliable message gets `gossip_error::request_failed`. Other messages are dropped then, and the event `lagged` with
+    /// the reason `net_error::inbox_full` says how many.
     /// @par Errors
     /// those of `wire::check_topic`
     template <typename Handler>
@@ -374,12 +398,16 @@ private:
     };
 
     struct running {
+        static constexpr std::chrono::seconds time_to_end{1};
+
         ~running() {
             if (thread.joinable()) {
                 asio::post(loop, [this] {
                     node->stop();
                     refresh.cancel();
                     work.reset();
+                    ends_at = std::chrono::steady_clock::now() + time_to_end;
+                    loop.stop();
                 });
                 thread.join();
             }
@@ -389,8 +417,9 @@ private:
         void run() {
             for (;;) {
                 try {
-                    loop.run();
-                    return;
+                    if (!ends_at) loop.run();
+                    loop.restart();
+                    if (ends_at) return void(loop.run_until(*ends_at));
                 } catch (...) {
                     inbox->push([thrown = std::current_exception()] { std::rethrow_exception(thrown); });
                 }
@@ -429,6 +458,7 @@ private:
         event_listener events;
         event_handler on_event;
         detail::published<std::vector<member_info>> members;
+        std::optional<std::chrono::steady_clock::time_point> ends_at; ///< set by the destructor, on the node's thread
         std::thread thread;
     };
 

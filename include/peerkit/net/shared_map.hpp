@@ -104,6 +104,7 @@ public:
     }
 
     /// Sets the function that is called when another member has set or erased a key. Replaces the function set before.
+    /// If it throws, a notice has the reason, and the map keeps the value.
     void on_change(handler tell) { tell_ = std::move(tell); }
 
 private:
@@ -178,7 +179,11 @@ private:
         if (found->is_newer_than(before)) {
             all_[key] = *found;
             if (!adopt(key, *found) && before.owner == node_.id()) (void)node_.erase(entry);
-            if (tell_ && owner != node_.id() && before.value != found->value) tell_(key, found->value);
+            if (tell_ && owner != node_.id() && before.value != found->value) {
+                // A copy of the function, which may replace itself or destroy this object.
+                node_.contain("the handler of the key \"" + entry + '"',
+                              [&, tell = tell_] { tell(key, found->value); });
+            }
         } else if (owner == node_.id() && before.owner != owner) {
             (void)node_.erase(entry); // from an earlier run
         }

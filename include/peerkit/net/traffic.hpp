@@ -33,6 +33,7 @@ struct traffic {
     std::uint64_t stream_bytes_sent = 0;
     std::uint64_t stream_bytes_waiting = 0; ///< the present number of bytes that wait to be written
     std::uint64_t discovery_runs = 0;
+    std::uint64_t detached_failures = 0; ///< requests and reliable messages with `asio::detached` that have failed
 };
 
 } // namespace net

@@ -191,3 +191,68 @@ TEST_CASE("a request goes on to an owner that came while the first one had it") 
     REQUIRE(*got);
     CHECK(peerkit::as_text(**got) == "second");
 }
+
+TEST_CASE("a node that starts owns no key before it has joined, and its requests wait for that") {
+    cluster s;
+    s.answer_with_names();
+    node_config config = quick("new", {s.nodes[0].local()});
+    config.tunables = peerkit::gossip::wan(); // it waits longer for its peers
+    node starting = make(s.loop.get_executor(), std::move(config));
+    key_owners all{starting}, caches{starting, {.role = "cache"}};
+    REQUIRE(starting.start());
+    CHECK_FALSE(all.ready());
+    CHECK_FALSE(all.has("cron"));
+    std::optional<answer> got;
+    asio::co_spawn(s.loop, caches.request("key", "who", "", 60s), [&](std::exception_ptr, answer a) { got = a; });
+    REQUIRE(eventually(s.loop, [&] { return got.has_value(); }));
+    REQUIRE(*got);
+    CHECK(peerkit::as_text(**got) == s.with(s.owners[0]->of("key").front()).self().name);
+}
+
+TEST_CASE("a node whose peers do not answer owns all keys after a while") {
+    asio::io_context loop;
+    node const silent = make(loop.get_executor(), quick("silent"));
+    node alone = make(loop.get_executor(), quick("alone", {silent.local()}));
+    key_owners owners{alone};
+    REQUIRE(alone.start());
+    std::optional<answer> got;
+    asio::co_spawn(loop, owners.request("key", "who", "", 0s), [&](std::exception_ptr, answer a) { got = a; });
+    REQUIRE(eventually(loop, [&] { return got && owners.has("cron"); }));
+    CHECK(got->error() == peerkit::net::net_error::not_joined);
+}
+
+TEST_CASE("the keys of a member that was restarted before it was missed are handed to it again") {
+    asio::io_context loop;
+    scratch_directory const folder;
+    node_config tolerant = quick("a");
+    tolerant.tunables.suspicion_min = 1min;
+    node a = make(loop.get_executor(), std::move(tolerant));
+    auto const start_b = [&] {
+        node_config config = quick("b", {a.local()});
+        config.identity_file = folder.file("identity");
+        node b = make(loop.get_executor(), std::move(config));
+        REQUIRE(b.start());
+        return b;
+    };
+    REQUIRE(a.start());
+    node b = start_b();
+    REQUIRE(eventually(loop, [&] { return a.alive_count() == 2; }));
+    key_owners owners{a};
+    std::vector<node_id> came;
+    owners.on_moved([&](peerkit::net::moved_keys const& moved) { came = moved.came("key", 2); });
+    b.stop();
+    b = start_b();
+    REQUIRE(eventually(loop, [&] { return !came.empty(); }));
+    CHECK(came == std::vector{b.id()});
+    CHECK(a.count(event_kind::member_restarted) == 1);
+}
+
+TEST_CASE("a member that has returned has come for the keys that it owns, and has not gone") {
+    peerkit::rendezvous all;
+    for (unsigned char const first : std::array<unsigned char, 2>{1, 2}) all.add(node_id{{std::byte{first}}});
+    auto const order = all.of("key", 2);
+    peerkit::net::moved_keys const moved{all, all, {order[1]}};
+    CHECK(moved.came("key", 1).empty());
+    CHECK(moved.came("key", 2) == std::vector{order[1]});
+    CHECK(moved.went("key", 2).empty());
+}

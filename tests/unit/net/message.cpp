@@ -108,7 +108,7 @@ TEST_CASE("requests are answered by functions, coroutines, later, or not at all"
     CHECK(text(t.ask("fixed", of("hey"))) == "hey!");
     CHECK(text(t.ask("slow", of("done"))) == "done at last");
     CHECK(t.ask("large", blob(25'000)).value().size() == 50'000);
-    CHECK(t.ask("large", blob(50'000)).error() == gossip_error::request_refused);
+    CHECK(t.ask("large", blob(50'000)).error() == gossip_error::request_failed);
     CHECK(t.ask("unheard of", {}).error() == peerkit::core_error::bad_character);
     CHECK(t.ask("unheard-of", {}).error() == gossip_error::request_refused);
     CHECK(t.ask("later", {}, 300ms).error() == gossip_error::request_timed_out);
@@ -128,6 +128,11 @@ TEST_CASE("requests are answered by functions, coroutines, later, or not at all"
         REQUIRE(t.b.decline(open[1]));
         REQUIRE(eventually(t.loop, [&] { return got.has_value(); }));
         CHECK(got->error() == gossip_error::request_refused);
+    }
+    SUBCASE("failed") {
+        REQUIRE(t.b.report_failure(open[1]));
+        REQUIRE(eventually(t.loop, [&] { return got.has_value(); }));
+        CHECK(got->error() == gossip_error::request_failed);
     }
     SUBCASE("the asker is stopped meanwhile") {
         t.a.stop();
@@ -185,6 +190,13 @@ TEST_CASE("a handler that fails fails its request and nothing else, and a notice
             co_return;
         }));
     }
+    SUBCASE("it is a coroutine, and throws after a while") {
+        REQUIRE(t.b.on_message("rows", [](peerkit::net::message) -> asio::awaitable<void> {
+            asio::steady_timer timer{co_await asio::this_coro::executor, 50ms};
+            co_await timer.async_wait(asio::use_awaitable);
+            throw std::runtime_error{"no table"};
+        }));
+    }
     SUBCASE("it is a coroutine, and returns an error") {
         REQUIRE(t.b.on_message("rows", [](peerkit::net::message) -> asio::awaitable<result<void>> {
             co_return peerkit::fail(peerkit::core_error::not_found, 0, "no table");
@@ -203,6 +215,45 @@ TEST_CASE("a handler that fails fails its request and nothing else, and a notice
     REQUIRE(notices.size() == 1); // and not one for each failure
     CHECK(notices[0].find("\"rows\"") != std::string::npos);
     CHECK(notices[0].find("no table") != std::string::npos);
+}
+
+TEST_CASE("a reliable message is confirmed when the coroutine that handles it has ended") {
+    trio t;
+    bool ended = false;
+    REQUIRE(t.b.on_message("slow", [&](message m) -> asio::awaitable<void> {
+        (void)co_await slow_answer(std::move(m));
+        ended = true;
+    }));
+    std::optional<result<void>> sure;
+    t.a.send_reliably(t.b.id(), "slow", {}, 20s, [&](result<void> r) { sure = r; });
+    REQUIRE(eventually(t.loop, [&] { return sure.has_value(); }));
+    CHECK(sure->has_value());
+    CHECK(ended);
+}
+
+TEST_CASE("a coroutine does not begin to handle a message after its node has stopped") {
+    trio t;
+    bool began = false;
+    REQUIRE(t.a.on_message("work", [&](message) -> asio::awaitable<void> {
+        began = true;
+        co_return;
+    }));
+    REQUIRE(t.a.send_message(t.a.id(), "work", {}));
+    t.a.stop();
+    run_ready(t.loop);
+    CHECK_FALSE(began);
+}
+
+TEST_CASE("a handler of entries that throws stops neither its node nor the other handlers") {
+    trio t;
+    bool reported = false, noticed = false;
+    t.b.on_notice(
+        [&](peerkit::discovery::notice const& n) { noticed = noticed || n.what == net_error::handler_failed; });
+    t.b.on_entry("", [](peerkit::net::entry_change const& c) { (void)std::stoi(std::string{c.text()}); });
+    t.b.on_entry("limit", [&](peerkit::net::entry_change const&) { reported = true; });
+    REQUIRE(t.a.put("limit", "ten"));
+    CHECK(eventually(t.loop, [&] { return reported && noticed; }));
+    CHECK(t.b.running());
 }
 
 TEST_CASE("a reliable message to a topic without a handler is refused") {

@@ -4,12 +4,14 @@
 
 #include "unit/net/nodes.hpp"
 
+#include <asio/detached.hpp>
 #include <asio/post.hpp>
 #include <doctest/doctest.h>
 
 #include <poll.h>
 
 #include <future>
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -97,14 +99,51 @@ TEST_CASE("the descriptor is readable while something waits for the program") {
     CHECK(eventually({&one}, [&] { return ::poll(&waits, 1, 0) == 0 && one.poll() == 0; }));
 }
 
-TEST_CASE("messages that the program does not take fail at their sender") {
+TEST_CASE("messages that the program does not take fail at their sender, or are counted in an event") {
+    node_thread one = start(quick("one"));
+    std::size_t handled = 0, dropped = 0;
+    REQUIRE(one.on_message("work", [&](incoming const&) { ++handled; }));
+    one.on_event([&](event const& e) {
+        if (e.kind == event_kind::lagged && e.what && *e.what == peerkit::net::net_error::inbox_full)
+            dropped += e.count;
+    });
+    one.call([](node& n) {
+        for (int i = 0; i < 2000; ++i) (void)n.send_message(n.id(), "work", "");
+    });
+    CHECK(one.send_reliably(one.id(), "work", "").error() == gossip_error::request_failed);
+    while (one.poll() != 0) {}
+    CHECK(handled == peerkit::net::detail::inbox::most);
+    CHECK(handled + dropped == 2000);
+}
+
+TEST_CASE("a reliable message ends as its handler does while the program polls") {
     pair_of_threads s;
-    REQUIRE(s.b.on_message("work", [](incoming const&) {}));
-    unsigned taken = 0;
-    for (; taken < 2000 && s.a.send_reliably(s.b.id(), "work", ""); ++taken) {}
-    CHECK(taken == peerkit::net::detail::inbox::most);
-    while (s.b.poll() != 0) {}
-    CHECK(s.a.send_reliably(s.b.id(), "work", ""));
+    REQUIRE(s.b.on_message("save", [](incoming const& m) {
+        if (m.text() == "large") throw std::runtime_error{"no disk"};
+    }));
+    auto const send = [&](std::string_view text) {
+        auto sent = std::async(std::launch::async, [&] { return s.a.send_reliably(s.b.id(), "save", text, 60s); });
+        while (sent.wait_for(50ms) != std::future_status::ready) s.b.poll();
+        return sent.get();
+    };
+    CHECK(send("small"));
+    auto const failed = send("large");
+    REQUIRE_FALSE(failed);
+    CHECK(failed.error() == gossip_error::request_failed);
+}
+
+TEST_CASE("the destructor ends a coroutine of the program that would run for ever") {
+    auto const held = std::make_shared<int>();
+    start(quick("one")).call([&](node& n) {
+        auto const periodic = [](std::shared_ptr<int>) -> asio::awaitable<void> {
+            for (asio::steady_timer timer{co_await asio::this_coro::executor};;) {
+                timer.expires_after(100ms);
+                co_await timer.async_wait(asio::use_awaitable);
+            }
+        };
+        asio::co_spawn(n.executor(), periodic(held), asio::detached);
+    });
+    CHECK(held.use_count() == 1);
 }
 
 TEST_CASE("the exception of a handler on the node's thread reaches the thread that polls") {

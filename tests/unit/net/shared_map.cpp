@@ -110,3 +110,16 @@ TEST_CASE("a map that was made before its node started takes over values, and on
     s.a.stop();
     CHECK(eventually(s.loop, [&] { return d.entries(d.id()).size() == 7; }));
 }
+
+TEST_CASE("a value that makes the handler of changes throw stops no node") {
+    three_maps s;
+    std::string notice;
+    s.b.on_notice([&](peerkit::discovery::notice const& n) {
+        if (n.what == peerkit::net::net_error::handler_failed) notice = to_string(n);
+    });
+    s.of_b->on_change([](std::string_view, auto const& value) { (void)std::stoi(value.value()); });
+    REQUIRE(s.of_a->set("limit", "ten"));
+    CHECK(s.all_have({{"limit", "ten"}}));
+    CHECK(s.b.running());
+    CHECK(notice.find("settings/limit") != std::string::npos);
+}

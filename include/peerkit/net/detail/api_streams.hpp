@@ -148,8 +148,9 @@ private:
     }
     void take(member_info const& from, result<std::vector<std::byte>> const& answer) {
         json_writer out;
-        // A member without a handler refuses the request, so it has received it.
-        bool const reached = answer || answer.error() == gossip::gossip_error::request_refused;
+        // A member that has no handler, or one that fails, has received the request as well.
+        bool const reached = answer || answer.error() == gossip::gossip_error::request_refused ||
+                             answer.error() == gossip::gossip_error::request_failed;
         out.open('{').field("name", from.name).field("id", from.id.to_string()).field("reached", reached);
         if (!answer) {
             out.field("error", answer.error().message());

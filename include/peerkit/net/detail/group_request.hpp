@@ -62,6 +62,7 @@ public:
         } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
             co_return fail(net_error::cancelled);
         }
+        if (group.threw_) co_return fail(net_error::handler_failed, 0, "request_each");
         co_return on->check_running();
     }
 
@@ -81,7 +82,9 @@ public:
 
     group_request(std::shared_ptr<node_runtime> on, outgoing_request what, answer_handler take)
         : on_{std::move(on)}, what_{std::move(what)}, take_{std::move(take)},
-          deadline_{saturating_add(on_->now(), what_.timeout)}, over_{on_->executor()} {}
+          deadline_{saturating_add(on_->now(), what_.timeout)}, over_{on_->executor()} {
+        what_.waits = true;
+    }
 
     /// Cancels the requests that are under way, so none of them calls this object later.
     ~group_request() {
@@ -102,12 +105,15 @@ private:
         if (under_way_.empty()) over_.open();
     }
     void on_answer(member_answer got) {
-        if (over_.is_open()) return;
+        if (over_.is_open() || on_->stopped()) return over_.open();
         std::erase_if(under_way_, [](auto const& one) { return one->finished(); });
-        if (take_(std::move(got)))
-            go_on();
-        else
-            over_.open();
+        bool wants_more = false;
+        auto const name = [this] { return "the function for answers with the topic \"" + what_.topic + '"'; };
+        detail::at_exit const ends{[&] { // also if the handler of notices throws
+            if (!wants_more) over_.open();
+        }};
+        threw_ = !on_->contain(name, [&] { wants_more = take_(std::move(got)); });
+        if (wants_more) go_on();
     }
 
     std::shared_ptr<node_runtime> on_;
@@ -117,6 +123,7 @@ private:
     gate over_;
     std::vector<node_id> to_;
     std::size_t next_ = 0;
+    bool threw_ = false;
     std::vector<std::shared_ptr<pending_operation>> under_way_;
 };
 

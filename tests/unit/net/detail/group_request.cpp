@@ -11,6 +11,7 @@
 
 #include <exception>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -81,6 +82,27 @@ TEST_CASE("a request to many members ends when its node stops") {
     s.a.stop();
     REQUIRE(eventually(s.loop, [&] { return got.has_value(); }));
     CHECK(got->error() == peerkit::net::net_error::stopped);
+}
+
+TEST_CASE("a request to many members ends if its function throws, and the node goes on") {
+    three_nodes s;
+    auto const throws = [](peerkit::net::member_answer const&) -> bool { throw std::runtime_error{"not a number"}; };
+    auto const done = ask_all(s.loop, s.a.request_each({.name = "b"}, "load", "", 1h, throws));
+    CHECK(done.error() == peerkit::net::net_error::handler_failed);
+    CHECK(s.a.running());
+}
+
+TEST_CASE("the function of a request to many members is not called while its node is destroyed") {
+    three_nodes s;
+    bool received = false, called = false, ended = false;
+    REQUIRE(s.b.on_message("name", [&](peerkit::gossip::incoming const&) { received = true; }));
+    asio::co_spawn(s.loop,
+                   s.a.request_each({.name = "b"}, "name", "", 1min, [&](auto const&) { return called = true; }),
+                   [&](std::exception_ptr const&, auto const&) { ended = true; });
+    REQUIRE(eventually(s.loop, [&] { return received; }));
+    { node const destroyed = std::move(s.a); }
+    CHECK(eventually(s.loop, [&] { return ended; }));
+    CHECK_FALSE(called);
 }
 
 // g++ 12 destroys an aggregate twice if it is made within co_await.

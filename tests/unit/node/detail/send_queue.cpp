@@ -1,0 +1,80 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of the order in which waiting sends begin, and of the limits of the queue.
+#include <peerkit/node/detail/send_queue.hpp>
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+
+using namespace peerkit;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// A node with eight places. Each send is a letter, which also names its receiver.
+struct sender {
+    node::send_queue<char> queue{100};
+    std::size_t free = 8;
+
+    [[nodiscard]] static short_id member(char letter) { return short_id{static_cast<std::uint64_t>(letter)}; }
+    void add(std::string const& letters) {
+        for (char const letter : letters) queue.push(member(letter), 1, never, letter);
+    }
+    std::string begin_all() {
+        std::string begun;
+        for (; auto const next = queue.next(free); --free) {
+            begun += queue.take(*next);
+            queue.on_begun(member(begun.back()));
+        }
+        return begun;
+    }
+    void end(char letter) {
+        queue.on_ended(member(letter));
+        ++free;
+    }
+};
+
+} // namespace
+
+TEST_CASE("members that do not answer leave places for the sends to others") {
+    sender s;
+    s.add("aaaaaaaaaa");
+    CHECK(s.begin_all() == "aaaa");
+    s.add("bbbbbbbbbb");
+    CHECK(s.begin_all() == "bb");
+    s.add("cc");
+    CHECK(s.begin_all() == "c");
+    s.end('c');
+    CHECK(s.begin_all() == "c");
+}
+
+TEST_CASE("the member with the fewest sends under way gets the next place") {
+    sender s;
+    s.add("aaabbc");
+    CHECK(s.begin_all() == "abcaba");
+}
+
+TEST_CASE("a new send does not pass those that wait for the same member") {
+    sender s;
+    CHECK(s.queue.may_begin(sender::member('a'), 8));
+    CHECK_FALSE(s.queue.may_begin(sender::member('a'), 0));
+    s.add("a");
+    CHECK_FALSE(s.queue.may_begin(sender::member('a'), 8));
+    CHECK(s.queue.may_begin(sender::member('b'), 8));
+}
+
+TEST_CASE("sends expire by their deadlines, and give their bytes back") {
+    node::send_queue<char> queue{100};
+    time_point const start{100s};
+    queue.push(short_id{1}, 60, start + 2s, 'a');
+    queue.push(short_id{1}, 30, start + 1s, 'b');
+    CHECK(queue.fits(10));
+    CHECK_FALSE(queue.fits(11));
+    CHECK(queue.next_deadline() == start + 1s);
+    CHECK_FALSE(queue.expired(start));
+    CHECK(queue.take(queue.expired(start + 1s).value()) == 'b');
+    CHECK_FALSE(queue.expired(start + 1s));
+    CHECK(queue.fits(40));
+}
