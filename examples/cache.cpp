@@ -13,6 +13,8 @@
 #include <optional>
 #include <string>
 
+using namespace std::chrono_literals;
+using peerkit::gossip::gossip_error;
 using peerkit::gossip::incoming;
 
 int main(int argc, char** argv) {
@@ -20,18 +22,23 @@ int main(int argc, char** argv) {
     if (argc != 4) return std::cerr << "usage: cache <key file> <port> <peers>\n", 2;
     auto config = peerkit::net::read_config(argv[1], argv[2], argv[3]);
     if (!config) return fail(config.error());
+    config->wait_for_room = true; // a hand-over sends many more values than can be under way
 
     std::map<std::string, std::string> lines; // "KEY VALUE" by key; only the node's thread uses them
     std::optional<peerkit::net::key_owners> owners;
     auto const key_of = [](std::string_view line) { return std::string{line.substr(0, line.find(' '))}; };
     auto node = peerkit::net::node_thread::start(std::move(*config), [&](peerkit::net::node& me) {
         owners.emplace(me);
-        (void)me.on_message("set", [&](incoming const& m) { // for the first owner of the key
+        me.on_notice([](peerkit::discovery::notice const& n) { std::cerr << to_string(n) << '\n'; });
+        (void)me.on_message("set", [&](peerkit::net::message m) -> asio::awaitable<peerkit::result<std::string>> {
             lines[key_of(m.text())] = m.text();
             for (auto const& owner : owners->of(key_of(m.text()), 2)) {
-                if (owner != me.id()) me.send_reliably(owner, "keep", m.text(), asio::detached);
+                if (owner == me.id()) continue;
+                auto const kept = co_await me.send_reliably(owner, "keep", m.text());
+                // If that owner has ended, on_moved copies the value to the next one.
+                if (!kept && kept.error() != gossip_error::not_reachable) co_return peerkit::fail(kept.error());
             }
-            return "ok";
+            co_return "ok";
         });
         (void)me.on_message("keep", [&](incoming const& m) { lines[key_of(m.text())] = m.text(); });
         (void)me.on_message("inherit", [&](incoming const& m) { lines.try_emplace(key_of(m.text()), m.text()); });
@@ -42,7 +49,9 @@ int main(int argc, char** argv) {
         });
         owners->on_moved([&](peerkit::net::moved_keys const& moved) {
             for (auto const& [key, line] : lines) {
-                for (auto const& owner : moved.came(key, 2)) me.send_reliably(owner, "inherit", line, asio::detached);
+                for (auto const& owner : moved.came(key, 2)) {
+                    if (owner != me.id()) me.send_reliably(owner, "inherit", line, 60s, asio::detached);
+                }
             }
         });
     });
@@ -51,7 +60,7 @@ int main(int argc, char** argv) {
     for (std::string command, line; std::cin >> command && std::getline(std::cin >> std::ws, line);) {
         auto const answer = node->call([&](peerkit::net::node&) {
             using peerkit::net::handled;
-            return owners->request(key_of(line), command, line, std::chrono::seconds{1}, handled::at_least_once);
+            return owners->request(key_of(line), command, line, 1s, handled::at_least_once);
         });
         std::cout << (answer ? peerkit::as_text(*answer) : answer.error().message()) << std::endl;
     }

@@ -44,7 +44,7 @@ int main(int argc, char** argv) {
         while (ready) node->poll(1s); // the work is done here, so the node always answers
     }
     (void)node->call([](peerkit::net::node& me) { return me.async_joined(); });
-    std::vector<std::future<void>> jobs;
+    std::vector<std::future<bool>> jobs;
     for (std::string limit; std::getline(std::cin, limit);) {
         jobs.push_back(std::async(std::launch::async, [&, limit] {
             auto const count = node->call([&](peerkit::net::node&) { // if a worker fails, another one gets the job
@@ -52,8 +52,11 @@ int main(int argc, char** argv) {
             });
             std::string const text = count ? std::string{peerkit::as_text(*count)} : count.error().message();
             std::cout << limit + ": " + text + '\n' << std::flush;
+            return count.has_value();
         }));
     }
-    for (auto const& job : jobs) job.wait();
+    bool all_done = true;
+    for (auto& job : jobs) all_done = job.get() && all_done;
     node->leave();
+    return all_done ? EXIT_SUCCESS : EXIT_FAILURE;
 }

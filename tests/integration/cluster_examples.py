@@ -69,6 +69,24 @@ class ClusterExamples(unittest.TestCase):
         self.assertEqual(self.ask(nodes[2], "set empty"), "ok")
         self.assertEqual(self.ask(nodes[2], "get empty"), "")
 
+    def test_a_cache_hands_over_more_values_than_may_be_under_way(self) -> None:
+        def read_back(process: "subprocess.Popen[str]") -> bool:
+            return all(self.ask(process, f"get key{number}") == f"value {number}" for number in range(2560))
+
+        first = self.start("cache", 0)
+        self.until(lambda: self.ask(first, "set key0 value 0") == "ok", "the first process owns no key")
+        for number in range(2560):
+            self.assertEqual(self.ask(first, f"set key{number} value {number}"), "ok")
+        second = self.start("cache", 1)
+        self.until(lambda: read_back(second), "the second process lacks values")
+
+    def test_a_job_queue_does_more_jobs_than_may_be_under_way(self) -> None:
+        self.start("job_queue", 0, "work")
+        asking = self.start("job_queue", 1)
+        answers, _ = asking.communicate("200000\n" * 600, timeout=300)
+        self.assertEqual(answers.splitlines(), ["200000: 17984"] * 600)
+        self.assertEqual(asking.returncode, 0)
+
     def test_jobs_of_a_worker_that_is_killed_are_done_by_another(self) -> None:
         workers = [self.start("job_queue", number, "work") for number in range(2)]
         asking = self.start("job_queue", 2)
