@@ -104,6 +104,19 @@ TEST_CASE("with a fifth of all packets lost every member still gets every broadc
     PEERKIT_CHECK_WORLD(world);
 }
 
+TEST_CASE("members that missed broadcasts of more senders than one offer names get those of all") {
+    constexpr node_index senders = 30, absent = 20;
+    cluster world{150, 6, {}, with_user_data};
+    REQUIRE(world.joined);
+    post_office post{world};
+    for (node_index i = senders; i < senders + absent; ++i) world.net().set_group(i, i);
+    for (node_index i = 0; i < senders; ++i) REQUIRE(say(world, i, "number " + std::to_string(i)));
+    world.run_for(2s);
+    world.net().heal();
+    CHECK(world.run_until([&] { return post.reached(senders) == world.size() - senders; }, 15s, 100ms));
+    PEERKIT_CHECK_WORLD(world);
+}
+
 TEST_CASE("broadcasts, labels and entries reach a member whose datagrams are blocked, and its own reach the others") {
     node_index const blocked = 3;
     for (node_index const from : {node_index{7}, blocked}) {

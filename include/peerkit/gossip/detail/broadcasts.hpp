@@ -82,7 +82,8 @@ public:
     /// Whether some broadcast was not sent to enough members yet.
     [[nodiscard]] bool pending(engine_context const& node) const noexcept { return store_.pending(copies(node)); }
     /// Writes which broadcasts are kept here, so that the receiver can ask for those that it missed.
-    PEERKIT_DECL void write_offer(engine_context const& node, wire::packet_writer& packet);
+    /// Returns how many it names. Those that do not fit come first in the next offer.
+    PEERKIT_DECL std::size_t write_offer(engine_context const& node, wire::packet_writer& packet);
     /// Writes broadcasts that are still being sent, and names of large ones, as far as they fit.
     PEERKIT_DECL void fill(engine_context& node, membership::slot to, wire::packet_writer& packet);
 
@@ -141,10 +142,8 @@ private:
     [[nodiscard]] PEERKIT_DECL bool write(engine_context const& node, slot to, message_store::entry const& what,
                                           wire::packet_writer& packet) const;
     PEERKIT_DECL void offer(engine_context& node);
-    PEERKIT_DECL static void write_ranges(wire::packet_writer& packet, wire::message_type type,
-                                          std::span<wire::broadcast_range const> ranges) noexcept;
-    [[nodiscard]] PEERKIT_DECL duration offer_gap(engine_context const& node,
-                                                  std::span<wire::broadcast_range const> offered) const noexcept;
+    [[nodiscard]] PEERKIT_DECL static std::size_t ranges_that_fit(wire::packet_writer const& packet) noexcept;
+    [[nodiscard]] PEERKIT_DECL duration offer_gap(engine_context const& node, std::size_t named) const noexcept;
     /// @param asked the member from which it may be on its way until then; none if it was not asked for
     PEERKIT_DECL void note_missing(engine_context const& node, wire::broadcast_range const& what, short_id asked,
                                    time_point until);
