@@ -374,6 +374,7 @@ def vectors():
             message(49, marks),
             message(128, b"\4" + bytes([192, 0, 2, 7]) + struct.pack(">H", 9100)),
             message(129, ended),
+            message(130, struct.pack(">Q", 98304)),
             message(200, b"skipped"),
         ]
     )
@@ -416,7 +417,7 @@ def vectors():
 
     def proof(of, session, counter):
         signature = sign(of, b"peerkit/stream-key/2\0" + network + first[22:38] + nonce[8:])
-        return b"\x29" + public_of(of) + signature + struct.pack(">QQB", session, counter, 1)
+        return b"\x29" + public_of(of) + signature + struct.pack(">QQB", session, counter, 3)
 
     first = frame(0, None, (me[:8], 0, 1, 3), network, None, (bytes(24), 0, 0), b"\x29" + bytes(127))
     nonce = struct.pack(">QQQ", 0, 1, 3)  # of the second message

@@ -233,6 +233,9 @@ TEST_CASE("every kind of input is recorded and replayed: streams, discovery, hos
                               : n.report_failure(*to_answer, now, out)));
         });
     }
+    world.call(0, [&](recorded_node& n, time_point now, gossip::outbox&) {
+        CHECK_FALSE(n.defer_confirmation(*to_answer, now));
+    });
     world.net().block_datagrams(2); // streams, dialled and accepted
     world.run_for(60s);
     world.leave(0);

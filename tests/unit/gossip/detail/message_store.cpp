@@ -126,7 +126,7 @@ TEST_CASE("of what is being spread only the largest part makes room, and what ot
     CHECK(own() == 20);
     tell_all();
     CHECK(fill(self) == 20);
-    CHECK(own() == 20);
+    CHECK(own() >= 20); // those before are kept while there is room
     CHECK(store.check_invariants() == 0);
 }
 

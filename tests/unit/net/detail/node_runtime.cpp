@@ -470,10 +470,9 @@ TEST_CASE("an exception of a handler stops the node and leaves run()") {
     CHECK(runs_out(loop, 10s));
 }
 
-TEST_CASE(
-    "an exception of any handler but those of messages stops the node and reaches the caller of start() or run()") {
+TEST_CASE("an exception of a handler of the node's own news stops it and reaches the caller of start() or run()") {
     for (int kind = 0; kind < interrupted::kinds; ++kind) {
-        if (kind == interrupted::message || kind == interrupted::coroutine) continue;
+        if (kind == interrupted::entry || kind == interrupted::message || kind == interrupted::coroutine) continue;
         CAPTURE(kind);
         interrupted one{static_cast<interrupted::kind>(kind),
                         [](interrupted&) { throw std::runtime_error{"a careless host"}; }};
