@@ -32,7 +32,8 @@ public:
     /// Neither received nor given up.
     [[nodiscard]] bool fresh(std::uint64_t session, std::uint64_t sequence) const noexcept;
     /// It was received. A newer session gives up all gaps of the one before.
-    /// @param delivered false if the application does not get it
+    /// @param delivered false if it is from before this node started. Unless an earlier one was delivered, all earlier
+    /// ones are given up as well.
     void mark(std::uint64_t session, std::uint64_t sequence, time_point now, bool delivered = true);
 
     /// When the oldest gap was noticed; `never` if there is none.
@@ -152,6 +153,7 @@ PEERKIT_INLINE void message_window::mark(std::uint64_t session, std::uint64_t se
     if (sequence <= highest_) fill(sequence);
     if (sequence > highest_ + 1) gaps_.push_back({highest_ + 1, sequence - 1, now});
     highest_ = std::max(highest_, sequence);
+    if (!delivered && sequence < first_delivered_) give_up_oldest(place(sequence));
     if (gaps_.size() > most_gaps) give_up_oldest(1);
 }
 

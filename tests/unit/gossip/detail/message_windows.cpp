@@ -71,6 +71,15 @@ TEST_CASE("a broadcast that is withheld from the application is lost only if an 
     CHECK(window.take_lost() == 1);
 }
 
+TEST_CASE("what was sent before a broadcast that is older than this node is not fresh, and not lost") {
+    message_window window;
+    window.mark(1, 20, start);
+    window.mark(1, 10, start, false);
+    CHECK_FALSE(window.fresh(1, 9));
+    CHECK(window.fresh(1, 11));
+    CHECK(window.take_lost() == 0);
+}
+
 TEST_CASE("a new session begins a new window, and the old one is over") {
     message_window window;
     window.mark(5, 100, start);
