@@ -213,6 +213,14 @@ TEST_CASE("small answers arrive beside large ones where datagrams are blocked") 
     CHECK(c.failures() == 0);
 }
 
+TEST_CASE("all promises hold with the seeds that have found a fault") {
+    // 94: broadcasts from before a node's start, with a wrong age. 210: thousands of datagrams overtake a handshake.
+    for (std::uint64_t const seed : {94U, 210U}) {
+        CAPTURE(seed);
+        CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
+    }
+}
+
 TEST_CASE("all promises hold under random faults and random traffic") {
     for (std::uint64_t seed = 1; seed <= (full() ? 200U : 6U); ++seed) {
         INFO("tests/sim/run --traffic --seeds " << seed);

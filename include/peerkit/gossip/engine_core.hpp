@@ -421,8 +421,12 @@ private:
     PEERKIT_DECL void reply_to_comparison(reply& answer, origin const& from);
     [[nodiscard]] PEERKIT_DECL static std::optional<std::uint64_t> question_in(
         wire::packet_view const& packet) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool answers_question(wire::packet_view const& packet, member const& sender,
-                                                     std::uint64_t session, ip_endpoint const& from) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> counter_when_asked(wire::packet_view const& packet,
+                                                                               member const& sender,
+                                                                               std::uint64_t session,
+                                                                               ip_endpoint const& from) const noexcept;
+    PEERKIT_DECL void follow_back(member& sender, std::uint64_t session, std::uint64_t counter,
+                                  std::uint64_t counter_before) noexcept;
 
     // impl/engine_calling.hpp
     struct contact;
@@ -501,6 +505,7 @@ private:
     PEERKIT_DECL void outdate_connections(wire::record_view const& before, wire::record_view const& now) noexcept;
     PEERKIT_DECL void make_place(ip_address const& from);
     [[nodiscard]] PEERKIT_DECL bool write_handshake(stream_state& s);
+    [[nodiscard]] PEERKIT_DECL short_id dialled_for(stream_state const& s) noexcept;
     PEERKIT_DECL void read_handshake(stream_state& s, byte_span message);
     PEERKIT_DECL void meet_peer(stream_state& s, detail::stream_session::peer const& who);
     [[nodiscard]] PEERKIT_DECL bool may_stay(short_id key) const noexcept;

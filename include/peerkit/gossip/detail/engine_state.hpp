@@ -46,6 +46,7 @@ struct stream_state {
     time_point deadline = never;
     std::size_t received = 0;
     std::uint64_t partner_session = 0;     ///< the run of the node at the other end
+    std::uint64_t counter_before = 0;      ///< of the partner's latest frame when this node began the handshake
     std::uint64_t news_before = 0;         ///< records taken over when the exchange began
     std::uint32_t alive_before = 0;        ///< members then, the partner not counted if it has just come
     std::uint32_t brought = 0;             ///< members that came with its frames, the partner not among them

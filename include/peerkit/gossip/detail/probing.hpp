@@ -55,9 +55,10 @@ struct running_probe {
     probe_reason why = probe_reason::doubt;
     short_id asker{}; ///< zero: this node
     std::uint64_t asked_nonce = 0;
-    ip_endpoint where{}; ///< the source of the question: the answer goes nowhere else
-    bool proven = false; ///< the asker has answered there
-    bool reports = true; ///< tell the asker if the subject does not answer
+    ip_endpoint where{};              ///< the source of the question: the answer goes nowhere else
+    bool proven = false;              ///< the asker has answered there
+    bool reports = true;              ///< tell the asker if the subject does not answer
+    std::uint64_t counter_before = 0; ///< of the subject's latest frame when the probe began
 };
 
 /// The probes under way, capped: for each reason, and for each asker.
@@ -74,6 +75,7 @@ public:
 
     [[nodiscard]] std::size_t size() const noexcept { return running_.size(); }
     [[nodiscard]] running_probe& operator[](std::size_t i) noexcept { return running_[i]; }
+    [[nodiscard]] running_probe const& operator[](std::size_t i) const noexcept { return running_[i]; }
     [[nodiscard]] time_point next() const noexcept { return next_; }
     /// Whether there is room for another probe for that reason.
     [[nodiscard]] PEERKIT_DECL bool room_for(probe_reason why, short_id asker = {}) const noexcept;
@@ -155,8 +157,8 @@ public:
     /// Another member asks whether this node reaches a third one.
     PEERKIT_DECL void on_check(engine_context& node, wire::message const& m, origin const& from, reply& answer);
     void on_heartbeat(short_id sender, time_point now) noexcept { watched_.heard(sender, now); }
-    /// Whether a probe waits for this answer.
-    [[nodiscard]] bool awaits(short_id sender, std::uint64_t nonce) const noexcept;
+    /// The probe that waits for this answer; null if there is none.
+    [[nodiscard]] running_probe const* awaiting(short_id sender, std::uint64_t nonce) const noexcept;
     /// The probe that a nonce belongs to; null if there is none.
     [[nodiscard]] probe* find(std::uint64_t nonce) noexcept;
 
@@ -211,8 +213,9 @@ PEERKIT_INLINE void probing::on_dial_refused(probe& p) noexcept {
     running_.refresh();
 }
 
-PEERKIT_INLINE bool probing::awaits(short_id sender, std::uint64_t nonce) const noexcept {
-    return running_.find(sender, nonce) != running_.size();
+PEERKIT_INLINE running_probe const* probing::awaiting(short_id sender, std::uint64_t nonce) const noexcept {
+    std::size_t const i = running_.find(sender, nonce);
+    return i == running_.size() ? nullptr : &running_[i];
 }
 
 PEERKIT_INLINE probe* probing::find(std::uint64_t nonce) noexcept {

@@ -199,6 +199,11 @@ public:
     void retire(short_id key, time_point now) { served_.retire(key, now); }
     /// A member continues from an earlier state, as a restored machine does: its numbers begin anew.
     void begin_anew(short_id key) noexcept { served_.drop(key); }
+    /// The same, if its requests so far came from a later run than `session`.
+    void begin_anew_if_after(short_id key, std::uint64_t session) noexcept {
+        request_source const* const known = served_.source(key);
+        if (known != nullptr && known->session > session) begin_anew(key);
+    }
 
     /// 0, or the code of `served_requests` (66, 67).
     [[nodiscard]] int check_invariants() const noexcept { return served_.check_invariants(); }

@@ -46,16 +46,14 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     }
     member& row = table_[sender];
     if (row.window.accept(head.session, head.counter) != crypto::replay_verdict::fresh) {
-        if (!answers_question(*packet, row, head.session, from)) {
+        auto const counter_before = counter_when_asked(*packet, row, head.session, from);
+        if (!counter_before) {
             refuse(gossip_error::replayed);
             // Nothing follows on an answer, or two nodes could go on like this for ever.
             if (auto const asked = question_in(*packet)) ask_back(sender, *wire::envelope::decode(bytes), *asked, from);
             return {};
         }
-        if (row.window.is_astray(head.session, head.counter)) {
-            row.window.restart(head.session, head.counter);
-            serving_.begin_anew(head.sender);
-        }
+        follow_back(row, head.session, head.counter, *counter_before);
     }
     if (!accept_datagram(row, from)) return {};
     counters_.messages_skipped += packet->skipped();
@@ -135,18 +133,34 @@ PEERKIT_DECL std::optional<std::uint64_t> engine_core::question_in(wire::packet_
     return asked;
 }
 
-/// Whether a packet answers an open question of this node. Such an answer is no replay, whatever the window says: the
-/// sender may go on from an earlier state, as a restored machine does.
-PEERKIT_DECL bool engine_core::answers_question(wire::packet_view const& packet, member const& sender,
-                                                std::uint64_t session, ip_endpoint const& from) const noexcept {
+/// If a packet answers an open question of this node: the counter of the sender's latest frame before the question.
+/// Such an answer is no replay, whatever the window says: the sender may go on from an earlier state, as a restored
+/// machine does.
+PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_when_asked(wire::packet_view const& packet,
+                                                                          member const& sender, std::uint64_t session,
+                                                                          ip_endpoint const& from) const noexcept {
     auto messages = packet.messages();
     for (wire::message m; messages.next(m);) {
         if (m.type != wire::message_type::ack || m.nonce == 0) continue;
-        if (accusations_.answers_look(*this, m, sender) || probing_.awaits(sender.key, m.nonce) ||
+        if (running_probe const* const asked = probing_.awaiting(sender.key, m.nonce)) return asked->counter_before;
+        if (accusations_.answers_look(*this, m, sender) ||
             (sender.window.session > session && proofs_.proves(m.nonce, sender.key, from, now())))
-            return true;
+            return sender.window.highest;
     }
-    return false;
+    return std::nullopt;
+}
+
+/// Moves the replay window back to an answer of the member, if the window was ahead of it before the question. An
+/// answer that was only overtaken by many later frames changes nothing, or requests would be handled twice.
+PEERKIT_DECL void engine_core::follow_back(member& sender, std::uint64_t session, std::uint64_t counter,
+                                           std::uint64_t counter_before) noexcept {
+    crypto::replay_window const before{sender.window.session, std::min(sender.window.highest, counter_before)};
+    if (!before.is_astray(session, counter)) return;
+    if (before.session == session)
+        serving_.begin_anew(sender.key);
+    else
+        serving_.begin_anew_if_after(sender.key, session);
+    sender.window.restart(session, counter);
 }
 
 /// Calls `f(message, as_dead)`; the second says that the message is a record whose subject the next one declares dead.

@@ -74,6 +74,12 @@ PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message
     (void)write_handshake(s);
 }
 
+/// The member that a stream was dialled for; zero if it was dialled for an address.
+PEERKIT_DECL short_id engine_core::dialled_for(stream_state const& s) noexcept {
+    probe const* const asked = s.use == purpose::probe ? probing_.find(s.nonce) : nullptr;
+    return asked != nullptr ? asked->subject_key() : s.partner;
+}
+
 /// The other side has proven which node it is.
 PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session::peer const& who) {
     stream_id const id = s.id;
@@ -103,8 +109,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
         arm_streams();
         return;
     }
-    probe const* const asked = s.use == purpose::probe ? probing_.find(s.nonce) : nullptr;
-    short_id const meant = asked != nullptr ? asked->subject_key() : s.partner;
+    short_id const meant = dialled_for(s);
     if (meant != short_id{} && meant != key) {
         // The member may be at another of its addresses. A node that is not known yet is contacted (`displace`).
         stream_state const failed = std::move(s);
@@ -115,12 +120,8 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
     s.partner = key;
     // It has answered at its own address just now. A counter that was further ahead was forged.
     if (at != no_slot) {
-        crypto::replay_window& window = table_[at].window;
-        if (window.session >= who.session && window.is_astray(who.session, who.counter) &&
-            announced(at, s.where).as == announced_as::endpoint) {
-            window.restart(who.session, who.counter);
-            serving_.begin_anew(key);
-        }
+        if (table_[at].window.session >= who.session && announced(at, s.where).as == announced_as::endpoint)
+            follow_back(table_[at], who.session, who.counter, s.counter_before);
         addresses_.prove(table_[at], s.where);
     }
     if (write_handshake(s)) begin_stream(s);
@@ -197,7 +198,10 @@ PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, ou
     if (!running()) return;
     enter(now, &out);
     repair_.on_connected();
-    if (stream_state* const s = find_stream(id)) (void)write_handshake(*s);
+    stream_state* const s = find_stream(id);
+    if (s == nullptr) return;
+    if (slot const at = table_.find(dialled_for(*s)); at != no_slot) s->counter_before = table_[at].window.highest;
+    (void)write_handshake(*s);
 }
 
 /// The member that was dialled has answered: sends what the stream is for.

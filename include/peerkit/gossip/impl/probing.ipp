@@ -426,6 +426,7 @@ PEERKIT_DECL void probing::on_check(engine_context& node, wire::message const& m
 PEERKIT_DECL void probing::start(engine_context& node, slot at, running_probe made, probe_plan const& plan,
                                  membership::address_book::endpoints const& where) {
     made.probe.begin(at, node.table()[at].key, node.draw() | 1U, where, plan, node.now());
+    made.counter_before = node.table()[at].window.highest;
     if (made.why == probe_reason::relay || made.why == probe_reason::check) {
         made.probe.question = {made.asked_nonce, made.asker};
         take_step(node, made, made.probe.due(node.now()));
