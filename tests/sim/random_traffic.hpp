@@ -27,7 +27,7 @@ public:
         : world_{world}, applications_{world}, plan_{plan}, dice_{plan.seed ^ 0x74726166666963ULL} {
         using namespace std::chrono_literals;
         // The simulator draws the lateness of a timer that is due again with each call into its node.
-        applications_.history().timer_lateness += 10 * plan.timer_lateness;
+        applications_.history().timer_lateness += 100 * plan.timer_lateness;
         applications_.history().clocks_leap = plan.has(peerkit::sim::incident_kind::leap);
         world_.net().set_stream_rate(one_of<std::uint64_t>({0, 0, 250'000, 2'500'000}));
         for (int i = 0; i < 12; ++i) add_calls();
