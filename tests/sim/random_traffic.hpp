@@ -132,6 +132,7 @@ private:
     world.at(plan.faults, [&] { traffic->applications().expect_all_results(); });
     sim::verdict found = sim::live_through(world, plan);
     if (!found.fine()) return found;
+    world.run_for(nodes.tunables.message_keep); // until the latest gaps in broadcasts are reported
     tests::history& history = traffic->applications().history();
     // The plan ends with a crash, and a node that was leaving is gone.
     std::erase_if(history.lasting,
