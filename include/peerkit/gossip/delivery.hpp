@@ -60,7 +60,8 @@ struct delivery {
     /// `request_timed_out`, `not_reachable`, `not_admitted` and `not_running` that is not known.
     std::optional<error> why{};
     /// For reliable messages to this node: pass it to `decline` or `report_failure` if no handler takes the message.
-    /// Otherwise the message is confirmed with the next `on_tick`, unless `defer_confirmation` is called. Zero for all others.
+    /// Otherwise the message is confirmed with the next `on_tick`, unless `defer_confirmation` is called. Zero for all
+    /// others.
     request_id confirms{};
 };
 

@@ -235,8 +235,8 @@ public:
     /// @par Errors
     /// `no_such_request`, `message_too_large`, `not_running`
     [[nodiscard]] PEERKIT_DECL result<void> respond(request_id to, byte_view payload, time_point now, outbox& out);
-    /// Keeps a reliable message from being confirmed at the next `on_tick`, because its handler has not ended. Confirm it
-    /// later with `respond`, or call `decline` or `report_failure`.
+    /// Keeps a reliable message from being confirmed at the next `on_tick`, because its handler has not ended. Confirm
+    /// it later with `respond`, or call `decline` or `report_failure`.
     /// @param which `delivery::confirms` of the message
     /// @par Errors
     /// `no_such_request`

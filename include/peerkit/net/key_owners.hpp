@@ -114,8 +114,9 @@ public:
         return std::ranges::find(owners, members_->node.id()) != owners.end();
     }
 
-    /// Sets the function that is called when members have come, gone or returned, so that the program can hand over what belongs
-    /// to the keys that moved. A member that is only suspected keeps its keys. Replaces the function set before.
+    /// Sets the function that is called when members have come, gone or returned, so that the program can hand over
+    /// what belongs to the keys that moved. A member that is only suspected keeps its keys. Replaces the function set
+    /// before.
     /// @par Example
     /// @code
     /// owners.on_moved([&](net::moved_keys const& moved) {
@@ -132,7 +133,8 @@ public:
     /// @param timeout for all of them together; with `at_least_once` each one gets an equal part of the time that is
     /// left
     /// @par Errors
-    /// `gossip_error::unknown_subject` if the key has no owner; `net_error::not_joined`; those of `node_base::request`, for the last owner asked
+    /// `gossip_error::unknown_subject` if the key has no owner; `net_error::not_joined`; those of `node_base::request`,
+    /// for the last owner asked
     [[nodiscard]] asio::awaitable<result<std::vector<std::byte>>> request(std::string_view key, std::string_view topic,
                                                                           payload_view payload, duration timeout,
                                                                           handled often = handled::at_most_once) {

@@ -234,8 +234,8 @@ private:
 /// - a program with `epoll`, `poll` or Qt waits until `descriptor()` is readable, and then calls `poll()`;
 /// - a program without a loop calls `node.poll(100ms)`.
 ///
-/// The destructor stops the node. Coroutines and timers that the program has started on the node's executor then have one
-/// second to end, and are destroyed after that.
+/// The destructor stops the node. Coroutines and timers that the program has started on the node's executor then have
+/// one second to end, and are destroyed after that.
 ///
 /// @par Thread safety
 /// All functions may be called on any thread, except that one thread at a time calls `poll`, `on_event` and
@@ -327,8 +327,8 @@ public:
     void on_event(event_handler handler) { running_->on_event = std::move(handler); }
     /// Sets the handler that `poll` calls for messages with this topic; see `node_base::on_message`. A reliable message
     /// is confirmed when its handler has returned. If 1,024 messages wait already, the sender of a further request or
-    /// reliable message gets `gossip_error::request_failed`. Other messages are dropped then, and the event `lagged` with
-    /// the reason `net_error::inbox_full` says how many.
+    /// reliable message gets `gossip_error::request_failed`. Other messages are dropped then, and the event `lagged`
+    /// with the reason `net_error::inbox_full` says how many.
     /// @par Errors
     /// those of `wire::check_topic`
     template <typename Handler>

@@ -29,9 +29,10 @@ namespace gossip {
 ///
 /// One that was told less than `limit` times, or is held until later than now, is being spread and makes no room:
 /// `admits` tells whether another one fits beside those. This node has a quarter of the room for itself, and what
-/// others send evicts only what it keeps beyond that; they have five eighths, one of them no more than half, and an eighth less of
-/// both for what is large. When they have used that up, the member with the most under way yields to those with less,
-/// so that no few members keep all others from being received. What is dropped then is at other members, too.
+/// others send evicts only what it keeps beyond that; they have five eighths, one of them no more than half, and an
+/// eighth less of both for what is large. When they have used that up, the member with the most under way yields to
+/// those with less, so that no few members keep all others from being received. What is dropped then is at other
+/// members, too.
 class message_store {
 public:
     /// More than this many are not kept, however small.
