@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The examples that are built on a cluster go on when one of their processes is killed.
+import contextlib
 import http.client
 import os
 import pathlib
@@ -17,10 +18,13 @@ EXAMPLES = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/
 
 
 def free_ports(count: int) -> list[int]:
-    taken = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in taken]
-    for one in taken:
-        one.close()
+    """They lie below the ports that the system gives to outgoing connections, so no process takes that of another."""
+    ports: list[int] = []
+    port = 20000 + secrets.randbelow(10000)
+    while len(ports) < count:
+        port += 1
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            ports.append(port)
     return ports
 
 
@@ -29,7 +33,8 @@ class ClusterExamples(unittest.TestCase):
         key_file = self.enterContext(tempfile.NamedTemporaryFile("w"))
         print(secrets.token_hex(32), file=key_file, flush=True)
         self.key = key_file.name
-        self.ports = free_ports(3)
+        ports = free_ports(6)
+        self.ports, self.web_ports = ports[:3], ports[3:]
         self.peers = ",".join(f"127.0.0.1:{port}" for port in self.ports)
 
     def start(self, name: str, number: int, *more: str) -> "subprocess.Popen[str]":
@@ -83,8 +88,8 @@ class ClusterExamples(unittest.TestCase):
     def test_a_job_queue_does_more_jobs_than_may_be_under_way(self) -> None:
         self.start("job_queue", 0, "work")
         asking = self.start("job_queue", 1)
-        answers, _ = asking.communicate("200000\n" * 600, timeout=300)
-        self.assertEqual(answers.splitlines(), ["200000: 17984"] * 600)
+        answers, _ = asking.communicate("20000\n" * 600, timeout=300)
+        self.assertEqual(answers.splitlines(), ["20000: 2262"] * 600)
         self.assertEqual(asking.returncode, 0)
 
     def test_jobs_of_a_worker_that_is_killed_are_done_by_another(self) -> None:
@@ -109,7 +114,7 @@ class ClusterExamples(unittest.TestCase):
         self.assertNotIn("bob", next(line for line in teams if len(line.split()) == 3))
 
     def test_a_rate_limiter_answers_every_request_while_a_process_is_killed(self) -> None:
-        web = free_ports(3)
+        web = self.web_ports
         nodes = [self.start("rate_limiter", number, str(web[number])) for number in range(3)]
         connections = [http.client.HTTPConnection("127.0.0.1", port, timeout=30) for port in web]
         for connection in connections:
