@@ -47,7 +47,9 @@ struct cluster_with_dns : three_nodes {
     /// Asks over UDP.
     std::size_t instances() {
         udp::socket client{loop, udp::v4()};
-        client.send_to(asio::buffer(question_about("web.service.peerkit")), peerkit::net::to_asio<udp>(server.local()));
+        // It may get the port of a node that has stopped, and must not take the pings that go there.
+        client.connect(peerkit::net::to_asio<udp>(server.local()));
+        client.send(asio::buffer(question_about("web.service.peerkit")));
         REQUIRE(eventually(loop, [&] { return client.available() != 0; }));
         std::array<std::byte, 512> room{};
         return answers_in(peerkit::byte_view{room}.first(client.receive(asio::buffer(room))));
