@@ -5,6 +5,7 @@
 
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
+#include <peerkit/node/logic_for.hpp>
 #include <peerkit/node/node_logic.hpp>
 
 #include <utility>
@@ -12,9 +13,18 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
-/// The policies of a node that records its inputs. They are the usual ones.
+/// The policies of `net::recorded`: the same as `Policies`, but another type.
+///
+/// @par Example
+/// @code
+/// using logic_type = node::recorded_logic<net::node::policies>;
+/// static_assert(std::same_as<logic_type, node::logic_for<node::recording<net::node::policies>>::type>);
+/// @endcode
 template <typename Policies>
-using recording = Policies;
+struct recording : Policies {
+    /// The usual policies.
+    using recorded = Policies;
+};
 
 /// A `node_logic` that gets its recorder together with its policies, and not in `node_options::recorder`.
 ///
@@ -40,6 +50,9 @@ public:
         gossip::flight_recorder* recorder = nullptr;
     };
 
+    /// Takes the arguments of `node_logic`, too.
+    using node_logic<Policies>::node_logic;
+
     /// Makes a node that does not run yet. The recorder forgets everything before.
     recorded_logic(with_recorder<typename base::signing> identity, with_recorder<typename base::sealing> seal,
                    with_recorder<typename base::random> rng, node_options chosen,
@@ -52,6 +65,13 @@ private:
         chosen.recorder = recorder;
         return chosen;
     }
+};
+
+/// Names `recorded_logic` as the class that runs a node with recording policies.
+template <typename Policies>
+struct logic_for<recording<Policies>> {
+    /// That class.
+    using type = recorded_logic<Policies>;
 };
 
 } // namespace node
