@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -143,6 +144,18 @@ struct wait_until {
     /// Set by `net::coroutine_strategy`: a node's driver runs this task, and the wait also ends with it.
     std::shared_ptr<net::detail::strategy_task> task{};
     [[nodiscard]] friend bool operator==(wait_until const&, wait_until const&) = default;
+
+    /// Returns `at`, the only part that a structured binding names: `auto [at] = wait`.
+    /// @{
+    template <std::size_t>
+    [[nodiscard]] time_point& get() noexcept {
+        return at;
+    }
+    template <std::size_t>
+    [[nodiscard]] time_point const& get() const noexcept {
+        return at;
+    }
+    /// @}
 };
 
 /// Sends a GET request over a Unix domain socket.
@@ -363,5 +376,12 @@ PEERKIT_INLINE error why_not(outcome const& got) noexcept {
 } // namespace discovery
 
 PEERKIT_END_NAMESPACE
+
+/// @cond
+template <>
+struct std::tuple_size<peerkit::discovery::wait_until> : std::integral_constant<std::size_t, 1> {};
+template <>
+struct std::tuple_element<0, peerkit::discovery::wait_until> : std::type_identity<peerkit::time_point> {};
+/// @endcond
 
 #endif

@@ -84,6 +84,9 @@ public:
         std::optional<wire::key_ids> wanted; ///< the keys that it should have; empty: only ask which ones it has
     };
 
+    /// A time within which a member usually restarts. The change does not use it: it waits for `options::patience`.
+    static constexpr duration time_to_restart = std::chrono::seconds{30};
+
     /// Begins a change.
     key_rotation(options const& chosen, time_point now);
     /// Makes an object that is not used: coroutines that return a `key_rotation` need it.
