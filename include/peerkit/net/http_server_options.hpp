@@ -52,7 +52,7 @@ struct http_server_options {
     duration write_time = std::chrono::seconds{5};   ///< time for an answer, plus one second for `slowest` bytes each
     std::size_t slowest = std::size_t{64} << 10U;    ///< bytes per second that a client must be able to receive
     std::size_t answer_bytes = std::size_t{256} << 20U; ///< memory for all answers that are being sent
-    std::size_t stream_bytes = std::size_t{1} << 20U;   ///< bytes that may wait for one client that follows events
+    std::size_t stream_bytes = std::size_t{1} << 20U;   ///< bytes of new events that may wait for one client
     http_request_limits request{};
 
     /// Makes the answer to a request that is refused before a handler is called. The status is 400, 408, 411, 413, 431,

@@ -58,11 +58,12 @@ public:
             (void)std::from_chars(last_seen.data() + run.size(), last_seen.data() + last_seen.size(), seen);
         std::string begin = "retry: 1000\n\n";
         if (!hidden.empty()) begin += text_of("hidden", hidden);
+        std::vector<http_stream::piece> missed;
         for (kept_event const& one : kept_) {
-            if (one.number > seen && (hidden.empty() || one.to == event_audience::all)) begin += *one.text;
+            if (one.number > seen && (hidden.empty() || one.to == event_audience::all)) missed.push_back(one.text);
         }
-        open_.push_back(
-            {to.stream({200, "text/event-stream", {{"Cache-Control", "no-store"}}, std::move(begin)}), hidden.empty()});
+        http_response head{200, "text/event-stream", {{"Cache-Control", "no-store"}}, std::move(begin)};
+        open_.push_back({to.stream(std::move(head), std::move(missed)), hidden.empty()});
     }
     /// Sends an event, and keeps it for clients that come later.
     /// @param data one line

@@ -66,7 +66,8 @@ public:
 
     void operator()(http_response answer);
     /// Answers with a body that goes on until the stream is destroyed. `what.body` is its beginning.
-    [[nodiscard]] http_stream stream(http_response what);
+    /// @param earlier pieces that follow the beginning. They do not count towards `stream_bytes`.
+    [[nodiscard]] http_stream stream(http_response what, std::vector<std::shared_ptr<std::string const>> earlier = {});
     /// Returns false if the client has closed the connection.
     [[nodiscard]] bool wanted() const noexcept;
     /// Returns the address of this machine that the client reached; none if the connection is closed.

@@ -40,6 +40,20 @@ TEST_CASE("a client gets what is kept, and then each event as it happens") {
     CHECK(one.got.find("data: 2") == std::string::npos);
 }
 
+TEST_CASE("a client gets all kept events and the next one, also if they are larger than the limit for a slow client") {
+    followed f;
+    std::string const large(60'000, 'x');
+    for (std::size_t i = 0; i < event_followers::most_kept; ++i)
+        f.events.publish("message", large, event_audience::all);
+    http_client one{f.bench};
+    one.ask("/");
+    REQUIRE(eventually(f.bench.loop, [&] { return f.events.size() == 1; }));
+    f.events.publish("event", "next", event_audience::all);
+    CHECK(eventually(f.bench.loop, [&] { return one.take() || one.got.ends_with("data: next\n\n"); }));
+    CHECK(one.got.size() > event_followers::most_kept * large.size());
+    CHECK(one.got.ends_with("data: next\n\n"));
+}
+
 TEST_CASE("a client that comes back gets only what it has missed") {
     followed f;
     for (std::string const text : {"a", "b", "c"}) f.events.publish("event", text, event_audience::all);

@@ -2,6 +2,7 @@
 // Tests of the HTTP server's connections over real sockets: order, deadlines, refusals.
 #include <peerkit/net/detail/http_server.hpp>
 
+#include "support/allocations.hpp"
 #include "unit/net/http_bench.hpp"
 
 #include <doctest/doctest.h>
@@ -69,6 +70,33 @@ TEST_CASE("who has sent everything and closed that side still gets the answer") 
     CHECK(c.sees_end());
     CHECK(c.got.ends_with("still"));
 }
+
+TEST_CASE("a client that sends several requests and closes its side gets all answers") {
+    http_bench b;
+    http_client c{b};
+    c.send("GET /park HTTP/1.1\r\nHost: x\r\n\r\nGET /two HTTP/1.1\r\nHost: x\r\n\r\n");
+    ::shutdown(c.fd, SHUT_WR);
+    REQUIRE(eventually(b.loop, [&] { return b.parked.size() == 1; }));
+    run_ready(b.loop); // the server can see the end of the input
+    CHECK(b.parked[0].wanted());
+    b.parked[0]({200, "text/plain", {}, "one|"});
+    CHECK(c.sees_end());
+    CHECK(c.got.find("one|HTTP/1.1 200 OK") != std::string::npos);
+    CHECK(c.got.ends_with("/two|"));
+}
+
+#if defined(__GLIBC__)
+TEST_CASE("an idle connection does not keep the memory of its last answer") {
+    http_bench b;
+    http_client c{b};
+    c.got.reserve(2 * b.large);
+    auto const before = tests::allocations::bytes_in_use();
+    c.ask("/large");
+    REQUIRE(eventually(b.loop, [&] { return c.take() || c.got.size() > b.large; }));
+    CHECK(eventually(b.loop, [&] { return c.take() || tests::allocations::bytes_in_use() < before + b.large / 2; }));
+    CHECK(b.server->counters().open == 1);
+}
+#endif
 
 TEST_CASE("answers without a body have none") {
     http_bench b;
