@@ -108,6 +108,13 @@ class EventHandlers(NodeCase):
         variables = pathlib.Path(f"{self.seen}.env")
         self.until(lambda: variables.exists() and variables.read_text() == "deploy n1\n")
 
+    def test_a_program_gets_a_message_whose_json_is_larger_than_a_pipe(self):
+        node = self.start(0, "--on-event", f"message={self.script(f'cat >> {self.seen}')}")
+        payload = '"' * 56000
+        self.command(node, "event", "quotes", payload)
+        self.until(lambda: len(self.events()) == 1, "the program has run")
+        self.assertEqual(self.events()[0]["payload"], payload)
+
     def test_what_a_program_writes_answers_the_queries_of_each_member_and_of_its_own_node(self):
         program = self.script('read question; [ "$question" = fail ] && exit 1; echo "$question for $PEERKIT_NAME"')
         node = self.start(0, "--on-query", f"load={program}")

@@ -13,7 +13,7 @@ namespace net {
 
 /// What a program gets from `run_command` in addition to its arguments.
 struct child_input {
-    std::string text{};                     ///< for its standard input; 4 KiB always fit, the system may allow more
+    std::string text{};                     ///< for its standard input, of any size; the program need not read it
     std::vector<std::string> environment{}; ///< all variables, as "NAME=value"; empty: those of this process
 };
 

@@ -127,7 +127,7 @@ template <typename Stream>
 
 #else
 
-/// Reads a pipe.
+/// Reads or writes a pipe.
 template <typename Executor = asio::any_io_executor>
 using async_pipe = asio::posix::basic_stream_descriptor<Executor>;
 

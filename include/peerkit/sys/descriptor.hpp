@@ -74,14 +74,17 @@ using owned_socket = owned<socket_handle, no_socket>;
 
 /// Reads what is there, and sets `got` to its size: 0 at the end. Returns 0 or errno, such as EAGAIN for an empty pipe.
 [[nodiscard]] inline int read_some(descriptor from, byte_span into, std::size_t& got) noexcept;
+/// Writes, and leaves in `bytes` what was not written. Returns 0 or errno, such as EAGAIN for a full pipe.
+[[nodiscard]] inline int write_what_fits(descriptor to, byte_view& bytes) noexcept;
 /// Returns 0 or errno, such as EAGAIN for a full pipe.
-[[nodiscard]] inline int write_all(descriptor to, byte_view bytes) noexcept;
+[[nodiscard]] inline int write_all(descriptor to, byte_view bytes) noexcept { return write_what_fits(to, bytes); }
 
 /// A pipe to or from a child. The end that this process keeps does not block. No end is inherited by itself. The
 /// functions return 0 or errno.
 struct pipe {
     [[nodiscard]] inline int open_to_read();
-    [[nodiscard]] inline int open_to_write() noexcept;
+    /// @param expected bytes that will be written. On Windows the pipe holds them all, because Asio cannot wait for it.
+    [[nodiscard]] inline int open_to_write(std::size_t expected = 0) noexcept;
 
     owned_fd read_end;
     owned_fd write_end;
@@ -124,7 +127,7 @@ inline int read_some(descriptor from, byte_span into, std::size_t& got) noexcept
     return failed == EPIPE ? 0 : failed;
 }
 
-inline int write_all(descriptor to, byte_view bytes) noexcept {
+inline int write_what_fits(descriptor to, byte_view& bytes) noexcept {
     for (DWORD put = 0; !bytes.empty(); bytes = bytes.subspan(put)) {
         auto const size = static_cast<DWORD>(std::min<std::size_t>(bytes.size(), 1U << 30U));
         if (!::WriteFile(to, bytes.data(), size, &put, nullptr)) return detail::last_error();
@@ -151,9 +154,10 @@ inline int pipe::open_to_read() {
     return write_end ? 0 : detail::last_error();
 }
 
-inline int pipe::open_to_write() noexcept {
+inline int pipe::open_to_write(std::size_t expected) noexcept {
+    auto const capacity = static_cast<DWORD>(std::clamp<std::size_t>(expected, detail::pipe_capacity, 1U << 30U));
     HANDLE first = nullptr, second = nullptr;
-    if (!::CreatePipe(&first, &second, nullptr, detail::pipe_capacity)) return detail::last_error();
+    if (!::CreatePipe(&first, &second, nullptr, capacity)) return detail::last_error();
     read_end = owned_fd{first};
     write_end = owned_fd{second};
     DWORD mode = PIPE_NOWAIT;
@@ -206,7 +210,7 @@ inline int read_some(descriptor from, byte_span into, std::size_t& got) noexcept
     }
 }
 
-inline int write_all(descriptor to, byte_view bytes) noexcept {
+inline int write_what_fits(descriptor to, byte_view& bytes) noexcept {
     while (!bytes.empty()) {
         ssize_t const put = ::write(to, bytes.data(), bytes.size());
         if (put < 0 && errno != EINTR) return errno;
@@ -234,7 +238,7 @@ namespace detail {
 } // namespace detail
 
 inline int pipe::open_to_read() { return detail::open_pipe(*this, read_end); }
-inline int pipe::open_to_write() noexcept { return detail::open_pipe(*this, write_end); }
+inline int pipe::open_to_write(std::size_t /*expected*/) noexcept { return detail::open_pipe(*this, write_end); }
 
 inline flag::flag() {
     if (ends_.open_to_read() != 0) ends_ = {};

@@ -8,9 +8,6 @@
 
 #include <doctest/doctest.h>
 
-#include <sys/wait.h>
-
-#include <cerrno>
 #include <memory>
 #include <string>
 #include <utility>
@@ -36,9 +33,19 @@ TEST_CASE("a command reads the given text, and has the given environment and no 
     CHECK(got->output == "one\ntwo\n$(exit 9)\n");
 }
 
-TEST_CASE("an input that no pipe holds is refused before the command starts") {
-    auto const got = run("cat", {std::string(8 << 20, 'x'), {}});
-    REQUIRE_FALSE(got);
-    CHECK(got.error() == peerkit::discovery::discovery_error::too_large);
-    CHECK((::waitpid(-1, nullptr, WNOHANG) < 0 && errno == ECHILD)); // no program was started
+TEST_CASE("a command reads an input that is larger than a pipe") {
+    std::string text;
+    for (int i = 0; i < 300'000; ++i) text += std::to_string(i) + '\n';
+    auto const got = run("cat", {text, {}});
+    REQUIRE(got);
+    CHECK((got->output == text));
+}
+
+TEST_CASE("a command may end without reading a large input") {
+    for (char const* const script : {"exit 3", "exec <&-; exit 3", "read line; exit 3"}) {
+        CAPTURE(script);
+        auto const got = run(script, {"line\n" + std::string(2 << 20, 'x'), {}});
+        REQUIRE(got);
+        CHECK(got->status == 3);
+    }
 }
