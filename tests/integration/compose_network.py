@@ -181,7 +181,7 @@ class Refusals(Case):
         self.assertEqual(paths, ["name", "nodes[1].colour", "nodes[1].api_port"])
 
     def test_wrong_services_and_checks_are_refused_with_the_advice_of_their_flags(self):
-        checks = ["a=tcp:127.0.0.1", "a=ping:db1", "a=command:", "a=command:sh -c 'true"]
+        checks = ["a=tcp:127.0.0.1", "a=ping:db1", "a=command:", 'a=command:sh -c "true']
         ended = self.compose({"name": "lab", "discovery": "static", "nodes": [{"services": ["a=x"], "checks": checks}]})
         self.assertRefused(
             ended,

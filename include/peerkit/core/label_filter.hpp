@@ -33,9 +33,11 @@ inline constexpr char const* label_filter_words =
 /// - `key=a*`: in a value, `*` stands for any characters, and `?` for one.
 /// - `key:a`: the value is this one, or the node has a label with the whole name `key:a`.
 ///
-/// Put a value in quotes if it contains a comma, a bar or a quote, begins or ends with a blank, or looks like two
-/// conditions, such as `a b=c` or `a;`. Quotes also take `*` and `?` as they are. In double quotes, a backslash stands
-/// before a quote or a backslash that belongs to the value. The whole filter may stand in quotes as well.
+/// Only commas separate conditions: `zone=a rack=3` asks for the value `a rack=3`.
+///
+/// Put a value in quotes if it contains a comma, a bar or a quote, or begins or ends with a space. Quotes also take `*`
+/// and `?` as they are. In double quotes, a backslash stands before a quote or a backslash that belongs to the value.
+/// The whole filter may stand in quotes as well.
 ///
 /// Several threads may use one filter at the same time.
 ///
@@ -56,9 +58,9 @@ public:
 
     /// Parses a filter.
     /// @par Errors
-    /// `empty` for a condition without a key, `bad_character`, `unclosed_quote`, and `duplicate_key` for a condition
-    /// that contradicts an earlier one, with an offset in `text`; `too_long` with the length of a key or value that is
-    /// longer than a label can be, or with the number of conditions or values.
+    /// `empty` for a condition without a key, `bad_character` and `unclosed_quote`, with an offset in `text`;
+    /// `too_long` with the length of a key or value that is longer than a label can be, or with the number of
+    /// conditions or values.
     [[nodiscard]] PEERKIT_DECL static result<label_filter> parse(std::string_view text);
 
     /// Returns whether the labels of a node match. Never allocates.
@@ -87,8 +89,6 @@ private:
         bool negated = false;
 
         [[nodiscard]] bool takes(std::string_view value) const noexcept;
-        /// Whether no value matches both terms.
-        [[nodiscard]] PEERKIT_DECL bool contradicts(term const& other) const noexcept;
     };
 
     /// @param has `has(key, fits)`: whether there is a label with that key, for whose value `fits(value)` is true
@@ -110,9 +110,6 @@ private:
     [[nodiscard]] PEERKIT_DECL static result<term> read_term(std::string_view text, std::size_t& at);
     /// Reads a value and moves to the bar, the comma or the end behind it.
     [[nodiscard]] PEERKIT_DECL static result<wanted_value> read_value(std::string_view text, std::size_t& at);
-    /// Finds what belongs into quotes in a value without them: signs between conditions, or of other languages. Returns
-    /// the size of the value if there is nothing.
-    [[nodiscard]] PEERKIT_DECL static std::size_t find_doubt(std::string_view value) noexcept;
     /// The offset of the quote at `at` that ends a value in single quotes; none if it belongs to the value.
     [[nodiscard]] PEERKIT_DECL static std::size_t find_single_quote(std::string_view text, std::size_t at) noexcept;
 

@@ -130,18 +130,17 @@ TEST_CASE("labels of which several have one key match by each of them") {
     CHECK_FALSE(label_filter::parse("file!=a")->matches(labels));
 }
 
-TEST_CASE("a filter that can match no node because of its form is refused with the place") {
-    check_refused("zone=a rack=3", core_error::bad_character, 6, "label value");
-    check_refused("zone=a;rack=3", core_error::bad_character, 6, "label value");
-    check_refused("zone=a; rack=3", core_error::bad_character, 6, "label value");
-    check_refused("zone=a;", core_error::bad_character, 6, "label value");
-    check_refused("zone=a and rack=3", core_error::bad_character, 10, "label value");
-    check_refused("zone=a && gpu", core_error::bad_character, 6, "label value");
-    check_refused("zone=a !gpu", core_error::bad_character, 6, "label value");
-    check_refused("zone=a|zone=b", core_error::bad_character, 7, "label value");
-    check_refused("zone=~a", core_error::bad_character, 5, "label value");
-    check_refused("tier,zone=a,zone=b", core_error::duplicate_key, 12, "label key");
-    check_refused("'zone=a rack=3'", core_error::bad_character, 7, "label value");
+TEST_CASE("only commas separate conditions") {
+    for (std::string const value :
+         {"a rack=3", "a;rack=3", "a;", "a and rack=3", "a && gpu", "a !gpu", "~a", "zone=b"}) {
+        CAPTURE(value);
+        auto const filter = label_filter::parse("zone=" + value);
+        REQUIRE(filter);
+        CHECK(filter->matches(description{.labels = {{"zone", value}}}));
+        CHECK_FALSE(filter->matches(me));
+    }
+    CHECK_FALSE(fits("tier,zone=a,zone=b"));
+    check_refused("'zone a'", core_error::bad_character, 6, "label filter");
     CHECK(fits("zone=a|b,zone=a|c"));
     CHECK(fits("zone=a*,zone=*a"));
     CHECK_FALSE(fits("zone=rack 3"));

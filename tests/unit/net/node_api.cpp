@@ -112,7 +112,7 @@ TEST_CASE("members are chosen with lists, patterns and spaces as people write th
         CAPTURE(query);
         CHECK(has(s.ask("GET /members?" + query), R"({"members":[{"name":"a",)"));
     }
-    CHECK(has(s.ask("GET /members?filter=zone=a+rack=3"), " 400 "));
+    CHECK(has(s.ask("GET /members?filter=zone+a"), " 400 "));
     CHECK(has(s.ask("GET /members?rack=3"), "there are filter, name, role"));
 }
 

@@ -6,18 +6,6 @@
 #include <peerkit/core/label_filter.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-PEERKIT_DECL bool label_filter::term::contradicts(term const& other) const noexcept {
-    if (negated || other.negated || values.empty() || other.values.empty() || key != other.key) return false;
-    auto const is_pattern = [](wanted_value const& one) {
-        return !one.literal && one.text.find_first_of("*?") != one.text.npos;
-    };
-    return std::none_of(values.begin(), values.end(), [&](wanted_value const& one) {
-        return is_pattern(one) || std::any_of(other.values.begin(), other.values.end(), [&](wanted_value const& its) {
-                   return is_pattern(its) || its.text == one.text;
-               });
-    });
-}
-
 PEERKIT_DECL result<label_filter> label_filter::parse(std::string_view text) {
     label_filter made;
     std::size_t at = skip_blanks(text, 0);
@@ -32,12 +20,8 @@ PEERKIT_DECL result<label_filter> label_filter::parse(std::string_view text) {
     }
     for (;;) {
         if (made.terms_.size() == max_terms) return fail(core_error::too_long, max_terms + 1, "conditions");
-        std::size_t const begin = skip_blanks(text, at);
         auto read = read_term(text, at);
         if (!read) return fail(read.error());
-        for (term const& one : made.terms_) {
-            if (one.contradicts(*read)) return fail(core_error::duplicate_key, begin, "label key");
-        }
         made.terms_.push_back(std::move(*read));
         if (at == text.size()) return made;
         ++at; // the comma
@@ -82,8 +66,6 @@ PEERKIT_DECL result<label_filter::term> label_filter::read_term(std::string_view
         if (!value) return fail(value.error());
         if (auto const ok = check_text(value->text, limits::label_value, "label value"); !ok)
             return fail(ok.error() == core_error::too_long ? ok.error() : ok.error().at(value_at, "label value"));
-        if (!value->literal && value->text.starts_with(made.key + "=")) // zone=a|zone=b
-            return fail(core_error::bad_character, value_at, "label value");
         if (made.values.size() == max_terms) return fail(core_error::too_long, max_terms + 1, "values");
         made.values.push_back(std::move(*value));
         if (at == text.size() || text[at] == ',') return made;
@@ -102,8 +84,6 @@ PEERKIT_DECL result<label_filter::wanted_value> label_filter::read_value(std::st
         if (at < text.size() && text[at] == '"') return fail(core_error::bad_character, at, "label value");
         std::string_view value = text.substr(start, at - start);
         while (value.ends_with(' ')) value.remove_suffix(1);
-        if (std::size_t const doubt = find_doubt(value); doubt != value.size())
-            return fail(core_error::bad_character, start + doubt, "label value");
         return wanted_value{std::string{value}};
     }
     std::string value;
@@ -116,20 +96,6 @@ PEERKIT_DECL result<label_filter::wanted_value> label_filter::read_value(std::st
     if (at < text.size() && text[at] != ',' && text[at] != '|')
         return fail(core_error::bad_character, at, "label value");
     return wanted_value{std::move(value), true};
-}
-
-PEERKIT_DECL std::size_t label_filter::find_doubt(std::string_view value) noexcept {
-    constexpr std::string_view between = " ;";
-    if (value.starts_with('~')) return 0; // the operator =~ of others
-    for (std::size_t at = 0; (at = value.find_first_of(between, at)) != value.npos;) {
-        std::size_t const begin = value.find_first_not_of(between, at);
-        if (begin == value.npos) return at;
-        std::size_t const end = std::min(value.find_first_of(between, begin), value.size());
-        std::string_view const word = value.substr(begin, end - begin);
-        if (word.starts_with('!') || word == "&&" || word.find('=') != word.npos) return at;
-        at = end;
-    }
-    return value.size();
 }
 
 PEERKIT_DECL std::size_t label_filter::find_single_quote(std::string_view text, std::size_t at) noexcept {

@@ -183,9 +183,16 @@ PEERKIT_DECL result<any_strategy> provider_table::wrap(any_strategy made, provid
         made = filtered{std::move(made), by_name{std::move(*pattern)}};
     }
     if (options.has("where")) {
-        auto keep = label_filter::parse(options.text("where"));
-        if (!keep) return fail(options.place(keep.error(), "where", keep.error() != core_error::too_long));
-        made = filtered{std::move(made), by_labels{std::move(*keep)}};
+        std::string const text = options.text("where");
+        std::size_t const equals = text.find('=');
+        if (auto keep = label_filter::parse(text)) {
+            made = filtered{std::move(made), by_labels{std::move(*keep)}};
+        } else if (equals != text.npos && check_name(text.substr(0, equals), limits::label_key, "where")) {
+            // Released strategies name one label, whose value may have any character.
+            made = filtered{std::move(made), by_label{text.substr(0, equals), text.substr(equals + 1)}};
+        } else {
+            return fail(options.place(keep.error(), "where", keep.error() != core_error::too_long));
+        }
     }
     if (options.has("timeout")) made = with_timeout{std::move(made), options.duration_of("timeout", duration::max())};
     if (options.has("retry")) {
