@@ -35,7 +35,7 @@ using program_settings::setting;
 void check_secret_files(run_settings& s, reader const& given) {
     for (setting const& one : given.all()) {
         if (one.what != setting::kind::secret_file || one.values.empty()) continue;
-        std::string const path = program_settings::at_home(one.values.back().text, one.values.back().where);
+        std::string const path = program_settings::at_home(one.values.back().text);
         if (std::string const found = warn_of_readers(path); !found.empty())
             s.warnings.push_back(given.where(one.flag()) + ": " + found);
     }

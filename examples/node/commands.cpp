@@ -74,7 +74,8 @@ void add_format(reader& all, bool& json, std::string help) {
 }
 
 void add_filter(reader& all, std::string& filter) {
-    all.text("--filter", filter, "LABELS", "Only members with these labels, such as 'zone=a,!gpu'");
+    all.text("--filter", filter, "LABELS", "Only members with these labels, such as 'zone=a,!gpu'").doubt =
+        doubt_about_filter;
 }
 
 void add_member(reader& all, member_choice& which) {

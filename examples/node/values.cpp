@@ -4,6 +4,7 @@
 
 #include <peerkit/core/command_words.hpp>
 #include <peerkit/core/explain.hpp>
+#include <peerkit/core/label_filter.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <settings/file.hpp>
@@ -41,7 +42,7 @@ std::vector<std::string> read_program(std::string_view text, std::string const& 
     auto words = command_words(text);
     if (!words) refuse(named + ": a quote is not closed; within double quotes, write \\\" and \\\\ for \" and \\");
     if (words->empty() || words->front().empty()) refuse(named + ": names no program");
-    words->front() = program_settings::at_home(words->front(), named);
+    words->front() = program_settings::at_home(words->front());
     int const why = process::try_program(words->front());
     if (why == 0) return std::move(*words);
     // Quotes around a program with its arguments, or none around a path with blanks.
@@ -49,6 +50,9 @@ std::vector<std::string> read_program(std::string_view text, std::string const& 
     if (words->size() == 1 && inner && inner->size() > 1 && process::try_program(inner->front()) == 0)
         return std::move(*inner);
     if (std::string whole{trimmed(text)}; words->size() > 1 && process::try_program(whole) == 0) return {whole};
+    // A path with an apostrophe, and another apostrophe further on.
+    if (auto plain = peerkit::detail::split_command(text, false); plain && process::try_program(plain->front()) == 0)
+        return std::move(*plain);
     refuse(named + ": the program " + program_settings::shown(words->front()) +
            " cannot be run: " + std::strerror(why) +
            "; write a path or a name in PATH, and put the program and its arguments into one pair of quotes");
@@ -81,7 +85,7 @@ net::service_check read_check(std::string const& text, std::string const& named)
     }
     if (kind == "http" || kind == "https") return net::http_check{text};
     if (kind == "command") return net::command_check{read_program(rest, named)};
-    if (kind == "pid") return net::pid_file_check{program_settings::at_home(rest, named)};
+    if (kind == "pid") return net::pid_file_check{program_settings::at_home(rest)};
     refuse(named + ": write NAME=tcp:HOST:PORT, NAME=http://HOST:PORT/PATH, NAME=command:PROGRAM or NAME=pid:FILE");
 }
 
@@ -170,6 +174,23 @@ query_program read_query_program(value const& v) {
     std::string topic{trimmed(name)};
     if (auto const ok = wire::check_topic(topic); !ok) refuse(v.named() + ": " + ok.error().message());
     return {std::move(topic), read_program(program, v.named())};
+}
+
+std::string doubt_about_filter(std::string_view filter) {
+    if (filter.find_first_of("\"'") != filter.npos) return {};
+    std::vector<std::string> keys;
+    for (std::size_t at = 0, end = 0; at < filter.size(); at = end + 1) {
+        end = std::min(filter.find(',', at), filter.size());
+        auto const [name, rest] = split(std::string{filter.substr(at, end - at)});
+        std::string const key{trimmed(name)};
+        std::string_view const wanted = trimmed(std::string_view{rest}.substr(rest.starts_with('=') ? 1 : 0));
+        bool const again = !wanted.empty() && !key.ends_with('!') && std::count(keys.begin(), keys.end(), key) != 0;
+        if (again) return "a label has one value; write " + key + "=a|b for one of several";
+        if (wanted.starts_with('~') || wanted.find_first_of("=!&", wanted.find_first_of(" |")) != wanted.npos)
+            return program_settings::shown(wanted) + " is read as values of " + key + "; " + label_filter_words;
+        if (!wanted.empty()) keys.push_back(key);
+    }
+    return {};
 }
 
 std::string read_event_name(std::string_view word, std::string const& named) {

@@ -33,6 +33,9 @@ event_program read_event_program(program_settings::value const& v);
 /// "TOPIC=PROGRAM"
 query_program read_query_program(program_settings::value const& v);
 
+/// A warning for a filter that is valid but probably matches no member, such as "zone=a rack=3"; otherwise empty.
+std::string doubt_about_filter(std::string_view filter);
+
 /// The name under which an event is printed, such as "up". Also takes `UP` and `member_up`. "message" is one, too.
 /// @param named the value with its place
 std::string read_event_name(std::string_view word, std::string const& named);

@@ -2,6 +2,7 @@
 // Cutting words, and writing --help.
 #include "command_line.hpp"
 
+#include <peerkit/core/command_words.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/flag_text.hpp>
@@ -23,6 +24,13 @@ using kind = setting::kind;
 /// "-5" and "-" are values.
 bool is_flag(std::string_view word) {
     return word.size() > 1 && word[0] == '-' && std::string_view{"0123456789."}.find(word[1]) == word.npos;
+}
+
+/// Whether a word after a value of --on-event or a similar flag can be another value: NAME=..., or a program.
+bool may_be_command(std::string const& word) {
+    if (word.find('=') != word.npos) return true;
+    auto const parts = peerkit::command_words(word);
+    return parts && !parts->empty() && process::try_program(parts->front()) == 0;
 }
 
 bool asks_for(std::string_view word, std::vector<std::string> const& words) {
@@ -211,7 +219,12 @@ void command_line::take(std::vector<std::string> const& words) {
     for (std::size_t i = 0; i < all.size(); ++i) {
         word const& one = all[i];
         bool const has_form = one.is_more && (one.of->items == list_of::texts || one.of->items == list_of::labels);
-        if (has_form && !stands_alone(one.text, one.of->items)) refuse_word(all, i);
+        if (has_form && !stands_alone(one.text, one.of->items)) {
+            if (one.of->items != list_of::texts || !may_be_command(one.text)) refuse_word(all, i);
+            chosen_->settings.warnings.push_back(one.of->flag() + " " + guarded(one.text) +
+                                                 ": is read as a value of its own; if it is an argument, put the "
+                                                 "program and its arguments into one pair of quotes");
+        }
         setting* into = one.of;
         if (into == nullptr) {
             if (free.empty()) refuse_word(all, i);
@@ -233,7 +246,7 @@ void command_line::read_elsewhere() {
     if (std::getenv("PEERKIT_EVENT") == nullptr) settings.look_for_typos(process::all_variables(), known);
     if (setting const* const file = settings.find("--config"); file != nullptr && !file->values.empty()) {
         value const named = file->values.back();
-        std::string const path = at_home(named.text, named.where);
+        std::string const path = at_home(named.text);
         settings.take_file(read_file(path, named.where), path, {program_, chosen_->name});
     }
     for (setting const& s : settings.all()) {

@@ -106,23 +106,28 @@ std::string read_secret(std::string const& path, std::string const& where) {
                   " characters or more, letters, digits and signs without blanks"};
 }
 
-std::string at_home(std::string const& path, std::string const& where) {
+bool is_there(std::string const& path) {
+    std::error_code ignored;
+    return std::filesystem::exists(process::path_of(path), ignored);
+}
+
+std::string at_home(std::string const& path) {
     for (std::string const home : {"~", "$HOME", "${HOME}"}) {
         if (!path.starts_with(home)) continue;
         if (path != home && peerkit::sys::path_separators.find(path[home.size()]) == std::string_view::npos) continue;
         char const* const folder = std::getenv(process::home_variable);
-        if (folder == nullptr || *folder == '\0')
-            throw refusal{where + " " + shown(path) + ": " + process::home_variable +
-                          " is not set; write the whole path"};
-        return folder + path.substr(home.size());
+        if (folder == nullptr || *folder == '\0') break;
+        std::string const replaced = folder + path.substr(home.size());
+        // An earlier release has kept its state in a directory with the name as it is written.
+        return !is_there(replaced) && is_there(path) ? path : replaced;
     }
+    return path;
+}
+
+bool looks_unexpanded(std::string const& path) {
     std::size_t const sign = path.find('$');
     char const next = sign != path.npos && sign + 1 < path.size() ? path[sign + 1] : '\0';
-    bool const variable = next == '{' || next == '(' || (next >= 'A' && next <= 'Z');
-    std::error_code ignored;
-    if ((path.starts_with('~') || variable) && !std::filesystem::exists(process::path_of(path), ignored))
-        throw refusal{where + " " + shown(path) + ": only ~ and $HOME are replaced here; write the whole path"};
-    return path;
+    return path.starts_with('~') || next == '{' || next == '(' || (next >= 'A' && next <= 'Z');
 }
 
 int why_not_made(std::string const& path, bool directory) {

@@ -34,9 +34,15 @@ std::string read_secret(std::string const& path, std::string const& where);
 /// @throws refusal if the text is not UTF-8
 std::string_view as_utf8(std::string_view text, std::string const& path);
 
-/// The path with the home directory in place of ~ and $HOME, which no shell has replaced.
-/// @throws refusal for other users and variables, unless there is such a file
-std::string at_home(std::string const& path, std::string const& where);
+/// Whether a file or directory exists.
+bool is_there(std::string const& path);
+
+/// The path with the home directory in place of ~ and $HOME, which no shell has replaced. The path stays as it is if
+/// there is no home directory, or if a file exists only under the name as it is written.
+std::string at_home(std::string const& path);
+
+/// Whether a shell would replace a part of the path, as in ~ann/state and $STATE/node.
+bool looks_unexpanded(std::string const& path);
 
 /// Why the system would not let this program make the file or directory, as an errno; 0 if it would, or if it is there.
 /// Makes nothing.

@@ -4,6 +4,8 @@
 
 #include "text.hpp"
 
+#include <peerkit/core/endpoint.hpp>
+
 #include <algorithm>
 #include <filesystem>
 
@@ -12,7 +14,6 @@ namespace {
 
 constexpr std::string_view line_ends = "\r\n";
 constexpr std::string_view spaces = " \t\r\n";
-constexpr std::string_view digits = "0123456789";
 
 /// The parts between separators that stand outside of quotes.
 std::vector<std::string_view> split(std::string_view text, std::string_view at) {
@@ -56,22 +57,22 @@ std::string_view without_brackets(std::string_view text) {
     return is_ipv6(inner) ? text : inner;
 }
 
-/// Whether there is another KEY=VALUE in the value of a label, or the end of a statement.
+/// Whether another KEY=VALUE follows a space in the value of a label.
 bool goes_on(std::string_view value) {
-    std::vector<std::string_view> const words = split(value, " \t;");
-    return value.ends_with(';') || std::any_of(words.begin() + (words.empty() ? 0 : 1), words.end(),
-                                               [](std::string_view word) { return word.find('=') != word.npos; });
+    std::vector<std::string_view> const words = split(value, " \t");
+    return std::any_of(words.begin() + (words.empty() ? 0 : 1), words.end(),
+                       [](std::string_view word) { return word.find('=') != word.npos; });
 }
 
 /// KEY=VALUE without blanks around the '=' and quotes around VALUE.
-std::string read_label(std::string_view text, std::string const& where) {
+std::string read_label(std::string_view text, list_of what, std::string const& where) {
     std::string plain = unquoted(text, where, true);
     std::size_t const equals = text.find('=');
     if (is_quoted(text) || equals == text.npos) return plain;
     std::string const key{trimmed(text.substr(0, equals))};
     std::string_view const value = trimmed(text.substr(equals + 1));
     if (is_quoted(value)) return key + "=" + unquoted(value, where);
-    if (goes_on(value))
+    if (what != list_of::changes && goes_on(value))
         throw refusal{where + " " + shown(text) +
                       ": looks like two values; write a comma between two, and quotes around one: " + key + "=\"...\""};
     return key + "=" + std::string{value};
@@ -79,14 +80,14 @@ std::string read_label(std::string_view text, std::string const& where) {
 
 /// "sql=5432" of "sql:5432".
 std::string read_service(std::string_view text, std::string const& where) {
-    std::string made = read_label(text, where);
+    std::string made = read_label(text, list_of::services, where);
     std::size_t const end = std::min(made.find('='), made.size()), colon = made.rfind(':', end);
     if (colon == made.npos || colon == 0 || colon + 1 == end) return made;
-    if (made.find_first_not_of(digits, colon + 1) >= end) made[colon] = '=';
+    if (peerkit::parse_port(std::string_view{made}.substr(colon + 1, end - colon - 1))) made[colon] = '=';
     return made;
 }
 
-std::vector<std::string_view> separated(std::string_view text, list_of what) {
+std::vector<std::string_view> separated(std::string_view text, list_of what, bool in_file) {
     std::vector<std::string_view> parts = split(text, what == list_of::words ? ",;\r\n" : ",\r\n");
     if (what == list_of::changes) { // a comma in front of anything else is part of the value
         for (std::size_t i = parts.size(); i > 1; --i) {
@@ -103,9 +104,13 @@ std::vector<std::string_view> separated(std::string_view text, list_of what) {
         std::vector<std::string_view> const words = split(part, spaces);
         bool const several = std::all_of(words.begin() + 1, words.end(),
                                          [what](std::string_view word) { return stands_alone(word, what); });
-        // Of a service, INFO may have blanks.
-        bool const has_info = what == list_of::services && std::count(words[0].begin(), words[0].end(), '=') > 1;
-        if (several && !has_info)
+        // Of a service, INFO may have spaces, unless another NAME=PORT follows.
+        bool const has_info =
+            what == list_of::services && std::count(words[0].begin(), words[0].end(), '=') > 1 && !goes_on(part);
+        // "zone=a; rack=3" is not the labels "zone=a;" and "rack=3", except in files, which releases have read so.
+        bool const semicolon = !in_file && std::any_of(words.begin(), words.end() - 1,
+                                                       [](std::string_view word) { return word.ends_with(';'); });
+        if (several && !has_info && !semicolon)
             all.insert(all.end(), words.begin(), words.end());
         else
             all.push_back(part);
@@ -131,7 +136,7 @@ bool stands_alone(std::string_view word, list_of what) {
            word.find_first_of("/:", equals) != word.npos;
 }
 
-std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where) {
+std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where, bool in_file) {
     std::vector<std::string> all;
     if (what == list_of::texts) {
         for (std::string_view const line : split(text, line_ends)) {
@@ -141,10 +146,10 @@ std::vector<std::string> read_list(std::string_view text, list_of what, std::str
         }
         return all;
     }
-    for (std::string_view const part : separated(without_brackets(trimmed(text)), what)) {
+    for (std::string_view const part : separated(without_brackets(trimmed(text)), what, in_file)) {
         bool const one = what == list_of::labels || what == list_of::changes || what == list_of::services;
         if (one) {
-            all.push_back(what == list_of::services ? read_service(part, where) : read_label(part, where));
+            all.push_back(what == list_of::services ? read_service(part, where) : read_label(part, what, where));
         } else if (is_quoted(part)) {
             std::string const inner = unquoted(part, where);
             for (std::string_view const word : split(inner, ",\r\n")) all.emplace_back(word);

@@ -25,8 +25,9 @@ enum class list_of : std::uint8_t {
 /// count. Blanks separate where each word behind one is a value of its own. The list may stand in brackets; brackets
 /// around an IPv6 address belong to the address.
 /// @param where begins the sentence of a refusal: "--role"
+/// @param in_file whether the text is a line of a settings file
 /// @throws refusal
-std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where);
+std::vector<std::string> read_list(std::string_view text, list_of what, std::string const& where, bool in_file = false);
 
 /// Whether a word behind a blank is a value of its own, not a part of the value in front of it.
 bool stands_alone(std::string_view word, list_of what);

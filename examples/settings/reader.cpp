@@ -6,13 +6,10 @@
 #include <peerkit/core/flag_text.hpp>
 #include <peerkit/core/utf8.hpp>
 
-#include <process/system.hpp>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
-#include <filesystem>
 #include <optional>
 #include <system_error>
 
@@ -99,6 +96,13 @@ std::optional<double> amount(std::string_view text, unit counted) {
     return all;
 }
 
+/// "2.5" and "1e3"; none if the text has anything else.
+std::optional<double> plain_number(std::string_view text) {
+    double found = 0;
+    auto const [end, ec] = std::from_chars(text.data(), text.data() + text.size(), found);
+    return ec == std::errc{} && end == text.data() + text.size() ? std::optional{found} : std::nullopt;
+}
+
 std::string written(double number) {
     std::array<char, 64> room{};
     return {room.data(), std::to_chars(room.data(), room.data() + room.size(), number, std::chars_format::fixed).ptr};
@@ -133,11 +137,6 @@ std::string describe_number(unit counted, double least, double most) {
 
 // ---- Files and places ----
 
-bool is_there(std::string const& path) {
-    std::error_code ignored;
-    return std::filesystem::exists(process::path_of(path), ignored);
-}
-
 /// Whether a text that names no file is perhaps the secret that should be in one.
 bool may_be_secret(std::string const& text) {
     constexpr std::size_t least = 16, too_long = 40;
@@ -150,6 +149,29 @@ bool may_be_secret(std::string const& text) {
 bool names_hosts(setting const& s) {
     return s.what == kind::address || s.what == kind::endpoint || s.what == kind::domain || s.what == kind::url ||
            (s.what == kind::list && (s.items == list_of::words || s.items == list_of::peers));
+}
+
+bool names_files(setting const& s) {
+    return s.what == kind::path || s.what == kind::secret_file || (s.what == kind::list && s.items == list_of::paths);
+}
+
+// ---- Likely mistakes ----
+
+/// Whether a ';' ends the text, follows a space, or stands before another KEY=VALUE.
+bool has_separating_semicolon(std::string_view text) {
+    std::size_t const first = text.find(';');
+    return text.ends_with(';') || text.find(" ;") != text.npos || text.find('=', first) != text.npos;
+}
+
+/// How the program reads a value that the user perhaps meant otherwise; empty if there is no such doubt.
+/// @param quoted whether the user has written quotes
+std::string doubt_about(setting const& s, std::string const& text, bool quoted) {
+    if (names_files(s) && looks_unexpanded(at_home(text)))
+        return "is used as it is written, without replacing ~ or a variable; write the whole path";
+    bool const own_syntax = s.what == kind::free || s.items == list_of::texts || s.items == list_of::peers;
+    if (!quoted && !own_syntax && has_separating_semicolon(text))
+        return "the ';' is read as part of the value; a comma separates two values, and '#' begins a comment";
+    return s.doubt ? s.doubt(text) : std::string{};
 }
 
 // ---- Variables ----
@@ -246,13 +268,13 @@ setting& reader::payload(std::string flag, std::string& into, std::string type, 
 
 setting& reader::path(std::string flag, std::string& into, std::string type, std::string help) {
     return declare(kind::path, std::move(flag), std::move(type), std::move(help),
-                   [&into](setting const& s) { into = at_home(s.values.back().text, s.values.back().where); });
+                   [&into](setting const& s) { into = at_home(s.values.back().text); });
 }
 
 setting& reader::secret_file(std::string flag, std::string& into, std::string help, bool made) {
     return declare(kind::secret_file, std::move(flag), "FILE", std::move(help), [&into, made](setting const& s) {
         value const& v = s.values.back();
-        into = at_home(v.text, v.where);
+        into = at_home(v.text);
         if (is_there(into)) return;
         if (holds_key(into) && into.find_first_of("/\\") == into.npos)
             throw refusal{v.where + ": this is a key; write it into a file, and give the file's name"};
@@ -329,16 +351,15 @@ setting& reader::declare_list(std::string flag, list_of items, std::string type,
 
 setting& reader::list(std::string flag, std::vector<std::string>& into, list_of items, std::string type,
                       std::string help) {
-    return list<std::string>(std::move(flag), into, items, std::move(type), std::move(help), [items](value const& v) {
-        return items == list_of::paths ? at_home(v.text, v.where) : v.text;
-    });
+    return list<std::string>(std::move(flag), into, items, std::move(type), std::move(help),
+                             [items](value const& v) { return items == list_of::paths ? at_home(v.text) : v.text; });
 }
 
 setting& reader::list(std::string flag, std::string& into, list_of items, std::string type, std::string help) {
     return declare_list(std::move(flag), items, std::move(type), std::move(help), [&into](setting const& s) {
         std::vector<std::string> texts;
         bool const paths = s.items == list_of::paths;
-        for (value const& v : s.values) texts.push_back(paths ? '"' + at_home(v.text, v.where) + '"' : v.text);
+        for (value const& v : s.values) texts.push_back(paths ? '"' + at_home(v.text) + '"' : v.text);
         into = paths ? joined(texts, " ", " ") : joined(texts, ",", ",");
     });
 }
@@ -347,7 +368,8 @@ setting& reader::declare_number(std::string flag, unit counted, std::string help
                                 double most, bool whole, std::function<void(double)> store) {
     setting& made = declare(kind::number, std::move(flag), type_of(counted), std::move(help),
                             [store = std::move(store), counted, least, most, whole](setting const& s) {
-                                auto const found = amount(s.values.back().text, counted);
+                                auto found = amount(s.values.back().text, counted);
+                                if (!found && !whole) found = plain_number(s.values.back().text);
                                 bool const fits = found && *found >= least && *found <= most;
                                 if (!fits || (whole && *found != std::floor(*found))) throw wrong(s);
                                 store(*found);
@@ -373,8 +395,7 @@ setting& reader::declare_choice(std::string flag, std::vector<std::string> names
 }
 
 void reader::config_and_check(bool& check_only) {
-    declare(kind::path, "--config", "FILE", "File with settings, one a line",
-            [](setting const& s) { static_cast<void>(at_home(s.values.back().text, s.values.back().where)); });
+    declare(kind::path, "--config", "FILE", "File with settings, one a line", [](setting const&) {});
     yes_no("--check", check_only, "Check and print all settings, and exit");
     for (char const* const flag : {"--config", "--check"}) {
         find(flag)->in_files = false;
@@ -397,30 +418,32 @@ std::string reader::where(std::string_view flag, std::string_view text) const {
     return which != s->values.end() ? which->where : s->values.front().where;
 }
 
-void reader::take(setting& s, std::string_view text, std::string const& where) {
+void reader::take(setting& s, std::string_view text, std::string const& where, bool in_file) {
     text = trimmed(text);
     bool const any_bytes = s.what == kind::path || s.what == kind::secret_file;
     if (auto const bad = any_bytes ? std::nullopt : peerkit::find_invalid_utf8(text))
         throw refusal{where + " " + shown(text.substr(0, *bad)) + "...: what follows is not UTF-8"};
     if (names_hosts(s) && text.find('@') != text.npos && masked(std::string{text}) != text)
         throw refusal{where + " " + shown(text) + ": a host has no user and password here"};
+    auto const keep = [&](std::string one) {
+        value const& v = s.values.emplace_back(value{std::move(one), where});
+        std::string const doubt = doubt_about(s, v.text, text.find_first_of("\"'") != text.npos);
+        if (!doubt.empty()) warnings.push_back(v.named() + ": " + doubt);
+    };
     if (s.what != kind::list) {
-        if (!is_quoted(text) && (text.ends_with(';') || text.find(" ;") != text.npos))
-            throw refusal{where + " " + shown(text) +
-                          ": is the ';' part of the value? Then put quotes around it; a comment begins with '#'"};
-        std::string plain = unquoted(text, where, s.what == kind::free);
-        if (!plain.empty()) s.values.push_back({std::move(plain), where});
+        if (std::string plain = unquoted(text, where, s.what == kind::free); !plain.empty()) keep(std::move(plain));
         return;
     }
-    for (std::string& one : read_list(text, s.items, where)) {
+    for (std::string& one : read_list(text, s.items, where, in_file)) {
+        if (one.empty()) continue;
         // "sql 5432" is a service with its port.
-        bool const port = s.items == list_of::services && one.find_first_not_of("0123456789") == one.npos;
-        if (port && !s.values.empty() && s.values.back().text.find('=') == one.npos)
+        bool const port = s.items == list_of::services && peerkit::parse_port(one);
+        if (port && !s.values.empty() && s.values.back().text.find('=') == one.npos) {
             s.values.back().text += "=" + one;
-        else if (port)
-            throw refusal{where + " " + shown(one) + ": is no name of a service; write NAME=" + one};
-        else
-            s.values.push_back({std::move(one), where});
+            continue;
+        }
+        if (port) warnings.push_back(where + " " + shown(one) + ": is read as a name; for a port, write NAME=" + one);
+        keep(std::move(one));
     }
 }
 
@@ -428,24 +451,38 @@ void reader::take_flag(setting& s, std::string_view text) {
     if (!s.values.empty() && s.what != kind::list && s.what != kind::yes_no)
         throw refusal{s.flag() + ": is given twice; it takes one value"};
     if (s.what == kind::payload) return void(s.values.push_back({std::string{text}, s.flag()}));
-    if (auto const [plain, comment] = without_comments(text); !comment.empty())
-        throw refusal{s.flag() + " " + shown(text) + ": is " + shown(comment) +
-                      " a comment? It has no place in a flag. If it is part of the value, write quotes that the shell "
-                      "leaves there: '\"a # b\"'"};
+    if (auto const [plain, comment] = without_comments(text); !comment.empty()) {
+        if (names_hosts(s))
+            throw refusal{s.flag() + " " + shown(text) + ": is " + shown(comment) +
+                          " a comment? It has no place in a flag"};
+        warnings.push_back(s.flag() + ": " + shown(comment) + " is read as part of the value; a flag has no comments");
+    }
     std::size_t const before = s.values.size();
     take(s, text, s.flag());
-    bool const joined_before = s.items == list_of::services && before != 0;
-    if (s.values.size() == before && !joined_before)
+    if (s.values.size() == before && (s.what != kind::list || before == 0)) take_empty_flag(s);
+}
+
+void reader::take_empty_flag(setting& s) {
+    bool const always_has_value =
+        s.what == kind::number || s.what == kind::yes_no || (s.what == kind::choice && !s.standard.empty());
+    if (!s.is_flag || s.is_needed || always_has_value)
         throw refusal{s.flag() + (s.is_flag ? ": has no value; it takes " + s.accepts : ": is empty")};
+    s.is_cleared = true;
+    if (s.what == kind::text) s.values.push_back({{}, s.flag()});
+    warnings.push_back(s.flag() + ": is empty, so the setting has no value; it takes " + s.accepts);
 }
 
 void reader::take_environment(std::function<char const*(char const*)> const& look_up) {
     for (setting& s : all_) {
-        if (s.variable.empty() || !s.values.empty()) continue;
+        if (s.variable.empty() || s.is_given()) continue;
         char const* const found = look_up(s.variable.c_str());
-        auto const [plain, comment] = without_comments(found == nullptr ? std::string_view{} : found);
-        std::string_view const text = trimmed(plain);
-        if (!comment.empty())
+        std::string_view const whole = trimmed(found == nullptr ? "" : found);
+        auto const [plain, comment] = without_comments(whole);
+        // An earlier release has kept its state under the whole name.
+        bool const whole_name = !comment.empty() && names_files(s) && is_there(std::string{whole}) &&
+                                !is_there(at_home(std::string{trimmed(plain)}));
+        std::string_view const text = whole_name ? whole : trimmed(plain);
+        if (!comment.empty() && !whole_name)
             warnings.push_back(s.variable + ": " + shown(comment) +
                                " is read as a comment; if it is part of the value, put quotes around the value");
         if (s.what == kind::number && is_service_link(text)) {
@@ -514,7 +551,7 @@ std::string reader::explain_line(line const& one) const {
 void reader::take_file(std::string_view text, std::string const& path, std::vector<std::string> const& headings) {
     std::vector<setting const*> elsewhere; // flags and variables win over the whole file
     for (setting const& s : all_) {
-        if (!s.values.empty()) elsewhere.push_back(&s);
+        if (s.is_given()) elsewhere.push_back(&s);
     }
     for (line const& one : read_lines(text, path)) {
         std::string const heading = lower(one.heading);
@@ -539,8 +576,11 @@ void reader::take_line(line const& one, std::string const& path, std::vector<set
         throw refusal{where + ": has no value; a line has the form `" + one.name + " = value`"};
     std::string_view const written = one.has_value ? std::string_view{one.value} : "yes";
     if (written.empty() || std::find(elsewhere.begin(), elsewhere.end(), &*found) != elsewhere.end()) return;
+    if (found->what != kind::list && past_quotes(written, 0) == 0 && written.find(" ;") != written.npos)
+        throw refusal{where + " " + shown(written) +
+                      ": is the ';' part of the value? Then put quotes around it; a comment begins with '#'"};
     std::size_t const before = found->values.size();
-    take(*found, written, where);
+    take(*found, written, where, true);
     if (found->what == kind::list || before == 0 || found->values.size() == before) return;
     if (found->values.back().text != found->values.front().text)
         throw refusal{where + " " + shown(written) + ": " + found->values.front().where + " is " +

@@ -75,16 +75,21 @@ struct setting {
     bool is_usual = false;                        ///< most people need it, so that the first page of --help has it
     bool reloads = false;                         ///< a node that reads its settings again takes a new value over
     std::function<void(setting const&)> assign{}; ///< checks `values` and stores them
+    /// Returns a warning for a value that is accepted but is perhaps a mistake, and an empty text for others.
+    std::function<std::string(std::string_view)> doubt{};
     std::vector<value> values{};
+    bool is_cleared = false; ///< its flag is empty, so that its variable and the file do not count
 
+    [[nodiscard]] bool is_given() const noexcept { return is_cleared || !values.empty(); }
     /// "--port"; "FILE" of a word.
     [[nodiscard]] std::string flag() const { return is_flag ? "--" + name : type; }
 };
 
 /// Declares settings and reads them. A flag wins over its variable, a variable over the file; an empty variable or line
-/// counts as not given, and an empty flag is refused. Each member that declares takes the flag, where to store the
-/// value, whose content is the default, and the words of --help; a name without dashes makes a word without a flag. It
-/// returns the setting, to be changed until the next one is declared. Those that read throw `refusal`.
+/// counts as not given, and an empty flag clears a setting that can be without a value. Each member that declares takes
+/// the flag, where to store the value, whose content is the default, and the words of --help; a name without dashes
+/// makes a word without a flag. It returns the setting, to be changed until the next one is declared. Those that read
+/// throw `refusal`.
 class reader {
 public:
     /// Settings declared from here on stand under this heading in --help.
@@ -176,7 +181,7 @@ public:
     [[nodiscard]] std::string named(std::string_view flag, std::string_view text) const {
         return where(flag, text) + " " + shown(text);
     }
-    /// Sentences for the user about what was ignored.
+    /// Sentences for the user about what was ignored, or is perhaps a mistake.
     std::vector<std::string> warnings;
     /// The command line, so that a node can read it again.
     std::vector<std::string> words;
@@ -192,7 +197,8 @@ private:
                             double most, bool whole, std::function<void(double)> store);
     setting& declare_choice(std::string flag, std::vector<std::string> names, std::string help,
                             std::function<void(std::size_t)> store);
-    void take(setting& s, std::string_view text, std::string const& where);
+    void take(setting& s, std::string_view text, std::string const& where, bool in_file = false);
+    void take_empty_flag(setting& s);
     void take_line(line const& one, std::string const& path, std::vector<setting const*> const& elsewhere);
     [[nodiscard]] std::string explain_line(line const& one) const;
 

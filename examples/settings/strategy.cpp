@@ -15,11 +15,11 @@ namespace {
 
 using peerkit::discovery::provider_text;
 
-void find_home(provider_text& strategy, std::string const& where) {
-    for (provider_text& part : strategy.parts) find_home(part, where);
+void find_home(provider_text& strategy) {
+    for (provider_text& part : strategy.parts) find_home(part);
     for (auto& option : strategy.options) {
         for (std::string_view const key : {"path", "file", "token_file", "ca_file", "cert_file", "key_file"}) {
-            if (option.key == key) option.value = at_home(option.value, where + ": " + option.key);
+            if (option.key == key) option.value = at_home(option.value);
         }
     }
 }
@@ -29,7 +29,7 @@ void find_home(provider_text& strategy, std::string const& where) {
 provider_text read_strategy(std::string const& text, std::string const& where) {
     auto const providers = peerkit::registry::standard_providers();
     auto parsed = peerkit::discovery::parse_provider(text);
-    if (parsed) find_home(*parsed, where);
+    if (parsed) find_home(*parsed);
     auto const made = parsed ? providers.make(*parsed, {}) : peerkit::fail(parsed.error());
     if (!made) throw refusal{where + ": " + providers.explain(masked(text), made.error())};
     if (auto const why = peerkit::net::pem_fault(*parsed)) throw refusal{where + ": " + *why};

@@ -138,7 +138,7 @@ class Variables(Case):
         for text in ("zone=a, rack=3", "zone=a rack=3", "zone = a,rack= '3'", "zone=a,rack=3 # first"):
             read = self.check(NODE, "--open-network", PEERKIT_LABELS=text)
             self.assertRead(read, 'label = "zone=a"', 'label = "rack=3"')
-        read = self.check(NODE, "--open-network", PEERKIT_LABELS="zone=a;rack=3")
+        read = self.check(NODE, "--open-network", PEERKIT_LABELS="zone=a; rack=3")
         self.assertRefused(read, "PEERKIT_LABELS", "comma")
 
     def test_a_variable_is_read_only_by_commands_that_have_it_and_a_mistyped_one_is_told(self):
@@ -236,7 +236,7 @@ class Flags(Case):
             (["--api-token=" + "ab" * 9], ["--api-token-file"]),
             (["--registry", "http://me:abab@db1:x"], ["--registry 'http://me:****@db1:x'"]),
             (["--peers", "db2,me:abab@db1"], ["--peers 'db2,me:****@db1'"]),
-            (["--allow-file", ""], ["--allow-file: has no value"]),
+            (["--port", ""], ["--port: has no value"]),
             (["--on-event", "message=/bin/sh", "./x.sh"], ["--on-event 'message=/bin/sh ./x.sh'"]),
         ):
             with self.subTest(words):

@@ -2,6 +2,7 @@
 // Every setting of every program: its kind, a value that it takes, and one that it refuses.
 #include <discover/settings.hpp>
 #include <node/commands.hpp>
+#include <node/values.hpp>
 #include <registry/settings.hpp>
 
 #include <doctest/doctest.h>
@@ -31,7 +32,6 @@ constexpr char const* unseen = "a\tb";
 constexpr char const* open_quote = "\"web";
 constexpr char const* not_utf8 = "\xff";
 constexpr char const* typographic = "\xe2\x80\x9cmdns\xe2\x80\x9d";
-constexpr char const* of_another = "~no-such-user/x";
 std::string const a_key(64, 'a');
 
 std::vector<row> const of_node{
@@ -56,7 +56,7 @@ std::vector<row> const of_node{
     {"--role", kind::list, "web;db", open_quote},
     {"--capability", kind::list, "gpu", open_quote},
     {"--label", kind::list, "note='rack 3, left'", "zone"},
-    {"--service", kind::list, "sql:5432", "5432"},
+    {"--service", kind::list, "sql:5432", "sql=x"},
     {"--check-service", kind::list, "sql=command:sh -c 'exit 0'", "sql=tcp:db1"},
     {"--check-interval", kind::number, "1h30m", "500ms"},
     {"--check-timeout", kind::number, "5 s", "5G"},
@@ -65,8 +65,8 @@ std::vector<row> const of_node{
     {"--network", kind::text, "lab #1", unseen},
     {"--network-key-file", kind::secret_file, "~/net.key", a_key},
     {"--open-network", kind::yes_no, "TRUE", "2"},
-    {"--allow-file", kind::path, "ids", of_another},
-    {"--deny-file", kind::path, "ids", "${STATE}/ids"},
+    {"--allow-file", kind::path, "ids", open_quote},
+    {"--deny-file", kind::path, "ids", open_quote},
     {"--dial-only", kind::list, "10.0.0.0/8, 2001:db8::/32", "10.0.0.0/40"},
     {"--search-ports", kind::yes_no, "yes", "maybe"},
     {"--profile", kind::choice, "WAN", "moon"},
@@ -77,29 +77,29 @@ std::vector<row> const of_node{
     {"--discover", kind::list, "Static, mdns", open_quote},
     {"--strategy", kind::free, "first_of(mdns, none)", typographic},
     {"--peers", kind::list, "192.0.2.7 zone=a, db2", not_utf8},
-    {"--peers-file", kind::path, "peers.txt", of_another},
+    {"--peers-file", kind::path, "peers.txt", open_quote},
     {"--peer-port", kind::number, "9100", "0"},
     {"--prefix", kind::text, "node*.example.org", unseen},
     {"--dns-domain", kind::domain, "example.org", "example.org:53"},
     {"--dns-server", kind::list, "192.0.2.53", open_quote},
     {"--tag", kind::text, "tag:db", unseen},
-    {"--tailscale-socket", kind::list, "~/My Socket", of_another},
-    {"--tailscale-command", kind::list, "tailscale", of_another},
-    {"--tailscale-file", kind::path, "status.json", of_another},
+    {"--tailscale-socket", kind::list, "~/My Socket", open_quote},
+    {"--tailscale-command", kind::list, "tailscale", open_quote},
+    {"--tailscale-file", kind::path, "status.json", open_quote},
     {"--domain", kind::domain, "example.org.", "http://example.org"},
     {"--registry", kind::list, "https://192.0.2.8", open_quote},
     {"--registry-protocol", kind::choice, "etcd", "gopher"},
     {"--registry-token-file", kind::secret_file, "./token", a_key},
-    {"--registry-ca-file", kind::path, "ca.pem", of_another},
-    {"--registry-cert-file", kind::path, "cert.pem", of_another},
+    {"--registry-ca-file", kind::path, "ca.pem", open_quote},
+    {"--registry-cert-file", kind::path, "cert.pem", open_quote},
     {"--registry-key-file", kind::secret_file, "key.pem", a_key},
     {"--translate", kind::list, "192.0.2.7=127.0.0.7", "192.0.2.7=db1"},
     {"--serve-registry", kind::choice, "root", "king"},
     {"--registry-root", kind::url, "http://192.0.2.8:8000/", "192.0.2.8"},
     {"--registry-root-token-file", kind::secret_file, "secret", a_key},
     {"--registry-port", kind::number, "8200", "x"},
-    {"--state-dir", kind::path, "${HOME}/state", of_another},
-    {"--record", kind::path, "node.rec", of_another},
+    {"--state-dir", kind::path, "${HOME}/state", open_quote},
+    {"--record", kind::path, "node.rec", open_quote},
     {"--record-size", kind::number, "64M", "64s"},
     {"--store", kind::choice, "sqlite", "disk"},
     {"--format", kind::choice, "json", "yaml"},
@@ -107,7 +107,7 @@ std::vector<row> const of_node{
     {"--on-event", kind::list, "up, dead=/bin/true --now", "gone=/bin/true"},
     {"--on-query", kind::list, "load=/bin/true", "/bin/true"},
     {"--event-timeout", kind::number, "20", "0"},
-    {"--config", kind::path, "node.conf", of_another},
+    {"--config", kind::path, "node.conf", open_quote},
     {"--check", kind::yes_no, "yes", "perhaps"},
     {"--new-key-file", kind::secret_file, "new.key", a_key},
     {"--wait", kind::number, "5m", "long"},
@@ -130,13 +130,13 @@ std::vector<row> const of_node{
     {"--kind", kind::list, "UP,member_dead,message,log", "gone"},
     {"--timeout", kind::number, "5s", "61"},
     {"--mode", kind::choice, "production", "prod"},
-    {"--out", kind::path, "lab", of_another},
+    {"--out", kind::path, "lab", open_quote},
     {"FILE", kind::secret_file, "net.key", a_key},
-    {"compose FILE", kind::path, "lab.json", of_another},
+    {"compose FILE", kind::path, "lab.json", open_quote},
     {"MEMBER", kind::text, "db1", unseen},
     {"NAME", kind::text, "deploy", unseen},
     {"TEXT", kind::payload, " # any \xff", ""},
-    {"LABEL", kind::list, "note=a, b", "zone=a;rack=3"},
+    {"LABEL", kind::list, "note=a, b", open_quote},
     {"HOST[:PORT]", kind::list, "192.0.2.7", open_quote},
 };
 
@@ -151,18 +151,18 @@ std::vector<row> const of_registry{
     {"--secret-file", kind::secret_file, "secret", a_key},
     {"--token-file", kind::secret_file, "secret", a_key},
     {"--client-token-file", kind::secret_file, "token", a_key},
-    {"--ca-file", kind::path, "ca.pem", of_another},
-    {"--db", kind::path, "registry.sqlite", of_another},
-    {"--snapshots", kind::path, "copies", of_another},
+    {"--ca-file", kind::path, "ca.pem", open_quote},
+    {"--db", kind::path, "registry.sqlite", open_quote},
+    {"--snapshots", kind::path, "copies", open_quote},
     {"--snapshot-interval", kind::number, "1h", "0"},
     {"--snapshots-kept", kind::number, "24", "all"},
-    {"--restore", kind::path, "copies/registry-000001.sqlite", of_another},
+    {"--restore", kind::path, "copies/registry-000001.sqlite", open_quote},
     {"--promote", kind::yes_no, "yes", "now"},
     {"--heartbeat", kind::number, "30s", "2h"},
     {"--expire", kind::number, "10m", "never"},
     {"--refresh", kind::number, "1 minute", "x"},
     {"--quiet", kind::yes_no, "off", "very"},
-    {"--config", kind::path, "registry.conf", of_another},
+    {"--config", kind::path, "registry.conf", open_quote},
     {"--check", kind::yes_no, "yes", "perhaps"},
     {"--trusted-proxy", kind::list, "192.0.2.0/24", "192.0.2"},
     {"--requests", kind::number, "0", "many"},
@@ -187,7 +187,7 @@ std::vector<row> const of_discover{
     {"--as", kind::number, "9000", "me"},
     {"--server", kind::list, "192.0.2.53:53", open_quote},
     {"--providers", kind::yes_no, "no", "all"},
-    {"--config", kind::path, "discover.conf", of_another},
+    {"--config", kind::path, "discover.conf", open_quote},
     {"--check", kind::yes_no, "yes", "perhaps"},
 };
 
@@ -283,4 +283,13 @@ TEST_CASE("each setting of peerkit-discover takes values of its kind and refuses
             use(all);
         },
         of_discover);
+}
+
+TEST_CASE("a filter that probably matches no member causes a warning") {
+    for (char const* const filter :
+         {"zone=a rack=3", "zone=a && gpu", "zone=a !gpu", "zone=a|zone=b", "zone=~a", "zone=a,zone=b"})
+        CHECK_MESSAGE(!node_program::doubt_about_filter(filter).empty(), filter);
+    for (char const* const filter :
+         {"zone == a|b, !gpu", "zone,zone=a", "zone!=a,zone!=b", "note=rack 3", "a=\"b c=d\""})
+        CHECK_MESSAGE(node_program::doubt_about_filter(filter).empty(), filter);
 }

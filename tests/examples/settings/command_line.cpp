@@ -128,7 +128,7 @@ TEST_CASE("a flag wins over its variable, which only the commands read that have
 TEST_CASE("a flag without a value is refused, whatever follows") {
     CHECK(why_not({"--name"}) == "--name: has no value; it takes NAME");
     CHECK(why_not({"--name", "--json"}).starts_with("--name: has no value; it takes NAME"));
-    CHECK(why_not({"--name="}) == "--name: has no value; it takes NAME");
+    CHECK(why_not({"--json="}) == "--json: has no value; it takes yes or no");
     CHECK(why_not({"--name", "-5"}) == "it was read");
 }
 

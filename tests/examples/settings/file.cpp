@@ -69,14 +69,15 @@ TEST_CASE("a line has its heading, and none of a shell's words") {
     CHECK(lines[0].value == "\"a\"");
 }
 
-TEST_CASE("the home directory stands in place of ~ and $HOME, and other variables are refused") {
+TEST_CASE("the home directory stands in place of ~ and $HOME, and other variables stay") {
     REQUIRE(::setenv("HOME", "/home/test", 0) == 0); // only if it is not set
     std::string const home = std::getenv("HOME");
-    for (std::string const begin : {"~", "$HOME", "${HOME}"})
-        CHECK(at_home(begin + "/x", "--state-dir") == home + "/x");
-    CHECK(at_home("/srv/a$b/~", "--state-dir") == "/srv/a$b/~");
-    for (std::string const path : {"~other/x", "/srv/$NAME", "${STATE}/x"})
-        CHECK_THROWS_AS(static_cast<void>(at_home(path, "--state-dir")), refusal);
+    for (std::string const begin : {"~", "$HOME", "${HOME}"}) CHECK(at_home(begin + "/x") == home + "/x");
+    CHECK_FALSE(looks_unexpanded("/srv/a$b/~"));
+    for (std::string const path : {"~other/x", "/srv/$NAME", "${STATE}/x"}) {
+        CHECK(at_home(path) == path);
+        CHECK(looks_unexpanded(path));
+    }
 }
 
 TEST_CASE("what cannot be made is known before") {

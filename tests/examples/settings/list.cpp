@@ -54,12 +54,12 @@ TEST_CASE("only line ends separate commands") {
 }
 
 TEST_CASE("a label whose value perhaps holds another one is refused, and quotes make one of them") {
-    for (char const* const text : {"zone=a;rack=3", "zone=a; rack=3", "zone=a;", "note=a b c=d", "zone = a rack = 3"}) {
+    for (char const* const text : {"zone=a; rack=3", "note=a b c=d", "zone = a rack = 3"}) {
         CAPTURE(text);
         CHECK_THROWS_AS(static_cast<void>(read_list(text, list_of::labels, "--label")), refusal);
     }
     CHECK(read_list("zone=\"a rack=3;\"", list_of::labels, "--label") == texts{"zone=a rack=3;"});
-    CHECK(read_list("note=a;b", list_of::labels, "--label") == texts{"note=a;b"});
+    CHECK(read_list("dsn=host=a;port=1;", list_of::labels, "--label") == texts{"dsn=host=a;port=1;"});
 }
 
 TEST_CASE("a comma belongs to a changed label unless another one follows") {

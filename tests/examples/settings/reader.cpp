@@ -85,10 +85,38 @@ TEST_CASE("a flag wins over its variable, and a variable over the file") {
     CHECK(s.level == 1);
 }
 
-TEST_CASE("an empty flag is refused with what it takes") {
-    CHECK(of_flag("--network", "") == "--network: has no value; it takes NAME");
-    CHECK(of_flag("--network", "''") == "--network: has no value; it takes NAME");
-    CHECK(of_flag("--role", "") == "--role: has no value; it takes NAME,...");
+TEST_CASE("an empty flag clears a setting, with a warning") {
+    sample s;
+    s.flag("--network", "''");
+    s.flag("--role", "");
+    s.flag("--key-file", "");
+    s.environment({{"PEERKIT_NETWORK", "lab"}, {"PEERKIT_ROLES", "web"}});
+    s.file("key-file = net.key\nrole = db");
+    s.all.finish();
+    CHECK(s.network.empty());
+    CHECK(s.roles.empty());
+    CHECK(s.key_file.empty());
+    REQUIRE(s.all.warnings.size() == 3);
+    CHECK(s.all.warnings[1] == "--role: is empty, so the setting has no value; it takes NAME,...");
+}
+
+TEST_CASE("a value that is perhaps a mistake is read as it is written, with a warning") {
+    auto const warning = [](char const* flag, std::string const& text) {
+        sample s;
+        s.flag(flag, text);
+        CHECK(s.all.find(flag)->values.at(0).text == text);
+        return s.all.warnings.empty() ? "" : s.all.warnings[0];
+    };
+    CHECK(warning("--network", "lab # 1") == "--network: '# 1' is read as part of the value; a flag has no comments");
+    CHECK(warning("--label", "zone=a;rack=3").starts_with("--label 'zone=a;rack=3': the ';' is read as part"));
+    CHECK(warning("--network", "lab;").starts_with("--network 'lab;': the ';' is read as part"));
+    CHECK(warning("--key-file", "$STATE/key").starts_with("--key-file '$STATE/key': is used as it is written"));
+    CHECK(warning("--service", "5432") == "--service '5432': is read as a name; for a port, write NAME=5432");
+    CHECK(warning("--label", "note=a;b").empty());
+}
+
+TEST_CASE("an empty flag is refused if its setting needs a value") {
+    CHECK(of_flag("--level", "") == "--level: has no value; it takes one of info|debug");
     CHECK(of_flag("--port", " ") == "--port: has no value; it takes a port from 0 to 65535");
 }
 
@@ -108,7 +136,7 @@ TEST_CASE("a comment that a file of variables leaves in the value is removed, wi
     quoted.all.finish();
     CHECK(quoted.network == "lab # of site A");
     CHECK(quoted.strategy == "mdns #1"); // a shell has taken its quotes away
-    CHECK(of_flag("--network", "lab # of site A").find("a comment?") != std::string::npos);
+    CHECK(of_flag("--role", "web # of site A").find("a comment?") != std::string::npos);
 }
 
 TEST_CASE("a variable is read without the line end and the quotes that a file of variables leaves in it") {
@@ -261,7 +289,6 @@ TEST_CASE("a service and its port may be two words") {
     s.flag("--service", "web db:1");
     s.all.finish();
     CHECK(s.services == texts{"sql=5432", "web", "db=1"});
-    CHECK(of_flag("--service", "5432") == "--service '5432': is no name of a service; write NAME=5432");
 }
 
 TEST_CASE("a secret in place of the file that should have it is not shown") {
