@@ -242,7 +242,7 @@ class Limits(Case):
 class Abuse(Case):
     def setUp(self):
         super().setUp()
-        self.one = self.registry()
+        self.one = self.registry("--heartbeat", 3600)  # its node stays online, however long a test takes
         self.registered(1, self.one)
         self.before = self.one.state()
 
