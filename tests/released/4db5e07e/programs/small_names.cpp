@@ -6,6 +6,8 @@
 #include <peerkit/crypto/error.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
+#include <peerkit/gossip/contact_error.hpp>
+#include <peerkit/gossip/error.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/node/key_rotation.hpp>
 #include <peerkit/registry/error.hpp>
@@ -27,8 +29,9 @@ bool have_functions() {
 }
 
 int main() {
-    need(have_functions<core_error, crypto::crypto_error, discovery::discovery_error, net::net_error,
-                        registry::registry_error, sim::sim_error, store::store_error, wire::wire_error>(),
+    need(have_functions<core_error, crypto::crypto_error, discovery::discovery_error, gossip::contact_error,
+                        gossip::gossip_error, net::net_error, registry::registry_error, sim::sim_error, store::store_error,
+                        wire::wire_error>(),
          "each domain_of has the functions sentence and detail");
     discovery::wait_until wait{time_point{1s}};
     auto [copy] = wait;
