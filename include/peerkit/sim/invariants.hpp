@@ -172,6 +172,12 @@ public:
         }
     }
 
+    /// The accusers of a suspected member are not admitted any more, so it may be alive with the same incarnation.
+    void on_accusation_withdrawn(node_index subject) {
+        membership::standing& last = at(subject).last;
+        if (last.state == membership::member_state::suspect) last.state = membership::member_state::alive;
+    }
+
     /// Begins to compare the whole member list. `on_member` follows for each member, then `end_scan`.
     void begin_scan() noexcept { ++scan_; }
     /// Checks one member of the list.
