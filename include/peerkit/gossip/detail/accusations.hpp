@@ -21,6 +21,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -142,6 +143,8 @@ public:
     /// Whether a suspected member answers the last pings before it would be declared dead.
     [[nodiscard]] PEERKIT_DECL bool answers_look(engine_context const& node, wire::message const& ack,
                                                  member const& sender) const noexcept;
+    /// The counter of the latest frame that such a member had sent before the first of these pings.
+    [[nodiscard]] PEERKIT_DECL std::uint64_t counter_before_look(member const& sender) const noexcept;
     /// When `tick` is due; suspicions have their own time.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     PEERKIT_DECL void tick(engine_context& node);
@@ -173,10 +176,19 @@ private:
     [[nodiscard]] PEERKIT_DECL std::uint64_t look_nonce(engine_context const& node,
                                                         member const& subject) const noexcept;
 
+    PEERKIT_DECL void note_look(engine_context const& node, member const& subject);
+
+    struct first_look {
+        short_id subject{};
+        std::uint64_t incarnation = 0;
+        std::uint64_t counter_before = 0;
+    };
+
     accusation_list list_;
-    time_point next_ = never;       ///< when an accusation is due
-    token_bucket looks_;            ///< last pings
-    std::uint64_t look_secret_ = 0; ///< drawn with the first of them
+    std::vector<first_look> first_looks_; ///< at most one for each suspicion
+    time_point next_ = never;             ///< when an accusation is due
+    token_bucket looks_;                  ///< last pings
+    std::uint64_t look_secret_ = 0;       ///< drawn with the first of them
 };
 
 #ifdef PEERKIT_ENGINE_BODIES

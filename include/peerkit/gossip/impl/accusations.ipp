@@ -237,6 +237,21 @@ PEERKIT_DECL bool accusations::answers_look(engine_context const& node, wire::me
     return sender.state == member_state::suspect && look_secret_ != 0 && ack.nonce == look_nonce(node, sender);
 }
 
+PEERKIT_DECL std::uint64_t accusations::counter_before_look(member const& sender) const noexcept {
+    auto const found = std::ranges::find(first_looks_, sender.key, &first_look::subject);
+    return found == first_looks_.end() ? sender.window.highest : found->counter_before;
+}
+
+PEERKIT_DECL void accusations::note_look(engine_context const& node, member const& subject) {
+    std::erase_if(first_looks_, [&](first_look const& one) {
+        slot const at = node.table().find(one.subject);
+        return at == no_slot || node.table()[at].state != member_state::suspect ||
+               node.table()[at].incarnation() != one.incarnation;
+    });
+    if (std::ranges::find(first_looks_, subject.key, &first_look::subject) == first_looks_.end())
+        first_looks_.push_back({subject.key, subject.incarnation(), subject.window.highest});
+}
+
 /// Ends suspicions whose time is over. Before a member is declared dead, this node pings it as often as the suspicion
 /// says. The ping carries the accusation, so that the answer refutes it. `tunables::looks_per_second` limits these
 /// pings; the other suspicions wait.
@@ -251,6 +266,7 @@ PEERKIT_DECL void accusations::tick_suspicions(engine_context& node) {
         } else {
             ++node.counted().looks;
             if (look_secret_ == 0) look_secret_ = node.draw() | 1U;
+            note_look(node, node.table()[at]);
             auto const to = node.ways_to(at);
             for (std::size_t i = 0; i < to.size && i < 2; ++i)
                 probing::send_ping(node, at, to.where[i], look_nonce(node, node.table()[at]), {}, false);

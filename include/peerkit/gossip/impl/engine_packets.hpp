@@ -143,8 +143,8 @@ PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_when_asked(wire::
     for (wire::message m; messages.next(m);) {
         if (m.type != wire::message_type::ack || m.nonce == 0) continue;
         if (running_probe const* const asked = probing_.awaiting(sender.key, m.nonce)) return asked->counter_before;
-        if (accusations_.answers_look(*this, m, sender) ||
-            (sender.window.session > session && proofs_.proves(m.nonce, sender.key, from, now())))
+        if (accusations_.answers_look(*this, m, sender)) return accusations_.counter_before_look(sender);
+        if (sender.window.session > session && proofs_.proves(m.nonce, sender.key, from, now()))
             return sender.window.highest;
     }
     return std::nullopt;

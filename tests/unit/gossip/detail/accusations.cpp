@@ -239,6 +239,22 @@ TEST_CASE("a member that goes on from an earlier state is heard when it answers 
     }
 }
 
+TEST_CASE("an answer to the last look that many frames have overtaken does not make those new again") {
+    court s{6};
+    puppet& p = *s.members[2];
+    s.dumb.insert(&p);
+    s.accuse(*s.members[4], message_type::dead, p, 1);
+    while (s->counters().looks == 0) s.pass(1ms);
+    std::uint64_t const nonce = s.sent_to(p).back().find(message_type::ping)->nonce;
+    bytes const overtaken = p.datagram(s->id(), [&](auto& packet) { packet.ack(nonce, 1); });
+    p.counter += 10'000;
+    bytes const later = p.datagram(s->id(), [](auto& packet) { packet.ping(5, 1); });
+    s.deliver_raw(later, p.where);
+    s.deliver_raw(overtaken, p.where);
+    s.deliver_raw(later, p.where);
+    CHECK(s.refused(gossip_error::replayed) == 1);
+}
+
 TEST_CASE("what a member answered to an earlier last look is a recording at the next") {
     court s{6};
     puppet& p = *s.members[2];
