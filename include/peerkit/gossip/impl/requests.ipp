@@ -257,7 +257,9 @@ PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     if (!r.running) by.note_loss();
     // Where a stream does not get through, a datagram may, and the other way round.
     if (r.by_stream && r.payload.size() <= limits::datagram_payload) send_copy(node, by, r);
-    if (r.tries >= pending_request::datagrams && node.numbers().stream_fallback) r.by_stream = true;
+    // The waits of a request that the receiver is working on have grown already, so it spends one fewer on datagrams.
+    unsigned const most_datagrams = pending_request::datagrams - (r.running ? 1U : 0U);
+    if (r.tries >= most_datagrams && node.numbers().stream_fallback) r.by_stream = true;
     if (!r.by_stream) pending_.take_off_stream(by, r);
     if (r.repeated) check_connection(node, by, r);
     // A stream repeats by itself what is lost.
