@@ -187,10 +187,12 @@ set(peerkit_core_headers
     peerkit/node/detail/address_rule.hpp
     peerkit/node/detail/call_decider.hpp
     peerkit/node/detail/candidate_table.hpp
+    peerkit/node/detail/flush.hpp
     peerkit/node/detail/host_name_queue.hpp
     peerkit/node/detail/recollection.hpp
     peerkit/node/detail/recorded_values.hpp
     peerkit/node/detail/send_queue.hpp
+    peerkit/node/detail/shared_values.hpp
     peerkit/node/discovery_schedule.hpp
     peerkit/node/dns_zone.hpp
     peerkit/node/fallback_order.hpp
@@ -288,6 +290,7 @@ set(peerkit_core_headers
     peerkit/sys/windows/process.hpp
     peerkit/wire/compression.hpp
     peerkit/wire/detail/digest.hpp
+    peerkit/wire/detail/flush_message.hpp
     peerkit/wire/dns_message.hpp
     peerkit/wire/dns_name.hpp
     peerkit/wire/dns_writer.hpp
@@ -351,8 +354,10 @@ set(peerkit_net_headers
     peerkit/net/datagram_transport.hpp
     peerkit/net/detail/child_process.hpp
     peerkit/net/detail/completion.hpp
+    peerkit/net/detail/coroutine_operation.hpp
     peerkit/net/detail/event_feeds.hpp
     peerkit/net/detail/file_read.hpp
+    peerkit/net/detail/flushing.hpp
     peerkit/net/detail/followed_files.hpp
     peerkit/net/detail/framed_stream.hpp
     peerkit/net/detail/group_request.hpp
@@ -392,6 +397,7 @@ set(peerkit_net_headers
     peerkit/net/node_id_file.hpp
     peerkit/net/node_metrics.hpp
     peerkit/net/node_thread.hpp
+    peerkit/net/or_throw.hpp
     peerkit/net/pem_file.hpp
     peerkit/net/port_pair.hpp
     peerkit/net/read_config.hpp
@@ -403,6 +409,8 @@ set(peerkit_net_headers
     peerkit/net/src.hpp
     peerkit/net/system.hpp
     peerkit/net/system_resolver.hpp
+    peerkit/net/thread_map.hpp
+    peerkit/net/thread_owners.hpp
     peerkit/net/traffic.hpp
     peerkit/net/udp_transport.hpp
     peerkit/sys/async.hpp

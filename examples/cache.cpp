@@ -30,7 +30,7 @@ int main(int argc, char** argv) {
     auto node = peerkit::net::node_thread::start(std::move(*config), [&](peerkit::net::node& me) {
         owners.emplace(me);
         me.on_notice([](peerkit::discovery::notice const& n) { std::cerr << to_string(n) << '\n'; });
-        (void)me.on_message("set", [&](peerkit::net::message m) -> asio::awaitable<peerkit::result<std::string>> {
+        me.on_topic("set", [&](peerkit::net::message m) -> asio::awaitable<peerkit::result<std::string>> {
             lines[key_of(m.text())] = m.text();
             for (auto const& owner : owners->of(key_of(m.text()), 2)) {
                 if (owner == me.id()) continue;
@@ -40,9 +40,9 @@ int main(int argc, char** argv) {
             }
             co_return "ok";
         });
-        (void)me.on_message("keep", [&](incoming const& m) { lines[key_of(m.text())] = m.text(); });
-        (void)me.on_message("inherit", [&](incoming const& m) { lines.try_emplace(key_of(m.text()), m.text()); });
-        (void)me.on_message("get", [&](incoming const& m) {
+        me.on_topic("keep", [&](incoming const& m) { lines[key_of(m.text())] = m.text(); });
+        me.on_topic("inherit", [&](incoming const& m) { lines.try_emplace(key_of(m.text()), m.text()); });
+        me.on_topic("get", [&](incoming const& m) {
             auto const found = lines.find(key_of(m.text()));
             if (found == lines.end() || found->second == found->first) return std::string{};
             return found->second.substr(found->first.size() + 1);

@@ -64,9 +64,8 @@ int main(int argc, char** argv) {
     auto node = peerkit::net::node::create(loop.get_executor(), std::move(config));
     if (!node) return fail(node.error());
     auto const name_of = [&](peerkit::node_id const& id) { return node->find(id).value().name; };
-    (void)node->on_message("chat", [&](peerkit::gossip::incoming const& m) { print(name_of(m.what.from), m.text()); });
-    (void)node->on_message("who",
-                           [&](auto const& m) { return "I am " + node->self().name + ", " + name_of(m.what.from); });
+    node->on_topic("chat", [&](peerkit::gossip::incoming const& m) { print(name_of(m.what.from), m.text()); });
+    node->on_topic("who", [&](auto const& m) { return "I am " + node->self().name + ", " + name_of(m.what.from); });
     node->on_event([&](peerkit::gossip::event const& e) {
         if (e.kind == peerkit::gossip::event_kind::member_up) print("came", name_of(e.subject));
     });

@@ -71,13 +71,13 @@ int main(int argc, char** argv) {
         for (auto const& id : to)
             if (id != node->id()) (void)node->send_message(id, "copy", std::to_string(b.tokens) + ' ' + key);
     };
-    (void)node->on_message("take", [&](incoming const& m) {
+    node->on_topic("take", [&](incoming const& m) {
         std::string const key{m.text()};
         bool const allowed = buckets[key].take();
         copy(key, buckets[key], owners.of(key, 2));
         return allowed ? "200 OK" : "429 Too Many Requests";
     });
-    (void)node->on_message("copy", [&](incoming const& m) {
+    node->on_topic("copy", [&](incoming const& m) {
         std::string const text{m.text()};
         buckets[text.substr(text.find(' ') + 1)] = {.tokens = std::stod(text)};
     });

@@ -6,7 +6,6 @@
 #include <peerkit/sim/scenarios.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -43,7 +42,7 @@ public:
             std::size_t const serial = history_.calls.size();
             history_.calls.push_back({run_of(from), to, shape, world_.elapsed()});
             history_.calls.back().sender_paused = -paused_[from];
-            std::string const text = payload_of(serial, shape.size);
+            std::string const text = tests::payload_of(serial, shape.size);
             auto const payload = peerkit::as_bytes(text);
             auto const& id = world_.id_of(to);
             if (shape.kind == tests::call_kind::message) {
@@ -60,7 +59,7 @@ public:
     /// Sends one broadcast, unless the sender is down or paused, or refuses it.
     void broadcast(node_index from, std::size_t size) {
         world_.call(from, [&](auto& node, peerkit::time_point now, peerkit::gossip::outbox&) {
-            std::string const text = payload_of(history_.broadcasts.size(), size);
+            std::string const text = tests::payload_of(history_.broadcasts.size(), size);
             if (node.broadcast("all", peerkit::as_bytes(text), now))
                 history_.broadcasts.push_back({run_of(from), size, world_.elapsed()});
         });
@@ -86,17 +85,6 @@ public:
 private:
     static constexpr duration pause_sample = std::chrono::milliseconds{10};
 
-    /// At least as many bytes as the serial number takes.
-    [[nodiscard]] static std::string payload_of(std::size_t serial, std::size_t size) {
-        std::string text = std::to_string(serial);
-        text.resize(std::max(size, text.size()), static_cast<char>('a' + serial % 26));
-        return text;
-    }
-    [[nodiscard]] static std::size_t serial_of(std::string_view payload) {
-        std::size_t serial = 0;
-        (void)std::from_chars(payload.data(), payload.data() + payload.size(), serial);
-        return serial;
-    }
     [[nodiscard]] tests::node_run run_of(node_index node) const { return {node, world_.life(node)}; }
 
     void sample_pauses() {
@@ -112,7 +100,8 @@ private:
         if (what.kind == kind::message || what.kind == kind::request) return run_handler(at, what, payload);
         std::size_t const serial = serials_.at({run_of(at), what.request});
         tests::recorded_call& call = history_.calls[serial];
-        call.answer_changed = what.kind == kind::response && payload != payload_of(serial, call.shape.answer_size);
+        call.answer_changed =
+            what.kind == kind::response && payload != tests::payload_of(serial, call.shape.answer_size);
         end_call(serial, what.why);
     }
     void end_call(std::size_t serial, std::optional<peerkit::error> const& error) {
@@ -124,11 +113,11 @@ private:
     }
 
     void run_handler(node_index at, peerkit::gossip::delivery const& what, std::string_view payload) {
-        std::size_t const serial = serial_of(payload);
+        std::size_t const serial = tests::serial_of(payload);
         tests::recorded_call& call = history_.calls.at(serial);
         ++call.handler_runs;
         call.arrived_changed = at != call.to || what.from != world_.id_of(call.from.node) ||
-                               payload != payload_of(serial, call.shape.size);
+                               payload != tests::payload_of(serial, call.shape.size);
         if (call.shape.kind == tests::call_kind::message) return;
         bool const is_request = call.shape.kind == tests::call_kind::request;
         auto const which = is_request ? what.request : what.confirms;
@@ -143,7 +132,7 @@ private:
         }
         call_later(run_of(at), call.shape.work, [this, &call, serial, which](auto& node, auto now, auto& out) {
             call.handler_ended = world_.elapsed();
-            std::string const answer = payload_of(serial, call.shape.answer_size);
+            std::string const answer = tests::payload_of(serial, call.shape.answer_size);
             switch (call.shape.end) {
             case tests::handler_end::completes: (void)node.respond(which, peerkit::as_bytes(answer), now, out); break;
             case tests::handler_end::declines: (void)node.decline(which, now, out); break;
@@ -161,12 +150,12 @@ private:
     }
 
     void on_broadcast(node_index at, peerkit::gossip::delivery const& what, std::string_view payload) {
-        std::size_t const serial = serial_of(payload);
+        std::size_t const serial = tests::serial_of(payload);
         tests::recorded_broadcast const& sent = history_.broadcasts.at(serial);
         tests::received_broadcasts& got = history_.received[{run_of(at), world_.index_of(what.from)}];
         got.sequences[what.session].insert(what.sequence);
         got.first = std::min(got.first, serial);
-        if (what.from != world_.id_of(sent.from.node) || payload != payload_of(serial, sent.size))
+        if (what.from != world_.id_of(sent.from.node) || payload != tests::payload_of(serial, sent.size))
             got.arrived_changed = true;
     }
     void on_event(node_index at, peerkit::gossip::event const& e) {

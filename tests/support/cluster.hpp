@@ -150,6 +150,8 @@ public:
     /// True for a datagram that is lost. Streams are dialled in vain where `blocks_stream` holds.
     std::function<bool(std::size_t from, std::size_t to)> drops{};
     std::function<bool(std::size_t from, std::size_t to)> blocks_stream{};
+    /// Gets what the nodes deliver to their hosts. It must not call them.
+    std::function<void(std::size_t at, peerkit::gossip::delivery const&, peerkit::byte_view)> delivers{};
     std::vector<recorded>* tape = nullptr; ///< where delivered datagrams are recorded, if anywhere
     std::string fault;                     ///< the first thing that went against an invariant
     peerkit::duration latency = 1ms;
@@ -258,7 +260,9 @@ private:
             case action_kind::notify: note(i, *a.what); break;
             case action_kind::run_discovery: break;
             case action_kind::resolve_address: break;
-            case action_kind::deliver: break;
+            case action_kind::deliver:
+                if (delivers) delivers(i, *a.message, a.bytes);
+                break;
             case action_kind::listen: break;
             }
         }

@@ -6,6 +6,8 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 
+#include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <compare>
 #include <cstddef>
@@ -14,10 +16,24 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace tests {
+
+/// The payload with a serial number: at least as many bytes as the number takes.
+[[nodiscard]] inline std::string payload_of(std::size_t serial, std::size_t size) {
+    std::string text = std::to_string(serial);
+    text.resize(std::max(size, text.size()), static_cast<char>('a' + serial % 26));
+    return text;
+}
+[[nodiscard]] inline std::size_t serial_of(std::string_view payload) {
+    std::size_t serial = 0;
+    (void)std::from_chars(payload.data(), payload.data() + payload.size(), serial);
+    return serial;
+}
 
 /// One run of a node, from its start to its end.
 struct node_run {

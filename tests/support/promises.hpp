@@ -160,7 +160,8 @@ inline constexpr about_broadcasts broadcasts[]{
 }
 
 /// Returns a line for each broken promise; empty if all hold.
-[[nodiscard]] inline std::string describe_broken_promises(history const& all) {
+template <typename History>
+[[nodiscard]] std::string describe_broken_promises(History const& all) {
     std::string text;
     for (broken_promise const& one : broken_promises(all))
         text.append("broken: ").append(one.promise).append(": ").append(one.example).append("\n");

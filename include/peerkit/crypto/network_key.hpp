@@ -46,8 +46,8 @@ inline constexpr std::string_view network_key_header = "peerkit network key 1";
 
 /// The secret key of a network: 32 bytes. Only nodes that have it can join the network.
 ///
-/// Can be moved but not copied, and overwrites its bytes when it is destroyed. Packets are encrypted with keys that are
-/// made from it, never with the key itself.
+/// Can be moved, and copied only by `copy`. It overwrites its bytes when it is destroyed. Packets are encrypted with
+/// keys that are made from it, never with the key itself.
 ///
 /// @par Example
 /// @code
@@ -77,6 +77,13 @@ public:
     /// `unavailable`; `bad_key_length` with the length; `bad_key_text` with the offset among the digits; `weak_key`;
     /// `key_file_malformed` if the text begins as another kind of key file.
     [[nodiscard]] static result<network_key> parse(std::string_view text) noexcept;
+
+    /// Returns a second object with the same key, such as for another node in this process.
+    [[nodiscard]] network_key copy() const noexcept {
+        network_key made;
+        copy_bytes(bytes_.view(), made.bytes_.span());
+        return made;
+    }
 
     /// Returns the id that packets carry so that receivers find the key. It reveals nothing about the key.
     [[nodiscard]] std::uint32_t id() const noexcept;

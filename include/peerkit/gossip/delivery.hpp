@@ -63,6 +63,11 @@ struct delivery {
     /// Otherwise the message is confirmed with the next `on_tick`, unless `defer_confirmation` is called. Zero for all
     /// others.
     request_id confirms{};
+
+    /// Returns `confirms` for a reliable message, and otherwise `request`: zero if the sender waits for nothing.
+    [[nodiscard]] constexpr request_id awaited() const noexcept {
+        return confirms != request_id{} ? confirms : request;
+    }
 };
 
 } // namespace gossip

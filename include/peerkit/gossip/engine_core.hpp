@@ -241,6 +241,17 @@ public:
     /// @par Errors
     /// `no_such_request`
     [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which, time_point now);
+    /// Returns when the sender of a request or reliable message that waits for this host gives up; `never` if there is
+    /// no such request. A host that gets to it later should not begin it.
+    [[nodiscard]] time_point deadline_of(request_id which) const noexcept { return serving_.deadline_of(which); }
+    /// Calls `f(session, sequence, time_point sent)` for the broadcasts of this node that it still keeps.
+    template <typename F>
+    void for_each_own_broadcast(F&& f) const {
+        message_store const& kept = broadcasts_.kept();
+        for (std::size_t i = 0; i < kept.size(); ++i) {
+            if (kept[i].origin == key_) f(kept[i].session, kept[i].sequence, kept[i].since);
+        }
+    }
     /// Refuses a request of another member, which gets `request_refused`. For a reliable message, pass
     /// `delivery::confirms`.
     /// @par Errors
@@ -271,6 +282,11 @@ public:
     template <typename F>
     void for_each_entry(node_id const& owner, F&& f) const {
         if (slot const at = row_of(owner); at != no_slot) entries_.held().for_each(at, {}, f);
+    }
+    /// Calls `f(wire::entry_view, bool of_this_run)` for each entry of this node, erased ones included.
+    template <typename F>
+    void for_each_own_entry(F&& f) const {
+        if (self_ != no_slot) entries_.held().for_each_with_erased(self_, f);
     }
     /// Calls `f(member_view const&, wire::entry_view)` for the entries of all members whose key begins with `prefix`.
     template <typename F>

@@ -69,7 +69,7 @@ struct tunables {
                                                       ///< heal if they are shorter
     duration stream_timeout = std::chrono::seconds{10};  ///< an exchange over TCP must end within this time
     duration pause_gap = std::chrono::milliseconds{500}; ///< a timer this late shows that this node was suspended
-    duration leave_patience = std::chrono::seconds{5};   ///< longest wait for members that confirm the leave message
+    duration leave_patience = std::chrono::seconds{5};   ///< for deliveries before a leave, and for its message
 
     // User messages.
     duration message_interval = std::chrono::milliseconds{20}; ///< time between rounds that send a broadcast

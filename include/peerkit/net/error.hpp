@@ -61,6 +61,8 @@ enum class net_error : std::uint16_t {
     send_failed,    ///< A request or reliable message failed, and the application does not read its result.
     inbox_full,     ///< Messages were dropped because the application did not call `poll` in time.
     not_joined,     ///< The node does not know its members yet.
+    not_delivered,  ///< Members have not confirmed all that the node has accepted; position is how many items are left.
+    values_unkept,  ///< No member has room for values of a shared map; position is their number.
 };
 
 } // namespace net
@@ -107,6 +109,8 @@ struct domain_of<net::net_error> : detail::domain_functions<net::net_error> {
         {send_failed, "a message failed whose result the application does not read"},
         {inbox_full, "messages were dropped because the application did not call poll in time"},
         {not_joined, "the node has not joined yet, and does not know its members"},
+        {not_delivered, "members have not confirmed all that this node has accepted", count},
+        {values_unkept, "no member has room for values of a shared map whose writer has gone", count},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("net");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -13,6 +13,8 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/member_query.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/completion.hpp>
+#include <peerkit/net/detail/coroutine_operation.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
@@ -23,6 +25,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -61,6 +64,17 @@ public:
     /// Returns the members that were among the first `count` owners of a key, and are not any more.
     [[nodiscard]] std::vector<node_id> went(std::string_view key, std::size_t count = 1) const {
         return only_in(before_.of(key, count), now_.of(key, count));
+    }
+
+    /// Returns this change and the one after it as one change.
+    [[nodiscard]] moved_keys followed_by(moved_keys const& next) const {
+        std::vector<node_id> returned = only_in(returned_, next.returned_);
+        returned.insert(returned.end(), next.returned_.begin(), next.returned_.end());
+        auto const all = [](rendezvous const& of) { return of.of({}, of.size()); };
+        for (node_id const& was_away : only_in(only_in(all(before_), all(now_)), returned))
+            returned.push_back(was_away);
+        auto const gone = only_in(returned, all(next.now_));
+        return {before_, next.now_, only_in(std::move(returned), gone)};
     }
 
 private:
@@ -139,6 +153,26 @@ public:
                                                                           payload_view payload, duration timeout,
                                                                           handled often = handled::at_most_once) {
         return ask(members_, std::string{key}, std::string{topic}, {payload.begin(), payload.end()}, timeout, often);
+    }
+    /// Does the same for a completion token of the signature `void(result<std::vector<std::byte>>)`. May be called on
+    /// any thread.
+    template <typename Token>
+    auto request(std::string_view key, std::string_view topic, payload_view payload, duration timeout, handled often,
+                 Token&& token) {
+        asio::any_io_executor const& executor = members_->node.executor();
+        return start_operation<result<std::vector<std::byte>>>(
+            executor,
+            [executor, members = members_, key = std::string{key}, topic = std::string{topic},
+             bytes = std::vector<std::byte>{payload.begin(), payload.end()}, timeout, often](auto const& caller) {
+                run_for_caller(executor, ask(members, key, topic, bytes, timeout, often), caller);
+            },
+            std::forward<Token>(token));
+    }
+    /// Does the same with `handled::at_most_once`.
+    template <typename Token>
+        requires(!std::convertible_to<Token, handled>)
+    auto request(std::string_view key, std::string_view topic, payload_view payload, duration timeout, Token&& token) {
+        return request(key, topic, payload, timeout, handled::at_most_once, std::forward<Token>(token));
     }
 
 private:

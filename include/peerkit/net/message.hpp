@@ -12,6 +12,7 @@
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/topics.hpp>
+#include <peerkit/wire/user_message.hpp>
 
 #include <asio/awaitable.hpp>
 
@@ -115,6 +116,29 @@ template <typename H>
     }
 }
 
+/// A topic that the compiler has checked, as `wire::check_topic` does.
+/// @par Example
+/// @code
+/// constexpr net::literal_topic chat{"chat"};
+/// node.on_topic(chat, [](gossip::incoming const& m) { log(m.text()); });
+/// @endcode
+class literal_topic {
+public:
+    /// Does not compile for a text that is not a topic.
+    consteval literal_topic(char const* text) : text_{text} {
+        if (!wire::check_topic(text_).has_value())
+            a_topic_has_1_to_63_letters_digits_or_one_of_minus_underscore_dot_slash_colon();
+    }
+    /// Returns the topic.
+    [[nodiscard]] constexpr std::string_view text() const noexcept { return text_; }
+
+private:
+    /// Not `constexpr`, so that the compiler's error shows its name.
+    static void a_topic_has_1_to_63_letters_digits_or_one_of_minus_underscore_dot_slash_colon() noexcept {}
+
+    std::string_view text_;
+};
+
 /// The answer of one member to a request that was sent to many; see `node_base::request_all`.
 struct member_answer {
     node_id from{};
@@ -150,6 +174,8 @@ public:
     virtual void handler_deferred(gossip::delivery const& /*what*/) {}
     /// Such a handler has ended. If it has not failed, this confirms a reliable message.
     virtual void handler_ended(gossip::delivery const& /*what*/) {}
+    /// Returns when the sender of a message gives up. A handler that has not begun by then must not begin.
+    [[nodiscard]] virtual time_point deadline_of(gossip::delivery const& /*what*/) const noexcept { return never; }
     /// Returns false once the node has stopped: no handler may begin any more.
     [[nodiscard]] virtual bool takes_messages() const noexcept { return true; }
 

@@ -12,6 +12,7 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/event_queue.hpp>
 #include <peerkit/gossip/topics.hpp>
+#include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/message.hpp>
@@ -23,12 +24,15 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
+#include <asio/bind_cancellation_slot.hpp>
+#include <asio/cancellation_signal.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/error_code.hpp>
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
+#include <asio/use_awaitable.hpp>
 
 #include <array>
 #include <atomic>
@@ -112,7 +116,9 @@ public:
                                                                                 gossip::incoming const& m) {
             if (!self->admits(m.what)) return on->handler_failed(m.what, "too many messages wait for the program");
             on->handler_deferred(m.what);
-            self->push([shared, host = std::make_shared<distant_host>(node, on), copy = message::copy_of(m)] {
+            self->push([shared, host = std::make_shared<distant_host>(node, on), copy = message::copy_of(m),
+                        deadline = on->deadline_of(m.what)] {
+                if (deadline <= system_steady_clock{}.now()) return; // its sender has given up
                 (*shared)(host, gossip::incoming{copy.what, copy.payload});
                 host->handler_ended(copy.what);
             });
@@ -195,7 +201,7 @@ private:
     [[nodiscard]] bool admits(gossip::delivery const& what) {
         std::lock_guard const locked{mutex_};
         if (calls_.size() < most) return true;
-        bool const has_result = what.request != gossip::request_id{} || what.confirms != gossip::request_id{};
+        bool const has_result = what.awaited() != gossip::request_id{};
         if (!has_result && dropped_ != std::numeric_limits<std::uint32_t>::max()) ++dropped_;
         return false;
     }
@@ -288,11 +294,14 @@ public:
     /// @endcode
     template <typename F>
     auto call(F&& f) {
-        if (running_->thread.get_id() == std::this_thread::get_id()) return waiting<F>::here(f, *running_->node);
-        typename waiting<F>::promise done;
-        auto answer = done.get_future();
-        asio::post(running_->loop, [&] { waiting<F>::begin(f, *running_->node, std::move(done)); });
-        return answer.get();
+        return running_->call(std::forward<F>(f));
+    }
+
+    /// Waits until the node has joined another member.
+    /// @par Errors
+    /// `net_error::not_joined` if the time is over; `net_error::stopped`
+    [[nodiscard]] result<void> wait_joined(duration timeout) {
+        return call([&](Node& n) { return joined_within(n, timeout); });
     }
 
     /// Returns all members, dead ones included. Never waits for the node; the list is at most a second old.
@@ -317,6 +326,9 @@ public:
     [[nodiscard]] result<void> put(std::string_view key, payload_view value) {
         return call([&](Node& n) { return n.put(key, value); });
     }
+    [[nodiscard]] result<void> flush(duration timeout) {
+        return call([&](Node& n) { return n.flush(timeout); });
+    }
     void leave() {
         call([](Node& n) { return n.leave(); });
     }
@@ -326,9 +338,9 @@ public:
     /// events are dropped, and the event `lagged` says how many.
     void on_event(event_handler handler) { running_->on_event = std::move(handler); }
     /// Sets the handler that `poll` calls for messages with this topic; see `node_base::on_message`. A reliable message
-    /// is confirmed when its handler has returned. If 1,024 messages wait already, the sender of a further request or
-    /// reliable message gets `gossip_error::request_failed`. Other messages are dropped then, and the event `lagged`
-    /// with the reason `net_error::inbox_full` says how many.
+    /// is confirmed when its handler has returned, and no handler begins after its sender has given up. If 1,024
+    /// messages wait already, the sender of a further request or reliable message gets `gossip_error::request_failed`.
+    /// Other messages are dropped then, and the event `lagged` with the reason `net_error::inbox_full` says how many.
     /// @par Errors
     /// those of `wire::check_topic`
     template <typename Handler>
@@ -336,13 +348,13 @@ public:
         if (!topic.empty()) {
             if (auto ok = wire::check_topic(topic); !ok) return ok;
         }
-        if constexpr (gossip::check_message_handler<Handler>()) {
-            call([&](Node& n) {
-                auto relay = running_->inbox->relay(n.executor(), handler_of(std::move(handler)));
-                static_cast<node_base&>(n).handle(topic, std::move(relay));
-            });
-        }
+        relay(topic, std::move(handler));
         return {};
+    }
+    /// Does the same for a topic that is a literal. The compiler checks the topic, so this cannot fail.
+    template <typename Handler>
+    void on_topic(literal_topic topic, Handler handler) {
+        relay(topic.text(), std::move(handler));
     }
 
     /// Calls the handlers for the events and messages that wait, on the calling thread. Returns how many there were. An
@@ -358,6 +370,29 @@ public:
     [[nodiscard]] sys::descriptor descriptor() const noexcept { return running_->inbox->descriptor(); }
 
 private:
+    template <typename>
+    friend class basic_thread_map;
+    template <typename>
+    friend class basic_thread_owners;
+
+    template <typename Handler>
+    void relay(std::string_view topic, Handler handler) {
+        if constexpr (gossip::check_message_handler<Handler>()) {
+            call([&](Node& n) {
+                auto relayed = running_->inbox->relay(n.executor(), handler_of(std::move(handler)));
+                static_cast<node_base&>(n).handle(topic, std::move(relayed));
+            });
+        }
+    }
+    [[nodiscard]] static asio::awaitable<result<void>> joined_within(Node& of, duration timeout) {
+        asio::cancellation_signal signal;
+        watchdog const guard{of.executor(), std::make_shared<stop_state>(), timeout,
+                             [&signal] { signal.emit(asio::cancellation_type::terminal); }};
+        auto const joined = co_await of.async_joined(asio::bind_cancellation_slot(signal.slot(), asio::use_awaitable));
+        if (!joined && guard.timed_out()) co_return fail(net_error::not_joined);
+        co_return joined;
+    }
+
     /// How `call` gets the value of `f`.
     template <typename F, typename Returned = std::invoke_result_t<F&, Node&>>
     struct waiting {
@@ -412,6 +447,21 @@ private:
                 thread.join();
             }
             inbox->clear();
+        }
+
+        template <typename F>
+        auto call(F&& f) {
+            if (thread.get_id() == std::this_thread::get_id()) return waiting<F>::here(f, *node);
+            typename waiting<F>::promise done;
+            auto answer = done.get_future();
+            asio::post(loop, [&] { waiting<F>::begin(f, *node, std::move(done)); });
+            return answer.get();
+        }
+        /// Turns the exception that is being handled into a notice about `name`.
+        void note_exception(std::string name) {
+            asio::post(loop, [this, name = std::move(name), thrown = std::current_exception()] {
+                static_cast<node_base&>(*node).contain(name, [&] { std::rethrow_exception(thrown); });
+            });
         }
 
         void run() {

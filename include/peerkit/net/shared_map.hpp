@@ -4,6 +4,7 @@
 #define PEERKIT_NET_SHARED_MAP_HPP
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
@@ -12,10 +13,14 @@
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
+#include <peerkit/node/detail/shared_values.hpp>
 
-#include <algorithm>
+#include <asio/awaitable.hpp>
+#include <asio/post.hpp>
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -36,8 +41,8 @@ namespace net {
 /// again.
 ///
 /// The values are entries of the members, as `node_base::put` makes them. Each one belongs to the member that has set
-/// it; if that member goes, another one takes it over. So the map lasts as long as one of them runs. All members that
-/// use the map, and only they, construct one with the same name.
+/// it; if that member goes, another one that has room takes it over. So the map lasts as long as one of them runs, and
+/// they have room for it. All members that use the map, and only they, construct one with the same name.
 ///
 /// A value has up to `most_value` bytes, and a key up to 62 characters less those of the name. Each member has room for
 /// `limits::own_entries` keys in all its maps, erased ones included for a day.
@@ -57,165 +62,159 @@ public:
     /// The type of the function that is called for changes. The value of an erased key is empty.
     using handler = std::function<void(std::string_view key, std::optional<std::string> const& value)>;
     /// The greatest size of a value.
-    static constexpr std::size_t most_value = limits::entry_value - 9;
+    static constexpr std::size_t most_value = limits::entry_value - peerkit::node::shared_values::head;
 
     /// Joins the map with this name: letters, digits and `-_.:`.
     explicit shared_map(node_base& of, std::string_view name)
-        : node_{of}, name_{name}, stop_{of.stopping()},
-          events_{of.add_event_handler([this](gossip::event const& e) { on_event(e); })} {
-        take_part();
-        for (entry_info const& e : node_.entries_with(name_ + '/')) take(e.owner, e.key);
+        : copy_{std::make_shared<local_copy>(of, name)},
+          events_{of.add_event_handler([to = copy_.get()](gossip::event const& e) { to->on_event(e); })} {
+        copy_->begin();
     }
     shared_map(shared_map const&) = delete;
     shared_map& operator=(shared_map const&) = delete;
     /// Leaves the map. Values that this node has set stay in it.
     ~shared_map() {
         events_.reset();
-        if (takes_part_ && !stop_->stopped()) (void)node_.erase(name_);
+        copy_->end();
     }
 
-    /// Sets a key. All members have the value soon.
+    /// Sets a key. All members have the value soon; `node_base::flush` waits until some have.
     /// @par Errors
     /// `gossip_error::entry_too_large` above `most_value`; others of `node_base::put`
     [[nodiscard]] result<void> set(std::string_view key, payload_view value) {
         if (value.size() > most_value) return fail(gossip::gossip_error::entry_too_large, value.size(), "value");
-        return write(key, {next_stamp(key), node_.id(), std::string{as_text(value)}});
+        return copy_->values.set(key, as_text(value));
     }
-    /// Erases a key. Does nothing if there is none.
+    /// Erases a key. If it has no value here, this erases an older value that arrives later. That holds for the latest
+    /// 1,024 such calls, while this node has room.
     /// @par Errors
     /// those of `node_base::put`
-    [[nodiscard]] result<void> erase(std::string_view key) {
-        if (!get(key)) return {};
-        return write(key, {next_stamp(key), node_.id(), std::nullopt});
-    }
+    [[nodiscard]] result<void> erase(std::string_view key) { return copy_->values.erase(key); }
 
     /// Returns the value of a key; none if it has no value.
     [[nodiscard]] std::optional<std::string> get(std::string_view key) const {
-        auto const found = all_.find(key);
-        return found == all_.end() ? std::nullopt : found->second.value;
+        if (!copy_->tell) copy_->values.unseen().erase(std::string{key});
+        return copy_->values.get(key);
     }
     /// Returns all keys with their values.
     [[nodiscard]] std::map<std::string, std::string> values() const {
-        std::map<std::string, std::string> copies;
-        for (auto const& [key, held] : all_) {
-            if (held.value) copies.emplace(key, *held.value);
-        }
-        return copies;
+        if (!copy_->tell) copy_->values.unseen().clear();
+        return copy_->values.values();
     }
+    /// Returns the keys whose writer has gone, and for whose value or erasure no member has room. The present members
+    /// still have these values, but one that joins after the writer is forgotten does not get them. A member that gets
+    /// room takes them over. A notice with `net_error::values_unkept` reports each key that joins this list.
+    [[nodiscard]] std::vector<std::string> unkept() const { return copy_->values.unkept(); }
 
-    /// Sets the function that is called when another member has set or erased a key. Replaces the function set before.
-    /// If it throws, a notice has the reason, and the map keeps the value.
-    void on_change(handler tell) { tell_ = std::move(tell); }
+    /// Sets the function that is called for each value that the application has not seen: when another member has set
+    /// or erased a key, and when a value of an earlier run comes back. It is also called soon for the values that have
+    /// arrived before and were not read. Replaces the function set before. If it throws, a notice has the reason, and
+    /// the map keeps the value.
+    void on_change(handler tell) {
+        copy_->tell = std::move(tell);
+        copy_->report_soon();
+    }
 
 private:
-    /// Erased keys are kept so long, for members that have an older value and do not know of it.
-    static constexpr std::chrono::microseconds keeps_erased = std::chrono::hours{24};
+    /// Connects the values to the node. Timers and handlers hold it weakly, or only while they run.
+    class local_copy final : public peerkit::node::shared_values::host,
+                             public std::enable_shared_from_this<local_copy> {
+    public:
+        local_copy(node_base& of, std::string_view name) : values{*this, name}, node_{of}, stop_{of.stopping()} {}
 
-    /// A value as it is in the entry of `owner`: when it was set, in microseconds since 1970, and the text; none:
-    /// erased.
-    struct held_value {
-        std::uint64_t stamp = 0;
-        node_id owner{};
-        std::optional<std::string> value{};
-
-        [[nodiscard]] bool is_newer_than(held_value const& other) const noexcept {
-            return std::pair{stamp, owner} > std::pair{other.stamp, other.owner};
+        void begin() {
+            values.take_part();
+            for (entry_info const& e : node_.entries_with(values.prefix())) values.on_entry(e.owner, e.key, now());
+            watch_orphans();
         }
+        void end() {
+            tell = nullptr;
+            if (!stop_->stopped()) values.leave();
+        }
+        void on_event(gossip::event const& e) {
+            auto const alive = shared_from_this(); // a function of the application may destroy the map
+            values.on_event(e, now());
+            watch_orphans();
+            report();
+        }
+        void report_soon() {
+            if (values.unseen().empty()) return;
+            asio::post(node_.executor(), [weak = weak_from_this()] {
+                if (auto const self = weak.lock()) self->report();
+            });
+        }
+
+        peerkit::node::shared_values values;
+        handler tell;
+
+    private:
+        [[nodiscard]] static time_point now() noexcept { return system_steady_clock{}.now(); }
+
+        /// The caller keeps this object alive.
+        void report() {
+            while (tell && !stop_->stopped() && !values.unseen().empty()) {
+                std::string const key = std::move(values.unseen().extract(values.unseen().begin()).value());
+                node_.contain("the handler of the key \"" + values.prefix() + key + '"',
+                              [call = tell, &key, value = values.get(key)] { call(key, value); });
+            }
+        }
+        void watch_orphans() {
+            if (values.may_have_orphans() && !std::exchange(watches_, true)) node_.spawn(watch(weak_from_this()));
+        }
+        [[nodiscard]] static asio::awaitable<void> watch(std::weak_ptr<local_copy> weak) {
+            for (auto self = weak.lock(); self && self->look(); self = weak.lock()) {
+                auto pause = pause_for(self->node_.executor(), self->stop_, std::chrono::seconds{1});
+                self.reset();
+                co_await std::move(pause);
+            }
+        }
+        /// Returns false if there was nothing to look for.
+        [[nodiscard]] bool look() {
+            watches_ = !stop_->stopped() && values.may_have_orphans();
+            if (!watches_) return false;
+            auto const unkept = values.look_after_orphans(now());
+            if (unkept.empty()) return true;
+            std::string text = "no member has room for these values, whose writer has gone; erase entries, or add a "
+                               "member that uses the map:";
+            for (std::string const& key : unkept) text.append(" ").append(values.prefix()).append(key);
+            node_.notify({discovery::notice::severity::warning, {net_error::values_unkept, unkept.size()}, text, true});
+            return !stop_->stopped(); // the handler may have destroyed the node
+        }
+
+        [[nodiscard]] node_id id() const override { return node_.id(); }
+        [[nodiscard]] result<void> put(std::string_view entry, byte_view value) override {
+            return node_.put(entry, value);
+        }
+        void erase(std::string_view entry) override { (void)node_.erase(entry); } // fails only if the node has left
+        [[nodiscard]] std::optional<std::vector<std::byte>> get(node_id const& owner,
+                                                                std::string_view entry) const override {
+            return node_.get(owner, entry);
+        }
+        [[nodiscard]] bool lives(node_id const& member) const override {
+            auto const found = node_.find(member);
+            return found && found->state <= membership::member_state::suspect;
+        }
+        [[nodiscard]] std::vector<node_id> owners_of(std::string_view entry) const override {
+            std::vector<node_id> owners = node_.ids();
+            std::erase_if(owners, [&](node_id const& member) { return !node_.get(member, entry); });
+            return owners;
+        }
+        [[nodiscard]] peerkit::node::shared_values::usage usage_of(node_id const& member) const override {
+            peerkit::node::shared_values::usage used;
+            for (entry_info const& e : node_.entries(member)) used.add(e.key, e.value.size());
+            return used;
+        }
+        [[nodiscard]] std::uint64_t wall_clock() const override {
+            auto const since_1970 = std::chrono::system_clock::now().time_since_epoch();
+            return static_cast<std::uint64_t>(since_1970 / std::chrono::microseconds{1});
+        }
+
+        node_base& node_;
+        std::shared_ptr<stop_state> stop_; ///< of the node, which may be destroyed first
+        bool watches_ = false;
     };
 
-    [[nodiscard]] static std::uint64_t clock() noexcept {
-        auto const now = std::chrono::system_clock::now().time_since_epoch();
-        return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(now).count());
-    }
-    /// Later than the value that is being replaced, whatever the clock of its machine said.
-    [[nodiscard]] std::uint64_t next_stamp(std::string_view key) const {
-        auto const found = all_.find(key);
-        return found == all_.end() ? clock() : std::max(clock(), found->second.stamp + 1);
-    }
-
-    [[nodiscard]] result<void> write(std::string_view key, held_value made) {
-        std::vector<std::byte> bytes(9);
-        store_big(bytes.data(), made.stamp);
-        bytes[8] = std::byte{made.value.has_value()};
-        if (made.value) bytes.insert(bytes.end(), as_bytes(*made.value).begin(), as_bytes(*made.value).end());
-        std::string const entry = name_ + '/' + std::string{key};
-        auto done = node_.put(entry, bytes);
-        if (!done && done.error() == gossip::gossip_error::too_many_entries) {
-            drop_what_is_over();
-            done = node_.put(entry, bytes);
-        }
-        if (done) all_.insert_or_assign(std::string{key}, std::move(made));
-        return done;
-    }
-    [[nodiscard]] std::optional<held_value> read(node_id const& owner, std::string const& entry) const {
-        auto const bytes = node_.get(owner, entry);
-        if (!bytes || bytes->size() < 9) return std::nullopt;
-        held_value found{load_big<std::uint64_t>(bytes->data()), owner, std::nullopt};
-        if (bytes->at(8) != std::byte{}) found.value = as_text(byte_view{*bytes}.subspan(9));
-        return found;
-    }
-
-    /// Shows the others that this node can take over values. Before the node has started, that has to wait.
-    void take_part() {
-        if (std::exchange(takes_part_, true)) return;
-        takes_part_ = node_.put(name_, {}).has_value();
-    }
-    void on_event(gossip::event const& e) {
-        using enum gossip::event_kind;
-        take_part();
-        std::string const entry{e.key.view()};
-        if (e.kind == member_dead || e.kind == member_left) {
-            for (auto const& [key, held] : std::map{all_}) (void)adopt(key, held);
-        } else if ((e.kind == entry_changed || e.kind == entry_erased) && entry.starts_with(name_ + '/')) {
-            take(e.subject, entry);
-        }
-    }
-    /// Takes over the entry of a member if it is news.
-    void take(node_id const& owner, std::string const& entry) {
-        std::string const key = entry.substr(name_.size() + 1);
-        auto const found = read(owner, entry);
-        if (!found) return;
-        held_value const before = all_[key];
-        if (found->is_newer_than(before)) {
-            all_[key] = *found;
-            if (!adopt(key, *found) && before.owner == node_.id()) (void)node_.erase(entry);
-            if (tell_ && owner != node_.id() && before.value != found->value) {
-                // A copy of the function, which may replace itself or destroy this object.
-                node_.contain("the handler of the key \"" + entry + '"',
-                              [&, tell = tell_] { tell(key, found->value); });
-            }
-        } else if (owner == node_.id() && before.owner != owner) {
-            (void)node_.erase(entry); // from an earlier run
-        }
-    }
-    /// Writes the value of a member that has gone into an entry of this node, if it is the one to do so.
-    [[nodiscard]] bool adopt(std::string const& key, held_value const& held) {
-        auto const owner = node_.find(held.owner);
-        if ((owner && owner->state <= membership::member_state::suspect) || is_over(held)) return false;
-        rendezvous users;
-        for (node_id const& id : node_.ids()) {
-            if (node_.get(id, name_)) users.add(id);
-        }
-        return users.of(key) == std::vector{node_.id()} && write(key, {held.stamp, node_.id(), held.value});
-    }
-    /// The key was erased so long ago that no member can have an older value.
-    [[nodiscard]] static bool is_over(held_value const& held) noexcept {
-        return !held.value && held.stamp + static_cast<std::uint64_t>(keeps_erased.count()) < clock();
-    }
-    void drop_what_is_over() {
-        std::erase_if(all_, [&](auto const& one) {
-            bool const over = is_over(one.second);
-            if (over && one.second.owner == node_.id()) (void)node_.erase(name_ + '/' + one.first);
-            return over;
-        });
-    }
-
-    node_base& node_;
-    std::string name_;
-    std::shared_ptr<stop_state> stop_; ///< of the node, which may be destroyed first
-    bool takes_part_ = false;
-    std::map<std::string, held_value, std::less<>> all_;
-    handler tell_;
+    std::shared_ptr<local_copy> copy_;
     event_listener events_;
 };
 

@@ -95,3 +95,8 @@ TEST_CASE("new keys differ") {
     CHECK_FALSE(*one == *two);
     CHECK(*network_key::parse(text_of(*one)) == *one);
 }
+
+TEST_CASE("the copy of a network key is equal to it") {
+    auto const key = crypto::network_key::generate().value();
+    CHECK(key.copy() == key);
+}

@@ -2,7 +2,7 @@
 // Tests of a node on a thread of its own.
 #include <peerkit/net/node_thread.hpp>
 
-#include "unit/net/nodes.hpp"
+#include "unit/net/threads.hpp"
 
 #include <asio/detached.hpp>
 #include <asio/post.hpp>
@@ -21,37 +21,6 @@ using namespace net_test;
 using peerkit::as_text;
 using peerkit::gossip::gossip_error;
 using peerkit::gossip::incoming;
-using peerkit::net::node_thread;
-
-namespace {
-
-node_thread start(node_config config) {
-    auto made = node_thread::start(std::move(config));
-    REQUIRE(made);
-    return std::move(*made);
-}
-
-/// Calls `poll` of these nodes until something is true.
-template <typename Done>
-bool eventually(std::vector<node_thread*> nodes, Done done) {
-    auto const end = steady::now() + patience;
-    while (!done()) {
-        if (steady::now() > end) return false;
-        for (node_thread* n : nodes) n->poll(5ms);
-    }
-    return true;
-}
-
-struct pair_of_threads {
-    node_thread a = start(quick("a"));
-    node_thread b = start(quick("b", {a.call([](node& n) { return n.local(); })}));
-
-    pair_of_threads() {
-        REQUIRE(eventually({}, [&] { return a.members()->size() == 2 && b.members()->size() == 2; }));
-    }
-};
-
-} // namespace
 
 TEST_CASE("a program on another thread reads the members and calls them, and waits for answers") {
     pair_of_threads s;
@@ -92,15 +61,15 @@ TEST_CASE("a handler that throws while the program polls fails only its request"
 }
 
 TEST_CASE("the descriptor is readable while something waits for the program") {
-    node_thread one = start(quick("one"));
+    node_thread one = start_thread(quick("one"));
     ::pollfd waits{one.descriptor(), POLLIN, 0};
     CHECK(::poll(&waits, 1, 30'000) == 1); // the events of the start
     // Discovery can add an event at any time.
-    CHECK(eventually({&one}, [&] { return ::poll(&waits, 1, 0) == 0 && one.poll() == 0; }));
+    CHECK(polled_until({&one}, [&] { return ::poll(&waits, 1, 0) == 0 && one.poll() == 0; }));
 }
 
 TEST_CASE("messages that the program does not take fail at their sender, or are counted in an event") {
-    node_thread one = start(quick("one"));
+    node_thread one = start_thread(quick("one"));
     std::size_t handled = 0, dropped = 0;
     REQUIRE(one.on_message("work", [&](incoming const&) { ++handled; }));
     one.on_event([&](event const& e) {
@@ -134,7 +103,7 @@ TEST_CASE("a reliable message ends as its handler does while the program polls")
 
 TEST_CASE("the destructor ends a coroutine of the program that would run for ever") {
     auto const held = std::make_shared<int>();
-    start(quick("one")).call([&](node& n) {
+    start_thread(quick("one")).call([&](node& n) {
         auto const periodic = [](std::shared_ptr<int>) -> asio::awaitable<void> {
             for (asio::steady_timer timer{co_await asio::this_coro::executor};;) {
                 timer.expires_after(100ms);
@@ -147,13 +116,13 @@ TEST_CASE("the destructor ends a coroutine of the program that would run for eve
 }
 
 TEST_CASE("the exception of a handler on the node's thread reaches the thread that polls") {
-    node_thread one = start(quick("one"));
+    node_thread one = start_thread(quick("one"));
     one.call([](node& n) { asio::post(n.executor(), [] { throw std::runtime_error{"no disk"}; }); });
-    CHECK_THROWS_WITH(eventually({&one}, [] { return false; }), "no disk");
+    CHECK_THROWS_WITH(polled_until({&one}, [] { return false; }), "no disk");
 }
 
 TEST_CASE("the exception of a called function reaches its caller, also if the function returns an awaitable") {
-    node_thread one = start(quick("one"));
+    node_thread one = start_thread(quick("one"));
     CHECK_THROWS_WITH(one.call([](node&) -> int { throw std::runtime_error{"no disk"}; }), "no disk");
     CHECK_THROWS_WITH(one.call([](node&) -> asio::awaitable<void> { throw std::runtime_error{"no disk"}; }), "no disk");
 }
@@ -170,8 +139,36 @@ TEST_CASE("a node that cannot be made or started is an error, and leaves no thre
 TEST_CASE("a node leaves when the program says so") {
     pair_of_threads s;
     s.a.leave();
-    CHECK(eventually({}, [&] {
+    CHECK(becomes_true([&] {
         return s.b.members()->at(0).state == member_state::left || s.b.members()->at(1).state == member_state::left;
     }));
     CHECK(s.a.request(s.b.id(), "echo", "").error() == peerkit::net::net_error::stopped);
+}
+
+TEST_CASE("wait_joined returns when the node has joined") {
+    pair_of_threads s;
+    node_thread c = s.start_next("c");
+    CHECK(c.wait_joined(1min));
+    CHECK(c.call([](node& n) { return n.alive_count(); }) > 1);
+}
+
+TEST_CASE("wait_joined fails if the node finds no member in time") {
+    CHECK(start_thread(quick("alone")).wait_joined(10ms).error() == peerkit::net::net_error::not_joined);
+}
+
+TEST_CASE("a program on another thread waits until its entries have arrived") {
+    pair_of_threads s;
+    REQUIRE(s.a.put("key", "value"));
+    CHECK(s.a.flush(1min));
+    CHECK(s.b.call([&](node& n) { return n.get(s.a.id(), "key"); }));
+}
+
+TEST_CASE("poll does not begin a request whose sender has given up") {
+    pair_of_threads s;
+    std::vector<std::string> begun;
+    s.a.on_topic("job", [&](incoming const& m) { begun.emplace_back(m.text()); });
+    REQUIRE(s.a.request(s.a.id(), "job", "late", 10ms).error() == gossip_error::request_timed_out);
+    REQUIRE(s.b.broadcast("job", "last"));
+    REQUIRE(polled_until({&s.a}, [&] { return !begun.empty(); }));
+    CHECK(begun.front() == "last");
 }

@@ -6,10 +6,12 @@
 
 #include <doctest/doctest.h>
 
+#include <exception>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 using namespace net_test;
 using peerkit::gossip::gossip_error;
@@ -122,4 +124,56 @@ TEST_CASE("a value that makes the handler of changes throw stops no node") {
     CHECK(s.all_have({{"limit", "ten"}}));
     CHECK(s.b.running());
     CHECK(notice.find("settings/limit") != std::string::npos);
+}
+
+TEST_CASE("values that were set just before their writer left stay in the map") {
+    three_maps s;
+    for (int i = 0; i < 200; ++i) REQUIRE(s.of_a->set("key" + std::to_string(i), std::string(100, 'v')));
+    s.a.leave([](std::exception_ptr const&) {});
+    REQUIRE(eventually(s.loop, [&] { return !s.a.running(); }));
+    CHECK(s.of_b->values().size() == 200);
+}
+
+TEST_CASE("a notice names the values for which no member has room") {
+    three_maps s;
+    s.of_c.reset();
+    std::string notice;
+    s.b.on_notice([&](peerkit::discovery::notice const& n) {
+        if (n.what == peerkit::net::net_error::values_unkept) notice = n.text;
+    });
+    for (int i = 0; i < 239; ++i) REQUIRE(s.b.put("other" + std::to_string(i), ""));
+    REQUIRE(s.of_a->set("theme", "dark"));
+    REQUIRE(eventually(s.loop, [&] { return s.of_b->get("theme") && !s.b.get(s.c.id(), "settings"); }));
+    s.a.stop();
+    REQUIRE(eventually(s.loop, [&] { return !notice.empty(); }));
+    CHECK(notice.ends_with(" settings/theme"));
+    CHECK(s.of_b->unkept() == std::vector<std::string>{"theme"});
+    REQUIRE(s.b.erase("other0"));
+    CHECK(eventually(s.loop, [&] { return s.of_b->unkept().empty(); }));
+}
+
+TEST_CASE("a function for changes gets the values that arrived before it was set and were not read") {
+    three_maps s;
+    REQUIRE(s.of_a->set("read", "1"));
+    REQUIRE(s.of_a->set("unread", "2"));
+    REQUIRE(eventually(s.loop, [&] { return s.b.entries_with("settings/").size() == 2; }));
+    REQUIRE(s.of_b->get("read"));
+    std::string told;
+    s.of_b->on_change([&](std::string_view key, auto const&) { told += key; });
+    run_ready(s.loop);
+    CHECK(told == "unread");
+}
+
+TEST_CASE("a function for changes may destroy its map, and is not called afterwards") {
+    three_maps s;
+    REQUIRE(s.of_a->set("one", "1"));
+    REQUIRE(s.of_a->set("two", "2"));
+    REQUIRE(eventually(s.loop, [&] { return s.b.entries_with("settings/").size() == 2; }));
+    int calls = 0;
+    s.of_b->on_change([&](std::string_view, auto const&) {
+        ++calls;
+        s.of_b.reset();
+    });
+    run_ready(s.loop);
+    CHECK(calls == 1);
 }

@@ -75,6 +75,14 @@ public:
     /// The stream to a member has ended: what did not arrive can be fetched from others.
     PEERKIT_DECL void on_stream_ended(short_id partner, time_point now) noexcept;
 
+    /// Whether a broadcast that was sent at that time is meant for this run of the node, and has not arrived.
+    [[nodiscard]] bool lacks(short_id sender, std::uint64_t session, std::uint64_t sequence,
+                             time_point sent) const noexcept {
+        return sent >= began_ && windows_.fresh(sender, session, sequence);
+    }
+    /// The broadcasts that are kept.
+    [[nodiscard]] message_store const& kept() const noexcept { return store_; }
+
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return std::min({next_send_, next_report_, next_offer_}); }
     PEERKIT_DECL void tick(engine_context& node);

@@ -48,6 +48,9 @@ public:
 
     /// An entry arrived.
     PEERKIT_DECL void on_entry(engine_context& node, byte_view body, origin const& from, reply& answer);
+    /// The same for an entry that the sender has signed itself. True if this node has it now, or a later version.
+    [[nodiscard]] PEERKIT_DECL bool take_from_owner(engine_context& node, byte_view body, origin const& from,
+                                                    reply& answer);
     /// Forgets the entries of a member.
     PEERKIT_DECL void forget(engine_context& node, slot owner) noexcept;
     /// Forgets entries of others that were erased before.

@@ -41,6 +41,7 @@ struct served_request {
     bool told = false;     ///< the sender knows that this node has it
     bool ready = false;    ///< the answer stands in `request_source::ready`
     bool queued = false;   ///< it stands in `request_source::queued`
+    bool unsent = false;   ///< its large answer waits for a connection, or for room on it
     bool sent = false;     ///< the whole answer was sent, and not only that it needs a stream
     wire::response_status status{};
     stream_id stream{};   ///< where the sender waits for the answer; zero: for a datagram
@@ -59,7 +60,7 @@ struct request_source {
     std::size_t unread = 0;              ///< bytes of answers on streams that it may not have read yet
     std::vector<std::uint16_t> ready{};  ///< places of answers to be sent
     std::vector<std::uint16_t> queued{}; ///< places of large answers that wait for room on a connection
-    std::size_t queued_bytes = 0;        ///< their part of `kept`
+    std::size_t unsent_bytes = 0;        ///< the part of `kept` that waits for a connection, or for room on it
     time_point retired = never;          ///< since then it is not a member
 
     /// Its ids count up. Those of earlier releases are random.
@@ -72,9 +73,9 @@ struct request_source {
 ///
 /// Requests that wait for the host must be remembered: at most `capacity`, and a quarter of that for each member if
 /// more than half are taken. Answered ones yield only when there are eight times as many in all, because their sender
-/// may have lost the answer. Answers are kept up to `max_bytes`, and a quarter of that for each member. One that waits
-/// for a stream is always kept, but no further request of its member is taken while these fill its share.
-/// Those that wait for room on an open connection count as unread instead, up to `limits::stream_total` in all.
+/// may have lost the answer. Answers are kept up to `max_bytes`, and a quarter of that for each member. Those that wait
+/// for a connection, or for room on it, are always kept and do not count there. No further request is taken while they
+/// exceed `most_unread` for its member, or `limits::stream_total` in all.
 class served_requests {
 public:
     /// Answers that one member may leave unread on its streams.
@@ -99,6 +100,7 @@ public:
     [[nodiscard]] PEERKIT_DECL bool is_over(request_source const& by, std::uint64_t id) const noexcept;
     /// A request that waits for the host's answer; null if it does not, or is forgotten.
     [[nodiscard]] PEERKIT_DECL served_request* find(request_id handle) noexcept;
+    [[nodiscard]] PEERKIT_DECL served_request const* find(request_id handle) const noexcept;
     [[nodiscard]] served_request& at(std::uint16_t place) noexcept { return entries_[place]; }
     /// Remembers a request that is neither found nor over. Null: there is no room.
     [[nodiscard]] PEERKIT_DECL served_request* add(request_source& by, std::uint64_t id, time_point until,
@@ -111,8 +113,10 @@ public:
     PEERKIT_DECL void withhold(served_request& of);
     /// A large answer begins or ends its wait for room on a connection. The caller changes `request_source::queued`.
     PEERKIT_DECL void set_queued(request_source& by, served_request& of, bool queued) noexcept;
-    /// When queued answers may expire; `never` if there are none.
-    [[nodiscard]] time_point next_expiry() const noexcept { return queued_bytes_ == 0 ? never : first_until_; }
+    /// A large answer begins or ends its wait for a connection.
+    PEERKIT_DECL void set_unsent(request_source& by, served_request& of, bool unsent) noexcept;
+    /// When unsent answers may expire; `never` if there are none.
+    [[nodiscard]] time_point next_expiry() const noexcept { return unsent_bytes_ == 0 ? never : first_until_; }
     PEERKIT_DECL void let_go_expired(time_point now) noexcept;
     /// What is ready was sent: answers that are too many or too large are not kept.
     PEERKIT_DECL void trim(request_source& by);
@@ -154,7 +158,7 @@ private:
     std::size_t held_ = 0;                                 ///< requests that must be remembered
     std::vector<std::pair<short_id, time_point>> retired_; ///< the oldest first
     std::size_t bytes_ = 0;
-    std::size_t queued_bytes_ = 0; ///< a part of `bytes_`
+    std::size_t unsent_bytes_ = 0; ///< a part of `bytes_`
     std::uint64_t last_ = 0;
     std::size_t hand_ = 0;           ///< where the search for something that yields goes on
     time_point first_until_ = never; ///< none expires earlier
@@ -183,6 +187,13 @@ public:
 
     /// A reliable message waits for `finish`. @par Errors `no_such_request`
     [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which);
+    /// When the sender of a request that waits for the host gives up; `never` if there is no such request.
+    [[nodiscard]] PEERKIT_DECL time_point deadline_of(request_id which) const noexcept;
+    /// This node did not run for so long. Requests have waited in its sockets meanwhile.
+    void resume(time_point now, duration slept) noexcept {
+        backlog_until_ = now + backlog_time;
+        slept_ = slept;
+    }
     /// The connection with a member may have room for answers that wait.
     PEERKIT_DECL void on_room(engine_context& node, short_id key);
 
@@ -212,6 +223,8 @@ private:
     /// As long as this node has fewer requests of a member to answer, each answer is sent at once. Others wait for the
     /// next tick, which is due at once, so that those of one turn of the host's loop share datagrams.
     static constexpr std::size_t sent_at_once = 4;
+    /// For so long after a pause, this node reads what has waited. Less than a sender takes to use up its refusals.
+    static constexpr duration backlog_time = std::chrono::milliseconds{25};
     /// So many bytes on a stream would hold up a small answer behind them.
     static constexpr std::size_t much_unread = std::size_t{64} << 10U;
 
@@ -221,6 +234,8 @@ private:
                                                       bool numbered);
     PEERKIT_DECL void deliver(engine_context& node, request_source& by, node_id const& from,
                               wire::request_view const& what, served_request& made);
+    PEERKIT_DECL void answer_flush(engine_context& node, byte_view payload, served_request& made, origin const& from,
+                                   reply& answer);
     [[nodiscard]] PEERKIT_DECL bool on_repetition(engine_context& node, request_source& by, served_request& known,
                                                   stream_id stream);
     PEERKIT_DECL static bool send_status(engine_context& node, short_id to, stream_id stream, std::uint64_t id,
@@ -237,6 +252,8 @@ private:
     served_requests served_;
     membership::plain_vector<short_id> ready_; ///< members with something in `request_source::ready`
     time_point ready_since_{};
+    time_point backlog_until_ = time_point::min();
+    duration slept_{};
 };
 
 #ifdef PEERKIT_ENGINE_BODIES

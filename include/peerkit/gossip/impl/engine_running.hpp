@@ -65,6 +65,7 @@ void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
     last_received_ = saturating_add(last_received_, gap);
     suspicions_.postpone(gap);
     broadcasts_.postpone(gap);
+    serving_.resume(now, now - awake);
     for (stream_state& s : streams_) {
         s.deadline = saturating_add(s.deadline, gap);
         s.flow.postpone(gap);

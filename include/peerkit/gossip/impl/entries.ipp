@@ -92,6 +92,15 @@ PEERKIT_DECL void entries::on_entry(engine_context& node, byte_view body, origin
     notify_change(node, *what, from, owner);
 }
 
+PEERKIT_DECL bool entries::take_from_owner(engine_context& node, byte_view body, origin const& from, reply& answer) {
+    auto const what = wire::entry_view::parse(body);
+    slot const owner = node.sender_row(from);
+    if (!what || what->owner() != from.sender || owner == no_slot) return false;
+    auto const is_new = [&] { return store_.compare(owner, *what) == membership::entry_standing::newer; };
+    if (is_new()) on_entry(node, body, from, answer);
+    return !is_new();
+}
+
 /// The expensive checks, in the order of their cost. Only signed entries are charged to their owner, so that no other
 /// node can use up its budget.
 PEERKIT_DECL bool entries::may_take(engine_context& node, slot owner, wire::entry_view const& what,

@@ -5,6 +5,7 @@
 
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/serving.hpp>
+#include <peerkit/wire/detail/flush_message.hpp>
 
 #include <chrono>
 #include <utility>
@@ -40,6 +41,11 @@ PEERKIT_DECL bool served_requests::is_over(request_source const& by, std::uint64
 }
 
 PEERKIT_DECL served_request* served_requests::find(request_id handle) noexcept {
+    served_request const* const found = std::as_const(*this).find(handle);
+    return found == nullptr ? nullptr : &entries_[place_of(*found)];
+}
+
+PEERKIT_DECL served_request const* served_requests::find(request_id handle) const noexcept {
     std::size_t const place = static_cast<std::uint64_t>(handle) & 0xffffU;
     if (place >= entries_.size() || entries_[place].handle != handle || !entries_[place].waiting) return nullptr;
     return &entries_[place];
@@ -50,7 +56,7 @@ PEERKIT_DECL served_request* served_requests::add(request_source& by, std::uint6
     if (by.numbered() && id >= by.places.low() + wire::arrived_view::window) return nullptr;
     auto const crowded = [&] {
         return held_ >= capacity_ || (held_ >= capacity_ / 2 && by.held > capacity_ / 4) || by.unread > most_unread ||
-               queued_bytes_ > limits::stream_total || (by.numbered() && by.kept - by.queued_bytes > max_bytes_ / 4);
+               unsent_bytes_ > limits::stream_total || by.unsent_bytes > most_unread;
     };
     if (crowded()) {
         let_go_expired(now);
@@ -100,11 +106,16 @@ PEERKIT_DECL void served_requests::withhold(served_request& of) {
 }
 
 PEERKIT_DECL void served_requests::set_queued(request_source& by, served_request& of, bool queued) noexcept {
+    set_unsent(by, of, queued);
     if (std::exchange(of.queued, queued) == queued) return;
+    by.unread += of.answer.size() - std::exchange(of.size, of.answer.size());
+}
+
+PEERKIT_DECL void served_requests::set_unsent(request_source& by, served_request& of, bool unsent) noexcept {
+    if (std::exchange(of.unsent, unsent) == unsent) return;
     std::size_t const size = of.answer.size();
-    by.queued_bytes = queued ? by.queued_bytes + size : by.queued_bytes - size;
-    queued_bytes_ = queued ? queued_bytes_ + size : queued_bytes_ - size;
-    by.unread += size - std::exchange(of.size, size);
+    by.unsent_bytes = unsent ? by.unsent_bytes + size : by.unsent_bytes - size;
+    unsent_bytes_ = unsent ? unsent_bytes_ + size : unsent_bytes_ - size;
 }
 
 PEERKIT_DECL void served_requests::trim(request_source& by) {
@@ -117,9 +128,9 @@ PEERKIT_DECL void served_requests::trim(request_source& by) {
         found->status = of.numbered() ? wire::response_status::not_kept : wire::response_status::busy;
         return true;
     };
-    while (by.numbered() && by.kept - by.queued_bytes > max_bytes_ / 4 &&
+    while (by.numbered() && by.kept - by.unsent_bytes > max_bytes_ / 4 &&
            drop([&](served_request const& e) { return e.from == by.key; })) {}
-    while (bytes_ - queued_bytes_ > max_bytes_ && drop([](served_request const&) { return true; })) {}
+    while (bytes_ - unsent_bytes_ > max_bytes_ && drop([](served_request const&) { return true; })) {}
 }
 
 PEERKIT_DECL void served_requests::arrived(request_source& by, wire::arrived_view const& told) {
@@ -184,14 +195,14 @@ PEERKIT_DECL bool served_requests::awaits_answer_on(stream_id stream) const noex
 
 PEERKIT_DECL int served_requests::check_invariants() const noexcept {
     if (held_ > std::min(size(), capacity_) || size() > most_remembered()) return 66;
-    std::size_t held = 0, kept = 0, queued = 0;
+    std::size_t held = 0, kept = 0, unsent = 0;
     for (served_request const& e : entries_) {
         if (e.handle == request_id{}) continue;
         held += e.held ? 1U : 0U;
         kept += e.answer.size();
-        queued += e.queued ? e.answer.size() : 0U;
+        unsent += e.unsent ? e.answer.size() : 0U;
     }
-    return held == held_ && kept == bytes_ && queued == queued_bytes_ ? 0 : 67;
+    return held == held_ && kept == bytes_ && unsent == unsent_bytes_ ? 0 : 67;
 }
 
 PEERKIT_DECL void served_requests::hold(request_source& by, served_request& of, bool held) noexcept {
@@ -388,15 +399,52 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
         ++node.counted().requests_repeated;
         return respond(wire::response_status::not_kept);
     }
-    time_point const until = node.now() + std::chrono::milliseconds{what->patience} + served_requests::grace;
-    served_request* const made = served_.add(*by, what->id, until, node.now());
+    duration const patience = std::chrono::milliseconds{what->patience};
+    if (node.now() < backlog_until_ && patience < slept_) [[unlikely]] {
+        // Its time may be over. If not, its sender repeats it: a datagram by itself, and on a stream after a refusal.
+        if (over == nullptr) return false;
+        if (numbered) return respond(wire::response_status::overloaded);
+    }
+    served_request* const made = served_.add(*by, what->id, node.now() + patience + served_requests::grace, node.now());
     if (made == nullptr) {
         node.refuse(gossip_error::too_many_requests);
         return respond(numbered ? wire::response_status::overloaded : wire::response_status::busy);
     }
     made->stream = stream;
-    deliver(node, *by, node.table()[at].record().id(), *what, *made);
+    if (what->topic == wire::flush_topic) [[unlikely]]
+        answer_flush(node, what->payload, *made, from, answer);
+    else
+        deliver(node, *by, node.table()[at].record().id(), *what, *made);
     return false;
+}
+
+/// Takes the entries that a member sends along, and reports how much of what it asks about is here.
+PEERKIT_DECL void serving::answer_flush(engine_context& node, byte_view payload, served_request& made,
+                                        origin const& from, reply& answer) {
+    note_ready(node, from.sender);
+    auto const asked = wire::flush_question::parse(payload);
+    if (!asked) return served_.answered(made, wire::response_status::refused, {});
+    wire::flush_answer held;
+    for (byte_view const entry : asked->entries) {
+        if (!node.entries().take_from_owner(node, entry, from, answer)) break;
+        ++held.entries;
+    }
+    for (auto const& [sequence, age] : asked->broadcasts) {
+        time_point const sent = node.now() - std::chrono::milliseconds{age};
+        if (node.broadcasts().lacks(from.sender, asked->session, sequence, sent)) break;
+        ++held.broadcasts;
+    }
+    std::uint64_t sum = 0;
+    node.entries().held().for_each_with_erased(node.sender_row(from), [&](wire::entry_view const& e, bool) {
+        if (e.version() >= asked->lowest_version) sum += wire::flush_question::mark(e.version());
+    });
+    held.same_sum = sum == asked->sum;
+    served_.answered(made, wire::response_status::answered, held.encode(asked->session));
+}
+
+PEERKIT_DECL time_point serving::deadline_of(request_id which) const noexcept {
+    served_request const* const found = served_.find(which);
+    return found == nullptr ? never : found->until - served_requests::grace;
 }
 
 PEERKIT_DECL bool serving::on_own_request(engine_context& node, wire::request_view const& what) {
@@ -404,7 +452,7 @@ PEERKIT_DECL bool serving::on_own_request(engine_context& node, wire::request_vi
     if (by == nullptr) return false;
     // As if the request before had ended: this node does not ask itself twice.
     served_.arrived(*by, {what.id, {}});
-    time_point const until = node.now() + std::chrono::milliseconds{what.patience};
+    time_point const until = node.now() + std::chrono::milliseconds{what.patience} + served_requests::grace;
     served_request* const made = served_.add(*by, what.id, until, node.now());
     if (made == nullptr) return false;
     deliver(node, *by, node.id(), what, *made);
@@ -549,6 +597,8 @@ PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) 
         served_request& e = served_.at(place);
         if (e.waiting) served_.answered(e, wire::response_status::confirmed, {});
         e.ready = false;
+        bool const is_large = e.answer.size() > limits::datagram_payload;
+        if (is_large && to.numbered()) served_.set_unsent(to, e, e.queued || !e.sent);
     }
     to.ready.clear();
     served_.trim(to);

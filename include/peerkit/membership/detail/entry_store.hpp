@@ -110,6 +110,11 @@ public:
             f(held);
         }
     }
+    /// Calls `f(entry_view, bool own)` for all entries of a member, erased ones included.
+    template <typename F>
+    void for_each_with_erased(slot owner, F&& f) const {
+        for (id at = first(owner); at != none; at = rows_[at].next) f((*this)[at], own(at));
+    }
     /// What follows `after` by key, erased ones included; the first for `none`; `none` behind the last.
     [[nodiscard]] id next(slot owner, id after) const noexcept {
         return after == none ? first(owner) : rows_[after].next;

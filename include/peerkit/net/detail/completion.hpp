@@ -32,6 +32,7 @@ namespace net {
 struct completion {
     result<std::vector<std::byte>> answer{}; ///< empty if the operation succeeded and has no answer
     std::exception_ptr thrown{};             ///< by a handler of the host that the operation called
+    std::shared_ptr<void> value{};           ///< in place of the bytes of `answer`: the value of another `result`
 };
 
 /// An operation of a node that a caller waits for. The node uses it on its own executor.
@@ -81,7 +82,7 @@ PEERKIT_INLINE void pending_operation::on_cancel(std::function<void()> withdraw)
 
 PEERKIT_INLINE void pending_operation::cancel() {
     auto const withdraw = std::exchange(withdraw_, nullptr);
-    finish({fail(net_error::cancelled), nullptr});
+    finish({fail(net_error::cancelled)});
     if (withdraw) withdraw();
 }
 #endif
@@ -98,8 +99,12 @@ template <typename Outcome>
         return std::move(how.thrown);
     else if constexpr (std::same_as<Outcome, result<void>>)
         return how.answer ? result<void>{} : fail(how.answer.error());
-    else
+    else if constexpr (std::same_as<Outcome, result<std::vector<std::byte>>>)
         return std::move(how.answer);
+    else if (!how.answer)
+        return fail(how.answer.error());
+    else
+        return std::move(*static_cast<typename Outcome::value_type*>(how.value.get()));
 }
 
 /// An operation with the caller's handler.
@@ -175,8 +180,8 @@ PEERKIT_INLINE void post_cancel(asio::any_io_executor const& executor, std::weak
 
 } // namespace detail
 
-/// Starts an operation whose handler has the signature `void(Outcome)`: `std::exception_ptr`, `result<void>` or
-/// `result<std::vector<std::byte>>`. Returns what the completion token asks for, such as an `asio::awaitable`.
+/// Starts an operation whose handler has the signature `void(Outcome)`: `std::exception_ptr` or a
+/// `result`. Returns what the completion token asks for, such as an `asio::awaitable`.
 ///
 /// `begin(std::shared_ptr<pending_operation>)` is called when the operation starts, which lazy tokens put off. It must
 /// own everything that it uses, must not throw, and may be called on any thread. The handler is never called within

@@ -35,6 +35,9 @@ public:
 
     void add(gossip::request_id id, caller by) { waiting_.emplace(id, std::move(by)); }
     [[nodiscard]] std::size_t size() const noexcept { return waiting_.size(); }
+    void append_callers(std::vector<caller>& to) const {
+        for (auto const& [id, by] : waiting_) to.push_back(by);
+    }
     void erase(gossip::request_id id) { waiting_.erase(id); }
     /// Does nothing if the caller has cancelled the request.
     void finish(gossip::request_id id, completion how) {

@@ -21,6 +21,7 @@
 #include <memory>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -39,6 +40,9 @@ public:
     /// Whether a send may begin without waiting, if the node has `free` places.
     [[nodiscard]] bool may_begin(node_id const& to, std::size_t free) const {
         return queue_.may_begin(to.short_id(), free);
+    }
+    void append_callers(std::vector<caller>& to) const {
+        queue_.for_each([&](send const& one) { to.push_back(one.by); });
     }
 
     /// Lets a send wait, or fails it if too many do. This object must stay until it has ended.

@@ -54,6 +54,11 @@ public:
         return std::move(e.send);
     }
     [[nodiscard]] Send& at(ticket which) { return waiting_.at(which).send; }
+    /// Calls `f(Send const&)` for each send that waits.
+    template <typename F>
+    void for_each(F&& f) const {
+        for (auto const& [which, waiting] : waiting_) f(waiting.send);
+    }
 
     /// The send to begin next: the oldest for the member that has the fewest under way. None if no member gets a place.
     [[nodiscard]] std::optional<ticket> next(std::size_t free) const {

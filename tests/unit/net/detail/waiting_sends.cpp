@@ -136,6 +136,6 @@ TEST_CASE("detached sends that fail are counted, and the first causes a notice")
     s.a.send_reliably(s.b.id(), "unknown", "x", 60s, asio::detached);
     s.a.request(s.b.id(), "unknown", "x", 60s, asio::detached);
     CHECK(eventually(s.loop, [&] { return s.a.sockets().detached_failures == 2 && !s.kept.empty(); }));
-    REQUIRE_FALSE(notices.empty());
+    REQUIRE(eventually(s.loop, [&] { return !notices.empty(); }));
     CHECK(notices.front().find("\"unknown\" failed: gossip: the other member has no handler") != std::string::npos);
 }

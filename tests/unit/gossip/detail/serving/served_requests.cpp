@@ -144,14 +144,17 @@ TEST_CASE("answers beyond the memory for them are not kept, and the request is n
     CHECK(all.check_invariants() == 0);
 }
 
-TEST_CASE("an answer that waits for a stream is kept, and holds up further requests of its member") {
-    served_requests all{16, 400};
+TEST_CASE("answers that wait for a stream are kept, and hold up requests of their member only beyond a limit") {
+    served_requests all{1024, 400};
     request_source& by = numbered(all, 1);
-    served_request& large = *all.add(by, 1000, start + 5s, start);
-    all.answered(large, response_status::answered, filled(150));
-    all.trim(by);
-    CHECK(large.answer.size() == 150);
-    CHECK(all.add(by, 1001, start + 5s, start) == nullptr);
+    std::uint64_t id = 1000;
+    while (served_request* const large = all.add(by, id++, start + 5s, start)) {
+        all.answered(*large, response_status::answered, filled(60'000));
+        all.set_unsent(by, *large, true);
+        all.trim(by);
+    }
+    CHECK(all.size() == served_requests::most_unread / 60'000 + 1);
+    CHECK(all.answer_bytes() == all.size() * 60'000);
     CHECK(all.add(numbered(all, 2), 1000, start + 5s, start) != nullptr);
 }
 
