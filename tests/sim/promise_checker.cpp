@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of the checker of histories: it notices the breach of each promise, and names that one alone.
 #include <support/promises.hpp>
+#include <support/sharing_promises.hpp>
 
 #include <doctest/doctest.h>
 
@@ -50,19 +51,49 @@ std::map<std::string_view, std::function<void(good_history&)>> const breaches{
     {"no broadcast that arrives is reported as lost", [](auto& h) { h.got().sequences[7].insert(3); }},
 };
 
-} // namespace
+/// Two users of a map with one key, which the first one has set and flushed.
+struct good_sharing : tests::sharing_history {
+    good_sharing() {
+        written = {{"key", {"old", "new"}}};
+        users.assign(2, {.values = {{"key", "new"}}, .seen = {{"key", "new"}}});
+        users[0].entries = {"key"};
+        users[0].own_writes_stand = {{"key", true}};
+        flushes = {{.holders = 1}};
+    }
+};
 
-TEST_CASE("the checker accepts a history in which all promises hold") {
-    CHECK(tests::describe_broken_promises(good_history{}) == "");
-}
+std::map<std::string_view, std::function<void(good_sharing&)>> const sharing_breaches{
+    {"all copies of a map become equal", [](auto& h) { h.users[1].values = h.users[1].seen = {{"key", "old"}}; }},
+    {"a map has only values that were set", [](auto& h) { h.written["key"].erase("new"); }},
+    {"only a newer change replaces a change", [](auto& h) { h.users[0].own_writes_stand["key"] = false; }},
+    {"the application has seen every value", [](auto& h) { h.users[1].seen.clear(); }},
+    {"a live member keeps each value, or it is listed as unkept", [](auto& h) { h.users[0].entries.clear(); }},
+    {"each unkept value was reported", [](auto& h) { h.users[1].unkept = {"key"}; }},
+    {"at most one member holds room for a key", [](auto& h) { h.users[1].entries = {"key"}; }},
+    {tests::promises::about_flushes, [](auto& h) { h.flushes[0].holders = 0; }},
+};
 
-TEST_CASE("the checker notices the breach of each promise") {
-    CHECK(breaches.size() == std::size(tests::promises::calls) + std::size(tests::promises::broadcasts));
-    for (auto const& [promise, breach] : breaches) {
-        good_history history;
+template <typename History>
+void check_breaches(std::map<std::string_view, std::function<void(History&)>> const& all) {
+    for (auto const& [promise, breach] : all) {
+        History history;
         breach(history);
         auto const found = tests::broken_promises(history);
         REQUIRE(found.size() == 1);
         CHECK(found.front().promise == promise);
     }
+}
+
+} // namespace
+
+TEST_CASE("the checker accepts a history in which all promises hold") {
+    CHECK(tests::describe_broken_promises(good_history{}) == "");
+    CHECK(tests::describe_broken_promises(good_sharing{}) == "");
+}
+
+TEST_CASE("the checker notices the breach of each promise") {
+    CHECK(breaches.size() == std::size(tests::promises::calls) + std::size(tests::promises::broadcasts));
+    check_breaches(breaches);
+    CHECK(sharing_breaches.size() == std::size(tests::promises::maps) + 1);
+    check_breaches(sharing_breaches);
 }

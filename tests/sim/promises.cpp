@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenarios: what the manual promises about requests and broadcasts holds under faults and overload.
+// Scenarios: what the manual promises about requests, broadcasts and maps holds under faults and overload.
 #include "support.hpp"
 
 #include <doctest/doctest.h>
@@ -11,6 +11,7 @@
 #include <support/promises.hpp>
 
 #include "applications.hpp"
+#include "random_sharing.hpp"
 #include "random_traffic.hpp"
 
 using namespace scenario;
@@ -213,11 +214,48 @@ TEST_CASE("small answers arrive beside large ones where datagrams are blocked") 
     CHECK(c.failures() == 0);
 }
 
+TEST_CASE("a request whose handler is at work gets its answer although datagrams stop arriving") {
+    busy_cluster c{3};
+    c.calls(20, 4s, {.timeout = 3s, .work = 400ms});
+    c.calls(200, 4s, {.timeout = 3s});
+    c.after(2s, [&] { peerkit::sim::block_for(c, 0, 8s); });
+    c.finish();
+    CHECK(c.failures() == 0);
+}
+
+TEST_CASE("large answers that wait for a connection do not keep small requests from being handled") {
+    busy_cluster c{2};
+    for (node_index const at : {0U, 1U}) c.net().refuse_streams(at);
+    c.calls(20, 8s, {.answer_size = large, .timeout = 3s});
+    c.calls(100, 8s, {.timeout = 3s});
+    c.finish();
+    CHECK(c.count_calls([](auto const& call) { return call.shape.answer_size != large && !call.succeeded(); }) == 0);
+}
+
+TEST_CASE("after a pause a member begins no request whose time is over, and answers the others") {
+    call_shape shape{.timeout = 1s};
+    SUBCASE("in datagrams") { shape.size = 100; }
+    SUBCASE("on a connection") { shape.size = 2'000; }
+    busy_cluster c{2};
+    duration const resumes = c.elapsed() + 2'800ms;
+    c.calls(20, 5s, shape);
+    c.after(1s, [&] { c.pause_for(1, 1'800ms); });
+    c.finish();
+    CHECK(c.count_calls([](auto const& call) { return call.handler_ended > call.began + 1'050ms; }) == 0);
+    CHECK(c.count_calls([&](auto const& call) { return !call.succeeded() && call.began > resumes - 400ms; }) == 0);
+}
+
 TEST_CASE("all promises hold with the seeds that have found a fault") {
     // 94: broadcasts from before a node's start, with a wrong age. 210: thousands of datagrams overtake a handshake.
-    for (std::uint64_t const seed : {94U, 210U}) {
+    // 373: a ban withdraws an accusation.
+    for (std::uint64_t const seed : {94U, 210U, 373U}) {
         CAPTURE(seed);
         CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
+    }
+    // 346: the entries of two runs of a member are too many together. 1014: an erasure gets room late.
+    for (std::uint64_t const seed : {346U, 1014U}) {
+        CAPTURE(seed);
+        CHECK(sweep::run_with_sharing(sweep::plan_for_traffic(seed)).what == "");
     }
 }
 
@@ -225,5 +263,12 @@ TEST_CASE("all promises hold under random faults and random traffic") {
     for (std::uint64_t seed = 1; seed <= (full() ? 200U : 6U); ++seed) {
         INFO("tests/sim/run --traffic --seeds " << seed);
         CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
+    }
+}
+
+TEST_CASE("all promises about shared maps and flushes hold under random faults") {
+    for (std::uint64_t seed = 1; seed <= (full() ? 200U : 4U); ++seed) {
+        INFO("tests/sim/run --sharing --seeds " << seed);
+        CHECK(sweep::run_with_sharing(sweep::plan_for_traffic(seed)).what == "");
     }
 }

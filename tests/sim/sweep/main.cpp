@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Lives through one plan per seed and prints the seeds that go wrong; see tests/sim/run.
+#include "../random_sharing.hpp"
 #include "../random_traffic.hpp"
 #include "../sweep.hpp"
 
@@ -17,8 +18,8 @@ namespace {
 using namespace sweep;
 
 char const usage[] =
-    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--faults | --hosts | --traffic] [--shrink] "
-    "[--trace]\n"
+    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--faults | --hosts | --traffic | --sharing] "
+    "[--shrink] [--trace]\n"
     "\n"
     "Every seed is a world of its own: random size, faults and weather, then fair weather in which all is to be well.\n"
     "\n"
@@ -28,6 +29,7 @@ char const usage[] =
     "  --faults      faults only: hosts leave their nodes alone, and every node keeps its address and its key\n"
     "  --hosts       faults and hosts: every node keeps its address and its key\n"
     "  --traffic     2 to 8 nodes with many requests and broadcasts, whose history is checked; ignores --nodes\n"
+    "  --sharing     the same with a shared map and flushes\n"
     "  --shrink      makes the plan of every failing seed small and prints it as a program\n"
     "  --trace       prints the trace hash of every seed\n"
     "\n"
@@ -37,7 +39,7 @@ struct options {
     std::uint64_t first = 1, last = 100;
     std::uint64_t hours = ~std::uint64_t{0};
     std::uint32_t nodes = 40;
-    bool faults = false, hosts = false, traffic = false, shrink = false, trace = false;
+    bool faults = false, hosts = false, traffic = false, sharing = false, shrink = false, trace = false;
 };
 
 template <typename T>
@@ -64,6 +66,10 @@ bool read(int count, char** words, options& o) {
         }
         if (word == "--traffic") {
             o.traffic = true;
+            continue;
+        }
+        if (word == "--sharing") {
+            o.sharing = true;
             continue;
         }
         if (word == "--trace") {
@@ -97,14 +103,17 @@ int main(int count, char** words) {
     }
     sim::plan_bounds bounds;
     bounds.nodes_most = o.nodes;
-    bounds.hosts = !o.faults && !o.traffic;
+    bounds.hosts = !o.faults && !o.traffic && !o.sharing;
     bounds.handovers = !o.faults && !o.hosts;
-    auto const run_plan = [&](sim::plan const& p) { return o.traffic ? run_with_traffic(p) : run(p); };
+    auto const run_plan = [&](sim::plan const& p) {
+        if (o.sharing) return run_with_sharing(p);
+        return o.traffic ? run_with_traffic(p) : run(p);
+    };
     auto const begin = std::chrono::steady_clock::now();
     std::array<std::uint64_t, sim::incident_kinds> struck{};
     std::uint64_t seconds = 0, failed = 0, lived = 0;
     for (std::uint64_t seed = o.first; seed <= o.last && seconds / 3600 < o.hours; ++seed) {
-        sim::plan const p = o.traffic ? plan_for_traffic(seed) : sim::plan::draw(seed, bounds);
+        sim::plan const p = o.traffic || o.sharing ? plan_for_traffic(seed) : sim::plan::draw(seed, bounds);
         sim::verdict const v = run_plan(p);
         ++lived;
         seconds += v.seconds;
@@ -113,10 +122,11 @@ int main(int count, char** words) {
         if (v.fine()) continue;
         ++failed;
         std::printf("FAILED: seed %ju (--nodes %u%s), %u nodes: %s\n", std::uintmax_t{seed}, o.nodes,
-                    o.traffic  ? " --traffic"
-                    : o.faults ? " --faults"
-                    : o.hosts  ? " --hosts"
-                               : "",
+                    o.sharing   ? " --sharing"
+                    : o.traffic ? " --traffic"
+                    : o.faults  ? " --faults"
+                    : o.hosts   ? " --hosts"
+                                : "",
                     p.nodes, v.what.c_str());
         if (o.shrink) {
             sim::plan const small = shrink(p, v, run_plan);
