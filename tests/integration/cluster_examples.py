@@ -9,12 +9,14 @@ import secrets
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 import unittest
 
 from harness import skipping
 
 EXAMPLES = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples"))
+VALUES = 100_000 if os.environ.get("PEERKIT_FULL") == "1" else 2_560  # ten times as many as may be under way
 
 
 def free_ports(count: int) -> list[int]:
@@ -50,8 +52,8 @@ class ClusterExamples(unittest.TestCase):
         process.stdin.write(line + "\n")
         return process.stdout.readline().rstrip("\n")
 
-    def until(self, holds, what: str) -> None:
-        end = time.monotonic() + 30
+    def until(self, holds, what: str, seconds: int = 30) -> None:
+        end = time.monotonic() + seconds
         while not holds():
             self.assertLess(time.monotonic(), end, what)
             time.sleep(0.1)
@@ -74,16 +76,31 @@ class ClusterExamples(unittest.TestCase):
         self.assertEqual(self.ask(nodes[2], "set empty"), "ok")
         self.assertEqual(self.ask(nodes[2], "get empty"), "")
 
-    def test_a_cache_hands_over_more_values_than_may_be_under_way(self) -> None:
-        def read_back(process: "subprocess.Popen[str]") -> bool:
-            return all(self.ask(process, f"get key{number}") == f"value {number}" for number in range(2560))
+    def test_a_cache_loses_no_value_when_a_process_joins_leaves_or_is_killed(self) -> None:
+        def ask_for_each(process: "subprocess.Popen[str]", form: str) -> list[str]:
+            lines = [form.format(number) + "\n" for number in range(VALUES)]
+            writer = threading.Thread(target=process.stdin.writelines, args=(lines,))
+            writer.start()
+            answers = [process.stdout.readline().rstrip("\n") for _ in lines]
+            writer.join()
+            return answers
+
+        def read_back(process: "subprocess.Popen[str]", after: str) -> None:
+            values = [f"value {number}" for number in range(VALUES)]
+            self.until(lambda: ask_for_each(process, "get key{0}") == values, f"values are lost after {after}", 300)
 
         first = self.start("cache", 0)
         self.until(lambda: self.ask(first, "set key0 value 0") == "ok", "the first process owns no key")
-        for number in range(2560):
-            self.assertEqual(self.ask(first, f"set key{number} value {number}"), "ok")
+        self.assertEqual(set(ask_for_each(first, "set key{0} value {0}")), {"ok"})
         second = self.start("cache", 1)
-        self.until(lambda: read_back(second), "the second process lacks values")
+        read_back(second, "the second process has joined")
+        third = self.start("cache", 2)
+        read_back(third, "the third process has joined")
+        first.stdin.close()
+        self.assertEqual(first.wait(), 0)
+        read_back(third, "a process has left")
+        second.kill()
+        read_back(third, "a process was killed")
 
     def test_a_job_queue_does_more_jobs_than_may_be_under_way(self) -> None:
         self.start("job_queue", 0, "work")
