@@ -3,8 +3,8 @@
 #include <support/choices.hpp>
 #include <support/grpc_echo.hpp>
 #include <support/live_nodes.hpp>
-#include <support/lossy_loopback.hpp>
 #include <support/measure.hpp>
+#include <support/own_loopback.hpp>
 #include <support/request_load.hpp>
 #include <support/sealed_echo.hpp>
 #include <support/victim_process.hpp>
@@ -140,11 +140,12 @@ public:
     }
 
     void loss() {
-        lossy_loopback const network{5};
+        own_loopback const network;
         if (!network.made()) {
             std::puts("loss: left out; a network that loses packets needs Linux, root, ip(8) and nft(8)");
             return;
         }
+        network.drop("numgen random mod 100 < 5");
         two_nodes ours{100};
         requests::tcp_echo tcp{question_size, 100};
         series per_s, tcp_per_s, ratio;
