@@ -61,14 +61,14 @@ def run(command: list[str], where: pathlib.Path, seconds: int = 900) -> subproce
 class Tests:
     """The tests as they were built, and how."""
 
-    def __init__(self, build: pathlib.Path, jobs: int) -> None:
-        self.build, self.jobs = build, jobs
-        self.must(["cmake", "--build", str(build), "-j", str(jobs), "--target", *(p.split("/")[1] for p in PROGRAMS)])
+    def __init__(self, build: pathlib.Path, jobs: int, programs: Sequence[str] = PROGRAMS, level: str = "-O0") -> None:
+        self.build, self.jobs, self.level = build, jobs, level
+        self.must(["cmake", "--build", str(build), "-j", str(jobs), "--target", *(p.split("/")[1] for p in programs)])
         entries = json.loads((build / "compile_commands.json").read_text())
         commands = [shlex.split(entry["command"]) for entry in entries]
         self.compile = {command[command.index("-o") + 1]: command for command in commands}
         self.link = {}
-        for program in PROGRAMS:
+        for program in programs:
             last = self.must(["ninja", "-t", "commands", program]).splitlines()[-1]
             words = shlex.split(last.removeprefix(": && ").removesuffix(" && :"))
             self.link[program] = [word for word in words if "_bodies.dir/" not in word]  # self.bodies replace these
@@ -81,14 +81,14 @@ class Tests:
 
         # g++ lets functions of the library call each other directly, not the changed ones.
         bodies = [output for output in self.compile if "_bodies.dir/" in output and (build / output).exists()]
-        self.bodies = {output: build / (output + ".open") for output in bodies}
+        self.bodies = {output: build / (output + ".open" + level) for output in bodies}
         with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
             list(pool.map(self.open_calls, bodies))
 
     def open_calls(self, output: str) -> None:
         made = self.bodies[output]
         if not made.exists() or made.stat().st_mtime < (self.build / output).stat().st_mtime:
-            self.translate(output, made, last=["-fsemantic-interposition"])
+            self.translate(output, made, last=["-fsemantic-interposition", self.level])
 
     def must(self, command: list[str]) -> str:
         done = run(command, self.build if self.build.exists() else ROOT, 3600)
@@ -115,8 +115,8 @@ class Tests:
             word.split("/")[-1] == f"lib{library}.a" for word in self.link[program]
         )
 
-    def complaint(self, program: str, replaced: dict[str, pathlib.Path], filters: list[str], room: pathlib.Path) -> str | None:
-        """Links the program with these object files and runs it with each filter. Returns the first test that fails."""
+    def relink(self, program: str, replaced: dict[str, pathlib.Path], room: pathlib.Path) -> pathlib.Path:
+        """Links the program with these object files."""
         link = [str(replaced.pop(word, word)) for word in self.link[program]]
         changed = room / "changed"
         link[link.index("-o") + 1] = str(changed)
@@ -125,6 +125,11 @@ class Tests:
         done = run([link[0], *LINK, *map(str, before), *link[1:]], self.build)
         if done.returncode != 0:
             raise Broken(done.stderr[-2000:])
+        return changed
+
+    def complaint(self, program: str, replaced: dict[str, pathlib.Path], filters: list[str], room: pathlib.Path) -> str | None:
+        """Runs the changed program with each filter. Returns the first test that fails."""
+        changed = self.relink(program, replaced, room)
         for some in filters:
             try:
                 done = run([str(changed), "--abort-after=1", "--no-colors", some], self.build / "tests", 300)
@@ -172,9 +177,9 @@ def notice(tests: Tests, bug: Mutation) -> str | None:
     return None
 
 
-def read_bugs(wanted: str) -> list[Mutation]:
+def read_bugs(wanted: str, file: str = mutations.FILE) -> list[Mutation]:
     found = []
-    for name, path, old, new in mutations.read(ROOT):
+    for name, path, old, new in mutations.read(ROOT, file):
         if wanted not in name:
             continue
         text = (ROOT / "include/peerkit" / path).read_text()

@@ -8,6 +8,7 @@ import sys
 import tree
 
 FILE = "tests/mutations.txt"
+PROMISES = "tests/sim/broken_promises.txt"
 RULES = {"stale": "the text that a mutation replaces is there exactly once, white space apart"}
 
 
@@ -15,22 +16,21 @@ def squeezed(text):
     return re.sub(r"\s+", "", text)
 
 
-def read(root):
+def read(root, file=FILE):
     """Name, header below include/peerkit, the text that is there and what takes its place."""
-    blocks = re.split(r"^\[(.*)\]$", (root / FILE).read_text(), flags=re.M)[1:]
+    blocks = re.split(r"^\[(.*)\]$", (root / file).read_text(), flags=re.M)[1:]
     for name, body in zip(blocks[::2], blocks[1::2]):
         old, new = (" ".join(line.strip() for line in re.findall(rf"^{sign}(.*)$", body, re.M)) for sign in ("-", r"\+"))
         yield name, re.search(r"^file (.*)$", body, re.M)[1].strip(), old, new
 
 
 def check(root):
-    if not (root / FILE).is_file():
-        return
-    for name, path, old, _ in read(root):
-        header = root / "include/peerkit" / path
-        count = squeezed(header.read_text()).count(squeezed(old)) if header.is_file() else 0
-        if count != 1:
-            yield tree.Finding("stale", FILE, 1, f"{name}: its text is {count} times in {path}")
+    for file in (FILE, PROMISES):
+        for name, path, old, _ in read(root, file) if (root / file).is_file() else ():
+            header = root / "include/peerkit" / path
+            count = squeezed(header.read_text()).count(squeezed(old)) if header.is_file() else 0
+            if count != 1:
+                yield tree.Finding("stale", file, 1, f"{name}: its text is {count} times in {path}")
 
 
 if __name__ == "__main__":

@@ -89,6 +89,12 @@ job_mutations_3() { # the last third
     notice_seeded_bugs 3
 }
 
+job_promises() { # the checker of histories notices a seeded bug for each promise
+    install_basics
+    configure test-gcc
+    check "seeded bugs against promises" python3 -B tests/break_promises.py --jobs "$JOBS" "$tree"
+}
+
 job_newest() { # unit tests with the newest compiler and libraries, those of Debian unstable; needs root
     if ! command -v apt-get >/dev/null || ! unshare --mount true; then
         skip_job "this job needs apt-get, root and permission to mount"

@@ -131,9 +131,13 @@ private:
     world.at({}, [&] { traffic.emplace(world, plan); });
     world.at(plan.faults, [&] { traffic->applications().expect_all_results(); });
     sim::verdict found = sim::live_through(world, plan);
-    if (!found.fine()) return found;
-    world.run_for(nodes.tunables.message_keep); // until the latest gaps in broadcasts are reported
     tests::history& history = traffic->applications().history();
+    if (!found.fine()) {
+        history.lasting.clear(); // the run has ended early
+        if (auto const broken = tests::describe_broken_promises(history); !broken.empty()) found.what += '\n' + broken;
+        return found;
+    }
+    world.run_for(nodes.tunables.message_keep); // until the latest gaps in broadcasts are reported
     // The plan ends with a crash, and a node that was leaving is gone.
     std::erase_if(history.lasting,
                   [&](tests::node_run run) { return !world.up(run.node) || world.life(run.node) != run.number; });
