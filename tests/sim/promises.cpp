@@ -253,7 +253,8 @@ TEST_CASE("all promises hold with the seeds that have found a fault") {
         CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
     }
     // 346: the entries of two runs of a member are too many together. 1014: an erasure gets room late.
-    for (std::uint64_t const seed : {346U, 1014U}) {
+    // 1900: a member has higher versions of an earlier run.
+    for (std::uint64_t const seed : {346U, 1014U, 1900U}) {
         CAPTURE(seed);
         CHECK(sweep::run_with_sharing(sweep::plan_for_traffic(seed)).what == "");
     }

@@ -48,7 +48,7 @@ public:
 
     /// An entry arrived.
     PEERKIT_DECL void on_entry(engine_context& node, byte_view body, origin const& from, reply& answer);
-    /// The same for an entry that the sender has signed itself. True if this node has it now, or a later version.
+    /// The same for an entry that the sender has signed itself. True if this node has that very entry now.
     [[nodiscard]] PEERKIT_DECL bool take_from_owner(engine_context& node, byte_view body, origin const& from,
                                                     reply& answer);
     /// Forgets the entries of a member.

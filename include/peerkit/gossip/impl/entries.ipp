@@ -96,9 +96,10 @@ PEERKIT_DECL bool entries::take_from_owner(engine_context& node, byte_view body,
     auto const what = wire::entry_view::parse(body);
     slot const owner = node.sender_row(from);
     if (!what || what->owner() != from.sender || owner == no_slot) return false;
-    auto const is_new = [&] { return store_.compare(owner, *what) == membership::entry_standing::newer; };
-    if (is_new()) on_entry(node, body, from, answer);
-    return !is_new();
+    // A higher version does not count: it may be of an earlier run, whose clock was ahead.
+    auto const is_held = [&] { return store_.compare(owner, *what) == membership::entry_standing::same; };
+    if (!is_held()) on_entry(node, body, from, answer);
+    return is_held();
 }
 
 /// The expensive checks, in the order of their cost. Only signed entries are charged to their owner, so that no other

@@ -436,7 +436,7 @@ PEERKIT_DECL void serving::answer_flush(engine_context& node, byte_view payload,
     }
     std::uint64_t sum = 0;
     node.entries().held().for_each_with_erased(node.sender_row(from), [&](wire::entry_view const& e, bool) {
-        if (e.version() >= asked->lowest_version) sum += wire::flush_question::mark(e.version());
+        if (e.version() >= asked->lowest_version) sum += e.signature_word();
     });
     held.same_sum = sum == asked->sum;
     served_.answered(made, wire::response_status::answered, held.encode(asked->session));

@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -51,7 +52,7 @@ public:
         });
         engine.for_each_own_entry([&](wire::entry_view const& e, bool) {
             if (e.version() < head_.lowest_version) return;
-            head_.sum += wire::flush_question::mark(e.version());
+            head_.sum += e.signature_word();
             entries_.emplace_back(e.bytes().begin(), e.bytes().end());
         });
         // Erasures come first, or a member that holds a full map would have no room for the entries that replace them.
@@ -88,6 +89,7 @@ public:
             asked_member& member = asked_[members[i]];
             reached.push_back(member.reached);
             if (member.reached == all() || member.next > now) continue;
+            if (questions.empty()) follow_changes(engine);
             questions.push_back({members[i], make_question(member, now)});
         }
         std::ranges::sort(reached, std::greater{});
@@ -154,6 +156,15 @@ private:
         return members;
     }
 
+    /// Members confirm only the version that they have, so the questions carry the latest one of each key.
+    void follow_changes(gossip::engine_core const& engine) {
+        std::map<std::string_view, byte_view> latest;
+        engine.for_each_own_entry([&](wire::entry_view const& e, bool) { latest.emplace(e.key(), e.bytes()); });
+        for (std::vector<std::byte>& bytes : entries_) {
+            auto const found = latest.find(wire::entry_view::trusted(bytes).key());
+            if (found != latest.end()) bytes.assign(found->second.begin(), found->second.end());
+        }
+    }
     [[nodiscard]] std::vector<std::byte> make_question(asked_member& member, time_point now) const {
         using layout = wire::flush_question;
         wire::flush_question made = head_;

@@ -5,7 +5,6 @@
 
 #include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
-#include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/wire/error.hpp>
@@ -37,13 +36,9 @@ struct flush_question {
 
     std::uint64_t session = 0;        ///< of the sender's broadcasts
     std::uint64_t lowest_version = 0; ///< of the sender's entries that `sum` covers
-    std::uint64_t sum = 0;            ///< of `mark` for each of these entries, erased ones included
+    std::uint64_t sum = 0;            ///< of `signature_word` of these entries, erased ones included
     std::vector<broadcast> broadcasts{};
     std::vector<byte_view> entries{}; ///< signed, for a receiver that may lack them
-
-    [[nodiscard]] static constexpr std::uint64_t mark(std::uint64_t version) noexcept {
-        return word_hash::mixed(version);
-    }
 
     /// Reads a request. Bytes that a later version added at the end are ignored.
     /// @par Errors
@@ -83,7 +78,7 @@ struct flush_question {
 struct flush_answer {
     bool same_sum = false;       ///< the member has all entries that the sum covers
     std::uint8_t broadcasts = 0; ///< it needs none of the first so many broadcasts of the question any more
-    std::uint8_t entries = 0;    ///< it has the first so many entries of the question, or later versions
+    std::uint8_t entries = 0;    ///< it has the first so many entries of the question
 
     /// Reads an answer. Bytes that a later version added at the end are ignored.
     /// @par Errors

@@ -40,6 +40,9 @@ struct flushing_cluster : tests::cluster {
     }
     flush_state flush_for(duration time) {
         flush.emplace((*this)[0], now());
+        return go_on_for(time);
+    }
+    flush_state go_on_for(duration time) {
         for (time_point const end = now() + time; now() < end && flush->current() == flush_state::waiting;) {
             call(0, [this](auto& engine, time_point at, gossip::outbox& out) {
                 for (auto const& asked : flush->step(engine, at))
@@ -95,6 +98,15 @@ TEST_CASE("a flush waits for a member that takes changes of entries slowly") {
         REQUIRE(c.flush_for(30s) == flush_state::confirmed);
     }
     c[1].for_each_entry(c[0].id(), [](wire::entry_view const& e) { CHECK(e.value().size() == 2); });
+}
+
+TEST_CASE("a flush ends although an entry is replaced meanwhile") {
+    flushing_cluster c{2};
+    c.put(1, 1);
+    c.flush.emplace(c[0], c.now());
+    c.put(1, 2);
+    c.run_for(1s); // the member never gets the first version
+    CHECK(c.go_on_for(1s) == flush_state::confirmed);
 }
 
 TEST_CASE("a flush brings entries to a member that accepts no connection") {
