@@ -19,6 +19,7 @@
 #include <thread>
 #include <vector>
 
+#include <support/namespaces.hpp>
 #include <support/promises.hpp>
 
 using namespace net_test;
@@ -136,6 +137,23 @@ TEST_CASE("all promises about requests hold on real sockets beyond the limits") 
     CHECK(tests::describe_broken_promises(s.history) == "");
     CHECK(std::ranges::any_of(s.history.calls, &tests::recorded_call::succeeded));
 }
+
+#if defined(__linux__)
+TEST_CASE("all promises about requests hold on real sockets while the network is down for a while") {
+    tests::in_own_network([] {
+        REQUIRE(tests::set_loopback(true));
+        recorded_nodes s;
+        s.call_many();
+        s.run_until_ended(500);
+        REQUIRE(tests::set_loopback(false));
+        s.call(1, {.timeout = 300ms});
+        REQUIRE(eventually(s.loop, [&] { return s.history.calls.back().results != 0; }));
+        REQUIRE(tests::set_loopback(true));
+        s.run_until_ended(s.history.calls.size());
+        REQUIRE(tests::describe_broken_promises(s.history) == "");
+    });
+}
+#endif
 
 TEST_CASE("a handler does not begin a request whose time the handlers before it have used up") {
     three_nodes s;
