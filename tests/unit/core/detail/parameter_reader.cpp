@@ -57,7 +57,7 @@ TEST_CASE("a value that cannot be read is refused with its name, the value and t
     CHECK(has(fault("on=perhaps", [](parameter_reader& from) { (void)from.flag("on"); }), "write yes or no"));
     CHECK(has(fault("role=a%3Db", [](parameter_reader& from) { (void)from.names("role", 63); }), "write one name"));
     CHECK(has(fault("role=", [](parameter_reader& from) { (void)from.names("role", 63); }), "write one name"));
-    CHECK(has(fault("f=zone%3Da+rack%3D3", [](parameter_reader& from) { (void)from.labels("f"); }), "with a comma"));
+    CHECK(has(fault("f=zone%3Da,,rack", [](parameter_reader& from) { (void)from.labels("f"); }), "with a comma"));
     CHECK(has(fault("f=zone%3D%22a", [](parameter_reader& from) { (void)from.labels("f"); }), "and not closed; write"));
     CHECK(has(fault("id=db1", [](parameter_reader& from) { (void)from.id("id"); }), "64 hexadecimal digits"));
     CHECK(has(fault("h=ff", [](parameter_reader& from) { (void)from.hex_number("h"); }), "16 hexadecimal digits"));
