@@ -35,6 +35,7 @@ public:
         world_.on_event([this](node_index at, peerkit::gossip::event const& e) { run_of(at).map.note(e); });
         world_.on_deliver([this](node_index at, auto const& what, auto payload) { on_delivery(at, what, payload); });
         keys_ = draw(3) == 0 ? 200 * std::uint64_t{plan.nodes} : 10 + draw(100);
+        if (plan.seed % 5 == 3) keys_ = 10 * peerkit::limits::own_entries * plan.nodes; // all members become full
         value_size_ = draw(4) == 0 ? 700 : 10;
         for (int i = 0; i < 12; ++i) {
             world_.at(plan.join_within + peerkit::uniform(dice_, plan.faults - plan.join_within),
