@@ -46,6 +46,7 @@ public:
         try {
             co_await all.wait(timeout, false);
         } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
+            if (on->stopped()) throw;        // by a handler of the application, which has stopped the node
             co_return fail(net_error::cancelled);
         }
         if (auto const ready = on->check_running(); !ready) co_return ready;

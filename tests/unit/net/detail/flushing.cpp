@@ -122,6 +122,7 @@ TEST_CASE("a node accepts nothing new while it delivers before it leaves") {
     run_ready(s.loop);
     CHECK(s.sender.put("key", "value").error() == peerkit::gossip::gossip_error::not_running);
     CHECK(s.sender.broadcast("count", "").error() == peerkit::gossip::gossip_error::not_running);
+    CHECK(s.sender.send_message(s.member.id(), "count", "").error() == peerkit::gossip::gossip_error::not_running);
 }
 
 TEST_CASE("a flush ends when its node stops") {
