@@ -330,7 +330,7 @@ function(peerkit_compile_bodies component include headers)
     list(TRANSFORM peerkit_${component}_sources PREPEND "${include}/" OUTPUT_VARIABLE sources)
     list(TRANSFORM peerkit_${component}_requires PREPEND "peerkit::" OUTPUT_VARIABLE requires)
     add_library(${bodies} STATIC EXCLUDE_FROM_ALL ${sources})
-    target_compile_definitions(${bodies} PRIVATE PEERKIT_COMPILED PEERKIT_LINKED)
+    target_compile_definitions(${bodies} PRIVATE PEERKIT_COMPILED)
     target_link_libraries(${bodies} PUBLIC ${headers} ${requires})
     set_target_properties(${bodies} PROPERTIES
         POSITION_INDEPENDENT_CODE ON UNITY_BUILD OFF CXX_CLANG_TIDY "" CXX_CPPCHECK "" CXX_INCLUDE_WHAT_YOU_USE "" FOLDER peerkit

@@ -143,14 +143,6 @@ set(peerkit_core_headers
     peerkit/gossip/explanation.hpp
     peerkit/gossip/flight_recorder.hpp
     peerkit/gossip/heartbeat.hpp
-    peerkit/gossip/impl/engine_access.hpp
-    peerkit/gossip/impl/engine_calling.hpp
-    peerkit/gossip/impl/engine_calls.hpp
-    peerkit/gossip/impl/engine_locating.hpp
-    peerkit/gossip/impl/engine_members.hpp
-    peerkit/gossip/impl/engine_packets.hpp
-    peerkit/gossip/impl/engine_running.hpp
-    peerkit/gossip/impl/engine_streams.hpp
     peerkit/gossip/lifeguard.hpp
     peerkit/gossip/member_changes.hpp
     peerkit/gossip/member_query.hpp

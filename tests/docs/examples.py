@@ -29,7 +29,7 @@ sys.path.insert(0, str(ROOT / "tests/lint"))
 
 import tree  # noqa: E402
 
-FLAGS = ["-std=c++20", "-fsyntax-only", "-DPEERKIT_COMPILED", "-DPEERKIT_LINKED", "-Iinclude", "-Itests/docs", "-w"]
+FLAGS = ["-std=c++20", "-fsyntax-only", "-DPEERKIT_COMPILED", "-Iinclude", "-Itests/docs", "-w"]
 FLAGS += ["-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE"]  # clang with Asio before 1.24 needs them
 FLAGS += ["--param=ggc-min-heapsize=1500000"]  # g++ collects no garbage; clang ignores it
 CODE = re.compile(r"@code(?:\{\.cpp\})?(?!\{)(.*?)@endcode", re.DOTALL)

@@ -26,7 +26,6 @@ RULES = {
     "twice": "no header is in two lists",
     "gone": "every listed header exists",
     "uncompiled": "impl/<name>.ipp holds bodies of <name>.hpp; one source file of that header's component, or of one it requires, compiles it",
-    "unread": "a header with bodies in #ifdef PEERKIT_<part>_BODIES is included by the source file that defines this macro",
     "unsorted": "each list is sorted",
     "component": "what a header reaches through its includes belongs to its component or one that component requires",
     "idle": "a header of a component with a dependency of its own reaches that dependency; else it belongs to core",
@@ -75,16 +74,6 @@ def check(root):
         for source in sources:
             for _, _, name in tree.includes(root / "include" / source):
                 compiled.setdefault(name, []).append(component)
-    readers = {
-        part: reach(source, {source: [source]})
-        for sources in tree.component_sources(root).values()
-        for source in sources
-        for part in re.findall(r"^#define PEERKIT_(\w+)_BODIES$", (root / "include" / source).read_text(), re.MULTILINE)
-    }
-    for header in tree.headers(root):
-        for part in re.findall(r"^#ifdef PEERKIT_(\w+)_BODIES$", (root / "include" / header).read_text(), re.MULTILINE):
-            if header not in readers.get(part, {}):
-                yield tree.Finding("unread", "include/" + header, 1, f"no source file reads its PEERKIT_{part}_BODIES")
     for header in tree.headers(root):
         if header.endswith(".ipp"):
             declared = header.removesuffix(".ipp") + ".hpp"

@@ -208,7 +208,6 @@ BAD = {
         "twice": [relisted(net=["peerkit/crypto/s.hpp", "peerkit/net/n.hpp"])],
         "gone": [relisted(core=[*LISTS["core"], "peerkit/node/gone.hpp"])],
         "uncompiled": [{"include/peerkit/net/impl/n.ipp": header("peerkit/net/impl/n.ipp")}],
-        "unread": [{"include/peerkit/net/n.hpp": header("peerkit/net/n.hpp", "#ifdef PEERKIT_NODE_BODIES\n#endif")}],
         "unsorted": [relisted(core=list(reversed(LISTS["core"])))],
         "component": [
             relisted(core=sorted([*LISTS["core"], "peerkit/crypto/s.hpp"]), crypto=[]),

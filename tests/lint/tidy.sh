@@ -30,7 +30,7 @@ done
 for group in "${!side_by_side[@]}"; do
     {
         # All others need only the declarations of the library.
-        [ "$group" != library ] || printf '#undef PEERKIT_%s\n' COMPILED LINKED
+        [ "$group" != library ] || echo '#undef PEERKIT_COMPILED'
         printf '#include <%s>\n' ${side_by_side[$group]}
     } >"$folder/${group//\//-}.cpp"
 done
@@ -41,6 +41,6 @@ done
 checked=$(IFS='|'; echo "${files[*]//./[.]}")
 ls -S "$folder"/*.cpp | xargs -d '\n' -P "${JOBS:-$(nproc)}" -I SOURCE \
     clang-tidy-19 --quiet --config-file=.clang-tidy "--header-filter=(^|/)($checked)\$" SOURCE -- \
-    -std=c++20 -w -I . -I include -I examples -I bench -I tests -I tests/docs -DPEERKIT_COMPILED -DPEERKIT_LINKED \
+    -std=c++20 -w -I . -I include -I examples -I bench -I tests -I tests/docs -DPEERKIT_COMPILED \
     -DASIO_STANDALONE -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE -DDOCTEST_CONFIG_SUPER_FAST_ASSERTS \
     -DPEERKIT_TEST_DATA='"data"' -DPEERKIT_TEST_MAKE=make_present -DPEERKIT_COMPILE_FAIL=0

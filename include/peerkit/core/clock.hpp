@@ -75,14 +75,10 @@ template <typename T>
 /// @endcode
 struct system_steady_clock {
     /// Returns the current time.
-    [[nodiscard]] time_point now() const noexcept;
+    [[nodiscard]] time_point now() const noexcept {
+        return time_point{std::chrono::duration_cast<duration>(std::chrono::steady_clock::now().time_since_epoch())};
+    }
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE time_point system_steady_clock::now() const noexcept {
-    return time_point{std::chrono::duration_cast<duration>(std::chrono::steady_clock::now().time_since_epoch())};
-}
-#endif
 
 PEERKIT_END_NAMESPACE
 

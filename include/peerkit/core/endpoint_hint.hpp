@@ -24,9 +24,9 @@ inline constexpr char const* endpoint_forms = "write host:port, an IPv4 address,
     return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 /// "write host:port, as in db1:9100" if `right` is an endpoint.
-[[nodiscard]] PEERKIT_INLINE std::string as_in(std::string const& right);
+[[nodiscard]] PEERKIT_DECL std::string as_in(std::string const& right);
 /// "[2001:db8::7]:9100" for "2001:db8::7:9100"; empty if the text is not an IPv6 address followed by a port.
-[[nodiscard]] PEERKIT_INLINE std::string with_brackets(std::string_view text);
+[[nodiscard]] PEERKIT_DECL std::string with_brackets(std::string_view text);
 
 } // namespace detail
 
@@ -39,127 +39,12 @@ inline constexpr char const* endpoint_forms = "write host:port, an IPv4 address,
 /// @code
 /// log(endpoint_hint("udp://192.0.2.7:9100")); // "write host:port, as in 192.0.2.7:9100"
 /// @endcode
-[[nodiscard]] PEERKIT_INLINE std::string endpoint_hint(std::string_view text);
-
-#ifdef PEERKIT_ENGINE_BODIES
-
-namespace detail {
-
-PEERKIT_INLINE std::string as_in(std::string const& right) {
-    return endpoint::parse(right) ? "write host:port, as in " + right : std::string{};
-}
-
-/// A URL without its scheme, user, path and query.
-[[nodiscard]] inline std::string authority_of(std::string_view url) {
-    url.remove_prefix(url.find("://") + 3);
-    url = url.substr(0, url.find_first_of("/?#"));
-    return std::string{url.substr(url.rfind('@') + 1)};
-}
-
-PEERKIT_INLINE std::string with_brackets(std::string_view text) {
-    std::size_t const colon = text.rfind(':');
-    if (colon == std::string_view::npos || !is_number(text.substr(colon + 1))) return {};
-    std::string_view const address = text.substr(0, colon);
-    if (address.find(':') == std::string_view::npos || !ip_address::parse(address)) return {};
-    return "[" + std::string{address} + "]:" + std::string{text.substr(colon + 1)};
-}
-
-[[nodiscard]] inline std::string hint_for_brackets(std::string_view text) {
-    std::size_t const close = text.find(']');
-    std::string_view const inside = text.substr(1, close == std::string_view::npos ? close : close - 1);
-    if (close == std::string_view::npos) {
-        std::string const right = ip_address::parse(inside) ? "[" + std::string{inside} + "]" : with_brackets(inside);
-        return right.empty() ? "the bracket is not closed: write [IPv6 address]:port"
-                             : "the bracket is not closed: write " + right;
-    }
-    if (inside.find(':') == std::string_view::npos) return "brackets are for IPv6 addresses only";
-    if (!ip_address::parse(inside)) return "there is no IPv6 address between the brackets";
-    return "write [IPv6 address]:port";
-}
-
-[[nodiscard]] inline std::string code_name(std::uint32_t code) {
-    std::string name = "U+";
-    for (unsigned shift = code > 0xffff ? 24 : 16; shift > 0;) {
-        shift -= 4;
-        name += "0123456789ABCDEF"[code >> shift & 15U];
-    }
-    return name;
-}
-
-/// For text that is not ASCII.
-[[nodiscard]] inline std::string hint_for_letter(std::string_view text, std::size_t at) {
-    utf8_character const c = utf8_at(text, at);
-    if (!c.valid) return "the text is not UTF-8";
-    if (is_unseen(c.code)) return "there is an invisible character in it, " + code_name(c.code) + ": leave it out";
-    std::string const shown = "'" + std::string{text.substr(at, c.size)} + "' (" + code_name(c.code) + ")";
-    if (c.code >= 0x2010 && c.code <= 0x201f) return shown + " is not a plain hyphen or quote: type it again";
-    return shown + " cannot be in a host name: write the name's ASCII form, which begins with xn--";
-}
-
-} // namespace detail
-
-PEERKIT_INLINE std::string endpoint_hint(std::string_view text) {
-    constexpr std::string_view blanks = " \t\r\n";
-    std::size_t const begin = std::min(text.find_first_not_of(blanks), text.size());
-    if (begin == text.size()) return std::string{"it is empty: "} + detail::endpoint_forms;
-    std::string_view const word = text.substr(begin, text.find_last_not_of(blanks) + 1 - begin);
-    if (word.size() != text.size()) return "leave out the blanks around it";
-    if (word.size() > 2 * limits::host_name) return "it is longer than any host name";
-    auto const has = [word](std::string_view what) { return word.find(what) != std::string_view::npos; };
-
-    if (has("://")) {
-        std::string const right = detail::as_in(detail::authority_of(word));
-        return right.empty() ? "it is a URL: write host:port" : right;
-    }
-    for (std::size_t i = 0; i < word.size(); ++i) {
-        if (static_cast<unsigned char>(word[i]) >= 0x80) return detail::hint_for_letter(word, i);
-    }
-    if (has("\"") || has("'"))
-        return has("[") || has("]") ? "write it without quotes and brackets" : "write it without quotes";
-    if (word.find_first_of(blanks) != std::string_view::npos || has(",") || has(";")) {
-        std::size_t const gap = word.find_first_of(" \t\r\n,;");
-        std::size_t const next = std::min(word.find_first_not_of(" \t\r\n,;", gap), word.size());
-        std::string_view const rest = word.substr(next);
-        std::string const right = std::string{word.substr(0, gap)} + ":" + std::string{rest};
-        if (detail::is_number(rest) && !detail::as_in(right).empty()) return detail::as_in(right);
-        return "it is more than one word: write host:port";
-    }
-    if (has("%")) return "an address with a zone cannot be used: write another address of that host";
-    if (has("/")) {
-        if (ip_address::parse(word.substr(0, word.find('/')))) return "it is a network: write each address of it";
-        return "'/' cannot be in a host name: write host:port";
-    }
-    if (has("*") || has("?")) return "a pattern is not an endpoint: write each host";
-    if (word.front() == '[') return detail::hint_for_brackets(word);
-    if (has("]")) return "write [IPv6 address]:port";
-
-    std::size_t const colon = word.find(':');
-    if (colon != std::string_view::npos && word.find(':', colon + 1) != std::string_view::npos) {
-        std::string const right = detail::with_brackets(word);
-        if (!right.empty() && endpoint::parse(right)) return "write " + right;
-        return "it is not an IPv6 address; one with a port is written [IPv6 address]:port";
-    }
-    std::string_view const host = word.substr(0, colon);
-    if (colon != std::string_view::npos && endpoint::parse(host)) {
-        return "'" + std::string{word.substr(colon + 1)} +
-               "' is not a port: write a number from 1 to 65535 behind the ':'";
-    }
-    if (detail::is_number(host)) return "a port needs a host in front: write host:port";
-    if (host.find_first_not_of("0123456789.") == std::string_view::npos)
-        return "an IPv4 address is four numbers from 0 to 255, without zeros in front";
-    if (host.find_first_not_of("0123456789.-") == std::string_view::npos)
-        return "it is a range: write each address of it";
-    for (char const c : host) {
-        if (detail::is_in_label(c) || c == '.') continue;
-        auto const code = static_cast<unsigned char>(c);
-        bool const seen = code > 0x20 && code != 0x7f;
-        return (seen ? std::string{"'"} + c + "'" : detail::code_name(code)) + " cannot be in a host name";
-    }
-    return detail::endpoint_forms;
-}
-
-#endif
+[[nodiscard]] PEERKIT_DECL std::string endpoint_hint(std::string_view text);
 
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/core/impl/endpoint_hint.ipp>
+#endif
 
 #endif

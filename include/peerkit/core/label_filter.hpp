@@ -73,7 +73,7 @@ public:
         });
     }
     /// The same for labels of which several may have one key.
-    [[nodiscard]] bool matches(std::vector<label> const& labels) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool matches(std::vector<label> const& labels) const noexcept;
     /// Returns whether the filter has no conditions and matches every node.
     [[nodiscard]] bool empty() const noexcept { return terms_.empty(); }
 
@@ -81,14 +81,14 @@ private:
     struct wanted_value {
         std::string text{};
         bool literal = false; ///< was in quotes
-        [[nodiscard]] bool matches(std::string_view value) const noexcept;
+        [[nodiscard]] PEERKIT_DECL bool matches(std::string_view value) const noexcept;
     };
     struct term {
         std::string key{};
         std::vector<wanted_value> values{}; ///< none: the label need only be there
         bool negated = false;
 
-        [[nodiscard]] bool takes(std::string_view value) const noexcept;
+        [[nodiscard]] PEERKIT_DECL bool takes(std::string_view value) const noexcept;
     };
 
     /// @param has `has(key, fits)`: whether there is a label with that key, for whose value `fits(value)` is true
@@ -115,23 +115,6 @@ private:
 
     std::vector<term> terms_;
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool label_filter::matches(std::vector<label> const& labels) const noexcept {
-    return matches_with([&](std::string_view key, auto const& fits) {
-        return std::any_of(labels.begin(), labels.end(), [&](label const& l) { return l.key == key && fits(l.value); });
-    });
-}
-
-PEERKIT_INLINE bool label_filter::wanted_value::matches(std::string_view value) const noexcept {
-    return literal ? value == text : detail::matches_glob(text, value);
-}
-
-PEERKIT_INLINE bool label_filter::term::takes(std::string_view value) const noexcept {
-    return values.empty() ||
-           std::any_of(values.begin(), values.end(), [value](wanted_value const& one) { return one.matches(value); });
-}
-#endif
 
 PEERKIT_END_NAMESPACE
 

@@ -28,16 +28,12 @@ inline constexpr std::string_view announcement_domain_2{"peerkit/announcement/2\
 namespace detail {
 
 /// The domain of a record, signed or not.
-[[nodiscard]] PEERKIT_INLINE std::string_view announcement_domain_of(byte_view record) noexcept;
-/// Where the bytes that an announcement signature covers are put together.
-using announcement_room = std::array<std::byte, before_signed(announcement_domain) + limits::record>;
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE std::string_view announcement_domain_of(byte_view record) noexcept {
+[[nodiscard]] inline std::string_view announcement_domain_of(byte_view record) noexcept {
     bool const plain = record[wire::record_layout::format] == std::byte{wire::record_layout::format_version};
     return plain ? announcement_domain : announcement_domain_2;
 }
-#endif
+/// Where the bytes that an announcement signature covers are put together.
+using announcement_room = std::array<std::byte, before_signed(announcement_domain) + limits::record>;
 
 } // namespace detail
 

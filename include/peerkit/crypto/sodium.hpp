@@ -21,15 +21,11 @@ namespace crypto {
 /// @code
 /// if (auto const ready = crypto::ensure_sodium(); !ready) return fail(ready.error());
 /// @endcode
-[[nodiscard]] PEERKIT_INLINE result<void> ensure_sodium() noexcept;
-
-#ifdef PEERKIT_KEYS_BODIES
-PEERKIT_INLINE result<void> ensure_sodium() noexcept {
+[[nodiscard]] inline result<void> ensure_sodium() noexcept {
     static int const state = sodium_init();
     if (state < 0) return fail(crypto_error::unavailable, 0, "libsodium");
     return {};
 }
-#endif
 
 } // namespace crypto
 PEERKIT_END_NAMESPACE

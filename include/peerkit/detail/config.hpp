@@ -56,17 +56,12 @@ PEERKIT_END_NAMESPACE
 #    define PEERKIT_DECL inline
 #endif
 
-/// Stands in front of function bodies that a header has below their declarations, within `#ifdef PEERKIT_ENGINE_BODIES`
-/// and the like. Programs of the CMake targets, which define `PEERKIT_LINKED`, need not read these bodies: one source
-/// file compiles them, `peerkit/src/engine.cpp`, `crypto.cpp` or `node.cpp`. All other programs read them as inline
-/// functions.
-#ifdef PEERKIT_LINKED
-#    define PEERKIT_INLINE
+/// `PEERKIT_DECL` for the functions of a node. Programs may define `PEERKIT_SEPARATE_COMPILATION` to compile only these
+/// once, in the source file that includes `peerkit/net/src.hpp`.
+#ifdef PEERKIT_SEPARATE_COMPILATION
+#    define PEERKIT_NODE_DECL
 #else
-#    define PEERKIT_INLINE inline
-#    define PEERKIT_ENGINE_BODIES
-#    define PEERKIT_KEYS_BODIES
-#    define PEERKIT_NODE_BODIES
+#    define PEERKIT_NODE_DECL PEERKIT_DECL
 #endif
 
 #endif

@@ -37,7 +37,7 @@ public:
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return calls_->name(strategy_); }
     [[nodiscard]] step begin(time_point now) { return calls_->begin(strategy_, now); }
-    [[nodiscard]] step resume(ticket which, outcome got, time_point now);
+    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     [[nodiscard]] step farewell(time_point now) { return calls_->farewell(strategy_, now); }
     /// @}
 
@@ -101,7 +101,7 @@ public:
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return owner_ ? held_->name() : "none"; }
     [[nodiscard]] step begin(time_point now) { return owner_ ? held_->begin(now) : step::found({}); }
-    [[nodiscard]] step resume(ticket which, outcome got, time_point now);
+    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     [[nodiscard]] step farewell(time_point now) { return owner_ ? held_->farewell(now) : step::found({}); }
     /// @}
 
@@ -112,18 +112,12 @@ private:
 
 static_assert(check_strategy<any_strategy>());
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE step strategy_ref::resume(ticket which, outcome got, time_point now) {
-    return calls_->resume(strategy_, which, got, now);
-}
-
-PEERKIT_INLINE step any_strategy::resume(ticket which, outcome got, time_point now) {
-    return owner_ ? held_->resume(which, std::move(got), now) : step::failed(discovery_error::unexpected_answer);
-}
-#endif
-
 } // namespace discovery
 
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/discovery/impl/any_strategy.ipp>
+#endif
 
 #endif

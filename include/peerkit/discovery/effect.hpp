@@ -56,7 +56,7 @@ struct http_reply {
     std::vector<http_header> headers{}; ///< names in lower case; empty if the driver does not report them
 
     /// Returns the value of the first header with this name, or an empty text. Write the name in lower case.
-    [[nodiscard]] std::string_view header(std::string_view name) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::string_view header(std::string_view name) const noexcept;
 };
 
 /// Outcome of `run_command`: how the program ended and what it printed.
@@ -357,21 +357,7 @@ using outcome =
 /// auto const* file = std::get_if<discovery::file_text>(&got);
 /// auto next = file ? discovery::step::found({}) : discovery::step::failed(discovery::why_not(got));
 /// @endcode
-[[nodiscard]] PEERKIT_INLINE error why_not(outcome const& got) noexcept;
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE std::string_view http_reply::header(std::string_view name) const noexcept {
-    for (http_header const& one : headers) {
-        if (one.name == name) return one.value;
-    }
-    return {};
-}
-
-PEERKIT_INLINE error why_not(outcome const& got) noexcept {
-    if (auto const* failed = std::get_if<error>(&got)) return *failed;
-    return discovery_error::unexpected_answer;
-}
-#endif
+[[nodiscard]] PEERKIT_DECL error why_not(outcome const& got) noexcept;
 
 } // namespace discovery
 
@@ -383,5 +369,9 @@ struct std::tuple_size<peerkit::discovery::wait_until> : std::integral_constant<
 template <>
 struct std::tuple_element<0, peerkit::discovery::wait_until> : std::type_identity<peerkit::time_point> {};
 /// @endcond
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/discovery/impl/effect.ipp>
+#endif
 
 #endif

@@ -57,22 +57,22 @@ public:
     ///
     /// @par Errors
     /// `bad_option` for a missing program, a timeout that is not positive, or a default port of 0.
-    [[nodiscard]] static result<peers_command> make(peers_command_options options);
+    [[nodiscard]] PEERKIT_DECL static result<peers_command> make(peers_command_options options);
 
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "command"; }
 
-    [[nodiscard]] step begin(time_point);
+    [[nodiscard]] PEERKIT_DECL step begin(time_point);
 
-    [[nodiscard]] step resume(ticket which, outcome got, time_point now);
+    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     /// @}
 
     /// Returns the number of entries in use, including this node.
     [[nodiscard]] std::size_t size() const noexcept { return source_.size(); }
 
 private:
-    explicit peers_command(peers_command_options&& options);
+    PEERKIT_DECL explicit peers_command(peers_command_options&& options);
 
     /// Returns " says: ..." with the first line that is not blank, or an empty text.
     [[nodiscard]] static std::string first_line(std::string_view text) {
@@ -85,34 +85,12 @@ private:
     entry_source source_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE result<peers_command> peers_command::make(peers_command_options options) {
-    if (options.argv.empty() || options.argv.front().empty()) return fail(discovery_error::bad_option, 0, "command");
-    if (options.timeout <= duration::zero()) return fail(discovery_error::bad_option, 0, "timeout");
-    if (options.default_port == 0) return fail(discovery_error::bad_option, 0, "default port");
-    return peers_command{std::move(options)};
-}
-
-PEERKIT_INLINE step peers_command::begin(time_point) { return source_.ask(command_); }
-
-PEERKIT_INLINE step peers_command::resume(ticket which, outcome got, time_point now) {
-    if (!source_.takes(which)) return source_.resume(which, std::move(got));
-    std::string const& program = command_.argv.front();
-    auto const* const ended = std::get_if<command_exit>(&got);
-    if (ended == nullptr) return source_.keep(why_not(got), program, now);
-    if (ended->status == 0) return source_.read(ended->output, program, now);
-    error const why{discovery_error::command_failed, static_cast<std::uint64_t>(ended->status), "exit status"};
-    return source_.keep(why, program + first_line(ended->diagnostics), now);
-}
-
-PEERKIT_INLINE peers_command::peers_command(peers_command_options&& options)
-    : command_{std::move(options.argv), options.timeout, options.max_bytes},
-      source_{lookup_options_of(options, provenance::command),
-              {options.default_port, options.max_entries, options.max_bytes}} {}
-#endif
-
 } // namespace discovery
 
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/discovery/impl/peers_command.ipp>
+#endif
 
 #endif

@@ -48,54 +48,33 @@ public:
     ///
     /// @par Errors
     /// `bad_option` for a variable name that is empty or contains '=', or a default port of 0.
-    [[nodiscard]] static result<peers_environment> make(peers_environment_options options);
+    [[nodiscard]] PEERKIT_DECL static result<peers_environment> make(peers_environment_options options);
 
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "environment"; }
 
-    [[nodiscard]] step begin(time_point);
+    [[nodiscard]] PEERKIT_DECL step begin(time_point);
 
-    [[nodiscard]] step resume(ticket which, outcome got, time_point now);
+    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     /// @}
 
     /// Returns the number of entries in use, including this node.
     [[nodiscard]] std::size_t size() const noexcept { return source_.size(); }
 
 private:
-    explicit peers_environment(peers_environment_options&& options);
+    PEERKIT_DECL explicit peers_environment(peers_environment_options&& options);
 
     std::string variable_;
     entry_source source_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE result<peers_environment> peers_environment::make(peers_environment_options options) {
-    if (options.variable.empty() || options.variable.find_first_of(std::string_view{"=\0", 2}) != std::string::npos)
-        return fail(discovery_error::bad_option, 0, "variable");
-    if (options.default_port == 0) return fail(discovery_error::bad_option, 0, "default port");
-    return peers_environment{std::move(options)};
-}
-
-PEERKIT_INLINE step peers_environment::begin(time_point) { return source_.ask(read_environment{variable_}); }
-
-PEERKIT_INLINE step peers_environment::resume(ticket which, outcome got, time_point now) {
-    if (!source_.takes(which)) return source_.resume(which, std::move(got));
-    auto const* const found = std::get_if<environment_value>(&got);
-    if (found == nullptr) return source_.keep(why_not(got), variable_, now);
-    if (found->text) return source_.read(*found->text, variable_, now);
-    notice unset{notice::severity::info, {discovery_error::unavailable, 0, "variable"}, variable_ + " is not set"};
-    return source_.read({}, variable_, now).with(std::move(unset));
-}
-
-PEERKIT_INLINE peers_environment::peers_environment(peers_environment_options&& options)
-    : variable_{std::move(options.variable)},
-      source_{lookup_options_of(options, provenance::environment),
-              {.default_port = options.default_port, .max_entries = options.max_entries}} {}
-#endif
-
 } // namespace discovery
 
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/discovery/impl/peers_environment.ipp>
+#endif
 
 #endif

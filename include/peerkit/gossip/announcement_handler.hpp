@@ -106,7 +106,7 @@ struct accept_announcements {
     /// Returns true.
     [[nodiscard]] bool admits(node_id const&) const noexcept { return true; }
     /// Returns `verdict::accept`.
-    [[nodiscard]] verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept;
+    [[nodiscard]] PEERKIT_DECL verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept;
 };
 
 /// Admits only the nodes of a fixed list. They need the network key as well.
@@ -122,9 +122,9 @@ public:
     explicit allow_list(std::vector<node_id> ids) : ids_{std::move(ids)} { std::sort(ids_.begin(), ids_.end()); }
 
     /// Returns true if the node is in the list.
-    [[nodiscard]] bool admits(node_id const& id) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool admits(node_id const& id) const noexcept;
     /// Returns `verdict::accept`.
-    [[nodiscard]] verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept;
+    [[nodiscard]] PEERKIT_DECL verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept;
 
 private:
     std::vector<node_id> ids_;
@@ -142,35 +142,15 @@ struct require_announced_source {
     /// Returns true.
     [[nodiscard]] bool admits(node_id const&) const noexcept { return true; }
     /// Refuses an announcement that comes directly from an address that it does not contain.
-    [[nodiscard]] verdict on_announcement(wire::record_view const& record,
-                                          announcement_context const& context) noexcept;
+    [[nodiscard]] PEERKIT_DECL verdict on_announcement(wire::record_view const& record,
+                                                       announcement_context const& context) noexcept;
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE verdict accept_announcements::on_announcement(wire::record_view const&,
-                                                             announcement_context const&) noexcept {
-    return verdict::accept;
-}
-
-PEERKIT_INLINE bool allow_list::admits(node_id const& id) const noexcept {
-    return std::binary_search(ids_.begin(), ids_.end(), id);
-}
-
-PEERKIT_INLINE verdict allow_list::on_announcement(wire::record_view const&, announcement_context const&) noexcept {
-    return verdict::accept;
-}
-
-PEERKIT_INLINE verdict require_announced_source::on_announcement(wire::record_view const& record,
-                                                                 announcement_context const& context) noexcept {
-    if (!context.direct) return verdict::accept;
-    for (std::size_t i = 0; i < record.address_count(); ++i) {
-        if (record.gossip_endpoint(i).address == context.source.address) return verdict::accept;
-    }
-    return verdict::refuse;
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/announcement_handler.ipp>
+#endif
 
 #endif

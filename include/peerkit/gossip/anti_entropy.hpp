@@ -87,28 +87,22 @@ struct digest_ranges {
     /// Returns true.
     [[nodiscard]] bool offers(membership::member const&, exchange_reason) const noexcept { return true; }
     /// Returns `compare` for periodic exchanges, and `whole` for nodes that join or come back.
-    [[nodiscard]] exchange_opening opening(exchange_reason reason) const noexcept;
+    [[nodiscard]] exchange_opening opening(exchange_reason reason) const noexcept {
+        return reason == exchange_reason::periodic ? exchange_opening::compare : exchange_opening::whole;
+    }
 };
 
 /// Sends everything in both directions at each exchange, as push/pull of memberlist does.
 struct full_state {
     /// Returns `base` for up to 32 members, and one `base` more each time their number doubles.
-    [[nodiscard]] duration period(duration base, std::size_t members) const noexcept;
+    [[nodiscard]] duration period(duration base, std::size_t members) const noexcept {
+        return members <= 32 ? base : base * static_cast<duration::rep>(std::bit_width((members - 1) / 32) + 1);
+    }
     /// Returns true.
     [[nodiscard]] bool offers(membership::member const&, exchange_reason) const noexcept { return true; }
     /// Returns `exchange_opening::whole`.
     [[nodiscard]] exchange_opening opening(exchange_reason) const noexcept { return exchange_opening::whole; }
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE exchange_opening digest_ranges::opening(exchange_reason reason) const noexcept {
-    return reason == exchange_reason::periodic ? exchange_opening::compare : exchange_opening::whole;
-}
-
-PEERKIT_INLINE duration full_state::period(duration base, std::size_t members) const noexcept {
-    return members <= 32 ? base : base * static_cast<duration::rep>(std::bit_width((members - 1) / 32) + 1);
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

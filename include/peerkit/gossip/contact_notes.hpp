@@ -24,15 +24,15 @@ namespace gossip {
 
 /// Returns the protocol version of a received frame if this node does not speak it. Returns 0 if it does, or if the
 /// bytes are no frame.
-[[nodiscard]] PEERKIT_INLINE std::uint8_t foreign_version(byte_view frame) noexcept;
+[[nodiscard]] PEERKIT_DECL std::uint8_t foreign_version(byte_view frame) noexcept;
 
 /// Returns why this node cannot decrypt a frame, as a `contact_error` about its sender. Returns nothing if the frame is
 /// damaged or may have been meant for another node.
 /// @param suite `suite` of this node's sealing policy
 /// @param why   error of `crypto::open_frame`
 /// @param frame the frame as it was received
-[[nodiscard]] PEERKIT_INLINE std::optional<error> cause_of_unopened(std::uint8_t suite, error const& why,
-                                                                    byte_view frame) noexcept;
+[[nodiscard]] PEERKIT_DECL std::optional<error> cause_of_unopened(std::uint8_t suite, error const& why,
+                                                                  byte_view frame) noexcept;
 
 /// Remembers why up to `most` addresses are not in contact with this node. A new address replaces the oldest note. The
 /// notes are for people: any sender can cause some, so no decision of a program may depend on them. Programs read them
@@ -66,13 +66,14 @@ public:
     };
 
     /// Adds or renews the note for an address. It is due for a log once it was added `patience` times.
-    void add(ip_endpoint const& where, error const& why, time_point now, std::uint32_t patience = 1) noexcept;
+    PEERKIT_DECL void add(ip_endpoint const& where, error const& why, time_point now,
+                          std::uint32_t patience = 1) noexcept;
     /// Removes the note for an address.
-    void erase(ip_endpoint const& where) noexcept;
+    PEERKIT_DECL void erase(ip_endpoint const& where) noexcept;
 
     /// Returns the note for an address; null if there is none, or it is older than `memory`. Valid until the next
     /// change.
-    [[nodiscard]] note const* find(ip_endpoint const& where, time_point now) const noexcept;
+    [[nodiscard]] PEERKIT_DECL note const* find(ip_endpoint const& where, time_point now) const noexcept;
     /// Calls `f(note const&)` for each note that is not older than `memory`.
     template <typename F>
     void for_each(time_point now, F&& f) const {
@@ -85,88 +86,18 @@ public:
 
 private:
     [[nodiscard]] static bool current(note const& n, time_point now) noexcept { return n.why && now - n.last < memory; }
-    [[nodiscard]] note& row_of(ip_endpoint const& where) noexcept;
+    [[nodiscard]] PEERKIT_DECL note& row_of(ip_endpoint const& where) noexcept;
 
     std::array<note, most> notes_{};
     time_point last_report_{};
     time_point next_report_{};
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void contact_notes::erase(ip_endpoint const& where) noexcept {
-    for (note& n : notes_) {
-        if (n.why && n.where == where) n = {};
-    }
-}
-
-PEERKIT_INLINE contact_notes::note const* contact_notes::find(ip_endpoint const& where, time_point now) const noexcept {
-    for (note const& n : notes_) {
-        if (n.where == where && current(n, now)) return &n;
-    }
-    return nullptr;
-}
-
-PEERKIT_INLINE void contact_notes::add(ip_endpoint const& where, error const& why, time_point now,
-                                       std::uint32_t patience) noexcept {
-    note& n = row_of(where);
-    if (n.where.port == 0) {
-        n.where = where;
-        if (where.port != 0) n.reported = {}; // a report without the port hardly tells which program is meant
-    }
-    if (!n.why || !(*n.why == why) || now - n.last >= memory) {
-        n.times = 0;
-        n.reported = {};
-    }
-    n.why = why;
-    n.last = now;
-    ++n.times;
-    if (n.times < patience || (n.reported != time_point{} && now - n.reported < repeat)) return;
-    if (next_report_ > now + (burst - 1) * gap) return;
-    next_report_ = std::max(next_report_, now) + gap;
-    n.reported = last_report_ = now;
-}
-
-PEERKIT_INLINE contact_notes::note& contact_notes::row_of(ip_endpoint const& where) noexcept {
-    note* oldest = notes_.data();
-    for (note& n : notes_) {
-        // A stream comes from a port that says nothing: any note of its address will do.
-        bool const same_port = n.where.port == where.port || n.where.port == 0 || where.port == 0;
-        if (n.why && n.where.address == where.address && same_port) return n;
-        if (!n.why ? oldest->why.has_value() : oldest->why && n.last < oldest->last) oldest = &n;
-    }
-    *oldest = {};
-    return *oldest;
-}
-
-PEERKIT_INLINE std::uint8_t foreign_version(byte_view frame) noexcept {
-    if (frame.size() < wire::envelope::min_frame || frame.size() > limits::stream_frame) return 0;
-    auto const version = std::to_integer<std::uint8_t>(frame[0]);
-    // Anything can arrive at a port: only small numbers are taken for versions.
-    constexpr std::uint8_t implausible = 16;
-    bool const foreign = version < implausible && version != wire::envelope::format_version;
-    return foreign && (frame[1] & std::byte{0x0f}) <= std::byte{wire::suites::xchacha20poly1305} ? version
-                                                                                                 : std::uint8_t{0};
-}
-
-PEERKIT_INLINE std::optional<error> cause_of_unopened(std::uint8_t suite, error const& why, byte_view frame) noexcept {
-    auto const head = wire::envelope::decode(frame);
-    if (!head) {
-        std::uint8_t const version = foreign_version(frame);
-        // Members send paired frames of a later version to a node that has just gone back to an older release.
-        constexpr std::byte paired{0x40};
-        if (version == 0 || (frame[1] & paired) != std::byte{0}) return std::nullopt;
-        if (version < wire::spoken_versions.lowest) return contact_error::older_version;
-        return error{contact_error::newer_version, version};
-    }
-    if (head->suite != suite)
-        return head->suite == wire::suites::open ? contact_error::other_is_open : contact_error::other_is_closed;
-    if (why == crypto::crypto_error::no_key) return contact_error::other_network_key;
-    if (why == crypto::crypto_error::forged && !head->addressed) return contact_error::other_network_name;
-    return std::nullopt;
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/contact_notes.ipp>
+#endif
 
 #endif

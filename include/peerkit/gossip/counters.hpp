@@ -66,16 +66,12 @@ struct counters {
     std::array<std::uint64_t, gossip_error_count> refusals{}; ///< one counter for each `gossip_error`; see `refused`
 
     /// Returns how often the node refused something for this reason.
-    [[nodiscard]] std::uint64_t refused(gossip_error why) const noexcept;
+    [[nodiscard]] std::uint64_t refused(gossip_error why) const noexcept {
+        return refusals[static_cast<std::size_t>(why)];
+    }
     /// Counts a refusal. Called by the engine.
     void refuse(gossip_error why) noexcept { ++refusals[static_cast<std::size_t>(why)]; }
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE std::uint64_t counters::refused(gossip_error why) const noexcept {
-    return refusals[static_cast<std::size_t>(why)];
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

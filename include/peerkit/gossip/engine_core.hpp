@@ -129,7 +129,7 @@ public:
     static constexpr unsigned steps_ahead = 4;
     /// Loads memory for the datagram after the next one. Where several were received at once, call it before each
     /// `on_datagram`; with empty bytes if none follows. With the datagram `after_that` too, less time is spent waiting.
-    [[gnu::flatten]] void expect_following(byte_view datagram, byte_view after_that = {}) noexcept;
+    [[gnu::flatten]] PEERKIT_DECL void expect_following(byte_view datagram, byte_view after_that = {}) noexcept;
 
     // The cluster and this node.
 
@@ -414,11 +414,11 @@ private:
         slot row = no_slot;
     };
     /// Finds the row of a sender, and loads what is kept of it.
-    [[nodiscard]] sender_at expect_sender(short_id key) const noexcept;
+    [[nodiscard]] PEERKIT_DECL sender_at expect_sender(short_id key) const noexcept;
     /// Loads what is kept of a member beside its row. It lies in several places, which are loaded at once.
-    void expect_notes(slot at) const noexcept;
+    PEERKIT_DECL void expect_notes(slot at) const noexcept;
 
-    // impl/engine_packets.hpp
+    // impl/engine_packets.ipp
     [[nodiscard, gnu::always_inline]] inline short_id on_member_frame(wire::envelope const& head, byte_span bytes,
                                                                       ip_endpoint const& from);
     [[nodiscard]] bool accept_datagram(member& sender, ip_endpoint const& from) noexcept;
@@ -444,7 +444,7 @@ private:
     PEERKIT_DECL void follow_back(member& sender, std::uint64_t session, std::uint64_t counter,
                                   std::uint64_t counter_before) noexcept;
 
-    // impl/engine_calling.hpp
+    // impl/engine_first_contact.ipp
     struct contact;
     [[nodiscard]] PEERKIT_DECL short_id on_open_frame(byte_span bytes, ip_endpoint const& from);
     PEERKIT_DECL void on_call(contact const& said, wire::envelope const& head, byte_view frame,
@@ -463,9 +463,9 @@ private:
     [[nodiscard]] PEERKIT_DECL bool older_than_held(byte_view record) const noexcept;
     PEERKIT_DECL void count_unopened(error const& why, byte_view frame, ip_endpoint const& from) noexcept;
 
-    // impl/engine_members.hpp
+    // impl/engine_members.ipp
     /// Whether this node has exactly this record. Notes that another member has it too.
-    [[nodiscard]] bool is_held(byte_view record, bool in_exchange) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_held(byte_view record, bool in_exchange) noexcept;
     PEERKIT_DECL void on_new_record(byte_view bytes, origin const& from, reply& answer);
     PEERKIT_DECL void on_record(byte_view bytes, origin const& from, reply& answer);
     [[nodiscard]] PEERKIT_DECL bool trustworthy(wire::record_view const& record, origin const& from, reply& answer,
@@ -488,7 +488,7 @@ private:
     [[nodiscard]] PEERKIT_DECL slot name_holder(wire::record_view const& record, slot own) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool claim_name(wire::record_view const& record, slot own);
 
-    // impl/engine_locating.hpp
+    // impl/engine_locating.ipp
     PEERKIT_DECL void displace(slot comer, origin const& from);
     PEERKIT_DECL void note_shared(slot comer) noexcept;
     PEERKIT_DECL void note_caller(wire::record_view const& record, wire::envelope const& head, ip_endpoint const& from);
@@ -497,7 +497,7 @@ private:
     [[nodiscard]] PEERKIT_DECL slot reached_at(ip_endpoint const& where) const noexcept;
     PEERKIT_DECL void answered_by_other(probe& p, origin const& from);
 
-    // impl/engine_access.hpp
+    // impl/engine_access.ipp
     PEERKIT_DECL void apply_access(bool ask_about_records);
     PEERKIT_DECL void drop_refused(bool ask_about_records);
     /// Asks the announcement handler about a record with a good signature. `at` is the row of the node, if it has one.
@@ -507,7 +507,7 @@ private:
     [[nodiscard]] PEERKIT_DECL std::span<short_id const> admitted_accusers(
         wire::message const& m, std::array<short_id, limits::accusers>& kept) const noexcept;
 
-    // impl/engine_streams.hpp
+    // impl/engine_streams.ipp
     PEERKIT_DECL void dial_elsewhere(stream_state const& failed);
     PEERKIT_DECL void begin_stream(stream_state& s);
     [[nodiscard]] PEERKIT_DECL bool apply_stream_message(stream_id id, wire::message const& m, bool as_dead,
@@ -527,11 +527,11 @@ private:
     [[nodiscard]] PEERKIT_DECL bool may_stay(short_id key) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool dial_with_other_key(stream_state const& refused);
 
-    // impl/engine_running.hpp
+    // impl/engine_running.ipp
     [[nodiscard]] PEERKIT_DECL static result<void> check_addresses(description const& self) noexcept;
     PEERKIT_DECL void tick_tombstones();
 
-    // impl/engine_calls.hpp
+    // impl/engine_api.ipp
     [[nodiscard]] PEERKIT_DECL result<request_id> send_request(requests::kind what, node_id const& to,
                                                                std::string_view topic, byte_view payload,
                                                                duration timeout);
@@ -553,34 +553,6 @@ private:
     unsigned contacted_ = 0;          ///< dead members, so far
     contact_budget unproven_;         ///< of first contacts and new streams
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void engine_core::expect_following(byte_view datagram, byte_view after_that) noexcept {
-    senders_[0] = senders_[1];
-    if (after_that.size() >= wire::envelope::head) table_.expect(wire::envelope::sender_of(after_that));
-    if (datagram.size() >= wire::envelope::head) senders_[1] = expect_sender(wire::envelope::sender_of(datagram));
-}
-
-PEERKIT_INLINE engine_core::sender_at engine_core::expect_sender(short_id key) const noexcept {
-    slot const at = table_.expect_row(key);
-    expect_notes(at);
-    return {key, at};
-}
-
-PEERKIT_INLINE void engine_core::expect_notes(slot at) const noexcept {
-    pairs_.expect(at);
-    contacts_.expect(at);
-    sources_known_.expect(at);
-}
-
-PEERKIT_INLINE bool engine_core::is_held(byte_view record, bool in_exchange) noexcept {
-    slot const same = table_.find_same(wire::record_view::trusted(record));
-    if (same == no_slot) return false;
-    ++counters_.duplicates;
-    if (!in_exchange && same != self_) updates_.repeated(*this, same);
-    return true;
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

@@ -192,15 +192,11 @@ struct evidence {
     std::uint8_t accuser_count = 0;
 
     /// Sets the accusers. Only the first `limits::accusers` are kept.
-    void accused_by(std::span<short_id const> names) noexcept;
+    void accused_by(std::span<short_id const> names) noexcept {
+        accuser_count = static_cast<std::uint8_t>(std::min(names.size(), accusers.size()));
+        std::copy_n(names.begin(), accuser_count, accusers.begin());
+    }
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void evidence::accused_by(std::span<short_id const> names) noexcept {
-    accuser_count = static_cast<std::uint8_t>(std::min(names.size(), accusers.size()));
-    std::copy_n(names.begin(), accuser_count, accusers.begin());
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

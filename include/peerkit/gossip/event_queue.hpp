@@ -32,9 +32,9 @@ public:
     explicit event_queue(std::size_t most) : most_{std::max<std::size_t>(most, 1)} {}
 
     /// Appends an event.
-    void push(event const& e);
+    PEERKIT_DECL void push(event const& e);
     /// Removes and returns the oldest event; nothing if the queue is empty.
-    [[nodiscard]] std::optional<event> pop();
+    [[nodiscard]] PEERKIT_DECL std::optional<event> pop();
     /// Returns true if there are no events.
     [[nodiscard]] bool empty() const noexcept { return waiting_.empty(); }
     /// Returns the number of events, `lagged` not included.
@@ -46,31 +46,11 @@ private:
     std::uint32_t dropped_ = 0;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void event_queue::push(event const& e) {
-    if (waiting_.size() >= most_) {
-        waiting_.pop_front();
-        if (dropped_ != std::numeric_limits<std::uint32_t>::max()) ++dropped_;
-    }
-    waiting_.push_back(e);
-}
-
-PEERKIT_INLINE std::optional<event> event_queue::pop() {
-    if (waiting_.empty()) return std::nullopt;
-    event next;
-    if (dropped_ != 0) {
-        next.kind = event_kind::lagged;
-        next.count = dropped_;
-        dropped_ = 0;
-        return next;
-    }
-    next = waiting_.front();
-    waiting_.pop_front();
-    return next;
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/event_queue.ipp>
+#endif
 
 #endif

@@ -104,10 +104,10 @@ struct member_query {
     /// @endcond
 
     /// Returns true if the member matches.
-    [[nodiscard]] bool matches(member_view const& m) const;
+    [[nodiscard]] PEERKIT_DECL bool matches(member_view const& m) const;
 
     /// Passes this query to a function that the caller awaits.
-    [[nodiscard]] operator query_argument() const& noexcept; // NOLINT: converts on purpose
+    [[nodiscard]] PEERKIT_DECL operator query_argument() const& noexcept; // NOLINT: converts on purpose
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
     /// @cond
     [[deprecated("g++ 12 destroys a temporary member_query twice within co_await; write only the braces, or keep the "
@@ -116,8 +116,8 @@ struct member_query {
 #endif
 
 private:
-    [[nodiscard]] bool offers(wire::record_view const& record) const noexcept;
-    [[nodiscard]] bool has_entry(member_view const& m) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool offers(wire::record_view const& record) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool has_entry(member_view const& m) const noexcept;
 };
 
 /// The query parameter of functions that the caller awaits. Pass a `member_query`, or write its fields in braces. It
@@ -150,7 +150,7 @@ struct query_argument {
     /// @endcond
 
     /// Returns a query that owns its values.
-    [[nodiscard]] member_query copy() const;
+    [[nodiscard]] PEERKIT_DECL member_query copy() const;
 };
 
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
@@ -175,10 +175,10 @@ public:
     static constexpr std::size_t most = 64;
 
     /// @param count how many members to keep; more than `most` counts as `most`
-    explicit nearest_members(std::size_t count) noexcept;
+    PEERKIT_DECL explicit nearest_members(std::size_t count) noexcept;
 
     /// Takes the member in row `at` if it is one of the nearest so far.
-    void show(membership::slot at, member_view const& m) noexcept;
+    PEERKIT_DECL void show(membership::slot at, member_view const& m) noexcept;
     /// Calls `f(membership::slot)` for each of them, nearest first.
     template <typename F>
     void for_each(F&& f) const {
@@ -202,60 +202,11 @@ private:
     std::size_t room_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE member_query::operator query_argument() const& noexcept {
-    return {name, role, capability, service, passing, labels, others, departed, unsuspected, entry, where};
-}
-
-PEERKIT_INLINE member_query query_argument::copy() const {
-    using text = std::string;
-    return {text{name}, text{role}, text{capability}, text{service}, passing,     labels.copy(),
-            others,     departed,   unsuspected,      text{entry},   where.copy()};
-}
-
-PEERKIT_INLINE bool member_query::matches(member_view const& m) const {
-    if ((others && m.is_self()) || (!departed && !m.reachable())) return false;
-    if (unsuspected && m.state() == membership::member_state::suspect) return false;
-    wire::record_view const record = m.record();
-    if (!name.empty() && !in_name_list(name, record.name())) return false;
-    if (!role.empty() && !has_one_of(role, record.roles())) return false;
-    if (!capability.empty() && !has_one_of(capability, record.capabilities())) return false;
-    if ((!service.empty() || passing) && !offers(record)) return false;
-    return labels.matches(record) && (entry.empty() || has_entry(m)) && (!where || where(m));
-}
-
-PEERKIT_INLINE bool member_query::has_entry(member_view const& m) const noexcept {
-    std::string_view const wanted = entry;
-    std::size_t const equals = wanted.find('=');
-    auto const value = m.entry(wanted.substr(0, equals));
-    return value && (equals == std::string_view::npos || as_text(*value) == wanted.substr(equals + 1));
-}
-
-PEERKIT_INLINE bool member_query::offers(wire::record_view const& record) const noexcept {
-    for (wire::service_view const& s : record.services()) {
-        if ((service.empty() || in_name_list(service, s.name)) && (!passing || s.health == service_health::passing))
-            return true;
-    }
-    return false;
-}
-
-PEERKIT_INLINE nearest_members::nearest_members(std::size_t count) noexcept : room_{std::min(count, most)} {}
-
-PEERKIT_INLINE void nearest_members::show(membership::slot at, member_view const& m) noexcept {
-    auto const known = m.round_trip();
-    entry const shown{m.state() != membership::member_state::alive, known ? known->smoothed : duration::max(),
-                      m.short_id(), at};
-    auto const end = kept_.begin() + static_cast<std::ptrdiff_t>(size_);
-    auto const place = std::upper_bound(kept_.begin(), end, shown);
-    if (place == kept_.begin() + static_cast<std::ptrdiff_t>(room_)) return;
-    if (size_ < room_) ++size_;
-    std::move_backward(place, kept_.begin() + static_cast<std::ptrdiff_t>(size_) - 1,
-                       kept_.begin() + static_cast<std::ptrdiff_t>(size_));
-    *place = shown;
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/member_query.ipp>
+#endif
 
 #endif

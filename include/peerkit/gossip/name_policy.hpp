@@ -44,34 +44,22 @@ namespace detail {
 /// Finds members by name. Not thread safe.
 class name_index {
 public:
-    void note(membership::slot at, std::string_view name);
+    PEERKIT_DECL void note(membership::slot at, std::string_view name);
     void clear(membership::slot at) noexcept { index_.clear(at); }
     /// The row of a member with that name that is alive or suspected, other than `except`; `no_slot` if there is none.
-    [[nodiscard]] membership::slot find(membership::member_table const& table, std::string_view name,
-                                        membership::slot except) const noexcept;
+    [[nodiscard]] PEERKIT_DECL membership::slot find(membership::member_table const& table, std::string_view name,
+                                                     membership::slot except) const noexcept;
 
 private:
     membership::slot_index index_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void name_index::note(membership::slot at, std::string_view name) {
-    (void)index_.note(at, membership::slot_index::hash_of(as_bytes(name)));
-}
-
-PEERKIT_INLINE membership::slot name_index::find(membership::member_table const& table, std::string_view name,
-                                                 membership::slot except) const noexcept {
-    using namespace membership;
-    for (slot at = index_.first(slot_index::hash_of(as_bytes(name))); at != no_slot; at = index_.next(at)) {
-        member const& row = table[at];
-        if (at != except && row.used && row.state <= member_state::suspect && row.record().name() == name) return at;
-    }
-    return no_slot;
-}
-#endif
-
 } // namespace detail
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/name_policy.ipp>
+#endif
 
 #endif

@@ -67,7 +67,7 @@ struct action {
 class outbox {
 public:
     /// Makes an empty list.
-    outbox();
+    PEERKIT_DECL outbox();
 
     /// Returns true if there are no actions.
     [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }
@@ -107,17 +107,17 @@ public:
 
     /// Appends the action of the same name.
     /// @{
-    void open_stream(stream_id stream, ip_endpoint const& to);
-    void close_stream(stream_id stream);
-    void run_discovery();
-    void listen();
-    void resolve_address(ip_address const& of);
-    void notify(event const& what);
+    PEERKIT_DECL void open_stream(stream_id stream, ip_endpoint const& to);
+    PEERKIT_DECL void close_stream(stream_id stream);
+    PEERKIT_DECL void run_discovery();
+    PEERKIT_DECL void listen();
+    PEERKIT_DECL void resolve_address(ip_address const& of);
+    PEERKIT_DECL void notify(event const& what);
     /// @}
     /// Appends the action `notify` and returns its event, which is empty. Fill it before the next call.
-    event& notify();
+    PEERKIT_DECL event& notify();
     /// Appends the action `deliver`. The payload is copied.
-    void deliver(delivery const& what, byte_view payload);
+    PEERKIT_DECL void deliver(delivery const& what, byte_view payload);
 
 private:
     struct entry {
@@ -129,7 +129,7 @@ private:
     };
 
     void commit(action_kind kind, ip_endpoint const& to, stream_id stream, std::size_t size);
-    void grow(std::size_t needed);
+    PEERKIT_DECL void grow(std::size_t needed);
 
     membership::plain_vector<entry> entries_;
     membership::plain_vector<event> events_;
@@ -149,56 +149,11 @@ inline void outbox::commit(action_kind kind, ip_endpoint const& to, stream_id st
     used_ += size;
 }
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE outbox::outbox() {
-    entries_.reserve(64);
-    events_.reserve(16);
-}
-
-PEERKIT_INLINE void outbox::open_stream(stream_id stream, ip_endpoint const& to) {
-    entries_.push_back({action_kind::open_stream, to, stream, 0, 0});
-}
-
-PEERKIT_INLINE void outbox::close_stream(stream_id stream) {
-    entries_.push_back({action_kind::close_stream, {}, stream, 0, 0});
-}
-
-PEERKIT_INLINE void outbox::run_discovery() { entries_.push_back({action_kind::run_discovery, {}, {}, 0, 0}); }
-
-PEERKIT_INLINE void outbox::listen() { entries_.push_back({action_kind::listen, {}, {}, 0, 0}); }
-
-PEERKIT_INLINE void outbox::resolve_address(ip_address const& of) {
-    entries_.push_back({action_kind::resolve_address, {of, 0}, {}, 0, 0});
-}
-
-PEERKIT_INLINE void outbox::notify(event const& what) { notify() = what; }
-
-PEERKIT_INLINE event& outbox::notify() {
-    event& made = events_.emplace_back(); // first: an action whose event is missing could not be read
-    entry& action = entries_.emplace_back();
-    action.kind = action_kind::notify;
-    action.offset = events_.size() - 1;
-    return made;
-}
-
-PEERKIT_INLINE void outbox::deliver(delivery const& what, byte_view payload) {
-    copy_bytes(payload, room(payload.size()));
-    // The stream's place says which of the deliveries it is.
-    commit(action_kind::deliver, {}, static_cast<stream_id>(deliveries_.size()), payload.size());
-    deliveries_.push_back(what);
-}
-
-/// `needed` includes room for the largest frame. Twice as much, because the next frame asks for that room again.
-[[gnu::noinline]] PEERKIT_INLINE void outbox::grow(std::size_t needed) {
-    std::size_t const larger = std::max<std::size_t>(needed * 2, 4096);
-    std::unique_ptr<std::byte[]> moved{new std::byte[larger]};
-    copy_bytes({arena_.get(), used_}, {moved.get(), larger});
-    arena_ = std::move(moved);
-    capacity_ = larger;
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/outbox.ipp>
+#endif
 
 #endif

@@ -33,11 +33,11 @@ namespace gossip {
 class output_digest {
 public:
     /// Begins again.
-    void clear() noexcept;
+    PEERKIT_DECL void clear() noexcept;
     /// Adds a frame that is about to be encrypted.
-    void sealed(byte_view nonce, byte_view ad, byte_view text) noexcept;
+    PEERKIT_DECL void sealed(byte_view nonce, byte_view ad, byte_view text) noexcept;
     /// Adds the actions of `out` from number `first` on.
-    void actions(outbox const& out, std::size_t first);
+    PEERKIT_DECL void actions(outbox const& out, std::size_t first);
     /// Converts the result of a function to a number for `finish`: 0 for an error.
     /// @{
     [[nodiscard]] static std::uint64_t returned(result<void> const& from) noexcept { return from ? 1 : 0; }
@@ -47,87 +47,24 @@ public:
     }
     /// @}
     /// Adds the result of the function and the node's next deadline. Returns the checksum and begins again.
-    [[nodiscard]] std::uint32_t finish(std::uint64_t returned, time_point deadline);
+    [[nodiscard]] PEERKIT_DECL std::uint32_t finish(std::uint64_t returned, time_point deadline);
 
 private:
     static constexpr std::uint64_t seed = 0x6f757470757473ULL;
 
-    void place(ip_endpoint const& where);
-    void told(event const& e);
-    void delivered(delivery const& d);
+    PEERKIT_DECL void place(ip_endpoint const& where);
+    PEERKIT_DECL void told(event const& e);
+    PEERKIT_DECL void delivered(delivery const& d);
 
     word_hash hash_{seed};
     byte_sink room_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void output_digest::clear() noexcept {
-    hash_ = word_hash{seed};
-    room_.clear();
-}
-
-PEERKIT_INLINE void output_digest::sealed(byte_view nonce, byte_view ad, byte_view text) noexcept {
-    hash_.part(nonce);
-    hash_.part(ad);
-    hash_.part(text);
-}
-
-PEERKIT_INLINE void output_digest::actions(outbox const& out, std::size_t first) {
-    for (std::size_t i = first; i < out.size(); ++i) {
-        action const a = out[i];
-        bool const ciphertext = a.kind == action_kind::send_datagram || a.kind == action_kind::send_frame;
-        room_.u8(static_cast<std::uint8_t>(a.kind));
-        room_.u32(static_cast<std::uint32_t>(a.stream));
-        room_.varint(a.bytes.size());
-        place(a.to);
-        if (a.what != nullptr) told(*a.what);
-        if (a.message != nullptr) delivered(*a.message);
-        if (!ciphertext && !a.bytes.empty()) hash_.part(a.bytes);
-    }
-}
-
-PEERKIT_INLINE std::uint32_t output_digest::finish(std::uint64_t returned, time_point deadline) {
-    room_.u64(returned);
-    room_.u64(static_cast<std::uint64_t>(deadline.time_since_epoch().count()));
-    hash_.part(room_.bytes());
-    std::uint64_t const all = hash_.value();
-    clear();
-    return static_cast<std::uint32_t>(all ^ all >> 32U);
-}
-
-PEERKIT_INLINE void output_digest::place(ip_endpoint const& where) {
-    room_.u8(static_cast<std::uint8_t>(where.address.family()));
-    room_.raw(where.address.bytes());
-    room_.u16(where.port);
-}
-
-PEERKIT_INLINE void output_digest::told(event const& e) {
-    room_.u8(static_cast<std::uint8_t>(e.kind));
-    room_.u8(static_cast<std::uint8_t>(e.why));
-    room_.raw(e.subject.bytes);
-    room_.u64(e.incarnation);
-    room_.u64(static_cast<std::uint64_t>(e.by));
-    place(e.where);
-    room_.u8(e.what ? 1 : 0);
-    room_.u32(e.count);
-    room_.u64(static_cast<std::uint64_t>(e.age.count()));
-    for (short_id const who : e.accuser_list()) room_.u64(static_cast<std::uint64_t>(who));
-    room_.text(e.key.view());
-    room_.u64(e.version);
-}
-
-PEERKIT_INLINE void output_digest::delivered(delivery const& d) {
-    room_.u8(static_cast<std::uint8_t>(d.kind));
-    room_.raw(d.from.bytes);
-    room_.text(d.topic.view());
-    room_.u64(static_cast<std::uint64_t>(d.request));
-    room_.u64(d.session);
-    room_.u64(d.sequence);
-    room_.u8(d.why ? 1 : 0);
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/output_digest.ipp>
+#endif
 
 #endif

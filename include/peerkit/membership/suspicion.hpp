@@ -108,15 +108,15 @@ struct suspicion {
     /// Returns whether the member must be probed again before a decision.
     [[nodiscard]] bool to_look() const noexcept { return looked < bounds.looks; }
     /// Returns when the next probe or the decision is due.
-    [[nodiscard]] time_point due() const noexcept;
+    [[nodiscard]] PEERKIT_DECL time_point due() const noexcept;
     /// Returns the accusers.
     [[nodiscard]] std::span<short_id const> names() const noexcept { return {accusers.data(), accuser_count}; }
 
     /// Adds an accuser. Returns false if that changes nothing: it is known already, or the time cannot get shorter.
-    bool add(short_id accuser) noexcept;
+    PEERKIT_DECL bool add(short_id accuser) noexcept;
     /// Removes an accuser, and gives the member more time again. Returns false if it is the only accuser, or not one of
     /// them.
-    bool remove(short_id accuser) noexcept;
+    PEERKIT_DECL bool remove(short_id accuser) noexcept;
 };
 
 /// All running suspicions of a node, up to a maximum number.
@@ -134,7 +134,7 @@ struct suspicion {
 class suspicion_set {
 public:
     /// Creates an empty set for at most `max` suspicions.
-    explicit suspicion_set(std::size_t max);
+    PEERKIT_DECL explicit suspicion_set(std::size_t max);
 
     /// Returns the number of running suspicions.
     [[nodiscard]] std::size_t size() const noexcept { return running_.size(); }
@@ -146,180 +146,46 @@ public:
     [[nodiscard]] suspicion const& operator[](std::uint32_t i) const noexcept { return running_[i]; }
 
     /// Begins the suspicion of a member that has none. Does nothing if the set is full.
-    void start(member_table& table, slot subject, std::span<short_id const> accusers, suspicion_time bounds,
-               time_point now);
+    PEERKIT_DECL void start(member_table& table, slot subject, std::span<short_id const> accusers,
+                            suspicion_time bounds, time_point now);
     /// Adds accusers to a running suspicion, and returns how many of them are new.
-    unsigned confirm(member_table const& table, slot subject, std::span<short_id const> accusers) noexcept;
+    PEERKIT_DECL unsigned confirm(member_table const& table, slot subject, std::span<short_id const> accusers) noexcept;
     /// Notes that a suspected member was probed again.
-    void looked(member_table const& table, slot subject, time_point now) noexcept;
+    PEERKIT_DECL void looked(member_table const& table, slot subject, time_point now) noexcept;
     /// Notes that a suspected member has answered a probe. The probes begin again after the shortest time.
-    void answered(member_table const& table, slot subject, time_point now) noexcept;
+    PEERKIT_DECL void answered(member_table const& table, slot subject, time_point now) noexcept;
     /// Delays all probes and decisions about a member until the given time.
-    void defer(member_table const& table, slot subject, time_point until) noexcept;
+    PEERKIT_DECL void defer(member_table const& table, slot subject, time_point until) noexcept;
     /// Shortens a suspicion to the time that it would have with all accusers.
-    void hurry(member_table const& table, slot subject) noexcept;
+    PEERKIT_DECL void hurry(member_table const& table, slot subject) noexcept;
     /// Ends the suspicion of a member, if there is one.
-    void stop(member_table& table, slot subject) noexcept;
+    PEERKIT_DECL void stop(member_table& table, slot subject) noexcept;
     /// Returns a member whose next probe or decision is due, or `no_slot`.
-    [[nodiscard]] slot expired(time_point now) const noexcept;
+    [[nodiscard]] PEERKIT_DECL slot expired(time_point now) const noexcept;
     /// Removes an accuser from all suspicions in which it is not the only one.
     /// @returns a member that only this accuser suspects, or `no_slot`. The caller ends that suspicion and calls the
     /// function again.
-    [[nodiscard]] slot withdraw(short_id accuser) noexcept;
+    [[nodiscard]] PEERKIT_DECL slot withdraw(short_id accuser) noexcept;
     /// Extends all suspicions by `gap`. Used after this node itself was suspended.
-    void postpone(duration gap) noexcept;
+    PEERKIT_DECL void postpone(duration gap) noexcept;
 
     /// Checks the set, for tests. Returns 0 if it is correct, or a number: 11 a suspicion and its row disagree; 12 a
     /// suspect member has no suspicion, or the reverse; 13 `next` is wrong; 14 there are too many suspicions.
-    [[nodiscard]] int check_invariants(member_table const& table) const noexcept;
+    [[nodiscard]] PEERKIT_DECL int check_invariants(member_table const& table) const noexcept;
 
 private:
-    void refresh() noexcept;
+    PEERKIT_DECL void refresh() noexcept;
 
     std::size_t max_;
     plain_vector<suspicion> running_;
     time_point next_ = never;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE time_point suspicion::due() const noexcept {
-    return std::max(not_before,
-                    deadline - bounds.look_gap * static_cast<duration::rep>(to_look() ? bounds.looks - looked : 0));
-}
-
-PEERKIT_INLINE bool suspicion::add(short_id accuser) noexcept {
-    auto const last = accusers.begin() + accuser_count;
-    auto const at = std::lower_bound(accusers.begin(), last, accuser);
-    if (accuser_count == accusers.size() || (accuser_count != 0 && accuser_count > bounds.confirmations)) return false;
-    if (at != last && *at == accuser) return false;
-    std::move_backward(at, last, last + 1);
-    *at = accuser;
-    ++accuser_count;
-    deadline = std::min(deadline, saturating_add(start, bounds.after(accuser_count - 1U)));
-    return true;
-}
-
-PEERKIT_INLINE bool suspicion::remove(short_id accuser) noexcept {
-    auto const last = accusers.begin() + accuser_count;
-    auto const at = std::find(accusers.begin(), last, accuser);
-    if (at == last || accuser_count == 1) return false;
-    std::move(at + 1, last, at);
-    --accuser_count;
-    deadline = saturating_add(start, bounds.after(accuser_count - 1U));
-    return true;
-}
-
-PEERKIT_INLINE suspicion_set::suspicion_set(std::size_t max) : max_{max} {
-    running_.reserve(std::min<std::size_t>(max, 32));
-}
-
-PEERKIT_INLINE void suspicion_set::start(member_table& table, slot subject, std::span<short_id const> accusers,
-                                         suspicion_time bounds, time_point now) {
-    if (full() || accusers.empty()) return;
-    suspicion made;
-    made.subject = subject;
-    made.start = now;
-    made.bounds = bounds;
-    for (short_id const accuser : accusers) made.add(accuser);
-    table[subject].suspicion = static_cast<std::uint16_t>(running_.size());
-    running_.push_back(made);
-    next_ = std::min(next_, made.due());
-}
-
-PEERKIT_INLINE unsigned suspicion_set::confirm(member_table const& table, slot subject,
-                                               std::span<short_id const> accusers) noexcept {
-    suspicion& s = running_[table[subject].suspicion];
-    unsigned added = 0;
-    for (short_id const accuser : accusers) added += s.add(accuser) ? 1U : 0U;
-    next_ = std::min(next_, s.due());
-    return added;
-}
-
-PEERKIT_INLINE void suspicion_set::looked(member_table const& table, slot subject, time_point now) noexcept {
-    suspicion& s = running_[table[subject].suspicion];
-    ++s.looked;
-    s.not_before = saturating_add(now, s.bounds.look_gap);
-    refresh();
-}
-
-PEERKIT_INLINE void suspicion_set::answered(member_table const& table, slot subject, time_point now) noexcept {
-    suspicion& s = running_[table[subject].suspicion];
-    s.looked = 0;
-    ++s.answers;
-    s.not_before = saturating_add(now, s.bounds.shortest);
-    refresh();
-}
-
-PEERKIT_INLINE void suspicion_set::defer(member_table const& table, slot subject, time_point until) noexcept {
-    suspicion& s = running_[table[subject].suspicion];
-    s.not_before = std::max(s.not_before, until);
-    refresh();
-}
-
-PEERKIT_INLINE void suspicion_set::hurry(member_table const& table, slot subject) noexcept {
-    suspicion& s = running_[table[subject].suspicion];
-    s.deadline = std::min(s.deadline, saturating_add(s.start, s.bounds.shortest));
-    next_ = std::min(next_, s.due());
-}
-
-PEERKIT_INLINE void suspicion_set::stop(member_table& table, slot subject) noexcept {
-    bool const runs = table[subject].has_suspicion();
-    std::uint16_t const at = std::exchange(table[subject].suspicion, member::no_suspicion);
-    if (!runs) return;
-    bool const earliest = running_[at].due() == next_;
-    if (at + std::size_t{1} != running_.size()) {
-        running_[at] = running_.back();
-        table[running_[at].subject].suspicion = at;
-    }
-    running_.pop_back();
-    if (earliest) refresh();
-}
-
-PEERKIT_INLINE slot suspicion_set::expired(time_point now) const noexcept {
-    if (next_ > now) return no_slot;
-    for (suspicion const& s : running_) {
-        if (s.due() <= now) return s.subject;
-    }
-    return no_slot;
-}
-
-PEERKIT_INLINE slot suspicion_set::withdraw(short_id accuser) noexcept {
-    slot alone = no_slot;
-    for (suspicion& s : running_) {
-        if (!s.remove(accuser) && s.accuser_count == 1 && s.accusers[0] == accuser) alone = s.subject;
-    }
-    refresh();
-    return alone;
-}
-
-PEERKIT_INLINE void suspicion_set::postpone(duration gap) noexcept {
-    for (suspicion& s : running_) {
-        s.start = saturating_add(s.start, gap);
-        s.deadline = saturating_add(s.deadline, gap);
-        s.not_before = saturating_add(s.not_before, gap);
-    }
-    refresh();
-}
-
-PEERKIT_INLINE int suspicion_set::check_invariants(member_table const& table) const noexcept {
-    time_point earliest = never;
-    for (std::uint32_t i = 0; i < running_.size(); ++i) {
-        if (table[running_[i].subject].suspicion != i) return 11;
-        if (table[running_[i].subject].state != member_state::suspect) return 12;
-        earliest = std::min(earliest, running_[i].due());
-    }
-    if (table.count(member_state::suspect) != running_.size()) return 12;
-    if (earliest != next_) return 13;
-    return running_.size() > max_ ? 14 : 0;
-}
-
-PEERKIT_INLINE void suspicion_set::refresh() noexcept {
-    next_ = never;
-    for (suspicion const& s : running_) next_ = std::min(next_, s.due());
-}
-#endif
-
 } // namespace membership
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/membership/impl/suspicion.ipp>
+#endif
 
 #endif

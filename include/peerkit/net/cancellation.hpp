@@ -61,7 +61,7 @@ public:
     private:
         friend class stop_state;
 
-        void unlink() noexcept;
+        PEERKIT_DECL void unlink() noexcept;
 
         std::shared_ptr<stop_state> of_;
         std::function<void()> end_;
@@ -73,7 +73,7 @@ public:
     [[nodiscard]] bool stopped() const noexcept { return stopped_; }
 
     /// Calls the functions of all hooks, the newest first. Later calls do nothing.
-    void stop();
+    PEERKIT_DECL void stop();
 
 private:
     hook* first_ = nullptr;
@@ -251,26 +251,11 @@ template <typename Executor>
     return pause_until(std::move(executor), std::move(stop), std::chrono::steady_clock::now() + time);
 }
 
-#ifdef PEERKIT_NODE_BODIES
-PEERKIT_INLINE void stop_state::hook::unlink() noexcept {
-    if (link_ == nullptr) return;
-    *link_ = next_;
-    if (next_ != nullptr) next_->link_ = link_;
-    link_ = nullptr;
-}
-
-PEERKIT_INLINE void stop_state::stop() {
-    stopped_ = true;
-    while (first_ != nullptr) {
-        hook* const one = first_;
-        one->unlink();
-        auto const end = std::move(one->end_); // the call may destroy the hook
-        end();
-    }
-}
-#endif
-
 } // namespace net
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/cancellation.ipp>
+#endif
 
 #endif

@@ -58,7 +58,7 @@ using entry_handler = std::function<void(entry_change const&)>;
 class entry_watch {
 public:
     /// Sets the function for keys that begin with `prefix`. It replaces the one set before; an empty one removes it.
-    void set(std::string_view prefix, entry_handler handler);
+    PEERKIT_DECL void set(std::string_view prefix, entry_handler handler);
     /// Removes all functions.
     void clear() noexcept { all_.clear(); }
     /// Returns true if there are no functions.
@@ -66,7 +66,7 @@ public:
 
     /// Calls the functions whose prefix matches, in the order in which they were set. After `stop`, which one of them
     /// may call, no other is called. Functions that are set or removed meanwhile count from the next call on.
-    void tell(entry_change const& what, stop_state const* stop = nullptr) const;
+    PEERKIT_DECL void tell(entry_change const& what, stop_state const* stop = nullptr) const;
     /// Calls `f(entry_handler const&)` with each of the functions that `tell` would call for a key.
     template <typename F>
     void for_each_handler(std::string_view key, stop_state const* stop, F&& f) const {
@@ -85,19 +85,11 @@ private:
     std::vector<std::shared_ptr<watcher>> all_;
 };
 
-#ifdef PEERKIT_NODE_BODIES
-PEERKIT_INLINE void entry_watch::set(std::string_view prefix, entry_handler handler) {
-    auto const held = std::find_if(all_.begin(), all_.end(), [&](auto const& w) { return w->prefix == prefix; });
-    if (held != all_.end()) all_.erase(held);
-    if (handler) all_.push_back(std::make_shared<watcher>(watcher{std::string{prefix}, std::move(handler)}));
-}
-
-PEERKIT_INLINE void entry_watch::tell(entry_change const& what, stop_state const* stop) const {
-    for_each_handler(what.key, stop, [&](entry_handler const& handler) { handler(what); });
-}
-#endif
-
 } // namespace net
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/entry_watch.ipp>
+#endif
 
 #endif

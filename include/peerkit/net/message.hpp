@@ -46,7 +46,7 @@ struct message {
     std::vector<std::byte> payload{};
 
     /// Returns a copy of a message that a function was called with.
-    [[nodiscard]] static message copy_of(gossip::incoming const& from);
+    [[nodiscard]] PEERKIT_DECL static message copy_of(gossip::incoming const& from);
     /// Returns the topic.
     [[nodiscard]] std::string_view topic() const noexcept { return what.topic.view(); }
     /// Returns the payload as text, without checking it.
@@ -54,12 +54,6 @@ struct message {
     /// Returns true if the sender waits for an answer.
     [[nodiscard]] bool is_request() const noexcept { return what.kind == gossip::delivery_kind::request; }
 };
-
-#ifdef PEERKIT_NODE_BODIES
-PEERKIT_INLINE message message::copy_of(gossip::incoming const& from) {
-    return {from.what, {from.payload.begin(), from.payload.end()}};
-}
-#endif
 
 namespace detail {
 template <typename T>
@@ -200,7 +194,7 @@ struct handler_reply {
     void operator()(error const& why) const { on.handler_failed(what, why.message()); }
 };
 /// The text of the exception that is being handled.
-[[nodiscard]] PEERKIT_INLINE std::string caught_exception();
+[[nodiscard]] PEERKIT_DECL std::string caught_exception();
 
 template <MessageCoroutine Handler>
 asio::awaitable<void> run_handler(std::shared_ptr<handler_host> on, std::shared_ptr<Handler> handler, message m) {
@@ -230,18 +224,6 @@ void contain(handler_host& on, gossip::incoming const& m, Call&& call) {
         on.handler_failed(what, caught_exception());
     }
 }
-
-#ifdef PEERKIT_NODE_BODIES
-PEERKIT_INLINE std::string caught_exception() {
-    try {
-        throw;
-    } catch (std::exception const& e) {
-        return e.what();
-    } catch (...) {
-        return "an exception of unknown type";
-    }
-}
-#endif
 
 } // namespace detail
 
@@ -277,5 +259,9 @@ template <typename... On>
 
 } // namespace net
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/message.ipp>
+#endif
 
 #endif

@@ -87,25 +87,26 @@ public:
     candidate_gate() = default;
     /// @param own  names and addresses of this machine
     /// @param rule the decision of the host; empty: everything is allowed
-    explicit candidate_gate(discovery::own_identity own, dial_rule rule = {});
+    PEERKIT_DECL explicit candidate_gate(discovery::own_identity own, dial_rule rule = {});
 
     /// Sets the identity and the description of this node. Call it again after each change.
-    void advertised(node_id const& id, description const& self);
+    PEERKIT_DECL void advertised(node_id const& id, description const& self);
 
     /// Notes that a connection to `there` reached this node itself.
-    void found_itself(ip_endpoint const& there);
+    PEERKIT_DECL void found_itself(ip_endpoint const& there);
 
     /// Replaces the addresses of this machine.
-    void moved(std::vector<ip_address> own);
+    PEERKIT_DECL void moved(std::vector<ip_address> own);
 
     /// Returns true if `there` is an address of this node.
-    [[nodiscard]] bool is_own(ip_endpoint const& there) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_own(ip_endpoint const& there) const noexcept;
 
     /// Returns why the node must not contact `there`, which is an address of `c`; nothing if it may.
-    [[nodiscard]] std::optional<drop_reason> why_not(discovery::candidate const& c, ip_endpoint const& there) const;
+    [[nodiscard]] PEERKIT_DECL std::optional<drop_reason> why_not(discovery::candidate const& c,
+                                                                  ip_endpoint const& there) const;
 
 private:
-    [[nodiscard]] bool may_be_remote(ip_address const& address) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool may_be_remote(ip_address const& address) const noexcept;
 
     discovery::own_identity own_;
     dial_rule rule_;
@@ -115,53 +116,11 @@ private:
     bool link_local_ = false;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE candidate_gate::candidate_gate(discovery::own_identity own, dial_rule rule)
-    : own_{std::move(own)}, rule_{std::move(rule)} {}
-
-PEERKIT_INLINE void candidate_gate::advertised(node_id const& id, description const& self) {
-    if (!own_.id) own_.id = id;
-    if (own_.port == 0) own_.port = self.gossip_port;
-    places_.clear();
-    loopback_ = !self.addresses.empty();
-    link_local_ = false;
-    for (typed_address const& a : self.addresses) {
-        if (!places_.push_back({a.address, a.port != 0 ? a.port : self.gossip_port})) break;
-        loopback_ = loopback_ && a.address.is_loopback();
-        link_local_ = link_local_ || a.address.is_link_local();
-    }
-}
-
-PEERKIT_INLINE void candidate_gate::found_itself(ip_endpoint const& there) {
-    if (is_own(there)) return;
-    if (found_.size() == limits::addresses) found_.clear();
-    static_cast<void>(found_.push_back(there));
-}
-
-PEERKIT_INLINE void candidate_gate::moved(std::vector<ip_address> own) { own_.addresses = std::move(own); }
-
-PEERKIT_INLINE bool candidate_gate::is_own(ip_endpoint const& there) const noexcept {
-    return places_.contains(there) || found_.contains(there) || own_.is_me(there);
-}
-
-PEERKIT_INLINE std::optional<drop_reason> candidate_gate::why_not(discovery::candidate const& c,
-                                                                  ip_endpoint const& there) const {
-    if (own_.is_me(c.id)) return drop_reason::own_id;
-    if (!there || !discovery::is_unicast(there.address)) return drop_reason::unusable;
-    if (is_own(there)) return drop_reason::own_address;
-    if (own_.is_me(c.name.view(), there.port)) return drop_reason::own_name;
-    if (trust_of(c.source) != trust::user && !may_be_remote(there.address)) return drop_reason::not_remote;
-    if (rule_ && !rule_(there, c.source)) return drop_reason::ruled_out;
-    return std::nullopt;
-}
-
-PEERKIT_INLINE bool candidate_gate::may_be_remote(ip_address const& address) const noexcept {
-    if (address.is_loopback()) return loopback_;
-    return !address.is_link_local() || link_local_;
-}
-#endif
-
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/candidate_gate.ipp>
+#endif
 
 #endif

@@ -67,79 +67,23 @@ public:
     using place_list = discovery::bounded_list<ip_endpoint, service_list::max_size + most_machines * reach * 2>;
 
     /// Returns why the candidate may be at address number `place`.
-    [[nodiscard]] static whereabouts of(known_candidate const& entry, std::size_t place) noexcept;
+    [[nodiscard]] PEERKIT_DECL static whereabouts of(known_candidate const& entry, std::size_t place) noexcept;
     /// Returns the number of the address to try next; nothing if this round has tried all of them.
-    [[nodiscard]] static std::optional<std::size_t> next_place(known_candidate const& entry) noexcept;
+    [[nodiscard]] PEERKIT_DECL static std::optional<std::size_t> next_place(known_candidate const& entry) noexcept;
     /// Returns the guessed address of this round; empty if there is none.
-    [[nodiscard]] static ip_endpoint guess(known_candidate const& entry) noexcept;
+    [[nodiscard]] PEERKIT_DECL static ip_endpoint guess(known_candidate const& entry) noexcept;
     /// Returns all guessed addresses of a candidate, in the order in which they are tried.
-    [[nodiscard]] static place_list beyond(known_candidate const& entry) noexcept;
+    [[nodiscard]] PEERKIT_DECL static place_list beyond(known_candidate const& entry) noexcept;
     /// Returns the addresses of the services in an announcement: first the HTTP API, then the others in the order of
     /// their names.
-    [[nodiscard]] static service_list services_of(wire::record_view record) noexcept;
+    [[nodiscard]] PEERKIT_DECL static service_list services_of(wire::record_view record) noexcept;
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE whereabouts fallback_order::of(known_candidate const& entry, std::size_t place) noexcept {
-    if (place == entry.proven_place) return whereabouts::proven;
-    provenance_set const sources = entry.places[place].sources();
-    if (trust_of(sources) == trust::user) return whereabouts::configured;
-    return sources == provenance_set{discovery::provenance::stored} ? whereabouts::remembered : whereabouts::found;
-}
-
-PEERKIT_INLINE std::optional<std::size_t> fallback_order::next_place(known_candidate const& entry) noexcept {
-    std::optional<std::size_t> best;
-    for (std::size_t i = 0; i < entry.places.size(); ++i) {
-        if ((entry.tried >> i & 1U) != 0) continue;
-        if (!best || of(entry, i) < of(entry, *best)) best = i;
-    }
-    return best;
-}
-
-PEERKIT_INLINE ip_endpoint fallback_order::guess(known_candidate const& entry) noexcept {
-    if (entry.unanswered < vain_rounds || !entry.id || entry.standing == trust::stranger) return {};
-    place_list const all = beyond(entry);
-    return all.empty() ? ip_endpoint{} : all.begin()[(entry.unanswered - vain_rounds) % all.size()];
-}
-
-PEERKIT_INLINE fallback_order::place_list fallback_order::beyond(known_candidate const& entry) noexcept {
-    place_list all;
-    auto const add = [&](ip_endpoint const& where) {
-        if (where && !entry.has(where) && !all.contains(where)) static_cast<void>(all.push_back(where));
-    };
-    for (ip_endpoint const& where : entry.services) add(where);
-    discovery::bounded_list<ip_endpoint, most_machines> machines;
-    for (known_place const& p : entry.places) {
-        bool same = false;
-        for (ip_endpoint const& m : machines) same |= m.address == p.where.address;
-        if (!same) static_cast<void>(machines.push_back(p.where));
-    }
-    for (std::uint16_t away = 1; away <= reach; ++away) {
-        for (ip_endpoint const& m : machines) {
-            if (m.port <= 65535 - away) add({m.address, static_cast<std::uint16_t>(m.port + away)});
-            if (m.port > away) add({m.address, static_cast<std::uint16_t>(m.port - away)});
-        }
-    }
-    return all;
-}
-
-PEERKIT_INLINE fallback_order::service_list fallback_order::services_of(wire::record_view record) noexcept {
-    service_list found;
-    ip_endpoint const first = record.first_endpoint();
-    auto const add = [&](std::uint16_t port) {
-        if (!first || port == 0 || port == first.port) return;
-        for (ip_endpoint const& seen : found) {
-            if (seen.port == port) return;
-        }
-        static_cast<void>(found.push_back({first.address, port}));
-    };
-    add(record.api_port());
-    for (auto const& s : record.services()) add(s.port);
-    return found;
-}
-#endif
 
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/fallback_order.ipp>
+#endif
 
 #endif

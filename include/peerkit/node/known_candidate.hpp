@@ -99,34 +99,18 @@ struct known_candidate {
     bool used = false;                                               ///< false for an empty row of the book
 
     /// Returns true if the host or a strategy reported it, and false if it is known only from members.
-    [[nodiscard]] bool sought() const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool sought() const noexcept;
     /// Returns true if `where` is one of its addresses.
-    [[nodiscard]] bool has(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool has(ip_endpoint const& where) const noexcept;
     /// Returns its name, or its first IP address if it has none.
-    [[nodiscard]] std::string display_name() const;
+    [[nodiscard]] PEERKIT_DECL std::string display_name() const;
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool known_candidate::sought() const noexcept {
-    provenance_set others = sources;
-    others.erase(learnt_from_members);
-    return !others.empty();
-}
-
-PEERKIT_INLINE bool known_candidate::has(ip_endpoint const& where) const noexcept {
-    for (known_place const& p : places) {
-        if (p.where == where) return true;
-    }
-    return false;
-}
-
-PEERKIT_INLINE std::string known_candidate::display_name() const {
-    if (!name.empty() || places.empty()) return name;
-    return places.front().where.address.to_string();
-}
-#endif
 
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/known_candidate.ipp>
+#endif
 
 #endif

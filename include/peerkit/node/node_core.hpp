@@ -392,7 +392,7 @@ public:
 
 protected:
     /// Loads the memory of this class into the processor's caches; see `node_logic::expect`.
-    void expect_core() const noexcept;
+    PEERKIT_DECL void expect_core() const noexcept;
 
     /// Returns `options::may_dial` in the form that the engine needs.
     [[nodiscard]] PEERKIT_DECL membership::contact_rule member_rule() const;
@@ -503,14 +503,6 @@ private:
     std::size_t measures_left_ = 0;  ///< pings that `measure_members` may still send
     gossip::contact_notes failures_; ///< of this node's own attempts
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void node_core::expect_core() const noexcept {
-    clock_.expect();
-    prefetch(&decider_);
-    prefetch(&order_, &failures_);
-}
-#endif
 
 } // namespace node
 PEERKIT_END_NAMESPACE

@@ -59,7 +59,7 @@ public:
         }
     }
     /// Returns the names of all elements, such as "static+dns".
-    [[nodiscard]] std::string to_string() const;
+    [[nodiscard]] PEERKIT_DECL std::string to_string() const;
     [[nodiscard]] friend constexpr bool operator==(provenance_set, provenance_set) noexcept = default;
 
 private:
@@ -114,18 +114,11 @@ enum class trust : std::uint8_t {
     return most;
 }
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE std::string provenance_set::to_string() const {
-    std::string text;
-    for_each([&](discovery::provenance one) {
-        if (!text.empty()) text += '+';
-        text += discovery::to_string(one);
-    });
-    return text;
-}
-#endif
-
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/provenance_set.ipp>
+#endif
 
 #endif

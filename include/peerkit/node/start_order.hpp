@@ -64,7 +64,7 @@ public:
     /// Begins the start. Can be called once.
     /// @param now       the present time
     /// @param has_store wait until `kept` is called
-    void begin(time_point now, bool has_store) noexcept;
+    PEERKIT_DECL void begin(time_point now, bool has_store) noexcept;
     /// Notes that discovery has ended, with or without an error.
     void discovered() noexcept { discovered_ = true; }
     /// Notes that the new incarnation is stored, or that the store has failed.
@@ -72,13 +72,13 @@ public:
     /// Notes that this node is in contact with another one, so that it need not wait any more.
     void joined() noexcept { discovered_ = kept_ = true; }
     /// Notes that all known nodes were contacted.
-    void announced() noexcept;
+    PEERKIT_DECL void announced() noexcept;
 
     /// Returns the step that begins now: `recalling`, `listening` or `announcing`, each once and in this order. Call it
     /// again until it returns nothing.
-    [[nodiscard]] std::optional<start_step> next(time_point now) noexcept;
+    [[nodiscard]] PEERKIT_DECL std::optional<start_step> next(time_point now) noexcept;
     /// Returns when to call `next` again if nothing happens before.
-    [[nodiscard]] time_point deadline() const noexcept;
+    [[nodiscard]] PEERKIT_DECL time_point deadline() const noexcept;
 
     /// Returns the present step.
     [[nodiscard]] start_step step() const noexcept { return step_; }
@@ -97,42 +97,11 @@ private:
     time_point store_until_ = never;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void start_order::begin(time_point now, bool has_store) noexcept {
-    step_ = start_step::discovering;
-    kept_ = !has_store;
-    discovery_until_ = saturating_add(now, discovery_patience);
-    store_until_ = saturating_add(now, store_patience);
-}
-
-PEERKIT_INLINE void start_order::announced() noexcept {
-    if (step_ == start_step::announcing) step_ = start_step::done;
-}
-
-PEERKIT_INLINE std::optional<start_step> start_order::next(time_point now) noexcept {
-    switch (step_) {
-    case start_step::discovering:
-        if (!discovered_ && now < discovery_until_) return std::nullopt;
-        return step_ = start_step::recalling;
-    case start_step::recalling: step_ = start_step::keeping; [[fallthrough]];
-    case start_step::keeping:
-        if (!kept_ && now < store_until_) return std::nullopt;
-        return step_ = start_step::listening;
-    case start_step::listening: return step_ = start_step::announcing;
-    default: return std::nullopt;
-    }
-}
-
-PEERKIT_INLINE time_point start_order::deadline() const noexcept {
-    switch (step_) {
-    case start_step::discovering: return discovery_until_;
-    case start_step::keeping: return store_until_;
-    default: return never;
-    }
-}
-#endif
-
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/start_order.ipp>
+#endif
 
 #endif

@@ -36,7 +36,7 @@ struct trouble {
     std::string nodes{};     ///< the nodes at `where`, if there are two
 
     /// Returns the address and the reason as one sentence.
-    [[nodiscard]] std::string message() const;
+    [[nodiscard]] PEERKIT_DECL std::string message() const;
 };
 
 /// Returns true for an error that stays until the user changes a setting, such as another network key.
@@ -53,18 +53,11 @@ struct trouble {
     return trust_of(sources) == trust::user || sources.contains(dns) || sources.contains(registry);
 }
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE std::string trouble::message() const {
-    std::string text = where.port != 0 ? where.to_string() : "a node at " + where.address.to_string();
-    if (why.domain() == domain_of<gossip::contact_error>::get().name)
-        text.append(" ").append(why.sentence());
-    else
-        text.append(": ").append(why.message());
-    return nodes.empty() ? text : text.append(": ").append(nodes);
-}
-#endif
-
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/trouble.ipp>
+#endif
 
 #endif

@@ -4,13 +4,21 @@
 #if defined(__GNUC__) && !defined(__clang__)
 #    pragma GCC diagnostic ignored "-Wsubobject-linkage"
 #endif
-#define PEERKIT_NODE_BODIES
 #include <peerkit/net/discovery_driver.hpp>
+#include <peerkit/net/impl/any_http_client.ipp>
+#include <peerkit/net/impl/any_resolver.ipp>
+#include <peerkit/net/impl/cancellation.ipp>
+#include <peerkit/net/impl/child_process.ipp>
+#include <peerkit/net/impl/completion.ipp>
+#include <peerkit/net/impl/convert.ipp>
+#include <peerkit/net/impl/coroutine_operation.ipp>
+#include <peerkit/net/impl/entry_watch.ipp>
 #include <peerkit/net/impl/event_channel.ipp>
 #include <peerkit/net/impl/http_exchange.ipp>
 #include <peerkit/net/impl/http_message.ipp>
 #include <peerkit/net/impl/interfaces.ipp>
 #include <peerkit/net/impl/key_change.ipp>
+#include <peerkit/net/impl/message.ipp>
 #include <peerkit/net/impl/node_base.ipp>
 #include <peerkit/net/impl/node_id_file.ipp>
 #include <peerkit/net/node.hpp>

@@ -45,9 +45,9 @@ public:
     [[nodiscard]] std::string_view name() const noexcept { return held_ ? held_->name() : std::string_view{"none"}; }
     /// Calls the function of the store.
     /// @{
-    [[nodiscard]] result<void> claim() noexcept;
-    [[nodiscard]] result<loaded_state> load() noexcept;
-    [[nodiscard]] result<void> save(stored_state const& state) noexcept;
+    [[nodiscard]] PEERKIT_DECL result<void> claim() noexcept;
+    [[nodiscard]] PEERKIT_DECL result<loaded_state> load() noexcept;
+    [[nodiscard]] PEERKIT_DECL result<void> save(stored_state const& state) noexcept;
     /// @}
 
 private:
@@ -89,24 +89,11 @@ private:
 
 static_assert(check_store<any_store>());
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE result<void> any_store::claim() noexcept {
-    if (!held_) return {};
-    return guarded<result<void>>([&] { return held_->claim(); });
-}
-
-PEERKIT_INLINE result<loaded_state> any_store::load() noexcept {
-    if (!held_) return loaded_state{};
-    return guarded<result<loaded_state>>([&] { return held_->load(); });
-}
-
-PEERKIT_INLINE result<void> any_store::save(stored_state const& state) noexcept {
-    if (!held_) return {};
-    return guarded<result<void>>([&] { return held_->save(state); });
-}
-#endif
-
 } // namespace store
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/store/impl/any_store.ipp>
+#endif
 
 #endif

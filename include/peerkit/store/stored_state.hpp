@@ -68,16 +68,16 @@ struct loaded_state {
 /// Checks that a state does not exceed the limits above. Stores call this before they save.
 /// @par Errors
 /// `too_many`, `too_long`, `bad_text`, `bad_record`; position is the index in the list that the field names.
-[[nodiscard]] PEERKIT_INLINE result<void> check_bounds(stored_state const& state) noexcept;
+[[nodiscard]] PEERKIT_DECL result<void> check_bounds(stored_state const& state) noexcept;
 
 /// Returns a state with only owner, network and incarnation of this one.
-[[nodiscard]] PEERKIT_INLINE stored_state head_of(stored_state const& state);
+[[nodiscard]] PEERKIT_DECL stored_state head_of(stored_state const& state);
 
 /// Checks that `next` does not have a lower incarnation than `held`, if both are of the same node. Stores call this
 /// before they save. An incarnation above `max_incarnation` in `held` is ignored.
 /// @par Errors
 /// `incarnation_back`
-[[nodiscard]] PEERKIT_INLINE result<void> check_successor(stored_state const& held, stored_state const& next) noexcept;
+[[nodiscard]] PEERKIT_DECL result<void> check_successor(stored_state const& held, stored_state const& next) noexcept;
 
 /// A function that returns whether a node has signed its record for a network, such as
 /// `&crypto::verify_record<crypto::ed25519_identity>`.
@@ -93,75 +93,13 @@ using record_check = bool (*)(wire::record_view, network_id const&) noexcept;
 /// if (!found) return fail(found.error());
 /// found->left_out += store::keep_verified(found->state, &crypto::verify_record<crypto::ed25519_identity>);
 /// @endcode
-[[nodiscard]] PEERKIT_INLINE std::uint32_t keep_verified(stored_state& state, record_check verify);
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE result<void> check_bounds(stored_state const& state) noexcept {
-    if (state.peers.size() > max_peers) return fail(store_error::too_many, state.peers.size(), "peers");
-    if (state.settings.size() > max_settings) return fail(store_error::too_many, state.settings.size(), "settings");
-    if (state.registries.size() > max_registries) {
-        return fail(store_error::too_many, state.registries.size(), "registries");
-    }
-    std::uint64_t index = 0;
-    for (auto const& [key, value] : state.settings) {
-        if (key.size() > max_setting_key || value.size() > max_setting_value) {
-            return fail(store_error::too_long, index, "settings");
-        }
-        if (key.empty() || find_invalid_utf8(key) || find_invalid_utf8(value)) {
-            return fail(store_error::bad_text, index, "settings");
-        }
-        ++index;
-    }
-    for (std::size_t i = 0; i < state.registries.size(); ++i) {
-        if (state.registries[i].size() > max_registry_text) return fail(store_error::too_long, i, "registries");
-        if (state.registries[i].empty() || find_invalid_utf8(state.registries[i])) {
-            return fail(store_error::bad_text, i, "registries");
-        }
-    }
-    for (std::size_t i = 0; i < state.peers.size(); ++i) {
-        if (state.peers[i].record.size() > limits::record) return fail(store_error::too_long, i, "peers");
-        if (!wire::record_view::parse(state.peers[i].record)) return fail(store_error::bad_record, i, "peers");
-    }
-    return {};
-}
-
-PEERKIT_INLINE stored_state head_of(stored_state const& state) {
-    stored_state head;
-    head.owner = state.owner;
-    head.network = state.network;
-    head.incarnation = state.incarnation;
-    return head;
-}
-
-PEERKIT_INLINE result<void> check_successor(stored_state const& held, stored_state const& next) noexcept {
-    if (held.owner == next.owner && held.network == next.network && next.incarnation < held.incarnation &&
-        held.incarnation <= max_incarnation) {
-        return fail(store_error::incarnation_back, held.incarnation, "incarnation");
-    }
-    return {};
-}
-
-PEERKIT_INLINE std::uint32_t keep_verified(stored_state& state, record_check verify) {
-    std::size_t const before = state.peers.size();
-    std::map<node_id, std::size_t> seen; // id -> place in `kept`
-    std::vector<stored_peer> kept;
-    kept.reserve(before);
-    for (stored_peer& peer : state.peers) {
-        auto const record = wire::record_view::parse(peer.record);
-        if (!record || record->id() == state.owner || !verify(*record, state.network)) continue;
-        auto const [at, first] = seen.try_emplace(record->id(), kept.size());
-        if (first) {
-            kept.push_back(std::move(peer));
-        } else if (record->incarnation() > wire::record_view::trusted(kept[at->second].record).incarnation()) {
-            kept[at->second] = std::move(peer);
-        }
-    }
-    state.peers = std::move(kept);
-    return static_cast<std::uint32_t>(before - state.peers.size());
-}
-#endif
+[[nodiscard]] PEERKIT_DECL std::uint32_t keep_verified(stored_state& state, record_check verify);
 
 } // namespace store
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/store/impl/stored_state.ipp>
+#endif
 
 #endif

@@ -46,7 +46,7 @@ public:
     /// @par Errors
     /// `truncated`, `reserved_incarnation` for the version, `bad_flags`, `bad_text`, `bad_length` for value or entry,
     /// `trailing_bytes` if an erased entry has a value, `not_canonical` for the blocks
-    [[nodiscard]] static result<entry_view> parse(byte_view bytes) noexcept;
+    [[nodiscard]] PEERKIT_DECL static result<entry_view> parse(byte_view bytes) noexcept;
     /// Returns the entry in bytes that `parse` has accepted before.
     [[nodiscard]] static entry_view trusted(byte_view bytes) noexcept { return entry_view{bytes}; }
 
@@ -56,11 +56,11 @@ public:
     }
     /// Writes an entry without its signature to the front of `to`, which must have at least `size_of` bytes. Returns
     /// the bytes to sign; an empty view if key, value or version are invalid. An erased entry has no value.
-    [[nodiscard]] static byte_view write(byte_span to, short_id owner, std::uint64_t version, std::string_view key,
-                                         byte_view value, bool erased) noexcept;
+    [[nodiscard]] PEERKIT_DECL static byte_view write(byte_span to, short_id owner, std::uint64_t version,
+                                                      std::string_view key, byte_view value, bool erased) noexcept;
 
     /// Returns the short id of the member that made the entry.
-    [[nodiscard]] short_id owner() const noexcept;
+    [[nodiscard]] PEERKIT_DECL short_id owner() const noexcept;
     /// Returns the version of the entry. The member counts its versions over all its keys.
     [[nodiscard]] std::uint64_t version() const noexcept { return load_big<std::uint64_t>(bytes_.data() + 8); }
     /// Returns true if the key was erased.
@@ -68,7 +68,7 @@ public:
     /// Returns the key.
     [[nodiscard]] std::string_view key() const noexcept { return as_text(bytes_.subspan(head + 1, key_size())); }
     /// Returns the value.
-    [[nodiscard]] byte_view value() const noexcept;
+    [[nodiscard]] PEERKIT_DECL byte_view value() const noexcept;
     /// Returns the bytes that the signature covers.
     [[nodiscard]] byte_view signed_part() const noexcept { return bytes_.first(bytes_.size() - signature_size); }
     /// Returns the signature.
@@ -105,14 +105,14 @@ public:
     /// Checks a list.
     /// @par Errors
     /// `bad_message_length`, `too_many`, `not_canonical` if the marks are not in ascending order
-    [[nodiscard]] static result<entry_marks_view> parse(byte_view body) noexcept;
+    [[nodiscard]] PEERKIT_DECL static result<entry_marks_view> parse(byte_view body) noexcept;
     /// Writes an `entry_marks` message. `marks` has at most `limits::entries` different marks in ascending order.
     /// Returns false, and writes nothing, if they do not fit.
-    static bool write(packet_writer& packet, short_id owner, bool answer, std::uint32_t record,
-                      std::span<std::uint32_t const> marks) noexcept;
+    PEERKIT_DECL static bool write(packet_writer& packet, short_id owner, bool answer, std::uint32_t record,
+                                   std::span<std::uint32_t const> marks) noexcept;
 
     /// Returns the short id of the member whose entries these are.
-    [[nodiscard]] short_id owner() const noexcept;
+    [[nodiscard]] PEERKIT_DECL short_id owner() const noexcept;
     /// Returns true if the receiver has to send its own marks as well, if they are different.
     [[nodiscard]] bool answer() const noexcept { return (body_[8] & std::byte{answer_wanted}) != std::byte{0}; }
     /// Returns the low half of the fingerprint of the member's record, as the sender has it.
@@ -120,9 +120,9 @@ public:
     /// Returns the number of marks.
     [[nodiscard]] std::size_t size() const noexcept { return (body_.size() - head) / 4; }
     /// Returns mark `i`.
-    [[nodiscard]] std::uint32_t operator[](std::size_t i) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::uint32_t operator[](std::size_t i) const noexcept;
     /// Returns true if the list has this mark.
-    [[nodiscard]] bool holds(std::uint32_t mark) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool holds(std::uint32_t mark) const noexcept;
 
 private:
     explicit entry_marks_view(byte_view body) noexcept : body_{body} {}
@@ -136,97 +136,11 @@ static_assert(detail::limits_of(message_type::entry).most >= entry_view::most);
 static_assert(detail::limits_of(message_type::entry_marks).least == entry_marks_view::head);
 static_assert(detail::limits_of(message_type::entry_marks).most == entry_marks_view::head + 4 * limits::entries);
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE short_id entry_view::owner() const noexcept {
-    return static_cast<short_id>(load_big<std::uint64_t>(bytes_.data()));
-}
-
-PEERKIT_INLINE byte_view entry_view::value() const noexcept {
-    byte_view const rest = signed_part().subspan(head + 1 + key_size());
-    return has_blocks() ? rest.subspan(2, load_big<std::uint16_t>(rest.data())) : rest;
-}
-
-PEERKIT_INLINE short_id entry_marks_view::owner() const noexcept {
-    return static_cast<short_id>(load_big<std::uint64_t>(body_.data()));
-}
-
-PEERKIT_INLINE std::uint32_t entry_marks_view::operator[](std::size_t i) const noexcept {
-    return load_big<std::uint32_t>(body_.data() + head + 4 * i);
-}
-
-PEERKIT_INLINE result<entry_view> entry_view::parse(byte_view bytes) noexcept {
-    if (bytes.size() < head + 2 + signature_size) return fail(wire_error::truncated, bytes.size(), "entry");
-    entry_view made{bytes};
-    if (made.version() == 0 || made.version() >= limits::incarnation)
-        return fail(wire_error::reserved_incarnation, 8, "version");
-    if (bytes.size() > limits::entry) return fail(wire_error::bad_length, bytes.size(), "entry");
-    if ((bytes[16] & ~(erased_bit | blocks_bit)) != std::byte{0}) return fail(wire_error::bad_flags, 16, "entry flags");
-    if (made.key_size() > bytes.size() - head - 1 - signature_size)
-        return fail(wire_error::truncated, head, "entry key");
-    if (!check_entry_key(made.key())) return fail(wire_error::bad_text, head + 1, "entry key");
-    std::size_t const value = head + 1 + made.key_size();
-    if (made.has_blocks()) {
-        byte_reader in{made.signed_part()};
-        (void)in.bytes(value);
-        (void)in.bytes(in.u16());
-        if (!in) return fail(wire_error::truncated, value, "entry value");
-        if (auto const ok = detail::check_blocks(in, 0); !ok) return fail(ok.error());
-    }
-    if (made.value().size() > limits::entry_value) return fail(wire_error::bad_length, value, "entry value");
-    if (made.erased() && !made.value().empty()) return fail(wire_error::trailing_bytes, value, "entry value");
-    return made;
-}
-
-PEERKIT_INLINE byte_view entry_view::write(byte_span to, short_id owner, std::uint64_t version, std::string_view key,
-                                           byte_view value, bool erased) noexcept {
-    if (!check_entry_key(key) || value.size() > limits::entry_value || (erased && !value.empty())) return {};
-    if (version == 0 || version >= limits::incarnation || to.size() < size_of(key, value.size())) return {};
-    byte_writer out{to};
-    out.u64(static_cast<std::uint64_t>(owner));
-    out.u64(version);
-    out.u8(erased ? std::to_integer<std::uint8_t>(erased_bit) : std::uint8_t{0});
-    out.short_bytes(as_bytes(key));
-    out.bytes(value);
-    return out.written();
-}
-
-PEERKIT_INLINE result<entry_marks_view> entry_marks_view::parse(byte_view body) noexcept {
-    if (body.size() < head || (body.size() - head) % 4 != 0)
-        return fail(wire_error::bad_message_length, body.size(), "entry marks");
-    entry_marks_view const made{body};
-    if (made.size() > limits::entries) return fail(wire_error::too_many, made.size(), "entry marks");
-    for (std::size_t i = 1; i < made.size(); ++i) {
-        if (made[i - 1] >= made[i]) return fail(wire_error::not_canonical, head + 4 * i, "entry marks");
-    }
-    return made;
-}
-
-PEERKIT_INLINE bool entry_marks_view::write(packet_writer& packet, short_id owner, bool answer, std::uint32_t record,
-                                            std::span<std::uint32_t const> marks) noexcept {
-    if (marks.size() > limits::entries) return false;
-    byte_span const to = packet.body(message_type::entry_marks, head + 4 * marks.size());
-    if (to.empty()) return false;
-    store_big(to.data(), static_cast<std::uint64_t>(owner));
-    to[8] = std::byte{answer ? answer_wanted : std::uint8_t{0}};
-    store_big(to.data() + 9, record);
-    for (std::size_t i = 0; i < marks.size(); ++i) store_big(to.data() + head + 4 * i, marks[i]);
-    return true;
-}
-
-PEERKIT_INLINE bool entry_marks_view::holds(std::uint32_t mark) const noexcept {
-    std::size_t low = 0, high = size();
-    while (low < high) {
-        std::size_t const middle = low + (high - low) / 2;
-        if ((*this)[middle] < mark)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low < size() && (*this)[low] == mark;
-}
-#endif
-
 } // namespace wire
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/wire/impl/entry.ipp>
+#endif
 
 #endif

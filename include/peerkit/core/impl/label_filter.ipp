@@ -107,6 +107,21 @@ PEERKIT_DECL std::size_t label_filter::find_single_quote(std::string_view text, 
     return at;
 }
 
+PEERKIT_DECL bool label_filter::matches(std::vector<label> const& labels) const noexcept {
+    return matches_with([&](std::string_view key, auto const& fits) {
+        return std::any_of(labels.begin(), labels.end(), [&](label const& l) { return l.key == key && fits(l.value); });
+    });
+}
+
+PEERKIT_DECL bool label_filter::wanted_value::matches(std::string_view value) const noexcept {
+    return literal ? value == text : detail::matches_glob(text, value);
+}
+
+PEERKIT_DECL bool label_filter::term::takes(std::string_view value) const noexcept {
+    return values.empty() ||
+           std::any_of(values.begin(), values.end(), [value](wanted_value const& one) { return one.matches(value); });
+}
+
 PEERKIT_END_NAMESPACE
 
 #endif

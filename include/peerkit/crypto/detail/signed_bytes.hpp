@@ -34,29 +34,11 @@ namespace detail {
 }
 
 /// Puts domain, network id and `bytes` together at the front of `room`, which is large enough.
-[[nodiscard]] PEERKIT_INLINE byte_view bytes_to_sign(std::string_view domain, network_id const& network,
-                                                     byte_view bytes, byte_span room) noexcept;
+[[nodiscard]] PEERKIT_DECL byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
+                                                   byte_span room) noexcept;
 /// The same in memory that grows if it has to.
-[[nodiscard]] PEERKIT_INLINE byte_view bytes_to_sign(std::string_view domain, network_id const& network,
-                                                     byte_view bytes, signing_room& room);
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
-                                       byte_span room) noexcept {
-    std::size_t const before = before_signed(domain);
-    copy_bytes(as_bytes(domain), room);
-    copy_bytes(network.bytes, room.subspan(domain.size()));
-    copy_bytes(bytes, room.subspan(before));
-    return room.first(before + bytes.size());
-}
-
-PEERKIT_INLINE byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
-                                       signing_room& room) {
-    std::size_t const size = before_signed(domain) + bytes.size();
-    if (room.size() < size) room.resize(size);
-    return bytes_to_sign(domain, network, bytes, byte_span{room});
-}
-#endif
+[[nodiscard]] PEERKIT_DECL byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
+                                                   signing_room& room);
 
 } // namespace detail
 
@@ -119,5 +101,9 @@ template <SigningSigns Signer>
 
 } // namespace crypto
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/crypto/impl/signed_bytes.ipp>
+#endif
 
 #endif

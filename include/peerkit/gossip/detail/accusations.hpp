@@ -149,7 +149,7 @@ public:
     [[nodiscard]] time_point next() const noexcept { return next_; }
     PEERKIT_DECL void tick(engine_context& node);
     /// Forgets everything that is under way: this node leaves, or did not run for a while.
-    void clear() noexcept;
+    PEERKIT_DECL void clear() noexcept;
     /// A member is not admitted any more: forgets what concerns it or came from it.
     void forget(short_id key) noexcept { list_.forget(key); }
     /// Loads ahead what most calls need.
@@ -190,13 +190,6 @@ private:
     token_bucket looks_;                  ///< last pings
     std::uint64_t look_secret_ = 0;       ///< drawn with the first of them
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void accusations::clear() noexcept {
-    list_.clear();
-    next_ = never;
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

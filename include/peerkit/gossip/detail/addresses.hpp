@@ -79,13 +79,13 @@ public:
 
     [[nodiscard]] bool empty() const noexcept { return places_.empty(); }
     /// `caller` calls from `where`, which `there` announces as well. True if both are there.
-    bool called(ip_endpoint const& where, node const& caller, node const& there, time_point now);
+    PEERKIT_DECL bool called(ip_endpoint const& where, node const& caller, node const& there, time_point now);
     /// A packet of a member arrived from `where`. True if another one is there as well.
-    bool heard(ip_endpoint const& where, node const& by, time_point now) noexcept;
+    PEERKIT_DECL bool heard(ip_endpoint const& where, node const& by, time_point now) noexcept;
     [[nodiscard]] bool watches(ip_endpoint const& where) const noexcept { return find(where) != nullptr; }
-    void expire(time_point now) noexcept;
+    PEERKIT_DECL void expire(time_point now) noexcept;
     /// The two nodes whose packets arrived from there last.
-    [[nodiscard]] std::array<node, 2> nodes_at(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::array<node, 2> nodes_at(ip_endpoint const& where) const noexcept;
 
 private:
     struct place {
@@ -95,54 +95,16 @@ private:
         time_point changed{};
     };
 
-    [[nodiscard]] place* find(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] PEERKIT_DECL place* find(ip_endpoint const& where) const noexcept;
 
     membership::plain_vector<place> places_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool double_addresses::called(ip_endpoint const& where, node const& caller, node const& there,
-                                             time_point now) {
-    if (find(where) == nullptr) {
-        if (places_.size() == most) places_.erase(places_.begin());
-        places_.push_back({where, {there}, 0, now});
-    }
-    return heard(where, caller, now);
-}
-
-PEERKIT_INLINE bool double_addresses::heard(ip_endpoint const& where, node const& by, time_point now) noexcept {
-    place* const at = find(where);
-    if (at == nullptr) return false;
-    auto const known = std::find_if(at->nodes.begin(), at->nodes.end(), [&](node const& n) { return n.id == by.id; });
-    bool const returns = known != at->nodes.end();
-    if (returns && by.frame != node{}.frame && by.frame <= known->frame) return false;
-    auto const frame = returns ? std::max(by.frame, known->frame) : by.frame;
-    bool const same = known == at->nodes.begin();
-    std::rotate(at->nodes.begin(), returns ? known : at->nodes.end() - 1, returns ? known + 1 : at->nodes.end());
-    at->nodes.front() = {by.id, by.name, frame};
-    if (same) return false;
-    if (returns && now - at->changed < pace) return false;
-    at->changed = now;
-    at->returns += returns ? 1 : 0;
-    return at->returns >= needed;
-}
-
-PEERKIT_INLINE void double_addresses::expire(time_point now) noexcept {
-    places_.erase_if([&](place const& p) { return now - p.changed >= memory; });
-}
-
-PEERKIT_INLINE std::array<double_addresses::node, 2> double_addresses::nodes_at(
-    ip_endpoint const& where) const noexcept {
-    place const* const at = find(where);
-    return at == nullptr ? std::array<node, 2>{} : std::array<node, 2>{at->nodes[0], at->nodes[1]};
-}
-
-PEERKIT_INLINE double_addresses::place* double_addresses::find(ip_endpoint const& where) const noexcept {
-    return places_.find_if([&](place const& p) { return p.where == where; });
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/addresses.ipp>
+#endif
 
 #endif

@@ -30,12 +30,12 @@ public:
     recorded_stream_keys(std::unique_ptr<crypto::stream_keys> inner, flight_recorder& recorder) noexcept
         : inner_{std::move(inner)}, recorder_{&recorder} {}
 
-    [[nodiscard]] result<std::size_t> write(byte_view payload, byte_span room) noexcept override;
-    [[nodiscard]] result<byte_view> read(byte_span message) noexcept override;
+    [[nodiscard]] PEERKIT_DECL result<std::size_t> write(byte_view payload, byte_span room) noexcept override;
+    [[nodiscard]] PEERKIT_DECL result<byte_view> read(byte_span message) noexcept override;
     [[nodiscard]] proven_key ours() const noexcept override { return inner_->ours(); }
-    [[nodiscard]] proven_key theirs() const noexcept override;
-    void seal(byte_span text) noexcept override;
-    [[nodiscard]] bool open(byte_span text) noexcept override;
+    [[nodiscard]] PEERKIT_DECL proven_key theirs() const noexcept override;
+    PEERKIT_DECL void seal(byte_span text) noexcept override;
+    [[nodiscard]] PEERKIT_DECL bool open(byte_span text) noexcept override;
 
 private:
     std::unique_ptr<crypto::stream_keys> inner_;
@@ -57,8 +57,8 @@ public:
         if (to_ != nullptr) to_->used_key(id);
         return id;
     }
-    [[nodiscard]] bool decided(bool yes, answer_kind if_yes, answer_kind if_not) const;
-    [[nodiscard]] crypto::signature signed_by_us(crypto::signature const& made) const;
+    [[nodiscard]] PEERKIT_DECL bool decided(bool yes, answer_kind if_yes, answer_kind if_not) const;
+    [[nodiscard]] PEERKIT_DECL crypto::signature signed_by_us(crypto::signature const& made) const;
     /// Calls `seal()`, which encrypts the text.
     template <typename Seal>
     void sealed(crypto::nonce_view nonce, byte_view ad, byte_span text_then_tag, Seal&& seal) const {
@@ -71,8 +71,8 @@ public:
         return how;
     }
     /// The key of a run, which other members get to know.
-    void began_run(crypto::run_key const& key) const;
-    [[nodiscard]] result<std::unique_ptr<crypto::stream_keys>> keyed(
+    PEERKIT_DECL void began_run(crypto::run_key const& key) const;
+    [[nodiscard]] PEERKIT_DECL result<std::unique_ptr<crypto::stream_keys>> keyed(
         result<std::unique_ptr<crypto::stream_keys>> made) const;
 
 private:
@@ -84,83 +84,17 @@ private:
         seal();
         if (text.empty()) to_->opened(text_then_tag); // the tag of an empty text is sent in another frame
     }
-    void record_opening(crypto::seal_state how, byte_span text_then_tag) const;
-    [[nodiscard]] static byte_view plain(byte_span text_then_tag) noexcept;
+    PEERKIT_DECL void record_opening(crypto::seal_state how, byte_span text_then_tag) const;
+    [[nodiscard]] PEERKIT_DECL static byte_view plain(byte_span text_then_tag) noexcept;
 
     flight_recorder* to_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE result<std::size_t> recorded_stream_keys::write(byte_view payload, byte_span room) noexcept {
-    recorder_->sealing({}, {}, payload);
-    auto const size = inner_->write(payload, room);
-    recorder_->drew(size.value_or(0));
-    return size;
-}
-
-PEERKIT_INLINE result<byte_view> recorded_stream_keys::read(byte_span message) noexcept {
-    auto const payload = inner_->read(message);
-    if (payload)
-        recorder_->opened(*payload);
-    else
-        recorder_->answered(answer_kind::forged);
-    return payload;
-}
-
-PEERKIT_INLINE crypto::stream_keys::proven_key recorded_stream_keys::theirs() const noexcept {
-    proven_key const key = inner_->theirs();
-    recorder_->opened(key);
-    return key;
-}
-
-PEERKIT_INLINE void recorded_stream_keys::seal(byte_span text) noexcept {
-    recorder_->sealing({}, {}, text.first(text.size() - tag));
-    inner_->seal(text);
-}
-
-PEERKIT_INLINE bool recorded_stream_keys::open(byte_span text) noexcept {
-    bool const opens = inner_->open(text);
-    if (opens)
-        recorder_->opened(text.first(text.size() - tag));
-    else
-        recorder_->answered(answer_kind::forged);
-    return opens;
-}
-
-PEERKIT_INLINE bool answer_notes::decided(bool yes, answer_kind if_yes, answer_kind if_not) const {
-    if (to_ != nullptr) to_->answered(yes ? if_yes : if_not);
-    return yes;
-}
-
-PEERKIT_INLINE crypto::signature answer_notes::signed_by_us(crypto::signature const& made) const {
-    if (to_ != nullptr) to_->made_signature(made);
-    return made;
-}
-
-PEERKIT_INLINE void answer_notes::record_opening(crypto::seal_state how, byte_span text_then_tag) const {
-    to_->answered(how == crypto::seal_state::no_key ? answer_kind::key_unknown : answer_kind::key_known);
-    if (how == crypto::seal_state::opened) to_->opened(plain(text_then_tag));
-    if (how == crypto::seal_state::forged) to_->answered(answer_kind::forged);
-}
-
-PEERKIT_INLINE void answer_notes::began_run(crypto::run_key const& key) const {
-    for (std::size_t i = 0; i < key.size(); i += 8) drew(load_big<std::uint64_t>(key.data() + i));
-}
-
-PEERKIT_INLINE result<std::unique_ptr<crypto::stream_keys>> answer_notes::keyed(
-    result<std::unique_ptr<crypto::stream_keys>> made) const {
-    if (to_ == nullptr) return made;
-    to_->answered(made ? answer_kind::key_known : answer_kind::key_unknown);
-    if (made) *made = std::make_unique<recorded_stream_keys>(std::move(*made), *to_);
-    return made;
-}
-
-PEERKIT_INLINE byte_view answer_notes::plain(byte_span text_then_tag) noexcept {
-    return text_then_tag.first(text_then_tag.size() - wire::envelope::tail);
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/answer_notes.ipp>
+#endif
 
 #endif

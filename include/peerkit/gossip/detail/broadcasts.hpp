@@ -51,7 +51,7 @@ public:
     /// and before do not accept a broadcast that is so far behind the newest.
     static constexpr std::uint64_t most_apart = 256;
 
-    broadcasts(tunables const& numbers, short_id self);
+    PEERKIT_DECL broadcasts(tunables const& numbers, short_id self);
 
     /// The node starts: broadcasts sent before are not for it.
     void begin(time_point now) noexcept { began_ = now; }
@@ -96,7 +96,7 @@ public:
     PEERKIT_DECL void fill(engine_context& node, membership::slot to, wire::packet_writer& packet);
 
     /// A member is not admitted any more: its broadcasts are neither forwarded nor fetched.
-    void forget(short_id key) noexcept;
+    PEERKIT_DECL void forget(short_id key) noexcept;
     /// The process did not run for so long.
     void postpone(duration by) noexcept { store_.postpone(by); }
     /// Loads ahead what most calls need.
@@ -183,13 +183,6 @@ private:
     std::array<reported_old, 32> reported_old_{};
     std::size_t reported_old_at_ = 0;
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void broadcasts::forget(short_id key) noexcept {
-    store_.forget(key);
-    missing_.erase_if([&](missing const& m) { return m.origin == key; });
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

@@ -38,16 +38,16 @@ public:
     static constexpr unsigned patience = 4;
 
     /// Something with this identity may be at `where`.
-    void suspect(ip_endpoint const& where, time_point now) noexcept;
+    PEERKIT_DECL void suspect(ip_endpoint const& where, time_point now) noexcept;
     /// When `ask` or `lost` is to be looked at; `never` without a suspicion.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     /// No answer came to any of the questions there were to be. The next suspicion begins anew.
     [[nodiscard]] bool lost() const noexcept { return unanswered_ >= (proven_ ? patience : 1U); }
     /// Notes that the question `nonce`, not 0, is sent to `where()` now.
-    void ask(std::uint64_t nonce, time_point now) noexcept;
+    PEERKIT_DECL void ask(std::uint64_t nonce, time_point now) noexcept;
     /// True if this answers the last question.
-    [[nodiscard]] bool answered(std::uint64_t nonce, ip_endpoint const& from) noexcept;
-    void forget(time_point now) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool answered(std::uint64_t nonce, ip_endpoint const& from) noexcept;
+    PEERKIT_DECL void forget(time_point now) noexcept;
 
     [[nodiscard]] bool proven() const noexcept { return proven_; }
     /// When the last one that had answered was found to be gone; zero: there was none.
@@ -88,7 +88,7 @@ public:
     /// Members have declared another holder of the key dead, with this incarnation.
     void other_died(std::uint64_t incarnation) noexcept { other_dead_ = incarnation; }
     /// A member holds the record of another holder of the key, and does not reach it.
-    void other_unreached() noexcept;
+    PEERKIT_DECL void other_unreached() noexcept;
     /// This node announces itself.
     void announced() noexcept { yield_until_ = {}; }
 
@@ -153,18 +153,18 @@ public:
     }
 
     /// `by` sees this node at `where`. True if something else is believed now; ask `changed` then.
-    [[nodiscard]] bool note(ip_endpoint const& where, short_id by, time_point now) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool note(ip_endpoint const& where, short_id by, time_point now) noexcept;
     /// The vote of this member does not count any more; `expire` tells what follows from that.
-    void forget(short_id by) noexcept;
+    PEERKIT_DECL void forget(short_id by) noexcept;
     /// Lets old votes go. True if something else is believed now.
-    [[nodiscard]] bool expire(time_point now) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool expire(time_point now) noexcept;
 
     /// None if nothing is.
-    [[nodiscard]] ip_endpoint believed(ip_family family) const noexcept;
+    [[nodiscard]] PEERKIT_DECL ip_endpoint believed(ip_family family) const noexcept;
     /// Whether the last call that returned true changed what is believed of this family.
     [[nodiscard]] bool changed(ip_family family) const noexcept { return of(family).changed; }
     /// How many members say so.
-    [[nodiscard]] std::size_t observers(ip_family family) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::size_t observers(ip_family family) const noexcept;
     [[nodiscard]] bool any() const noexcept { return beliefs_[0].where || beliefs_[1].where; }
 
 private:
@@ -178,9 +178,9 @@ private:
         bool changed = false;
     };
 
-    [[nodiscard]] belief const& of(ip_family family) const noexcept;
-    [[nodiscard]] ip_family family_of(belief const& b) const noexcept;
-    [[nodiscard]] std::size_t count(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] PEERKIT_DECL belief const& of(ip_family family) const noexcept;
+    [[nodiscard]] PEERKIT_DECL ip_family family_of(belief const& b) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::size_t count(ip_endpoint const& where) const noexcept;
 
     std::array<vote, most> votes_{};
     std::array<belief, 2> beliefs_{};
@@ -202,14 +202,14 @@ public:
     /// A member is not admitted any more: what it reported does not count.
     void forget(short_id by) noexcept { seen_.forget(by); }
     /// This node announces other addresses than before.
-    void moved() noexcept;
+    PEERKIT_DECL void moved() noexcept;
 
     /// Where several members see this node. None if they do not agree.
     [[nodiscard]] ip_endpoint observed(ip_family family) const noexcept { return seen_.believed(family); }
     /// Addresses of this host at which members see this node, and which it left out because it can announce no more.
     [[nodiscard]] std::vector<ip_address> const& left_out() const noexcept { return left_out_; }
     /// A member reported lately that it reaches this node at none of the addresses that it announces.
-    [[nodiscard]] bool unreached(time_point now) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool unreached(time_point now) const noexcept;
     /// Signs the description of this node, with the address where others see it if that is wanted and there is room.
     [[nodiscard]] PEERKIT_DECL result<wire::record_view> sign(engine_context const& node, std::uint64_t incarnation,
                                                               bool left, byte_span room) const;
@@ -228,118 +228,6 @@ private:
     time_point unreached_at_{};   ///< the latest report
     bool unreached_told_ = false; ///< the host knows it
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void rival::suspect(ip_endpoint const& where, time_point now) noexcept {
-    if (next_ != never || now < rest_until_) return;
-    where_ = where;
-    next_ = now;
-}
-
-PEERKIT_INLINE void rival::ask(std::uint64_t nonce, time_point now) noexcept {
-    nonce_ = nonce;
-    ++unanswered_;
-    next_ = saturating_add(now, period);
-}
-
-PEERKIT_INLINE bool rival::answered(std::uint64_t nonce, ip_endpoint const& from) noexcept {
-    if (nonce == 0 || nonce != nonce_) return false;
-    nonce_ = 0;
-    unanswered_ = 0;
-    where_ = from;
-    proven_ = true;
-    return true;
-}
-
-PEERKIT_INLINE void rival::forget(time_point now) noexcept {
-    time_point const gone = proven_ ? now : gone_;
-    *this = {};
-    gone_ = gone;
-    rest_until_ = saturating_add(now, period);
-}
-
-PEERKIT_INLINE void own_record::other_unreached() noexcept {
-    if (outbid_by_ != 0) other_dead_ = outbid_by_;
-}
-
-PEERKIT_INLINE bool observed_addresses::note(ip_endpoint const& where, short_id by, time_point now) noexcept {
-    vote* place = &votes_[0];
-    for (vote& v : votes_) {
-        if (v.where && v.by == by && v.where.address.family() == where.address.family()) {
-            place = &v;
-            break;
-        }
-        if (v.when < place->when) place = &v; // a free place has the earliest time there is
-    }
-    *place = {where, by, now};
-    return expire(now);
-}
-
-PEERKIT_INLINE void observed_addresses::forget(short_id by) noexcept {
-    for (vote& v : votes_) {
-        if (v.by == by) v = {};
-    }
-}
-
-PEERKIT_INLINE bool observed_addresses::expire(time_point now) noexcept {
-    bool other = false;
-    if (now < next_change_) return false;
-    for (vote& v : votes_) {
-        if (v.where && now - v.when > window) v = {};
-    }
-    for (belief& b : beliefs_) {
-        ip_endpoint best{};
-        std::size_t votes = 0;
-        for (vote const& v : votes_) {
-            if (!v.where || v.where.address.family() != family_of(b)) continue;
-            std::size_t const agreed = count(v.where);
-            // What is believed stays so unless another has more votes.
-            if (agreed > votes || (agreed == votes && v.where == b.where)) {
-                best = v.where;
-                votes = agreed;
-            }
-        }
-        if (votes < needed) best = {};
-        b.changed = best != b.where;
-        b.where = best;
-        other = other || b.changed;
-    }
-    if (other) next_change_ = now + pause;
-    return other;
-}
-
-PEERKIT_INLINE ip_endpoint observed_addresses::believed(ip_family family) const noexcept {
-    return family == ip_family::none ? ip_endpoint{} : of(family).where;
-}
-
-PEERKIT_INLINE std::size_t observed_addresses::observers(ip_family family) const noexcept {
-    ip_endpoint const where = believed(family);
-    return where ? count(where) : 0;
-}
-
-PEERKIT_INLINE observed_addresses::belief const& observed_addresses::of(ip_family family) const noexcept {
-    return beliefs_[family == ip_family::v6 ? 1 : 0];
-}
-
-PEERKIT_INLINE ip_family observed_addresses::family_of(belief const& b) const noexcept {
-    return &b == beliefs_.data() ? ip_family::v4 : ip_family::v6;
-}
-
-PEERKIT_INLINE std::size_t observed_addresses::count(ip_endpoint const& where) const noexcept {
-    std::size_t found = 0;
-    for (vote const& v : votes_) found += v.where == where ? 1U : 0U;
-    return found;
-}
-
-PEERKIT_INLINE void own_addresses::moved() noexcept {
-    unreached_by_ = {};
-    unreached_told_ = false;
-}
-
-PEERKIT_INLINE bool own_addresses::unreached(time_point now) const noexcept {
-    return unreached_at_ != time_point{} && now - unreached_at_ <= std::chrono::minutes{1};
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

@@ -22,7 +22,7 @@ public:
     pair_keys() noexcept = default;
     pair_keys(pair_keys&&) noexcept = default;
     pair_keys& operator=(pair_keys&&) = delete;
-    ~pair_keys();
+    PEERKIT_DECL ~pair_keys();
 
     /// Null if there is none yet.
     [[nodiscard]] crypto::pair_key const* find(membership::slot at) const noexcept {
@@ -31,11 +31,11 @@ public:
         // No key begins with so many zeros. If one did, it would be worked out each time.
         return load_big<std::uint64_t>(key.data()) == 0 ? nullptr : &key;
     }
-    crypto::pair_key const* set(membership::slot at, crypto::pair_key const& key);
-    void forget(membership::slot at) noexcept;
+    PEERKIT_DECL crypto::pair_key const* set(membership::slot at, crypto::pair_key const& key);
+    PEERKIT_DECL void forget(membership::slot at) noexcept;
 
     /// Loads a key ahead.
-    void expect(membership::slot at) const noexcept;
+    PEERKIT_DECL void expect(membership::slot at) const noexcept;
 
 private:
     static constexpr std::size_t rows = 128;
@@ -46,39 +46,13 @@ private:
 };
 
 /// Overwrites a secret, also where the compiler sees that nobody reads it any more.
-PEERKIT_INLINE void wipe(byte_span secret) noexcept;
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void pair_keys::expect(membership::slot at) const noexcept {
-    if (at / rows < blocks_.size() && blocks_[at / rows]) prefetch(&(*blocks_[at / rows])[at % rows]);
-}
-
-PEERKIT_INLINE pair_keys::~pair_keys() {
-    for (auto const& held : blocks_) {
-        if (!held) continue;
-        for (crypto::pair_key& key : *held) wipe(key);
-    }
-}
-
-PEERKIT_INLINE crypto::pair_key const* pair_keys::set(membership::slot at, crypto::pair_key const& key) {
-    while (at / rows >= blocks_.size()) blocks_.emplace_back();
-    if (!blocks_[at / rows]) blocks_[at / rows] = std::make_unique<block>();
-    crypto::pair_key& held = (*blocks_[at / rows])[at % rows];
-    held = key;
-    return &held;
-}
-
-PEERKIT_INLINE void pair_keys::forget(membership::slot at) noexcept {
-    if (find(at) != nullptr) wipe((*blocks_[at / rows])[at % rows]);
-}
-
-PEERKIT_INLINE void wipe(byte_span secret) noexcept {
-    std::byte volatile* const at = secret.data();
-    for (std::size_t i = 0; i < secret.size(); ++i) at[i] = std::byte{0};
-}
-#endif
+PEERKIT_DECL void wipe(byte_span secret) noexcept;
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/pair_keys.ipp>
+#endif
 
 #endif

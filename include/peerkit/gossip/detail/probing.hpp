@@ -113,7 +113,7 @@ public:
     /// The node starts.
     PEERKIT_DECL void begin(engine_context& node) noexcept;
     /// The node leaves.
-    void stop() noexcept;
+    PEERKIT_DECL void stop() noexcept;
     /// The process did not run for so long: listens to the others before it probes them.
     PEERKIT_DECL void resume(engine_context const& node, duration gap) noexcept;
 
@@ -142,7 +142,7 @@ public:
     /// is one. Anybody can forge such a report, so it only makes the node probe the member now.
     PEERKIT_DECL void on_unreachable(engine_context& node, slot at, ip_endpoint const& where);
     /// A connection for a probe was refused.
-    void on_dial_refused(probe& p) noexcept;
+    PEERKIT_DECL void on_dial_refused(probe& p) noexcept;
     /// The row of a probe's subject; `no_slot` if another member has the row by now.
     [[nodiscard]] PEERKIT_DECL static slot subject(engine_context const& node, probe const& p) noexcept;
     /// Dials the next address of a probe's subject, until there is none.
@@ -158,9 +158,9 @@ public:
     PEERKIT_DECL void on_check(engine_context& node, wire::message const& m, origin const& from, reply& answer);
     void on_heartbeat(short_id sender, time_point now) noexcept { watched_.heard(sender, now); }
     /// The probe that waits for this answer; null if there is none.
-    [[nodiscard]] running_probe const* awaiting(short_id sender, std::uint64_t nonce) const noexcept;
+    [[nodiscard]] PEERKIT_DECL running_probe const* awaiting(short_id sender, std::uint64_t nonce) const noexcept;
     /// The probe that a nonce belongs to; null if there is none.
-    [[nodiscard]] probe* find(std::uint64_t nonce) noexcept;
+    [[nodiscard]] PEERKIT_DECL probe* find(std::uint64_t nonce) noexcept;
 
     /// Sends what a step of a probe asks for. With the first ping to the member of this period, news travel along.
     PEERKIT_DECL static void take_step(engine_context& node, running_probe& r, probe_step step);
@@ -201,28 +201,6 @@ private:
     std::size_t order_at_ = 0;
     std::array<report, most_reports> reports_{};
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void probing::stop() noexcept {
-    next_ = never;
-    running_.keep_relays();
-}
-
-PEERKIT_INLINE void probing::on_dial_refused(probe& p) noexcept {
-    p.on_dial_refused();
-    running_.refresh();
-}
-
-PEERKIT_INLINE running_probe const* probing::awaiting(short_id sender, std::uint64_t nonce) const noexcept {
-    std::size_t const i = running_.find(sender, nonce);
-    return i == running_.size() ? nullptr : &running_[i];
-}
-
-PEERKIT_INLINE probe* probing::find(std::uint64_t nonce) noexcept {
-    std::size_t const i = running_.find(nonce);
-    return i == running_.size() ? nullptr : &running_[i].probe;
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

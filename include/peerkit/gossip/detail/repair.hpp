@@ -35,7 +35,7 @@ public:
     static constexpr std::size_t most = 8;
 
     /// An exchange with `partner` begins. `news` counts what this node has learnt so far.
-    void begin(short_id partner, std::uint64_t news, bool asked) noexcept;
+    PEERKIT_DECL void begin(short_id partner, std::uint64_t news, bool asked) noexcept;
     /// Whom the latest exchange was with.
     [[nodiscard]] short_id last() const noexcept { return partner_; }
     /// Is this node waiting for what `who` has to say? Until `end`, also after an answer: a comparison takes several.
@@ -43,14 +43,14 @@ public:
     /// What was learnt since the exchange began.
     [[nodiscard]] std::uint64_t learnt(std::uint64_t news) const noexcept { return news - news_; }
     /// The partner answered that its digest is equal to this node's, or is not.
-    void answered(bool equal) noexcept;
+    PEERKIT_DECL void answered(bool equal) noexcept;
 
     /// Ends the comparison under way. True if this was one too many without result: the partner is left alone for
     /// `rest` from now on.
-    bool end(std::uint64_t news, time_point now, duration rest) noexcept;
+    PEERKIT_DECL bool end(std::uint64_t news, time_point now, duration rest) noexcept;
     /// The number of comparisons since the last one that was answered.
     [[nodiscard]] unsigned unanswered() const noexcept { return unanswered_; }
-    [[nodiscard]] bool left_alone(short_id who, time_point now) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool left_alone(short_id who, time_point now) const noexcept;
 
 private:
     struct entry {
@@ -58,7 +58,7 @@ private:
         unsigned differed = 0;
         time_point until{};
     };
-    [[nodiscard]] entry* find(short_id who) noexcept;
+    [[nodiscard]] PEERKIT_DECL entry* find(short_id who) noexcept;
 
     short_id partner_{};
     std::uint64_t news_ = 0;
@@ -104,7 +104,7 @@ public:
     PEERKIT_DECL void write_step(engine_context& node, reply& answer, origin const& from, bool own,
                                  wire::packet_writer& packet);
     /// Writes the question whether the receiver holds the same.
-    static void write_question(engine_context const& node, wire::packet_writer& packet) noexcept;
+    PEERKIT_DECL static void write_question(engine_context const& node, wire::packet_writer& packet) noexcept;
     /// Exchanges everything over a stream with a member whose digest differs too much.
     PEERKIT_DECL void exchange_whole(engine_context& node, slot who);
 
@@ -180,60 +180,6 @@ private:
     time_point by_stream_{};  ///< a member answered a comparison over a stream
     time_point next_whole_{}; ///< a comparison leads to no exchange of everything before
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void exchange_partners::begin(short_id partner, std::uint64_t news, bool asked) noexcept {
-    partner_ = partner;
-    news_ = news;
-    open_ = asked;
-    answered_ = equal_ = false;
-    if (!asked) unanswered_ = 0;
-}
-
-PEERKIT_INLINE void exchange_partners::answered(bool equal) noexcept {
-    answered_ = true;
-    equal_ = equal;
-}
-
-PEERKIT_INLINE bool exchange_partners::end(std::uint64_t news, time_point now, duration rest) noexcept {
-    if (!open_) return false;
-    open_ = false;
-    if (!answered_) {
-        if (unanswered_ < 255) ++unanswered_;
-        return false;
-    }
-    unanswered_ = 0;
-    entry* const known = find(partner_);
-    if (equal_ || news != news_) {
-        if (known != nullptr) *known = {};
-        return false;
-    }
-    entry& e = known != nullptr ? *known : entries_[next_++ % most];
-    if (known == nullptr) e = {partner_, 0, time_point{}};
-    if (++e.differed < patience) return false;
-    e.differed = 0;
-    e.until = saturating_add(now, rest);
-    return true;
-}
-
-PEERKIT_INLINE bool exchange_partners::left_alone(short_id who, time_point now) const noexcept {
-    for (entry const& e : entries_) {
-        if (e.who == who && e.until > now) return true;
-    }
-    return false;
-}
-
-PEERKIT_INLINE exchange_partners::entry* exchange_partners::find(short_id who) noexcept {
-    for (entry& e : entries_) {
-        if (e.who == who) return &e;
-    }
-    return nullptr;
-}
-
-PEERKIT_INLINE void repair::write_question(engine_context const& node, wire::packet_writer& packet) noexcept {
-    write_head(node, packet, wire::digest_kind::ask, 0);
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

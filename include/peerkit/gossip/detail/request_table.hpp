@@ -45,10 +45,10 @@ public:
     /// Above all numbers that were set or passed.
     [[nodiscard]] std::uint64_t end() const noexcept { return end_; }
 
-    [[nodiscard]] value operator[](std::uint64_t number) const noexcept;
+    [[nodiscard]] PEERKIT_DECL value operator[](std::uint64_t number) const noexcept;
 
     /// The memory grows with the distance from `low()`, which is up to the caller to limit.
-    void set(std::uint64_t number, value what);
+    PEERKIT_DECL void set(std::uint64_t number, value what);
 
     /// Moves `low()` up to `to`, if that is higher. `stays(value)` is called for each value that is passed and not 0:
     /// true if it is to be found from now on, too.
@@ -69,11 +69,11 @@ private:
         value what;
     };
 
-    [[nodiscard]] std::size_t place(std::uint64_t number) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::size_t place(std::uint64_t number) const noexcept;
 
-    void set_behind(std::uint64_t number, value what);
+    PEERKIT_DECL void set_behind(std::uint64_t number, value what);
 
-    void grow(std::uint64_t distance);
+    PEERKIT_DECL void grow(std::uint64_t distance);
 
     std::uint64_t low_;
     std::uint64_t end_;
@@ -118,7 +118,7 @@ struct pending_request {
     /// The receiver has not handled it, and no copy can still arrive there.
     [[nodiscard]] bool surely_unhandled() const noexcept { return refusals >= copies; }
     /// Arms the next repetition: each wait is twice the one before.
-    void tried(time_point now) noexcept;
+    PEERKIT_DECL void tried(time_point now) noexcept;
 };
 
 /// What this node knows of its requests to one member.
@@ -157,12 +157,12 @@ struct request_route {
     /// So many requests under way, for so long, that one connection is cheaper than datagrams. Where packets get lost,
     /// datagrams are faster: a stream stands still until the lost part has come.
     [[nodiscard]] bool prefers_stream() const noexcept { return crowded >= busy && lost < 4 * repetition; }
-    void note_load() noexcept;
-    void note_datagram(time_point now) noexcept;
+    PEERKIT_DECL void note_load() noexcept;
+    PEERKIT_DECL void note_datagram(time_point now) noexcept;
     void note_loss() noexcept { lost = std::min(lost + repetition, 32 * repetition); }
     /// How long an answer takes at most, as a rule. @param usual as long as none has come
-    [[nodiscard]] duration patience(duration usual) const noexcept;
-    void measured(duration took) noexcept;
+    [[nodiscard]] PEERKIT_DECL duration patience(duration usual) const noexcept;
+    PEERKIT_DECL void measured(duration took) noexcept;
 };
 
 /// At most `capacity` requests under way. They stay where they are until they are erased, and leave the memory of small
@@ -177,17 +177,18 @@ public:
     [[nodiscard]] time_point next() const noexcept { return next_; }
 
     /// What is known of the requests to a member; null if there were none.
-    [[nodiscard]] request_route* route(short_id to) noexcept;
+    [[nodiscard]] PEERKIT_DECL request_route* route(short_id to) noexcept;
     /// The same; begins with the id `first` if there were none.
-    [[nodiscard]] request_route& route(short_id to, std::uint64_t first);
+    [[nodiscard]] PEERKIT_DECL request_route& route(short_id to, std::uint64_t first);
     /// Forgets what is known of the way to a member. It has no requests under way.
-    void drop_route(short_id to) noexcept;
+    PEERKIT_DECL void drop_route(short_id to) noexcept;
 
     /// Adds a request with the next id of its route. To be called only if the table is not `full`; `update_next` after
     /// its times were set.
-    [[nodiscard]] pending_request& add(request_route& by, node_id const& to, std::string_view topic, byte_view payload);
-    [[nodiscard]] pending_request* find(request_route const& by, std::uint64_t id) noexcept;
-    [[nodiscard]] pending_request* find(request_id id) noexcept;
+    [[nodiscard]] PEERKIT_DECL pending_request& add(request_route& by, node_id const& to, std::string_view topic,
+                                                    byte_view payload);
+    [[nodiscard]] PEERKIT_DECL pending_request* find(request_route const& by, std::uint64_t id) noexcept;
+    [[nodiscard]] PEERKIT_DECL pending_request* find(request_id id) noexcept;
     [[nodiscard]] pending_request& at(std::uint16_t place) noexcept { return entries_[place]; }
     /// Calls `f(pending_request&)` for each one. `f` may erase it.
     template <typename F>
@@ -203,29 +204,29 @@ public:
             if (r.to.short_id() == member) f(r);
         });
     }
-    void erase(pending_request& gone) noexcept;
+    PEERKIT_DECL void erase(pending_request& gone) noexcept;
 
     /// To be sent with the next datagram or frame to its receiver.
-    void make_ready(request_route& by, pending_request& r);
+    PEERKIT_DECL void make_ready(request_route& by, pending_request& r);
     /// It is not under way on its stream any more, and does not wait for room there.
-    void take_off_stream(request_route& by, pending_request& r) noexcept;
+    PEERKIT_DECL void take_off_stream(request_route& by, pending_request& r) noexcept;
     /// Gives a request that is `surely_unhandled` the next number, so that the window can pass its present one.
-    void renumber(request_route& by, pending_request& r);
+    PEERKIT_DECL void renumber(request_route& by, pending_request& r);
     /// The receiver has it: later requests need not wait for it.
-    void running(request_route& by, pending_request& r) noexcept;
+    PEERKIT_DECL void running(request_route& by, pending_request& r) noexcept;
     /// Writes which requests have ended, for `wire::arrived_view`. Returns the size of the bitmap.
-    [[nodiscard]] static std::size_t ended(request_route const& by,
-                                           std::array<std::byte, wire::arrived_view::most_bytes>& bitmap) noexcept;
+    [[nodiscard]] PEERKIT_DECL static std::size_t ended(
+        request_route const& by, std::array<std::byte, wire::arrived_view::most_bytes>& bitmap) noexcept;
 
     /// A repetition or deadline has changed; it may now be the earliest.
     void sooner(pending_request const& r) noexcept { next_ = std::min({next_, r.next, r.deadline}); }
-    void update_next() noexcept;
+    PEERKIT_DECL void update_next() noexcept;
 
 private:
     static constexpr std::size_t kept_bytes = 1024;
 
-    [[nodiscard]] std::uint16_t place_of(pending_request const& r) const noexcept;
-    void advance(request_route& by) noexcept;
+    [[nodiscard]] PEERKIT_DECL std::uint16_t place_of(pending_request const& r) const noexcept;
+    PEERKIT_DECL void advance(request_route& by) noexcept;
 
     std::size_t capacity_;
     std::size_t count_ = 0;
@@ -235,209 +236,11 @@ private:
     time_point next_ = never;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE number_window::value number_window::operator[](std::uint64_t number) const noexcept {
-    if (number >= low_) return number < end_ ? values_[place(number)] : value{0};
-    left* const found = behind_.find_if([&](left const& l) { return l.number == number; });
-    return found == nullptr ? value{0} : found->what;
-}
-
-PEERKIT_INLINE void number_window::set(std::uint64_t number, value what) {
-    if (number < low_) return set_behind(number, what);
-    if (number - low_ >= values_.size()) grow(number - low_);
-    values_[place(number)] = what;
-    end_ = std::max(end_, number + 1);
-}
-
-PEERKIT_INLINE std::size_t number_window::place(std::uint64_t number) const noexcept {
-    return static_cast<std::size_t>(number) & (values_.size() - 1);
-}
-
-PEERKIT_INLINE void number_window::set_behind(std::uint64_t number, value what) {
-    left* const found = behind_.find_if([&](left const& l) { return l.number == number; });
-    if (found == nullptr) {
-        if (what != 0) behind_.push_back({number, what});
-    } else if (what != 0) {
-        found->what = what;
-    } else {
-        *found = behind_.back();
-        behind_.pop_back();
-    }
-}
-
-PEERKIT_INLINE void number_window::grow(std::uint64_t distance) {
-    std::vector<value> larger(std::bit_ceil(std::max<std::size_t>(static_cast<std::size_t>(distance) + 1, 64)));
-    for (std::uint64_t number = low_; number < end_; ++number)
-        larger[static_cast<std::size_t>(number) & (larger.size() - 1)] = values_[place(number)];
-    values_.swap(larger);
-}
-
-PEERKIT_INLINE void pending_request::tried(time_point now) noexcept {
-    if (tries < 255) ++tries;
-    sent = now;
-    next = now + wait;
-    wait = std::min(wait * 2, std::max(wait, longest_wait));
-}
-
-PEERKIT_INLINE void request_route::note_load() noexcept {
-    if (under_way >= many)
-        crowded = std::min(crowded + static_cast<std::uint32_t>(ready.size()), 2 * busy);
-    else if (crowded != 0)
-        --crowded;
-}
-
-PEERKIT_INLINE void request_route::note_datagram(time_point now) noexcept {
-    if (now - second >= std::chrono::seconds{1}) {
-        second = now;
-        this_second = 0;
-    }
-    ++this_second;
-    ++datagrams;
-    if (lost != 0) --lost;
-}
-
-PEERKIT_INLINE duration request_route::patience(duration usual) const noexcept {
-    return trip == duration{} ? usual : std::clamp(trip + 4 * variation, shortest_wait, std::max(usual, shortest_wait));
-}
-
-PEERKIT_INLINE std::uint16_t request_table::place_of(pending_request const& r) const noexcept {
-    return static_cast<std::uint16_t>(&r - entries_.begin());
-}
-
-/// As TCP does (RFC 6298).
-PEERKIT_INLINE void request_route::measured(duration took) noexcept {
-    if (trip == duration{}) {
-        trip = std::max(took, duration{1});
-        variation = took / 2;
-        return;
-    }
-    duration const off = took > trip ? took - trip : trip - took;
-    variation += (off - variation) / 4;
-    trip = std::max(trip + (took - trip) / 8, duration{1});
-}
-
-PEERKIT_INLINE request_route* request_table::route(short_id to) noexcept {
-    auto const found = routes_.find(to);
-    return found == routes_.end() ? nullptr : &found->second;
-}
-
-PEERKIT_INLINE request_route& request_table::route(short_id to, std::uint64_t first) {
-    return routes_.try_emplace(to, to, first).first->second;
-}
-
-PEERKIT_INLINE void request_table::drop_route(short_id to) noexcept { routes_.erase(to); }
-
-PEERKIT_INLINE pending_request& request_table::add(request_route& by, node_id const& to, std::string_view topic,
-                                                   byte_view payload) {
-    if (free_.empty()) {
-        free_.push_back(static_cast<std::uint16_t>(entries_.size()));
-        entries_.emplace_back();
-    }
-    std::uint16_t const place = free_.back();
-    free_.pop_back();
-    ++count_;
-    pending_request& made = entries_[place];
-    auto kept = std::move(made.payload);
-    made = pending_request{};
-    made.payload = std::move(kept);
-    made.payload.assign(payload.begin(), payload.end());
-    made.id = request_id{by.next};
-    made.number = by.next;
-    made.responses_before = by.responses;
-    made.to = to;
-    made.topic = bounded_text<limits::topic>::cut(topic);
-    by.places.set(by.next++, static_cast<number_window::value>(place + 1));
-    ++by.under_way;
-    if (payload.size() > limits::datagram_payload) ++by.large;
-    return made;
-}
-
-PEERKIT_INLINE pending_request* request_table::find(request_route const& by, std::uint64_t id) noexcept {
-    auto const place = by.places[id];
-    return place == 0 ? nullptr : &entries_[place - 1U];
-}
-
-PEERKIT_INLINE pending_request* request_table::find(request_id id) noexcept {
-    for (pending_request& r : entries_) {
-        if (r.id == id && id != request_id{}) return &r;
-    }
-    return nullptr;
-}
-
-PEERKIT_INLINE void request_table::erase(pending_request& gone) noexcept {
-    std::uint16_t const place = place_of(gone);
-    if (request_route* const by = route(gone.to.short_id())) {
-        if (gone.ready) std::erase(by->ready, place);
-        take_off_stream(*by, gone);
-        if (!gone.running) --by->under_way;
-        if (gone.payload.size() > limits::datagram_payload) --by->large;
-        std::uint64_t const id = gone.number;
-        // Without word of those beyond the bitmap, the receiver would fill up and drop answers that are still needed.
-        bool const beyond = id >= by->places.low() + wire::arrived_view::most_bytes * 8;
-        if ((gone.repeated || beyond) && by->late.size() < request_route::most_late) by->late.push_back(id);
-        by->places.set(id, 0);
-        advance(*by);
-    }
-    gone.id = request_id{};
-    if (gone.payload.capacity() > kept_bytes) std::vector<std::byte>{}.swap(gone.payload);
-    free_.push_back(place);
-    if (--count_ == 0) next_ = never;
-}
-
-PEERKIT_INLINE void request_table::make_ready(request_route& by, pending_request& r) {
-    if (std::exchange(r.ready, true)) return;
-    by.ready.push_back(place_of(r));
-}
-
-PEERKIT_INLINE void request_table::take_off_stream(request_route& by, pending_request& r) noexcept {
-    r.stream = stream_id{};
-    if (std::exchange(r.queued, false)) std::erase(by.queued, place_of(r));
-}
-
-PEERKIT_INLINE void request_table::renumber(request_route& by, pending_request& r) {
-    by.places.set(std::exchange(r.number, by.next), 0);
-    by.places.set(by.next++, static_cast<number_window::value>(place_of(r) + 1));
-    advance(by);
-}
-
-PEERKIT_INLINE void request_table::running(request_route& by, pending_request& r) noexcept {
-    if (std::exchange(r.running, true)) return;
-    --by.under_way;
-    advance(by);
-}
-
-/// The window begins with the first request that the receiver may not have.
-PEERKIT_INLINE void request_table::advance(request_route& by) noexcept {
-    std::uint64_t low = by.places.low();
-    for (; low < by.places.end(); ++low) {
-        pending_request const* const r = find(by, low);
-        if (r != nullptr && !r->running) break;
-    }
-    by.places.pass(low, [](number_window::value) { return true; });
-}
-
-PEERKIT_INLINE std::size_t request_table::ended(
-    request_route const& by, std::array<std::byte, wire::arrived_view::most_bytes>& bitmap) noexcept {
-    std::uint64_t const low = by.places.low();
-    std::uint64_t const end = std::min<std::uint64_t>(by.places.end(), low + bitmap.size() * 8);
-    std::size_t size = 0;
-    for (std::uint64_t id = low; id < end; ++id) {
-        std::size_t const at = static_cast<std::size_t>(id - low);
-        if (at % 8 == 0) bitmap[at / 8] = std::byte{0};
-        if (by.places[id] != 0) continue;
-        bitmap[at / 8] |= std::byte{1} << (at % 8);
-        size = at / 8 + 1;
-    }
-    return size;
-}
-
-PEERKIT_INLINE void request_table::update_next() noexcept {
-    next_ = never;
-    for_each([this](pending_request const& r) { sooner(r); });
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/request_table.ipp>
+#endif
 
 #endif

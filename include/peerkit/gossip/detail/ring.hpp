@@ -41,9 +41,9 @@ public:
     [[nodiscard]] std::uint32_t order() const noexcept { return epoch_ / lifetime; }
 
     /// Another node told its epoch. A node without one of its own takes any.
-    void hear(std::uint32_t theirs) noexcept;
+    PEERKIT_DECL void hear(std::uint32_t theirs) noexcept;
     /// A period of this node begins.
-    void count() noexcept;
+    PEERKIT_DECL void count() noexcept;
 
 private:
     static constexpr std::uint32_t ahead(std::uint32_t from) noexcept {
@@ -66,24 +66,26 @@ public:
     void count() noexcept { epoch_.count(); }
 
     /// A member is alive: a newcomer, or one that is back.
-    void came(membership::slot at, short_id key, short_id self) noexcept;
+    PEERKIT_DECL void came(membership::slot at, short_id key, short_id self) noexcept;
     /// A member is not alive any more.
-    void went(membership::slot at) noexcept;
+    PEERKIT_DECL void went(membership::slot at) noexcept;
 
     /// The member alive that comes after this node; `no_slot` if there is none.
-    [[nodiscard]] membership::slot successor(membership::member_table const& table, short_id self) noexcept;
+    [[nodiscard]] PEERKIT_DECL membership::slot successor(membership::member_table const& table,
+                                                          short_id self) noexcept;
     /// Who that was when it was last looked for; may be gone.
     [[nodiscard]] membership::slot last_successor() const noexcept { return next_[epoch_.order() % orders].at; }
     /// The member alive that comes after `from`, a distance from this node, and before this node; `no_slot` if none.
-    [[nodiscard]] membership::slot after(membership::member_table const& table, short_id self,
-                                         std::uint64_t from) const noexcept;
+    [[nodiscard]] PEERKIT_DECL membership::slot after(membership::member_table const& table, short_id self,
+                                                      std::uint64_t from) const noexcept;
     /// The member alive whose successor this node is, `ahead` orders from now; `no_slot` if there is none.
-    [[nodiscard]] membership::slot predecessor(membership::member_table const& table, short_id self,
-                                               std::uint32_t ahead) const noexcept;
+    [[nodiscard]] PEERKIT_DECL membership::slot predecessor(membership::member_table const& table, short_id self,
+                                                            std::uint32_t ahead) const noexcept;
     /// Where a member stands in the order that is valid, or in one after that: each member probes the next one.
-    [[nodiscard]] std::uint64_t place(short_id key, std::uint32_t ahead = 0) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::uint64_t place(short_id key, std::uint32_t ahead = 0) const noexcept;
     /// How far `key` is behind `self`, going round, in the order that is valid or one after that.
-    [[nodiscard]] std::uint64_t distance(short_id self, short_id key, std::uint32_t ahead = 0) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::uint64_t distance(short_id self, short_id key,
+                                                      std::uint32_t ahead = 0) const noexcept;
 
 private:
     /// Orders that one search is for. They are one shuffle, and differ in the odd factor that stretches the ring over
@@ -106,7 +108,7 @@ private:
             if (row.used && row.state == membership::member_state::alive && row.key != self) f(at, row.key);
         }
     }
-    void show(membership::slot at, std::uint64_t distance) noexcept;
+    PEERKIT_DECL void show(membership::slot at, std::uint64_t distance) noexcept;
 
     ring_epoch epoch_;
     std::uint32_t shuffle_ = 0;
@@ -144,7 +146,8 @@ private:
 /// same ones, no accuser chooses them, and the order changes only when the subject has refuted some hundred times, so
 /// that it cannot draw again until it likes the jury.
 struct jury : lowest_ranked<12> {
-    jury(membership::member_table const& table, short_id self, short_id subject, std::uint64_t incarnation) noexcept;
+    PEERKIT_DECL jury(membership::member_table const& table, short_id self, short_id subject,
+                      std::uint64_t incarnation) noexcept;
 };
 
 /// The three members before this node on the ring, whom it sends heartbeats, and the three behind it, with the time
@@ -157,10 +160,10 @@ public:
     [[nodiscard]] bool known() const noexcept { return known_; }
     /// Chooses again among all members. Those that were watched before keep the time when they were last heard; for new
     /// ones it is `now`.
-    void rebuild(membership::member_table const& table, short_id self, time_point now) noexcept;
-    void heard(short_id key, time_point now) noexcept;
+    PEERKIT_DECL void rebuild(membership::member_table const& table, short_id self, time_point now) noexcept;
+    PEERKIT_DECL void heard(short_id key, time_point now) noexcept;
     /// Adds `gap` to all times, because the node slept so long and could not hear anybody.
-    void postpone(duration gap) noexcept;
+    PEERKIT_DECL void postpone(duration gap) noexcept;
     /// Calls `f(key)` for everybody to send a heartbeat to.
     template <typename F>
     void for_each_watcher(F&& f) const {
@@ -183,117 +186,11 @@ private:
     bool known_ = false;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void ring_epoch::count() noexcept {
-    epoch_ = std::max(epoch_, epoch_ + 1); // the last one is kept for ever
-    most_ = ahead(epoch_);
-}
-
-PEERKIT_INLINE void ring::came(membership::slot at, short_id key, short_id self) noexcept {
-    show(at, ring_place(key, shuffle_) - ring_place(self, shuffle_));
-}
-
-PEERKIT_INLINE void ring::went(membership::slot at) noexcept {
-    for (nearest const& s : next_) searched_ = searched_ && s.at != at;
-}
-
-PEERKIT_INLINE void watch_list::rebuild(membership::member_table const& table, short_id self, time_point now) noexcept {
-    watch_list const before = *this;
-    *this = {};
-    std::uint64_t const own = ring_place(self, 0);
-    table.for_each([&](membership::slot, membership::member const& row) {
-        if (row.key == self || row.state > membership::member_state::suspect) return;
-        std::uint64_t const place = ring_place(row.key, 0);
-        watchers_.show(row.key, own - place);
-        watched_.show(row.key, place - own);
-    });
-    heard_.fill(now);
-    for (std::size_t i = 0; i < before.watched_.size(); ++i) heard(before.watched_[i], before.heard_[i]);
-    known_ = true;
-}
-
-PEERKIT_INLINE void watch_list::heard(short_id key, time_point now) noexcept {
-    for (std::size_t i = 0; i < watched_.size(); ++i) {
-        if (watched_[i] == key) heard_[i] = now;
-    }
-}
-
-PEERKIT_INLINE void watch_list::postpone(duration gap) noexcept {
-    for (time_point& last : heard_) last = saturating_add(last, gap);
-}
-
-PEERKIT_INLINE void ring_epoch::hear(std::uint32_t theirs) noexcept {
-    if (fresh_) {
-        epoch_ = std::max(epoch_, theirs);
-        most_ = ahead(epoch_);
-        fresh_ = false;
-    } else if (theirs != 0) {
-        epoch_ = std::max(epoch_, std::min(theirs - 1, most_));
-    }
-}
-
-PEERKIT_INLINE membership::slot ring::successor(membership::member_table const& table, short_id self) noexcept {
-    std::uint32_t const shuffle = epoch_.order() / orders;
-    if (!searched_ || shuffle != shuffle_) {
-        shuffle_ = shuffle;
-        next_.fill({});
-        std::uint64_t const own = ring_place(self, shuffle_);
-        for_each_other(table, self,
-                       [&](membership::slot at, short_id key) { show(at, ring_place(key, shuffle_) - own); });
-        searched_ = true;
-    }
-    return next_[epoch_.order() % orders].at;
-}
-
-PEERKIT_INLINE membership::slot ring::after(membership::member_table const& table, short_id self,
-                                            std::uint64_t from) const noexcept {
-    nearest best;
-    for_each_other(table, self, [&](membership::slot at, short_id key) {
-        std::uint64_t const away = distance(self, key);
-        if (away > from && away <= best.distance) best = {away, at};
-    });
-    return best.at;
-}
-
-PEERKIT_INLINE membership::slot ring::predecessor(membership::member_table const& table, short_id self,
-                                                  std::uint32_t ahead) const noexcept {
-    nearest best;
-    for_each_other(table, self, [&](membership::slot at, short_id key) {
-        std::uint64_t const away = distance(key, self, ahead);
-        if (away <= best.distance) best = {away, at};
-    });
-    return best.at;
-}
-
-PEERKIT_INLINE std::uint64_t ring::place(short_id key, std::uint32_t ahead) const noexcept {
-    std::uint32_t const order = epoch_.order() + ahead;
-    return ring_place(key, order / orders) * factors[order % orders];
-}
-
-PEERKIT_INLINE std::uint64_t ring::distance(short_id self, short_id key, std::uint32_t ahead) const noexcept {
-    return place(key, ahead) - place(self, ahead);
-}
-
-PEERKIT_INLINE void ring::show(membership::slot at, std::uint64_t distance) noexcept {
-    for (std::size_t i = 0; i < orders; ++i) {
-        if (distance * factors[i] <= next_[i].distance) next_[i] = {distance * factors[i], at};
-    }
-}
-
-PEERKIT_INLINE jury::jury(membership::member_table const& table, short_id self, short_id subject,
-                          std::uint64_t incarnation) noexcept {
-    auto const coarse = static_cast<std::uint32_t>(incarnation >> 8U);
-    std::uint64_t const order = ring_place(subject, coarse);
-    for (membership::slot at = 0; at < table.end(); ++at) {
-        membership::member const& row = table[at];
-        if (!row.used || row.state != membership::member_state::alive) continue;
-        if (row.key == self || row.key == subject) continue;
-        show(row.key, ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ order), 0));
-    }
-}
-#endif
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/ring.ipp>
+#endif
 
 #endif

@@ -140,9 +140,9 @@ private:
     static constexpr std::size_t most_places = 0xfff0;
 
     [[nodiscard]] std::size_t most_remembered() const noexcept { return std::min(8 * capacity_, most_places); }
-    [[nodiscard]] std::uint16_t place_of(served_request const& of) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::uint16_t place_of(served_request const& of) const noexcept;
     /// Its sender may ask for the answer again, but not have the request handled again.
-    [[nodiscard]] static bool yields(served_request const& of) noexcept;
+    [[nodiscard]] PEERKIT_DECL static bool yields(served_request const& of) noexcept;
     PEERKIT_DECL void hold(request_source& by, served_request& of, bool held) noexcept;
     PEERKIT_DECL void keep(request_source& by, served_request& of, byte_view answer);
     PEERKIT_DECL void release(request_source& by, served_request& of) noexcept;
@@ -255,16 +255,6 @@ private:
     time_point backlog_until_ = time_point::min();
     duration slept_{};
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE std::uint16_t served_requests::place_of(served_request const& of) const noexcept {
-    return static_cast<std::uint16_t>(&of - entries_.begin());
-}
-
-PEERKIT_INLINE bool served_requests::yields(served_request const& of) noexcept {
-    return of.handle != request_id{} && !of.held && !of.ready && !of.queued;
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

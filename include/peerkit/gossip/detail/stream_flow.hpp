@@ -56,9 +56,9 @@ public:
     [[nodiscard]] std::uint64_t report() noexcept { return reported_ = read_; }
 
     // Writing.
-    void on_written(std::size_t bytes, time_point now) noexcept;
+    PEERKIT_DECL void on_written(std::size_t bytes, time_point now) noexcept;
     /// The other side has read `total` bytes. Numbers that are old or too high count for nothing.
-    void on_report(std::uint64_t total, time_point now) noexcept;
+    PEERKIT_DECL void on_report(std::uint64_t total, time_point now) noexcept;
     [[nodiscard]] std::uint64_t in_flight() const noexcept { return written_ - confirmed_; }
 
     /// Moves what should be written now from `queue` to `chosen`, the oldest first. `describe(place)` returns an
@@ -102,7 +102,7 @@ public:
 
 private:
     void await_report(time_point now) noexcept { report_due_ = now + std::max(stalls_after_, 4 * delay_); }
-    void measured(duration delay) noexcept;
+    PEERKIT_DECL void measured(duration delay) noexcept;
     /// How long it takes at most, as a rule, until so many bytes in flight are read and answered.
     [[nodiscard]] duration time_for(std::uint64_t bytes) const noexcept {
         auto const frames = [](std::uint64_t size) {
@@ -128,41 +128,11 @@ private:
     bool overdue_ = false;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void stream_flow::on_written(std::size_t bytes, time_point now) noexcept {
-    written_ += bytes;
-    if (!paced() || bytes == 0) return;
-    if (report_due_ == never) await_report(now);
-    if (in_flight() >= window_) window_was_full_ = true;
-    if (timed_ != 0) return;
-    timed_ = written_;
-    timed_bytes_ = in_flight();
-    timed_since_ = now;
-}
-
-PEERKIT_INLINE void stream_flow::on_report(std::uint64_t total, time_point now) noexcept {
-    if (total <= confirmed_ || total > written_) return;
-    confirmed_ = total;
-    if (timed_ != 0 && total >= timed_) measured(std::max(now - timed_since_, duration{}));
-    overdue_ = false;
-    report_due_ = never;
-    if (paced() && in_flight() != 0) await_report(now);
-}
-
-PEERKIT_INLINE void stream_flow::measured(duration delay) noexcept {
-    timed_ = 0;
-    delay_ = delay;
-    delay_bytes_ = timed_bytes_;
-    least_delay_ = std::min(least_delay_, delay);
-    bool const was_full = std::exchange(window_was_full_, false);
-    if (delay > 2 * least_delay_ + tolerated_wait)
-        window_ = std::max(window_ / 2, least_window);
-    else if (was_full)
-        window_ = std::min(window_ * 2, most_window);
-}
-#endif
-
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/gossip/impl/stream_flow.ipp>
+#endif
 
 #endif

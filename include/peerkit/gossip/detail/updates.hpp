@@ -29,10 +29,10 @@ public:
     static constexpr std::size_t needed = 3;
 
     /// The node leaves. `nonce`, which is not zero, is that of every ping with the news.
-    void begin(std::uint64_t nonce) noexcept;
+    PEERKIT_DECL void begin(std::uint64_t nonce) noexcept;
     [[nodiscard]] std::uint64_t nonce() const noexcept { return nonce_; }
     /// An ack with `nonce` came from `who`. True if it confirms the goodbye, be it for the second time.
-    bool heard(std::uint64_t nonce, short_id who) noexcept;
+    PEERKIT_DECL bool heard(std::uint64_t nonce, short_id who) noexcept;
     /// Different members that confirmed it; counted up to `needed`.
     [[nodiscard]] std::size_t confirmed() const noexcept { return count_; }
     /// Enough of `others` have.
@@ -114,20 +114,6 @@ private:
     std::size_t left_before_ = 0;              ///< members that had left when this node began to leave
     membership::plain_vector<short_id> ended_; ///< members whose programs have ended since this node began to leave
 };
-
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void farewell::begin(std::uint64_t nonce) noexcept {
-    nonce_ = nonce;
-    count_ = 0;
-}
-
-PEERKIT_INLINE bool farewell::heard(std::uint64_t nonce, short_id who) noexcept {
-    if (nonce_ == 0 || nonce != nonce_) return false;
-    auto const end = who_.begin() + static_cast<std::ptrdiff_t>(count_);
-    if (count_ < who_.size() && std::find(who_.begin(), end, who) == end) who_[count_++] = who;
-    return true;
-}
-#endif
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

@@ -275,6 +275,11 @@ PEERKIT_DECL void accusations::tick_suspicions(engine_context& node) {
     }
 }
 
+PEERKIT_DECL void accusations::clear() noexcept {
+    list_.clear();
+    next_ = never;
+}
+
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

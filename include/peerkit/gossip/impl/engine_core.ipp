@@ -5,15 +5,15 @@
 
 #include <peerkit/gossip/impl/accusations.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
-#include <peerkit/gossip/impl/engine_access.hpp>
-#include <peerkit/gossip/impl/engine_calling.hpp>
-#include <peerkit/gossip/impl/engine_calls.hpp>
+#include <peerkit/gossip/impl/engine_access.ipp>
+#include <peerkit/gossip/impl/engine_api.ipp>
 #include <peerkit/gossip/impl/engine_context.ipp>
-#include <peerkit/gossip/impl/engine_locating.hpp>
-#include <peerkit/gossip/impl/engine_members.hpp>
-#include <peerkit/gossip/impl/engine_packets.hpp>
-#include <peerkit/gossip/impl/engine_running.hpp>
-#include <peerkit/gossip/impl/engine_streams.hpp>
+#include <peerkit/gossip/impl/engine_first_contact.ipp>
+#include <peerkit/gossip/impl/engine_locating.ipp>
+#include <peerkit/gossip/impl/engine_members.ipp>
+#include <peerkit/gossip/impl/engine_packets.ipp>
+#include <peerkit/gossip/impl/engine_running.ipp>
+#include <peerkit/gossip/impl/engine_streams.ipp>
 #include <peerkit/gossip/impl/entries.ipp>
 #include <peerkit/gossip/impl/exchanges.ipp>
 #include <peerkit/gossip/impl/own_record.ipp>

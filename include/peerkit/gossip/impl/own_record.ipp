@@ -216,6 +216,116 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(engine_context const&
     return signed_record(node.chosen().self);
 }
 
+PEERKIT_DECL void rival::suspect(ip_endpoint const& where, time_point now) noexcept {
+    if (next_ != never || now < rest_until_) return;
+    where_ = where;
+    next_ = now;
+}
+
+PEERKIT_DECL void rival::ask(std::uint64_t nonce, time_point now) noexcept {
+    nonce_ = nonce;
+    ++unanswered_;
+    next_ = saturating_add(now, period);
+}
+
+PEERKIT_DECL bool rival::answered(std::uint64_t nonce, ip_endpoint const& from) noexcept {
+    if (nonce == 0 || nonce != nonce_) return false;
+    nonce_ = 0;
+    unanswered_ = 0;
+    where_ = from;
+    proven_ = true;
+    return true;
+}
+
+PEERKIT_DECL void rival::forget(time_point now) noexcept {
+    time_point const gone = proven_ ? now : gone_;
+    *this = {};
+    gone_ = gone;
+    rest_until_ = saturating_add(now, period);
+}
+
+PEERKIT_DECL void own_record::other_unreached() noexcept {
+    if (outbid_by_ != 0) other_dead_ = outbid_by_;
+}
+
+PEERKIT_DECL bool observed_addresses::note(ip_endpoint const& where, short_id by, time_point now) noexcept {
+    vote* place = &votes_[0];
+    for (vote& v : votes_) {
+        if (v.where && v.by == by && v.where.address.family() == where.address.family()) {
+            place = &v;
+            break;
+        }
+        if (v.when < place->when) place = &v; // a free place has the earliest time there is
+    }
+    *place = {where, by, now};
+    return expire(now);
+}
+
+PEERKIT_DECL void observed_addresses::forget(short_id by) noexcept {
+    for (vote& v : votes_) {
+        if (v.by == by) v = {};
+    }
+}
+
+PEERKIT_DECL bool observed_addresses::expire(time_point now) noexcept {
+    bool other = false;
+    if (now < next_change_) return false;
+    for (vote& v : votes_) {
+        if (v.where && now - v.when > window) v = {};
+    }
+    for (belief& b : beliefs_) {
+        ip_endpoint best{};
+        std::size_t votes = 0;
+        for (vote const& v : votes_) {
+            if (!v.where || v.where.address.family() != family_of(b)) continue;
+            std::size_t const agreed = count(v.where);
+            // What is believed stays so unless another has more votes.
+            if (agreed > votes || (agreed == votes && v.where == b.where)) {
+                best = v.where;
+                votes = agreed;
+            }
+        }
+        if (votes < needed) best = {};
+        b.changed = best != b.where;
+        b.where = best;
+        other = other || b.changed;
+    }
+    if (other) next_change_ = now + pause;
+    return other;
+}
+
+PEERKIT_DECL ip_endpoint observed_addresses::believed(ip_family family) const noexcept {
+    return family == ip_family::none ? ip_endpoint{} : of(family).where;
+}
+
+PEERKIT_DECL std::size_t observed_addresses::observers(ip_family family) const noexcept {
+    ip_endpoint const where = believed(family);
+    return where ? count(where) : 0;
+}
+
+PEERKIT_DECL observed_addresses::belief const& observed_addresses::of(ip_family family) const noexcept {
+    return beliefs_[family == ip_family::v6 ? 1 : 0];
+}
+
+PEERKIT_DECL ip_family observed_addresses::family_of(belief const& b) const noexcept {
+    return &b == beliefs_.data() ? ip_family::v4 : ip_family::v6;
+}
+
+PEERKIT_DECL std::size_t observed_addresses::count(ip_endpoint const& where) const noexcept {
+    std::size_t found = 0;
+    for (vote const& v : votes_) found += v.where == where ? 1U : 0U;
+    return found;
+}
+
+PEERKIT_DECL void own_addresses::moved() noexcept {
+    unreached_by_ = {};
+    unreached_told_ = false;
+}
+
+PEERKIT_DECL bool own_addresses::unreached(time_point now) const noexcept {
+    return unreached_at_ != time_point{} && now - unreached_at_ <= std::chrono::minutes{1};
+}
+
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

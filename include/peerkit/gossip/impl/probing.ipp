@@ -434,6 +434,26 @@ PEERKIT_DECL void probing::start(engine_context& node, slot at, running_probe ma
     running_.add(made);
 }
 
+PEERKIT_DECL void probing::stop() noexcept {
+    next_ = never;
+    running_.keep_relays();
+}
+
+PEERKIT_DECL void probing::on_dial_refused(probe& p) noexcept {
+    p.on_dial_refused();
+    running_.refresh();
+}
+
+PEERKIT_DECL running_probe const* probing::awaiting(short_id sender, std::uint64_t nonce) const noexcept {
+    std::size_t const i = running_.find(sender, nonce);
+    return i == running_.size() ? nullptr : &running_[i];
+}
+
+PEERKIT_DECL probe* probing::find(std::uint64_t nonce) noexcept {
+    std::size_t const i = running_.find(nonce);
+    return i == running_.size() ? nullptr : &running_[i].probe;
+}
+
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

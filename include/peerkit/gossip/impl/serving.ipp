@@ -630,6 +630,14 @@ PEERKIT_DECL bool serving::write_answer(request_source& to, served_request& of, 
     return true;
 }
 
+PEERKIT_DECL std::uint16_t served_requests::place_of(served_request const& of) const noexcept {
+    return static_cast<std::uint16_t>(&of - entries_.begin());
+}
+
+PEERKIT_DECL bool served_requests::yields(served_request const& of) noexcept {
+    return of.handle != request_id{} && !of.held && !of.ready && !of.queued;
+}
+
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

@@ -44,16 +44,16 @@ public:
     virtual ~pending_operation() = default;
 
     /// Has the caller's handler called soon, on that handler's executor. Later calls do nothing.
-    void finish(completion how);
+    PEERKIT_DECL void finish(completion how);
     /// Does the same, but calls the handler within this function if it belongs to the node's executor. For a node that
     /// has nothing under way that the handler could disturb.
-    void finish_now(completion how);
+    PEERKIT_DECL void finish_now(completion how);
     [[nodiscard]] bool finished() const noexcept { return finished_; }
 
     /// `withdraw` is called once if the caller cancels the operation before it has finished.
-    void on_cancel(std::function<void()> withdraw);
+    PEERKIT_DECL void on_cancel(std::function<void()> withdraw);
     /// Finishes the operation with `net_error::cancelled`.
-    void cancel();
+    PEERKIT_DECL void cancel();
 
 private:
     virtual void complete(completion how) = 0;
@@ -63,34 +63,10 @@ private:
     bool finished_ = false;
 };
 
-#ifdef PEERKIT_NODE_BODIES
-PEERKIT_INLINE void pending_operation::finish(completion how) {
-    if (std::exchange(finished_, true)) return;
-    withdraw_ = nullptr;
-    complete(std::move(how));
-}
-
-PEERKIT_INLINE void pending_operation::finish_now(completion how) {
-    if (std::exchange(finished_, true)) return;
-    withdraw_ = nullptr;
-    complete_now(std::move(how));
-}
-
-PEERKIT_INLINE void pending_operation::on_cancel(std::function<void()> withdraw) {
-    if (!finished_) withdraw_ = std::move(withdraw);
-}
-
-PEERKIT_INLINE void pending_operation::cancel() {
-    auto const withdraw = std::exchange(withdraw_, nullptr);
-    finish({fail(net_error::cancelled)});
-    if (withdraw) withdraw();
-}
-#endif
-
 namespace detail {
 
 /// Cancels an operation on the node's executor, if it still exists then. May be called from any thread.
-PEERKIT_INLINE void post_cancel(asio::any_io_executor const& executor, std::weak_ptr<pending_operation> which);
+PEERKIT_DECL void post_cancel(asio::any_io_executor const& executor, std::weak_ptr<pending_operation> which);
 
 /// What a handler of the signature `void(Outcome)` is called with.
 template <typename Outcome>
@@ -170,14 +146,6 @@ struct initiation {
     Begin begin;
 };
 
-#ifdef PEERKIT_NODE_BODIES
-PEERKIT_INLINE void post_cancel(asio::any_io_executor const& executor, std::weak_ptr<pending_operation> which) {
-    asio::post(executor, [which = std::move(which)] {
-        if (auto const found = which.lock()) found->cancel();
-    });
-}
-#endif
-
 } // namespace detail
 
 /// Starts an operation whose handler has the signature `void(Outcome)`: `std::exception_ptr` or a
@@ -194,5 +162,9 @@ auto start_operation(asio::any_io_executor executor, Begin begin, Token&& token)
 
 } // namespace net
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/completion.ipp>
+#endif
 
 #endif

@@ -42,25 +42,8 @@ asio::awaitable<void> finish_with(asio::awaitable<result<T>> work, std::shared_p
 }
 
 /// Spawns `work` on the node's executor, and cancels it if the caller cancels. An exception leaves `run()`.
-PEERKIT_INLINE void spawn_for(asio::any_io_executor const& executor, asio::awaitable<void> work,
-                              std::shared_ptr<pending_operation> caller);
-
-#ifdef PEERKIT_NODE_BODIES
-PEERKIT_INLINE void spawn_for(asio::any_io_executor const& executor, asio::awaitable<void> work,
-                              std::shared_ptr<pending_operation> caller) {
-    asio::post(executor, [executor, work = std::move(work), caller = std::move(caller)]() mutable {
-        if (caller->finished()) return; // cancelled before it began
-        auto const signal = std::make_shared<asio::cancellation_signal>();
-        caller->on_cancel([signal] { signal->emit(asio::cancellation_type::terminal); });
-        auto const ends = [signal, caller](std::exception_ptr const& thrown) {
-            if (!thrown || caller->finished()) return; // Asio ends a cancelled coroutine with an exception
-            caller->finish({fail(net_error::stopped)});
-            std::rethrow_exception(thrown);
-        };
-        asio::co_spawn(executor, std::move(work), asio::bind_cancellation_slot(signal->slot(), ends));
-    });
-}
-#endif
+PEERKIT_DECL void spawn_for(asio::any_io_executor const& executor, asio::awaitable<void> work,
+                            std::shared_ptr<pending_operation> caller);
 
 } // namespace detail
 
@@ -74,5 +57,9 @@ void run_for_caller(asio::any_io_executor const& executor, asio::awaitable<resul
 
 } // namespace net
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/coroutine_operation.ipp>
+#endif
 
 #endif

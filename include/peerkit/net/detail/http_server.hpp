@@ -62,16 +62,17 @@ public:
     PEERKIT_DECL explicit http_responder(std::shared_ptr<detail::http_connection> to) noexcept;
     http_responder(http_responder&&) noexcept = default;
     PEERKIT_DECL http_responder& operator=(http_responder&& from) noexcept;
-    ~http_responder();
+    PEERKIT_DECL ~http_responder();
 
-    void operator()(http_response answer);
+    PEERKIT_DECL void operator()(http_response answer);
     /// Answers with a body that goes on until the stream is destroyed. `what.body` is its beginning.
     /// @param earlier pieces that follow the beginning. They do not count towards `stream_bytes`.
-    [[nodiscard]] http_stream stream(http_response what, std::vector<std::shared_ptr<std::string const>> earlier = {});
+    [[nodiscard]] PEERKIT_DECL http_stream stream(http_response what,
+                                                  std::vector<std::shared_ptr<std::string const>> earlier = {});
     /// Returns false if the client has closed the connection.
-    [[nodiscard]] bool wanted() const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool wanted() const noexcept;
     /// Returns the address of this machine that the client reached; none if the connection is closed.
-    [[nodiscard]] ip_endpoint called() const;
+    [[nodiscard]] PEERKIT_DECL ip_endpoint called() const;
 
 private:
     std::shared_ptr<detail::http_connection> to_;
@@ -86,11 +87,11 @@ public:
     explicit http_stream(std::shared_ptr<detail::http_connection> to) noexcept : to_{std::move(to)} {}
     http_stream(http_stream&&) noexcept = default;
     PEERKIT_DECL http_stream& operator=(http_stream&& from) noexcept;
-    ~http_stream();
+    PEERKIT_DECL ~http_stream();
 
     /// @returns false if the client has gone, or was disconnected because more than `stream_bytes` wait for it
-    bool send(piece what);
-    [[nodiscard]] bool open() const noexcept;
+    PEERKIT_DECL bool send(piece what);
+    [[nodiscard]] PEERKIT_DECL bool open() const noexcept;
 
 private:
     std::shared_ptr<detail::http_connection> to_;

@@ -26,8 +26,8 @@ public:
 
     explicit address_rule(dial_rule rule) : rule_{std::move(rule)} {}
 
-    [[nodiscard]] bool allows_candidate(ip_endpoint const& there, discovery::provenance from);
-    [[nodiscard]] bool allows_member(ip_endpoint const& there) const;
+    [[nodiscard]] PEERKIT_DECL bool allows_candidate(ip_endpoint const& there, discovery::provenance from);
+    [[nodiscard]] PEERKIT_DECL bool allows_member(ip_endpoint const& there) const;
     /// Whether a candidate's address was allowed since the last call that members' addresses may have been refused for.
     [[nodiscard]] bool take_news() noexcept { return std::exchange(news_, false); }
 
@@ -38,26 +38,11 @@ private:
     bool news_ = false;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool address_rule::allows_candidate(ip_endpoint const& there, discovery::provenance from) {
-    if (!rule_(there, from)) return false;
-    if (from == discovery::provenance::gossip) return true;
-    if (std::find(allowed_.begin(), allowed_.end(), there) != allowed_.end()) return true;
-    if (allowed_.size() < most)
-        allowed_.push_back(there);
-    else
-        allowed_[next_++ % most] = there;
-    news_ = true;
-    return true;
-}
-
-PEERKIT_INLINE bool address_rule::allows_member(ip_endpoint const& there) const {
-    return std::find(allowed_.begin(), allowed_.end(), there) != allowed_.end() ||
-           rule_(there, discovery::provenance::gossip);
-}
-#endif
-
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/address_rule.ipp>
+#endif
 
 #endif

@@ -52,7 +52,7 @@ public:
     /// There is somebody new, or one that was found before has come back.
     void hurry(time_point now) noexcept { next_ = std::min(next_, std::max(now, not_before_)); }
     /// Nobody else is alive: everybody is called, whatever the past.
-    void on_isolated(candidate_book& book, time_point now) noexcept;
+    PEERKIT_DECL void on_isolated(candidate_book& book, time_point now) noexcept;
 
     /// Calls all whose turn it is: for a node that is alone, or has just begun to listen. `call(ip_endpoint)` does it.
     /// `standing_of(known_candidate&)` gives a `candidate_standing`; it is not asked while alone.
@@ -108,17 +108,17 @@ private:
     };
 
     /// Somebody alive is there.
-    static void rest(candidate_book& book, known_candidate& entry, time_point now, seeded_rng& rng);
+    PEERKIT_DECL static void rest(candidate_book& book, known_candidate& entry, time_point now, seeded_rng& rng);
     /// Returns the next address of a candidate in the order of `fallback_order`, and notes that it is called. After the
     /// last one the candidate rests, the longer the more often in vain.
-    [[nodiscard]] ip_endpoint next_address(candidate_book& book, known_candidate& entry, duration first, duration most,
-                                           time_point now, seeded_rng& rng) const;
+    [[nodiscard]] PEERKIT_DECL ip_endpoint next_address(candidate_book& book, known_candidate& entry, duration first,
+                                                        duration most, time_point now, seeded_rng& rng) const;
     /// Puts those whose time has come into `due_`: the longest overdue first, equal ones in any order. With `by_turns`,
     /// those that the user named come before the others; without, each has its `handicap`.
-    void collect(candidate_book& book, bool by_turns, time_point now, seeded_rng& rng);
+    PEERKIT_DECL void collect(candidate_book& book, bool by_turns, time_point now, seeded_rng& rng);
     /// Those said to be online come first, and what is found now before what is only remembered; the others do not wait
     /// for ever, however many there are.
-    [[nodiscard]] static duration handicap(known_candidate const& entry) noexcept;
+    [[nodiscard]] PEERKIT_DECL static duration handicap(known_candidate const& entry) noexcept;
 
     time_point next_ = never;
     gossip::token_bucket budget_;
@@ -128,65 +128,11 @@ private:
     discovery_schedule numbers_;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE void call_decider::on_isolated(candidate_book& book, time_point now) noexcept {
-    book.for_each([&](known_candidate& entry) {
-        book.set_due(entry, now);
-        entry.unanswered = 0;
-        entry.tried = 0;
-    });
-    next_ = not_before_ = now;
-}
-
-PEERKIT_INLINE void call_decider::rest(candidate_book& book, known_candidate& entry, time_point now, seeded_rng& rng) {
-    entry.unanswered = 0;
-    book.set_due(entry, entry.sought() ? now + jitter(rng, recheck, 20) : never);
-}
-
-PEERKIT_INLINE ip_endpoint call_decider::next_address(candidate_book& book, known_candidate& entry, duration first,
-                                                      duration most, time_point now, seeded_rng& rng) const {
-    auto const place = fallback_order::next_place(entry);
-    ip_endpoint const guess = numbers_.search_ports ? fallback_order::guess(entry) : ip_endpoint{};
-    ip_endpoint const where = place ? entry.places[*place].where : guess ? guess : entry.places.front().where;
-    book.called(entry, where, now);
-    if (place) entry.tried = static_cast<std::uint8_t>(entry.tried | 1U << *place);
-    if (place && (fallback_order::next_place(entry) || guess)) {
-        book.set_due(entry, now + numbers_.stagger);
-    } else {
-        entry.tried = 0;
-        book.set_due(entry, now + jitter(rng, backed_off(first, entry.unanswered, most), 20));
-        ++entry.unanswered;
-    }
-    return where;
-}
-
-PEERKIT_INLINE void call_decider::collect(candidate_book& book, bool by_turns, time_point now, seeded_rng& rng) {
-    due_.clear();
-    book.for_each_due(now, [&](known_candidate& entry) {
-        time_point const since = book.due(entry) + (by_turns ? duration::zero() : handicap(entry));
-        due_.push_back({&entry, by_turns && entry.standing != trust::user, since});
-    });
-    shuffle(std::span{due_}, rng);
-    // A total order, so that every library sorts alike.
-    for (std::size_t i = 0; i < due_.size(); ++i) due_[i].place = i;
-    std::sort(due_.begin(), due_.end(), [](waiting const& a, waiting const& b) {
-        if (a.second_rank != b.second_rank) return b.second_rank;
-        return a.since != b.since ? a.since < b.since : a.place < b.place;
-    });
-}
-
-PEERKIT_INLINE duration call_decider::handicap(known_candidate const& entry) noexcept {
-    bool const remembered = entry.sources == provenance_set{discovery::provenance::stored};
-    switch (entry.state) {
-    case discovery::presence::online: return {};
-    case discovery::presence::unknown: return std::chrono::milliseconds{remembered ? 7500 : 5000};
-    case discovery::presence::offline: return std::chrono::seconds{10};
-    }
-    return {};
-}
-#endif
-
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/call_decider.ipp>
+#endif
 
 #endif

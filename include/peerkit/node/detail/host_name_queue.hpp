@@ -37,15 +37,15 @@ public:
     static constexpr duration try_again = std::chrono::minutes{10}; ///< after the name service could not tell
 
     /// False if the queue is full. Loopback addresses and those waiting already are passed over.
-    bool add(ip_address const& address, time_point now);
+    PEERKIT_DECL bool add(ip_address const& address, time_point now);
     /// When `ask` may have something to ask for.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     /// An address to look up now; none when nothing is due. Ask again after an answer, and when `next` has come.
-    [[nodiscard]] std::optional<ip_address> ask(time_point now);
+    [[nodiscard]] PEERKIT_DECL std::optional<ip_address> ask(time_point now);
     /// An answer came. False if it was not asked for. `try_later`: the name service could not tell.
-    bool answered(ip_address const& address, bool try_later, time_point now);
+    PEERKIT_DECL bool answered(ip_address const& address, bool try_later, time_point now);
     [[nodiscard]] std::size_t waiting() const noexcept { return entries_.size(); }
-    [[nodiscard]] std::size_t under_way() const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::size_t under_way() const noexcept;
 
 private:
     struct entry {
@@ -55,83 +55,19 @@ private:
         bool under_way;
     };
 
-    void end(std::size_t i, bool try_later, time_point now);
-    void schedule() noexcept;
+    PEERKIT_DECL void end(std::size_t i, bool try_later, time_point now);
+    PEERKIT_DECL void schedule() noexcept;
 
     std::vector<entry> entries_;
     time_point not_before_{};
     time_point next_ = never;
 };
 
-#ifdef PEERKIT_ENGINE_BODIES
-PEERKIT_INLINE bool host_name_queue::add(ip_address const& address, time_point now) {
-    if (address.is_loopback()) return true;
-    for (entry const& e : entries_) {
-        if (e.address == address) return true;
-    }
-    if (entries_.size() >= most_waiting) return false;
-    entries_.push_back({address, now, 0, false});
-    schedule();
-    return true;
-}
-
-PEERKIT_INLINE std::optional<ip_address> host_name_queue::ask(time_point now) {
-    if (now < next_) return std::nullopt;
-    for (std::size_t i = entries_.size(); i-- > 0;) {
-        if (entries_[i].under_way && entries_[i].at <= now) end(i, true, now);
-    }
-    std::optional<ip_address> made;
-    for (entry& e : entries_) {
-        if (e.under_way || e.at > now || now < not_before_ || under_way() >= most_under_way) continue;
-        e.under_way = true;
-        e.at = saturating_add(now, patience);
-        ++e.tries;
-        not_before_ = saturating_add(now, gap);
-        made = e.address;
-        break;
-    }
-    schedule();
-    return made;
-}
-
-PEERKIT_INLINE bool host_name_queue::answered(ip_address const& address, bool try_later, time_point now) {
-    for (std::size_t i = 0; i < entries_.size(); ++i) {
-        if (!entries_[i].under_way || entries_[i].address != address) continue;
-        end(i, try_later, now);
-        schedule();
-        return true;
-    }
-    return false;
-}
-
-PEERKIT_INLINE std::size_t host_name_queue::under_way() const noexcept {
-    std::size_t count = 0;
-    for (entry const& e : entries_) count += e.under_way ? 1 : 0;
-    return count;
-}
-
-PEERKIT_INLINE void host_name_queue::end(std::size_t i, bool try_later, time_point now) {
-    if (try_later && entries_[i].tries < most_tries) {
-        entries_[i].under_way = false;
-        entries_[i].at = saturating_add(now, try_again);
-    } else {
-        entries_.erase(entries_.begin() + static_cast<std::ptrdiff_t>(i));
-    }
-}
-
-PEERKIT_INLINE void host_name_queue::schedule() noexcept {
-    bool const room = under_way() < most_under_way;
-    next_ = never;
-    for (entry const& e : entries_) {
-        if (e.under_way)
-            next_ = std::min(next_, e.at);
-        else if (room)
-            next_ = std::min(next_, std::max(e.at, not_before_));
-    }
-}
-#endif
-
 } // namespace node
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/node/impl/host_name_queue.ipp>
+#endif
 
 #endif

@@ -626,6 +626,12 @@ PEERKIT_DECL void node_core::after(std::size_t told, time_point now, gossip::out
     out.run_discovery();
 }
 
+PEERKIT_DECL void node_core::expect_core() const noexcept {
+    clock_.expect();
+    prefetch(&decider_);
+    prefetch(&order_, &failures_);
+}
+
 } // namespace node
 PEERKIT_END_NAMESPACE
 

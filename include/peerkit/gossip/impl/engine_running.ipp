@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: its start, its clock, its own record, and how it leaves.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_RUNNING_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_RUNNING_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_RUNNING_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_RUNNING_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
 

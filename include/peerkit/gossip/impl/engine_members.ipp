@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: records and accusations of others, the states of members.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_MEMBERS_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_MEMBERS_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_MEMBERS_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_MEMBERS_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/membership/detail/eviction.hpp>

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: the way of a datagram, from its bytes to the answer.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_PACKETS_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_PACKETS_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_PACKETS_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_PACKETS_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
 
@@ -379,6 +379,32 @@ PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endp
     if (step == 2 || at == no_slot) return;
     if (tick) table_.expect_record(at);
     expect_notes(at);
+}
+
+PEERKIT_DECL void engine_core::expect_following(byte_view datagram, byte_view after_that) noexcept {
+    senders_[0] = senders_[1];
+    if (after_that.size() >= wire::envelope::head) table_.expect(wire::envelope::sender_of(after_that));
+    if (datagram.size() >= wire::envelope::head) senders_[1] = expect_sender(wire::envelope::sender_of(datagram));
+}
+
+PEERKIT_DECL engine_core::sender_at engine_core::expect_sender(short_id key) const noexcept {
+    slot const at = table_.expect_row(key);
+    expect_notes(at);
+    return {key, at};
+}
+
+PEERKIT_DECL void engine_core::expect_notes(slot at) const noexcept {
+    pairs_.expect(at);
+    contacts_.expect(at);
+    sources_known_.expect(at);
+}
+
+PEERKIT_DECL bool engine_core::is_held(byte_view record, bool in_exchange) noexcept {
+    slot const same = table_.find_same(wire::record_view::trusted(record));
+    if (same == no_slot) return false;
+    ++counters_.duplicates;
+    if (!in_exchange && same != self_) updates_.repeated(*this, same);
+    return true;
 }
 
 } // namespace gossip

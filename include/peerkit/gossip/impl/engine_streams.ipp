@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: streams: how they begin, what arrives over them, and how they end.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_STREAMS_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_STREAMS_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_STREAMS_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_STREAMS_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
 

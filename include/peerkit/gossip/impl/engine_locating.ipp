@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: where members are: a new node at a member's address, endpoints in common, address translation.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_LOCATING_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_LOCATING_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_LOCATING_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_LOCATING_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
 

@@ -1,8 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: first contact. A node calls an address. The node there answers with its record, and accepts the caller as a
 // member once the caller has proven that it knows the receiver's present run.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_CALLING_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_CALLING_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_FIRST_CONTACT_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_FIRST_CONTACT_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
 

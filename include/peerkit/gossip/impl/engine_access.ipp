@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: which nodes may be members, and how a member is removed.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_ACCESS_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_ACCESS_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_ACCESS_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_ACCESS_IPP
 
 #include <peerkit/gossip/contact_error.hpp>
 #include <peerkit/gossip/engine_core.hpp>

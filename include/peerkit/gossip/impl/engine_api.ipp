@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // engine: functions for the host, which parts of their own look after, and questions about members.
-#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_CALLS_HPP
-#define PEERKIT_GOSSIP_IMPL_ENGINE_CALLS_HPP
+#ifndef PEERKIT_GOSSIP_IMPL_ENGINE_API_IPP
+#define PEERKIT_GOSSIP_IMPL_ENGINE_API_IPP
 
 #include <peerkit/crypto/challenge.hpp>
 #include <peerkit/gossip/engine_core.hpp>

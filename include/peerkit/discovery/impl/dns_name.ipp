@@ -1,0 +1,65 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of discovery/dns_name.hpp.
+#ifndef PEERKIT_DISCOVERY_IMPL_DNS_NAME_IPP
+#define PEERKIT_DISCOVERY_IMPL_DNS_NAME_IPP
+
+#include <peerkit/discovery/dns_name.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace discovery {
+
+PEERKIT_DECL result<dns_name> dns_name::create(dns_name_options options) {
+    if (options.names.empty()) return fail(discovery_error::missing_option, 0, "names");
+    if (options.names.size() > options.max_names) {
+        return fail(discovery_error::too_large, options.names.size(), "names");
+    }
+    if (options.port == 0) return fail(discovery_error::bad_option, 0, "port");
+    if (options.timeout <= duration::zero()) return fail(discovery_error::bad_option, 0, "timeout");
+    if (options.tries == 0) return fail(discovery_error::bad_option, 0, "tries");
+    if (options.max_addresses == 0) return fail(discovery_error::bad_option, 0, "max_addresses");
+    std::vector<known_host> hosts;
+    for (std::size_t i = 0; i < options.names.size(); ++i) {
+        auto const there = endpoint::parse(options.names[i], options.port);
+        if (!there) return fail(discovery_error::bad_entry, i, there.error().field().data());
+        if (!there->is_host_name()) return fail(discovery_error::bad_entry, i, "host name");
+        std::string name{there->host_name()};
+        if (options.absolute && !name.ends_with('.')) name.push_back('.');
+        bool const twice = std::any_of(hosts.begin(), hosts.end(),
+                                       [&](known_host const& h) { return h.name == name && h.port == there->port(); });
+        if (!twice) hosts.push_back({.name = std::move(name), .port = there->port()});
+    }
+    return dns_name{std::move(options), std::move(hosts)};
+}
+
+PEERKIT_DECL step dns_name::begin(time_point) {
+    lookups_.begin();
+    step next = step::wait();
+    lookups_.ask(next);
+    return next;
+}
+
+PEERKIT_DECL step dns_name::resume(ticket which, outcome got, time_point) {
+    if (!lookups_.take(which, got)) return step::failed(discovery_error::unexpected_answer);
+    if (!lookups_.finished()) return step::wait();
+    statistics_ = lookups_.counts();
+    std::vector<candidate> found;
+    for (known_host const& host : lookups_.hosts()) lookups_.add_candidates(found, host, host.port);
+    step last = lookups_.finish(std::move(found), self_, name());
+    last.watches() = lookups_.late();
+    return last;
+}
+
+PEERKIT_DECL dns_name::dns_name(dns_name_options options, std::vector<known_host> hosts)
+    : self_{std::move(options.self)}, lookups_{{.timeout = options.timeout,
+                                                .families = options.families,
+                                                .tries = options.tries,
+                                                .max_addresses = options.max_addresses,
+                                                .strategy = "dns_name",
+                                                .one_per_address = true}} {
+    lookups_.assign(std::move(hosts));
+}
+
+} // namespace discovery
+PEERKIT_END_NAMESPACE
+
+#endif

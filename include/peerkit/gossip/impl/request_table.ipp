@@ -1,0 +1,214 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of gossip/detail/request_table.hpp.
+#ifndef PEERKIT_GOSSIP_IMPL_REQUEST_TABLE_IPP
+#define PEERKIT_GOSSIP_IMPL_REQUEST_TABLE_IPP
+
+#include <peerkit/gossip/detail/request_table.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace gossip {
+
+PEERKIT_DECL number_window::value number_window::operator[](std::uint64_t number) const noexcept {
+    if (number >= low_) return number < end_ ? values_[place(number)] : value{0};
+    left* const found = behind_.find_if([&](left const& l) { return l.number == number; });
+    return found == nullptr ? value{0} : found->what;
+}
+
+PEERKIT_DECL void number_window::set(std::uint64_t number, value what) {
+    if (number < low_) return set_behind(number, what);
+    if (number - low_ >= values_.size()) grow(number - low_);
+    values_[place(number)] = what;
+    end_ = std::max(end_, number + 1);
+}
+
+PEERKIT_DECL std::size_t number_window::place(std::uint64_t number) const noexcept {
+    return static_cast<std::size_t>(number) & (values_.size() - 1);
+}
+
+PEERKIT_DECL void number_window::set_behind(std::uint64_t number, value what) {
+    left* const found = behind_.find_if([&](left const& l) { return l.number == number; });
+    if (found == nullptr) {
+        if (what != 0) behind_.push_back({number, what});
+    } else if (what != 0) {
+        found->what = what;
+    } else {
+        *found = behind_.back();
+        behind_.pop_back();
+    }
+}
+
+PEERKIT_DECL void number_window::grow(std::uint64_t distance) {
+    std::vector<value> larger(std::bit_ceil(std::max<std::size_t>(static_cast<std::size_t>(distance) + 1, 64)));
+    for (std::uint64_t number = low_; number < end_; ++number)
+        larger[static_cast<std::size_t>(number) & (larger.size() - 1)] = values_[place(number)];
+    values_.swap(larger);
+}
+
+PEERKIT_DECL void pending_request::tried(time_point now) noexcept {
+    if (tries < 255) ++tries;
+    sent = now;
+    next = now + wait;
+    wait = std::min(wait * 2, std::max(wait, longest_wait));
+}
+
+PEERKIT_DECL void request_route::note_load() noexcept {
+    if (under_way >= many)
+        crowded = std::min(crowded + static_cast<std::uint32_t>(ready.size()), 2 * busy);
+    else if (crowded != 0)
+        --crowded;
+}
+
+PEERKIT_DECL void request_route::note_datagram(time_point now) noexcept {
+    if (now - second >= std::chrono::seconds{1}) {
+        second = now;
+        this_second = 0;
+    }
+    ++this_second;
+    ++datagrams;
+    if (lost != 0) --lost;
+}
+
+PEERKIT_DECL duration request_route::patience(duration usual) const noexcept {
+    return trip == duration{} ? usual : std::clamp(trip + 4 * variation, shortest_wait, std::max(usual, shortest_wait));
+}
+
+PEERKIT_DECL std::uint16_t request_table::place_of(pending_request const& r) const noexcept {
+    return static_cast<std::uint16_t>(&r - entries_.begin());
+}
+
+/// As TCP does (RFC 6298).
+PEERKIT_DECL void request_route::measured(duration took) noexcept {
+    if (trip == duration{}) {
+        trip = std::max(took, duration{1});
+        variation = took / 2;
+        return;
+    }
+    duration const off = took > trip ? took - trip : trip - took;
+    variation += (off - variation) / 4;
+    trip = std::max(trip + (took - trip) / 8, duration{1});
+}
+
+PEERKIT_DECL request_route* request_table::route(short_id to) noexcept {
+    auto const found = routes_.find(to);
+    return found == routes_.end() ? nullptr : &found->second;
+}
+
+PEERKIT_DECL request_route& request_table::route(short_id to, std::uint64_t first) {
+    return routes_.try_emplace(to, to, first).first->second;
+}
+
+PEERKIT_DECL void request_table::drop_route(short_id to) noexcept { routes_.erase(to); }
+
+PEERKIT_DECL pending_request& request_table::add(request_route& by, node_id const& to, std::string_view topic,
+                                                 byte_view payload) {
+    if (free_.empty()) {
+        free_.push_back(static_cast<std::uint16_t>(entries_.size()));
+        entries_.emplace_back();
+    }
+    std::uint16_t const place = free_.back();
+    free_.pop_back();
+    ++count_;
+    pending_request& made = entries_[place];
+    auto kept = std::move(made.payload);
+    made = pending_request{};
+    made.payload = std::move(kept);
+    made.payload.assign(payload.begin(), payload.end());
+    made.id = request_id{by.next};
+    made.number = by.next;
+    made.responses_before = by.responses;
+    made.to = to;
+    made.topic = bounded_text<limits::topic>::cut(topic);
+    by.places.set(by.next++, static_cast<number_window::value>(place + 1));
+    ++by.under_way;
+    if (payload.size() > limits::datagram_payload) ++by.large;
+    return made;
+}
+
+PEERKIT_DECL pending_request* request_table::find(request_route const& by, std::uint64_t id) noexcept {
+    auto const place = by.places[id];
+    return place == 0 ? nullptr : &entries_[place - 1U];
+}
+
+PEERKIT_DECL pending_request* request_table::find(request_id id) noexcept {
+    for (pending_request& r : entries_) {
+        if (r.id == id && id != request_id{}) return &r;
+    }
+    return nullptr;
+}
+
+PEERKIT_DECL void request_table::erase(pending_request& gone) noexcept {
+    std::uint16_t const place = place_of(gone);
+    if (request_route* const by = route(gone.to.short_id())) {
+        if (gone.ready) std::erase(by->ready, place);
+        take_off_stream(*by, gone);
+        if (!gone.running) --by->under_way;
+        if (gone.payload.size() > limits::datagram_payload) --by->large;
+        std::uint64_t const id = gone.number;
+        // Without word of those beyond the bitmap, the receiver would fill up and drop answers that are still needed.
+        bool const beyond = id >= by->places.low() + wire::arrived_view::most_bytes * 8;
+        if ((gone.repeated || beyond) && by->late.size() < request_route::most_late) by->late.push_back(id);
+        by->places.set(id, 0);
+        advance(*by);
+    }
+    gone.id = request_id{};
+    if (gone.payload.capacity() > kept_bytes) std::vector<std::byte>{}.swap(gone.payload);
+    free_.push_back(place);
+    if (--count_ == 0) next_ = never;
+}
+
+PEERKIT_DECL void request_table::make_ready(request_route& by, pending_request& r) {
+    if (std::exchange(r.ready, true)) return;
+    by.ready.push_back(place_of(r));
+}
+
+PEERKIT_DECL void request_table::take_off_stream(request_route& by, pending_request& r) noexcept {
+    r.stream = stream_id{};
+    if (std::exchange(r.queued, false)) std::erase(by.queued, place_of(r));
+}
+
+PEERKIT_DECL void request_table::renumber(request_route& by, pending_request& r) {
+    by.places.set(std::exchange(r.number, by.next), 0);
+    by.places.set(by.next++, static_cast<number_window::value>(place_of(r) + 1));
+    advance(by);
+}
+
+PEERKIT_DECL void request_table::running(request_route& by, pending_request& r) noexcept {
+    if (std::exchange(r.running, true)) return;
+    --by.under_way;
+    advance(by);
+}
+
+/// The window begins with the first request that the receiver may not have.
+PEERKIT_DECL void request_table::advance(request_route& by) noexcept {
+    std::uint64_t low = by.places.low();
+    for (; low < by.places.end(); ++low) {
+        pending_request const* const r = find(by, low);
+        if (r != nullptr && !r->running) break;
+    }
+    by.places.pass(low, [](number_window::value) { return true; });
+}
+
+PEERKIT_DECL std::size_t request_table::ended(request_route const& by,
+                                              std::array<std::byte, wire::arrived_view::most_bytes>& bitmap) noexcept {
+    std::uint64_t const low = by.places.low();
+    std::uint64_t const end = std::min<std::uint64_t>(by.places.end(), low + bitmap.size() * 8);
+    std::size_t size = 0;
+    for (std::uint64_t id = low; id < end; ++id) {
+        std::size_t const at = static_cast<std::size_t>(id - low);
+        if (at % 8 == 0) bitmap[at / 8] = std::byte{0};
+        if (by.places[id] != 0) continue;
+        bitmap[at / 8] |= std::byte{1} << (at % 8);
+        size = at / 8 + 1;
+    }
+    return size;
+}
+
+PEERKIT_DECL void request_table::update_next() noexcept {
+    next_ = never;
+    for_each([this](pending_request const& r) { sooner(r); });
+}
+
+} // namespace gossip
+PEERKIT_END_NAMESPACE
+
+#endif
