@@ -44,7 +44,9 @@ set(peerkit_core_headers
     peerkit/core/rng.hpp
     peerkit/core/utf8.hpp
     peerkit/crypto/challenge.hpp
+    peerkit/crypto/detail/signed_broadcast.hpp
     peerkit/crypto/detail/signed_bytes.hpp
+    peerkit/crypto/detail/signed_entry.hpp
     peerkit/crypto/detail/siphash.hpp
     peerkit/crypto/error.hpp
     peerkit/crypto/fake.hpp
@@ -64,9 +66,12 @@ set(peerkit_core_headers
     peerkit/discovery/candidate_filter.hpp
     peerkit/discovery/detail/dns_answer.hpp
     peerkit/discovery/detail/entry_lookup.hpp
+    peerkit/discovery/detail/entry_source.hpp
     peerkit/discovery/detail/host_lookups.hpp
     peerkit/discovery/detail/peer_words.hpp
+    peerkit/discovery/detail/peers_found.hpp
     peerkit/discovery/detail/peers_table.hpp
+    peerkit/discovery/detail/rfc3339.hpp
     peerkit/discovery/detail/tailscale_excerpt.hpp
     peerkit/discovery/detail/tailscale_selection.hpp
     peerkit/discovery/dns_name.hpp
@@ -108,32 +113,45 @@ set(peerkit_core_headers
     peerkit/gossip/corroborated.hpp
     peerkit/gossip/counters.hpp
     peerkit/gossip/delivery.hpp
+    peerkit/gossip/detail/accusation.hpp
     peerkit/gossip/detail/accusations.hpp
-    peerkit/gossip/detail/addresses.hpp
+    peerkit/gossip/detail/address_proofs.hpp
     peerkit/gossip/detail/answer_notes.hpp
     peerkit/gossip/detail/broadcasts.hpp
     peerkit/gossip/detail/budget.hpp
+    peerkit/gossip/detail/compressor.hpp
+    peerkit/gossip/detail/double_addresses.hpp
     peerkit/gossip/detail/engine_context.hpp
     peerkit/gossip/detail/engine_state.hpp
     peerkit/gossip/detail/entries.hpp
+    peerkit/gossip/detail/exchange_partners.hpp
     peerkit/gossip/detail/exchanges.hpp
+    peerkit/gossip/detail/farewell.hpp
     peerkit/gossip/detail/journal.hpp
     peerkit/gossip/detail/message_store.hpp
     peerkit/gossip/detail/message_windows.hpp
     peerkit/gossip/detail/newcomers.hpp
+    peerkit/gossip/detail/number_window.hpp
+    peerkit/gossip/detail/observed_addresses.hpp
+    peerkit/gossip/detail/own_addresses.hpp
     peerkit/gossip/detail/own_record.hpp
     peerkit/gossip/detail/pair_keys.hpp
     peerkit/gossip/detail/policy_calls.hpp
     peerkit/gossip/detail/probe.hpp
+    peerkit/gossip/detail/probe_list.hpp
     peerkit/gossip/detail/probing.hpp
     peerkit/gossip/detail/repair.hpp
     peerkit/gossip/detail/request_table.hpp
     peerkit/gossip/detail/requests.hpp
     peerkit/gossip/detail/ring.hpp
+    peerkit/gossip/detail/rival.hpp
+    peerkit/gossip/detail/served_requests.hpp
     peerkit/gossip/detail/serving.hpp
     peerkit/gossip/detail/stream_flow.hpp
     peerkit/gossip/detail/stream_session.hpp
     peerkit/gossip/detail/updates.hpp
+    peerkit/gossip/detail/watch_list.hpp
+    peerkit/gossip/detail/witnesses.hpp
     peerkit/gossip/detector.hpp
     peerkit/gossip/engine.hpp
     peerkit/gossip/engine_core.hpp
@@ -161,10 +179,17 @@ set(peerkit_core_headers
     peerkit/membership/detail/address_book.hpp
     peerkit/membership/detail/contact_log.hpp
     peerkit/membership/detail/digest_tree.hpp
+    peerkit/membership/detail/entry_eviction.hpp
     peerkit/membership/detail/entry_store.hpp
     peerkit/membership/detail/eviction.hpp
+    peerkit/membership/detail/forgotten.hpp
     peerkit/membership/detail/hash_index.hpp
+    peerkit/membership/detail/known_sources.hpp
+    peerkit/membership/detail/last_heard.hpp
+    peerkit/membership/detail/place_index.hpp
     peerkit/membership/detail/plain_vector.hpp
+    peerkit/membership/detail/return_paths.hpp
+    peerkit/membership/detail/round_trips.hpp
     peerkit/membership/detail/slot_column.hpp
     peerkit/membership/detail/slot_index.hpp
     peerkit/membership/detail/table_comparison.hpp
@@ -208,10 +233,17 @@ set(peerkit_core_headers
     peerkit/registry/detail/api_format.hpp
     peerkit/registry/detail/authority.hpp
     peerkit/registry/detail/change_backlog.hpp
-    peerkit/registry/detail/listed_nodes.hpp
+    peerkit/registry/detail/heartbeat_watch.hpp
+    peerkit/registry/detail/known_nodes.hpp
+    peerkit/registry/detail/listed_names.hpp
+    peerkit/registry/detail/pending_writes.hpp
     peerkit/registry/detail/replica.hpp
+    peerkit/registry/detail/root_contact.hpp
+    peerkit/registry/detail/server_list.hpp
     peerkit/registry/detail/server_search.hpp
+    peerkit/registry/detail/source_limits.hpp
     peerkit/registry/detail/text_blocks.hpp
+    peerkit/registry/detail/write_queue.hpp
     peerkit/registry/enrollment.hpp
     peerkit/registry/error.hpp
     peerkit/registry/http_message.hpp
@@ -260,6 +292,7 @@ set(peerkit_core_headers
     peerkit/sim/world.hpp
     peerkit/sim/world_options.hpp
     peerkit/store/any_store.hpp
+    peerkit/store/detail/checksum.hpp
     peerkit/store/detail/node_memory.hpp
     peerkit/store/detail/state_directory.hpp
     peerkit/store/error.hpp
@@ -344,22 +377,30 @@ set(peerkit_net_headers
     peerkit/net/convert.hpp
     peerkit/net/coroutine_strategy.hpp
     peerkit/net/datagram_transport.hpp
+    peerkit/net/detail/check_schedule.hpp
     peerkit/net/detail/child_process.hpp
     peerkit/net/detail/completion.hpp
     peerkit/net/detail/coroutine_operation.hpp
     peerkit/net/detail/event_feeds.hpp
     peerkit/net/detail/file_read.hpp
+    peerkit/net/detail/file_watch.hpp
     peerkit/net/detail/flushing.hpp
     peerkit/net/detail/followed_files.hpp
+    peerkit/net/detail/forwarded_for.hpp
     peerkit/net/detail/framed_stream.hpp
     peerkit/net/detail/group_request.hpp
     peerkit/net/detail/http_exchange.hpp
     peerkit/net/detail/http_message.hpp
     peerkit/net/detail/http_server.hpp
+    peerkit/net/detail/http_syntax.hpp
+    peerkit/net/detail/inbox.hpp
+    peerkit/net/detail/incarnation.hpp
     peerkit/net/detail/interface_monitor.hpp
+    peerkit/net/detail/key_keeper.hpp
     peerkit/net/detail/memory_keeper.hpp
     peerkit/net/detail/node_runtime.hpp
     peerkit/net/detail/port_pair.hpp
+    peerkit/net/detail/unanswered_dials.hpp
     peerkit/net/detail/waiting_callers.hpp
     peerkit/net/detail/waiting_sends.hpp
     peerkit/net/discovery_driver.hpp
@@ -411,8 +452,11 @@ set(peerkit_net_headers
 
 # The HTTP API of a node.
 set(peerkit_api_headers
+    peerkit/net/detail/api_guard.hpp
     peerkit/net/detail/api_router.hpp
     peerkit/net/detail/api_streams.hpp
+    peerkit/net/detail/member_choice.hpp
+    peerkit/net/detail/member_survey.hpp
     peerkit/net/event_writer.hpp
     peerkit/net/impl/page_script.hpp
     peerkit/net/node_api.hpp
@@ -425,6 +469,7 @@ set(peerkit_api_headers
 set(peerkit_dns_headers
     peerkit/net/cares_resolver.hpp
     peerkit/net/detail/cares_channel.hpp
+    peerkit/net/detail/cares_group.hpp
 )
 
 # Headers that include OpenSSL.
@@ -448,6 +493,7 @@ set(peerkit_sqlite_headers
 
 # The umbrella for hosts.
 set(peerkit_peerkit_headers
+    peerkit/net/detail/boot_clock.hpp
     peerkit/net/registry_server.hpp
     peerkit/net/registry_thread.hpp
     peerkit/peerkit.hpp

@@ -10,6 +10,7 @@
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/discovery/candidate_filter.hpp>
 #include <peerkit/discovery/detail/entry_lookup.hpp>
+#include <peerkit/discovery/detail/entry_source.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>

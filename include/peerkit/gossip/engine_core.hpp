@@ -17,9 +17,10 @@
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/detail/accusations.hpp>
-#include <peerkit/gossip/detail/addresses.hpp>
+#include <peerkit/gossip/detail/address_proofs.hpp>
 #include <peerkit/gossip/detail/broadcasts.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
+#include <peerkit/gossip/detail/double_addresses.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/entries.hpp>
@@ -39,6 +40,7 @@
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/eviction.hpp>
+#include <peerkit/membership/detail/forgotten.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/entry.hpp>
 #include <peerkit/wire/envelope.hpp>

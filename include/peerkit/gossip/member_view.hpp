@@ -11,6 +11,7 @@
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/contact_log.hpp>
 #include <peerkit/membership/detail/entry_store.hpp>
+#include <peerkit/membership/detail/return_paths.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/membership/round_trip.hpp>

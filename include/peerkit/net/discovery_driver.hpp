@@ -17,6 +17,7 @@
 #include <peerkit/net/command.hpp>
 #include <peerkit/net/convert.hpp>
 #include <peerkit/net/detail/file_read.hpp>
+#include <peerkit/net/detail/file_watch.hpp>
 #include <peerkit/net/detail/http_exchange.hpp>
 #include <peerkit/net/resolver.hpp>
 #include <peerkit/net/system.hpp>

@@ -15,7 +15,8 @@
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/registry/client_options.hpp>
-#include <peerkit/registry/detail/listed_nodes.hpp>
+#include <peerkit/registry/detail/known_nodes.hpp>
+#include <peerkit/registry/detail/listed_names.hpp>
 #include <peerkit/registry/detail/server_search.hpp>
 #include <peerkit/registry/enrollment.hpp>
 #include <peerkit/registry/node_row.hpp>

@@ -16,6 +16,7 @@
 #include <peerkit/registry/detail/admission.hpp>
 #include <peerkit/registry/detail/authority.hpp>
 #include <peerkit/registry/detail/replica.hpp>
+#include <peerkit/registry/detail/source_limits.hpp>
 #include <peerkit/registry/error.hpp>
 #include <peerkit/registry/node_query.hpp>
 #include <peerkit/registry/node_row.hpp>

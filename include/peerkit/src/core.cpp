@@ -14,11 +14,16 @@
 #include <peerkit/registry/impl/admission.ipp>
 #include <peerkit/registry/impl/api_format.ipp>
 #include <peerkit/registry/impl/authority.ipp>
-#include <peerkit/registry/impl/listed_nodes.ipp>
+#include <peerkit/registry/impl/heartbeat_watch.ipp>
+#include <peerkit/registry/impl/known_nodes.ipp>
+#include <peerkit/registry/impl/listed_names.ipp>
 #include <peerkit/registry/impl/node_table.ipp>
 #include <peerkit/registry/impl/payload.ipp>
+#include <peerkit/registry/impl/pending_writes.ipp>
 #include <peerkit/registry/impl/replica.ipp>
+#include <peerkit/registry/impl/server_list.ipp>
 #include <peerkit/registry/impl/server_search.ipp>
+#include <peerkit/store/impl/checksum.ipp>
 #include <peerkit/store/impl/state_directory.ipp>
 #include <peerkit/wire/impl/dns_message.ipp>
 #include <peerkit/wire/impl/dns_name.ipp>

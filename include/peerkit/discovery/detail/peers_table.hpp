@@ -11,6 +11,7 @@
 #include <peerkit/core/utf8.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/peer_words.hpp>
+#include <peerkit/discovery/detail/peers_found.hpp>
 #include <peerkit/discovery/peer_entry.hpp>
 
 #include <algorithm>

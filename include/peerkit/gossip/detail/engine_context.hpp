@@ -17,12 +17,13 @@
 #include <peerkit/gossip/access_lists.hpp>
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/detail/accusations.hpp>
-#include <peerkit/gossip/detail/addresses.hpp>
+#include <peerkit/gossip/detail/address_proofs.hpp>
 #include <peerkit/gossip/detail/broadcasts.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/entries.hpp>
 #include <peerkit/gossip/detail/journal.hpp>
+#include <peerkit/gossip/detail/own_addresses.hpp>
 #include <peerkit/gossip/detail/own_record.hpp>
 #include <peerkit/gossip/detail/pair_keys.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
@@ -40,7 +41,10 @@
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/contact_log.hpp>
+#include <peerkit/membership/detail/known_sources.hpp>
+#include <peerkit/membership/detail/place_index.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
+#include <peerkit/membership/detail/return_paths.hpp>
 #include <peerkit/membership/detail/slot_index.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/membership/member_table.hpp>

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_GOSSIP_DETAIL_RING_HPP
 #define PEERKIT_GOSSIP_DETAIL_RING_HPP
 
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -114,76 +113,6 @@ private:
     std::uint32_t shuffle_ = 0;
     bool searched_ = false;
     std::array<nearest, orders> next_{};
-};
-
-/// Of all members that it is shown, the `Most` with the lowest ranks, in ascending order.
-template <std::size_t Most>
-class lowest_ranked {
-public:
-    static constexpr std::size_t most = Most;
-
-    [[nodiscard]] std::size_t size() const noexcept { return size_; }
-    [[nodiscard]] short_id operator[](std::size_t i) const noexcept { return members_[i]; }
-
-    void show(short_id key, std::uint64_t rank) noexcept {
-        if (size_ == most && rank >= ranks_[most - 1]) return;
-        std::size_t place = size_ < most ? size_++ : most - 1;
-        for (; place != 0 && ranks_[place - 1] > rank; --place) {
-            ranks_[place] = ranks_[place - 1];
-            members_[place] = members_[place - 1];
-        }
-        ranks_[place] = rank;
-        members_[place] = key;
-    }
-
-private:
-    std::size_t size_ = 0;
-    std::array<short_id, most> members_{};
-    std::array<std::uint64_t, most> ranks_{};
-};
-
-/// The `most` members alive that come first in an order of the subject's: whom to ask about it. Everybody draws the
-/// same ones, no accuser chooses them, and the order changes only when the subject has refuted some hundred times, so
-/// that it cannot draw again until it likes the jury.
-struct jury : lowest_ranked<12> {
-    PEERKIT_DECL jury(membership::member_table const& table, short_id self, short_id subject,
-                      std::uint64_t incarnation) noexcept;
-};
-
-/// The three members before this node on the ring, whom it sends heartbeats, and the three behind it, with the time
-/// each was last heard. In a cluster of up to four everybody watches everybody. Suspects beat and are listened to.
-class watch_list {
-public:
-    static constexpr std::size_t most = 3;
-    /// Members came or went; to be rebuilt with the next period.
-    void stale() noexcept { known_ = false; }
-    [[nodiscard]] bool known() const noexcept { return known_; }
-    /// Chooses again among all members. Those that were watched before keep the time when they were last heard; for new
-    /// ones it is `now`.
-    PEERKIT_DECL void rebuild(membership::member_table const& table, short_id self, time_point now) noexcept;
-    PEERKIT_DECL void heard(short_id key, time_point now) noexcept;
-    /// Adds `gap` to all times, because the node slept so long and could not hear anybody.
-    PEERKIT_DECL void postpone(duration gap) noexcept;
-    /// Calls `f(key)` for everybody to send a heartbeat to.
-    template <typename F>
-    void for_each_watcher(F&& f) const {
-        for (std::size_t i = 0; i < watchers_.size(); ++i) f(watchers_[i]);
-    }
-    /// Calls `f(key)` for everybody unheard for longer than `silence`; each is given as much time again.
-    template <typename F>
-    void for_each_silent(duration silence, time_point now, F&& f) {
-        for (std::size_t i = 0; i < watched_.size(); ++i) {
-            if (now - heard_[i] <= silence) continue;
-            heard_[i] = now;
-            f(watched_[i]);
-        }
-    }
-
-private:
-    lowest_ranked<most> watchers_;
-    lowest_ranked<most> watched_;
-    std::array<time_point, most> heard_{}; ///< of each of `watched_`
-    bool known_ = false;
 };
 
 } // namespace gossip

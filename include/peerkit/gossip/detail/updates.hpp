@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/farewell.hpp>
 #include <peerkit/gossip/detail/newcomers.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
@@ -21,28 +22,6 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
 class engine_context;
-
-/// Who has confirmed that this node leaves. The news travels with a ping, and the answer to the ping confirms it.
-class farewell {
-public:
-    /// Confirmations that let a node go, or all members there are if they are fewer.
-    static constexpr std::size_t needed = 3;
-
-    /// The node leaves. `nonce`, which is not zero, is that of every ping with the news.
-    PEERKIT_DECL void begin(std::uint64_t nonce) noexcept;
-    [[nodiscard]] std::uint64_t nonce() const noexcept { return nonce_; }
-    /// An ack with `nonce` came from `who`. True if it confirms the goodbye, be it for the second time.
-    PEERKIT_DECL bool heard(std::uint64_t nonce, short_id who) noexcept;
-    /// Different members that confirmed it; counted up to `needed`.
-    [[nodiscard]] std::size_t confirmed() const noexcept { return count_; }
-    /// Enough of `others` have.
-    [[nodiscard]] bool enough(std::size_t others) const noexcept { return count_ >= std::min(needed, others); }
-
-private:
-    std::uint64_t nonce_ = 0;
-    std::array<short_id, needed> who_{};
-    std::size_t count_ = 0;
-};
 
 /// A member whose state changes is queued. Every packet that this node sends takes along queued updates, those first
 /// that were sent the fewest times; while there are any, packets of their own go to `tunables::fan_out` random members.

@@ -16,9 +16,11 @@
 #include <peerkit/gossip/impl/engine_streams.ipp>
 #include <peerkit/gossip/impl/entries.ipp>
 #include <peerkit/gossip/impl/exchanges.ipp>
+#include <peerkit/gossip/impl/own_addresses.ipp>
 #include <peerkit/gossip/impl/own_record.ipp>
 #include <peerkit/gossip/impl/probing.ipp>
 #include <peerkit/gossip/impl/repair.ipp>
+#include <peerkit/gossip/impl/request_retries.ipp>
 #include <peerkit/gossip/impl/requests.ipp>
 #include <peerkit/gossip/impl/serving.ipp>
 #include <peerkit/gossip/impl/updates.ipp>

@@ -4,8 +4,10 @@
 #define PEERKIT_GOSSIP_IMPL_ENTRIES_IPP
 
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/entries.hpp>
+#include <peerkit/membership/detail/entry_eviction.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {

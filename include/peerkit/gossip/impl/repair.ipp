@@ -435,54 +435,6 @@ PEERKIT_DECL void repair::begin(engine_context& node) noexcept {
     next_ = node.now() + uniform(node.rng(), node.exchange_period(node.numbers().exchange_period, 1));
 }
 
-PEERKIT_DECL void exchange_partners::begin(short_id partner, std::uint64_t news, bool asked) noexcept {
-    partner_ = partner;
-    news_ = news;
-    open_ = asked;
-    answered_ = equal_ = false;
-    if (!asked) unanswered_ = 0;
-}
-
-PEERKIT_DECL void exchange_partners::answered(bool equal) noexcept {
-    answered_ = true;
-    equal_ = equal;
-}
-
-PEERKIT_DECL bool exchange_partners::end(std::uint64_t news, time_point now, duration rest) noexcept {
-    if (!open_) return false;
-    open_ = false;
-    if (!answered_) {
-        if (unanswered_ < 255) ++unanswered_;
-        return false;
-    }
-    unanswered_ = 0;
-    entry* const known = find(partner_);
-    if (equal_ || news != news_) {
-        if (known != nullptr) *known = {};
-        return false;
-    }
-    entry& e = known != nullptr ? *known : entries_[next_++ % most];
-    if (known == nullptr) e = {partner_, 0, time_point{}};
-    if (++e.differed < patience) return false;
-    e.differed = 0;
-    e.until = saturating_add(now, rest);
-    return true;
-}
-
-PEERKIT_DECL bool exchange_partners::left_alone(short_id who, time_point now) const noexcept {
-    for (entry const& e : entries_) {
-        if (e.who == who && e.until > now) return true;
-    }
-    return false;
-}
-
-PEERKIT_DECL exchange_partners::entry* exchange_partners::find(short_id who) noexcept {
-    for (entry& e : entries_) {
-        if (e.who == who) return &e;
-    }
-    return nullptr;
-}
-
 PEERKIT_DECL void repair::write_question(engine_context const& node, wire::packet_writer& packet) noexcept {
     write_head(node, packet, wire::digest_kind::ask, 0);
 }

@@ -21,31 +21,6 @@ PEERKIT_DECL void ring::went(membership::slot at) noexcept {
     for (nearest const& s : next_) searched_ = searched_ && s.at != at;
 }
 
-PEERKIT_DECL void watch_list::rebuild(membership::member_table const& table, short_id self, time_point now) noexcept {
-    watch_list const before = *this;
-    *this = {};
-    std::uint64_t const own = ring_place(self, 0);
-    table.for_each([&](membership::slot, membership::member const& row) {
-        if (row.key == self || row.state > membership::member_state::suspect) return;
-        std::uint64_t const place = ring_place(row.key, 0);
-        watchers_.show(row.key, own - place);
-        watched_.show(row.key, place - own);
-    });
-    heard_.fill(now);
-    for (std::size_t i = 0; i < before.watched_.size(); ++i) heard(before.watched_[i], before.heard_[i]);
-    known_ = true;
-}
-
-PEERKIT_DECL void watch_list::heard(short_id key, time_point now) noexcept {
-    for (std::size_t i = 0; i < watched_.size(); ++i) {
-        if (watched_[i] == key) heard_[i] = now;
-    }
-}
-
-PEERKIT_DECL void watch_list::postpone(duration gap) noexcept {
-    for (time_point& last : heard_) last = saturating_add(last, gap);
-}
-
 PEERKIT_DECL void ring_epoch::hear(std::uint32_t theirs) noexcept {
     if (fresh_) {
         epoch_ = std::max(epoch_, theirs);
@@ -101,18 +76,6 @@ PEERKIT_DECL std::uint64_t ring::distance(short_id self, short_id key, std::uint
 PEERKIT_DECL void ring::show(membership::slot at, std::uint64_t distance) noexcept {
     for (std::size_t i = 0; i < orders; ++i) {
         if (distance * factors[i] <= next_[i].distance) next_[i] = {distance * factors[i], at};
-    }
-}
-
-PEERKIT_DECL jury::jury(membership::member_table const& table, short_id self, short_id subject,
-                        std::uint64_t incarnation) noexcept {
-    auto const coarse = static_cast<std::uint32_t>(incarnation >> 8U);
-    std::uint64_t const order = ring_place(subject, coarse);
-    for (membership::slot at = 0; at < table.end(); ++at) {
-        membership::member const& row = table[at];
-        if (!row.used || row.state != membership::member_state::alive) continue;
-        if (row.key == self || row.key == subject) continue;
-        show(row.key, ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ order), 0));
     }
 }
 

@@ -159,18 +159,6 @@ PEERKIT_DECL void updates::leave(engine_context& node) noexcept {
     farewell_.begin(node.draw() | 1U);
 }
 
-PEERKIT_DECL void farewell::begin(std::uint64_t nonce) noexcept {
-    nonce_ = nonce;
-    count_ = 0;
-}
-
-PEERKIT_DECL bool farewell::heard(std::uint64_t nonce, short_id who) noexcept {
-    if (nonce_ == 0 || nonce != nonce_) return false;
-    auto const end = who_.begin() + static_cast<std::ptrdiff_t>(count_);
-    if (count_ < who_.size() && std::find(who_.begin(), end, who) == end) who_[count_++] = who;
-    return true;
-}
-
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

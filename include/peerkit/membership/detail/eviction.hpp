@@ -1,16 +1,13 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Which members and entries are removed for new ones when there is no more room, and what is remembered of them.
+// Which members are removed for new ones when there is no more room.
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_EVICTION_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_EVICTION_HPP
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/limits.hpp>
-#include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/membership/detail/entry_store.hpp>
-#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/wire/record.hpp>
@@ -69,57 +66,6 @@ private:
     std::array<claim, looks * limits::addresses> claims_;
     std::size_t seen_count_ = 0;
     std::size_t claim_count_ = 0;
-};
-
-/// Chooses the member whose entries are dropped when those of all members together take too much memory.
-///
-/// Looks at 64 rows, spread evenly over the table. A member is known if it has answered this node at its address; a
-/// member that has not may be invented. Entries of a known member are never dropped for those of an unknown one.
-/// Otherwise these are dropped, in this order: all of a dead member, the longest dead first; those of an unknown
-/// member, for a known one; those of the member with the most, as long as it has more than the newcomer will have.
-class entry_eviction {
-public:
-    static constexpr std::size_t looks = 64;
-
-    /// @param self its entries are never dropped
-    template <Rng R>
-    entry_eviction(member_table const& table, entry_store const& entries, slot self, R& rng) noexcept
-        : table_{&table}, entries_{&entries}, self_{self}, first_{table.any(rng)} {}
-
-    /// The member whose entries are dropped for `bytes` more of `owner`; `no_slot` if there is none.
-    [[nodiscard]] PEERKIT_DECL slot victim_for(slot owner, std::size_t bytes) const noexcept;
-
-private:
-    /// Whether the member has answered this node at an address of its own.
-    [[nodiscard]] static bool known(member const& row) noexcept { return row.answered != 0 || row.elsewhere; }
-
-    member_table const* table_;
-    entry_store const* entries_;
-    slot self_;
-    slot first_;
-};
-
-/// Remembers the last incarnation of members that were removed, so that old news does not bring them back. Of two
-/// members with the same place only the later one is remembered, so a few old records may be accepted. Sixteen bytes a
-/// place, allocated when the first member is removed. Not thread safe.
-class forgotten {
-public:
-    static constexpr std::size_t places = 1024;
-
-    PEERKIT_DECL void add(short_id key, std::uint64_t incarnation);
-    /// Whether that incarnation, or a later one, was forgotten.
-    [[nodiscard]] PEERKIT_DECL bool covers(short_id key, std::uint64_t incarnation) const noexcept;
-    /// Whether it may have been forgotten: another member may have taken its place since.
-    [[nodiscard]] PEERKIT_DECL bool may_cover(short_id key, std::uint64_t incarnation) const noexcept;
-
-private:
-    struct entry {
-        short_id key{};
-        std::uint64_t incarnation = 0;
-    };
-    [[nodiscard]] PEERKIT_DECL static std::size_t place_of(short_id key) noexcept;
-
-    plain_vector<entry> held_;
 };
 
 } // namespace membership

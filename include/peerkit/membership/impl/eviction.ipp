@@ -66,54 +66,6 @@ PEERKIT_DECL std::span<eviction::claim const> eviction::at(std::uint64_t place) 
     return {first, std::upper_bound(first, all.end(), claim{place, no_slot})};
 }
 
-PEERKIT_DECL slot entry_eviction::victim_for(slot owner, std::size_t bytes) const noexcept {
-    bool const owner_known = known((*table_)[owner]);
-    std::size_t const will_have = entries_->bytes(owner) + bytes;
-    slot dead = no_slot, unknown = no_slot, richest = no_slot;
-    auto const richer = [&](slot at, slot than) {
-        return than == no_slot || entries_->bytes(at) > entries_->bytes(than);
-    };
-    std::size_t const end = table_->end(), count = std::min(end, looks);
-    for (std::size_t i = 0; i < count; ++i) {
-        auto const at = static_cast<slot>((first_ + i * (end / count)) % end);
-        member const& row = (*table_)[at];
-        if (!row.used || at == self_ || at == owner || entries_->next(at, entry_store::none) == entry_store::none)
-            continue;
-        bool const at_known = known(row);
-        if (at_known && !owner_known) continue;
-        if (row.state >= member_state::dead) {
-            if (dead == no_slot || row.since < (*table_)[dead].since) dead = at;
-        } else if (at_known != owner_known) {
-            if (richer(at, unknown)) unknown = at;
-        } else if (entries_->bytes(at) > will_have && richer(at, richest)) {
-            richest = at;
-        }
-    }
-    return dead != no_slot ? dead : unknown != no_slot ? unknown : richest;
-}
-
-PEERKIT_DECL void forgotten::add(short_id key, std::uint64_t incarnation) {
-    held_.reserve(places);
-    while (held_.size() < places) held_.emplace_back();
-    held_[place_of(key)] = {key, incarnation};
-}
-
-PEERKIT_DECL bool forgotten::covers(short_id key, std::uint64_t incarnation) const noexcept {
-    if (held_.empty()) return false;
-    entry const& found = held_[place_of(key)];
-    return found.key == key && incarnation <= found.incarnation;
-}
-
-PEERKIT_DECL bool forgotten::may_cover(short_id key, std::uint64_t incarnation) const noexcept {
-    if (held_.empty()) return false;
-    entry const& found = held_[place_of(key)];
-    return found.key != short_id{} && (found.key != key || incarnation <= found.incarnation);
-}
-
-PEERKIT_DECL std::size_t forgotten::place_of(short_id key) noexcept {
-    return static_cast<std::size_t>(static_cast<std::uint64_t>(key) % places);
-}
-
 } // namespace membership
 PEERKIT_END_NAMESPACE
 

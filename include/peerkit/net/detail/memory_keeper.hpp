@@ -1,16 +1,16 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What a node keeps for its next run: the incarnation, and a store that is written on a thread of its own.
+// Writes what a node keeps for its next run to its store, on a thread of its own.
 #ifndef PEERKIT_NET_DETAIL_MEMORY_KEEPER_HPP
 #define PEERKIT_NET_DETAIL_MEMORY_KEEPER_HPP
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/limits.hpp>
 #include <peerkit/core/network_id.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/node_config.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/node/own_announcement.hpp>
@@ -36,18 +36,6 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
-
-/// Returns the wall clock in microseconds, which is the lowest incarnation that a node starts with.
-[[nodiscard]] inline std::uint64_t wall_clock_incarnation() noexcept {
-    auto const since = std::chrono::system_clock::now().time_since_epoch();
-    auto const micros = std::chrono::duration_cast<std::chrono::microseconds>(since).count();
-    return micros > 0 ? static_cast<std::uint64_t>(micros) : 1;
-}
-
-/// Returns the incarnation to start with. It is higher than the stored one, also if the clock was set back.
-[[nodiscard]] constexpr std::uint64_t next_incarnation(std::uint64_t stored, std::uint64_t clock) noexcept {
-    return std::clamp<std::uint64_t>(std::max(stored + 1, clock), 1, limits::incarnation - 1);
-}
 
 /// A store and what was found in it.
 struct opened_memory {

@@ -4,6 +4,8 @@
 #define PEERKIT_NET_IMPL_ANY_HTTP_CLIENT_IPP
 
 #include <peerkit/net/any_http_client.hpp>
+#include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/file_read.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

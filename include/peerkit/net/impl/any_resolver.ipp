@@ -4,6 +4,7 @@
 #define PEERKIT_NET_IMPL_ANY_RESOLVER_IPP
 
 #include <peerkit/net/any_resolver.hpp>
+#include <peerkit/net/cancellation.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

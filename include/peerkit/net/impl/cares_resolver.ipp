@@ -5,6 +5,7 @@
 
 #include <peerkit/net/cares_resolver.hpp>
 #include <peerkit/net/detail/cares_channel.hpp>
+#include <peerkit/net/detail/cares_group.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

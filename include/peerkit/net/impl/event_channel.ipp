@@ -4,6 +4,7 @@
 #define PEERKIT_NET_IMPL_EVENT_CHANNEL_IPP
 
 #include <peerkit/net/detail/event_feeds.hpp>
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/event_channel.hpp>
 
 PEERKIT_BEGIN_NAMESPACE

@@ -7,6 +7,7 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/convert.hpp>
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/system_resolver.hpp>
 

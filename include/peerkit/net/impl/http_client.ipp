@@ -14,9 +14,11 @@ PEERKIT_HTTPS instead of CPPHTTPLIB_OPENSSL_SUPPORT")
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/discovery/error.hpp>
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/detail/http_client_connection.hpp>
 #include <peerkit/net/detail/http_exchange.hpp>
 #include <peerkit/net/detail/http_message.hpp>
+#include <peerkit/net/detail/http_syntax.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/http_client.hpp>
 #include <peerkit/net/system.hpp>

@@ -6,8 +6,10 @@
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/convert.hpp>
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/detail/http_exchange.hpp>
 #include <peerkit/net/detail/http_message.hpp>
+#include <peerkit/net/detail/http_syntax.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/sys/async.hpp>

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/detail/http_fields.hpp>
 #include <peerkit/net/detail/http_message.hpp>
+#include <peerkit/net/detail/http_syntax.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {

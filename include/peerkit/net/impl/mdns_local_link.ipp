@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_MDNS_LOCAL_LINK_IPP
 #define PEERKIT_NET_IMPL_MDNS_LOCAL_LINK_IPP
 
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/mdns_local_link.hpp>
 
 PEERKIT_BEGIN_NAMESPACE

@@ -12,7 +12,10 @@
 #include <peerkit/core/name_list.hpp>
 #include <peerkit/net/detail/api_router.hpp>
 #include <peerkit/net/detail/api_streams.hpp>
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/detail/http_server.hpp>
+#include <peerkit/net/detail/member_choice.hpp>
+#include <peerkit/net/detail/member_survey.hpp>
 #include <peerkit/net/event_writer.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/node_api.hpp>

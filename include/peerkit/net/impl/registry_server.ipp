@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_REGISTRY_SERVER_IPP
 #define PEERKIT_NET_IMPL_REGISTRY_SERVER_IPP
 
+#include <peerkit/net/detail/file_read.hpp>
 #include <peerkit/net/registry_server.hpp>
 #include <peerkit/sys/host.hpp>
 

@@ -9,8 +9,10 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/registry/change.hpp>
 #include <peerkit/registry/counters.hpp>
+#include <peerkit/registry/detail/pending_writes.hpp>
+#include <peerkit/registry/detail/root_contact.hpp>
+#include <peerkit/registry/detail/write_queue.hpp>
 #include <peerkit/registry/error.hpp>
-#include <peerkit/registry/node_query.hpp>
 #include <peerkit/registry/node_row.hpp>
 #include <peerkit/registry/node_table.hpp>
 #include <peerkit/registry/outbox.hpp>
@@ -25,147 +27,14 @@
 #include <cstdint>
 #include <deque>
 #include <iterator>
-#include <map>
 #include <optional>
 #include <set>
-#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
-
-/// Knows whether the root answers. After a failure, the replica tries again after `first`, then after twice that time,
-/// and so on up to `most`, each changed by up to 20 % at random. Not thread-safe.
-class root_contact {
-public:
-    root_contact(duration first, duration most, time_point now) noexcept
-        : first_{first}, most_{most}, last_{now}, retry_at_{now} {}
-
-    [[nodiscard]] bool there() const noexcept { return there_; }
-    /// Returns when the root answered last, or the start.
-    [[nodiscard]] time_point last() const noexcept { return last_; }
-    /// Returns whether to send a request now.
-    [[nodiscard]] bool may_try(time_point now) const noexcept { return there_ || now >= retry_at_; }
-    /// Returns when to try again; `never` while the root answers.
-    [[nodiscard]] time_point retry_at() const noexcept { return there_ ? never : retry_at_; }
-
-    void answered(time_point now) noexcept {
-        there_ = true;
-        last_ = std::max(last_, now);
-        pause_ = duration::zero();
-    }
-    /// If several requests fail together, only the first one counts.
-    template <Rng R>
-    void failed(time_point now, R& rng) noexcept {
-        if (!may_try(now)) return;
-        there_ = false;
-        pause_ = pause_ == duration::zero() ? first_ : std::min(pause_ > most_ / 2 ? most_ : pause_ * 2, most_);
-        retry_at_ = saturating_add(now, jitter(rng, pause_, 20));
-    }
-
-private:
-    duration first_, most_, pause_{};
-    time_point last_, retry_at_;
-    bool there_ = false;
-};
-
-/// The writes that wait for the root, in order. Their numbers continue after a restart.
-class write_queue {
-public:
-    explicit write_queue(std::size_t cap) noexcept : cap_{cap} {}
-
-    [[nodiscard]] bool empty() const noexcept { return writes_.empty(); }
-    [[nodiscard]] bool full() const noexcept { return writes_.size() >= cap_; }
-    [[nodiscard]] std::size_t size() const noexcept { return writes_.size(); }
-    [[nodiscard]] queued_write const& front() const noexcept { return writes_.front(); }
-
-    /// Returns null if the queue is full.
-    queued_write const* push(std::variant<registration, deregistration> what, std::uint64_t source = 0) {
-        if (full()) return nullptr;
-        writes_.push_back({next_++, std::move(what), source});
-        return &writes_.back();
-    }
-    /// Returns whether this source uses a quarter of the queue, which is the limit for one source. Takes linear time.
-    [[nodiscard]] bool has_share(std::uint64_t source) const noexcept {
-        if (source == 0) return false;
-        auto const theirs = std::count_if(writes_.begin(), writes_.end(),
-                                          [source](queued_write const& write) { return write.source == source; });
-        return static_cast<std::size_t>(theirs) >= std::max<std::size_t>(cap_ / 4, 1);
-    }
-    /// Adds a write that was stored in an earlier run, even if the queue is full, because it was acknowledged.
-    void restore(queued_write write) {
-        next_ = write.number + 1;
-        writes_.push_back(std::move(write));
-    }
-    void pop() { writes_.pop_front(); }
-
-    /// Returns the last write of a node, or null.
-    [[nodiscard]] queued_write const* last_of(node_id const& id) const noexcept {
-        for (auto at = writes_.rbegin(); at != writes_.rend(); ++at) {
-            if (at->id() == id) return &*at;
-        }
-        return nullptr;
-    }
-    /// The root has given a node another lease than the replica had. Updates the queued writes of that node, and calls
-    /// `f(write)` for each that has changed.
-    template <typename F>
-    void exchange_lease(node_id const& id, lease_id const& old, lease_id const& present, F&& f) {
-        for (auto& write : writes_) {
-            auto* const gone = std::get_if<deregistration>(&write.what);
-            if (gone == nullptr || gone->id != id || gone->lease != old) continue;
-            gone->lease = present;
-            f(write);
-        }
-    }
-
-private:
-    std::size_t cap_;
-    std::deque<queued_write> writes_;
-    std::uint64_t next_ = 1;
-};
-
-/// The writes that the replicated table does not have yet. They are shown on top of it, so that nodes that register
-/// here find each other while the root does not answer. There is one entry for each node with a write in the queue, or
-/// with a write that the root has accepted but not yet sent back. Not thread-safe.
-class pending_writes {
-public:
-    struct entry {
-        std::optional<node_row> row{}; ///< none: removed
-        std::uint64_t write = 0;       ///< number of the node's last write
-        std::uint64_t confirmed = 0;   ///< version of the root's state with this write; 0: the root has not accepted it
-    };
-
-    /// Returns the number of changes. It is part of the version that readers see.
-    [[nodiscard]] std::uint64_t edits() const noexcept { return edits_; }
-    [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
-    [[nodiscard]] PEERKIT_DECL entry const* find(node_id const& id) const noexcept;
-    /// Returns the node as readers see it, or null.
-    [[nodiscard]] PEERKIT_DECL node_row const* find_row(node_id const& id, node_table const& table) const noexcept;
-    /// Returns whether another node has this name, as readers see it. Takes linear time.
-    [[nodiscard]] PEERKIT_DECL bool taken(std::string_view domain, std::string_view name, node_id const& by,
-                                          node_table const& table) const;
-
-    PEERKIT_DECL void registered(std::uint64_t write, node_row row);
-    PEERKIT_DECL void removed(std::uint64_t write, node_id const& id);
-    /// The root has accepted the write.
-    PEERKIT_DECL void confirm(queued_write const& write, lease_id const& lease, std::uint64_t version,
-                              node_table const& table);
-    /// The root has refused the write.
-    PEERKIT_DECL void drop(queued_write const& write);
-    /// The table has reached this version, so it contains all writes that the root confirmed up to there. After a
-    /// change of the epoch all confirmed writes count as contained, because versions of different epochs cannot be
-    /// compared.
-    PEERKIT_DECL void arrived(std::uint64_t version, bool other_epoch);
-
-    /// Returns the same as `node_table::list`, with these writes.
-    [[nodiscard]] PEERKIT_DECL node_listing list(node_query const& query, node_table const& table) const;
-
-private:
-    std::map<node_id, entry> entries_;
-    std::uint64_t edits_ = 0;
-};
 
 /// A registry that follows a root:
 /// - It fetches the changes of the root page by page, with long polls or every `refresh_interval`. If the epoch, the

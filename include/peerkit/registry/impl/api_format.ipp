@@ -5,6 +5,7 @@
 
 #include <peerkit/core/limits.hpp>
 #include <peerkit/registry/detail/api_format.hpp>
+#include <peerkit/registry/http_message.hpp>
 #include <peerkit/registry/node_row.hpp>
 
 #include <algorithm>

@@ -9,15 +9,6 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace store {
-namespace detail {
-
-PEERKIT_DECL std::string checksum_text(std::string_view covered) {
-    std::array<std::byte, 8> bytes{};
-    store_big(bytes.data(), checksum(covered));
-    return to_hex(bytes);
-}
-
-} // namespace detail
 
 PEERKIT_DECL result<std::string> encode_snapshot(stored_state const& state, std::uint64_t generation,
                                                  std::string_view added) {

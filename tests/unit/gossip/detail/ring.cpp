@@ -4,43 +4,23 @@
 
 #include <doctest/doctest.h>
 
-#include <peerkit/crypto/fake.hpp>
-
 #include <algorithm>
 #include <cstdint>
 #include <set>
 #include <vector>
 
-#include "support/puppet.hpp"
+#include "support/table_of_members.hpp"
 
 using namespace peerkit;
-using gossip::jury;
 using gossip::ring;
 using gossip::ring_epoch;
 using membership::member_state;
-using membership::member_table;
 using membership::slot;
+using world = tests::table_of_members;
 
 namespace {
 
 constexpr std::uint32_t last = 0xffffffffU;
-
-/// A table with members 1 to `count`, all alive.
-struct world {
-    explicit world(std::uint64_t count) {
-        for (std::uint64_t i = 1; i <= count; ++i) {
-            tests::puppet const p{i};
-            auto const bytes = p.record();
-            slots.push_back(table.insert(wire::record_view::trusted(bytes), member_state::alive, time_point{}));
-            keys.push_back(p.key());
-        }
-    }
-    slot slot_of(short_id key) const { return table.find(key); }
-
-    member_table table{1000, 5};
-    std::vector<slot> slots;
-    std::vector<short_id> keys;
-};
 
 } // namespace
 
@@ -184,22 +164,6 @@ TEST_CASE("the last epoch is kept for ever") {
     CHECK(e.value() == last);
 }
 
-TEST_CASE("every accuser draws the same jury, without itself and the subject") {
-    world w{60};
-    short_id const subject = w.keys[9];
-    std::set<short_id> all;
-    for (std::size_t accuser : {0U, 1U, 2U, 3U, 4U}) {
-        jury const j{w.table, w.keys[accuser], subject, 1'700'000'000'000'000};
-        REQUIRE(j.size() == jury::most);
-        for (std::size_t i = 0; i < j.size(); ++i) {
-            CHECK(j[i] != subject);
-            CHECK(j[i] != w.keys[accuser]);
-            all.insert(j[i]);
-        }
-    }
-    CHECK(all.size() <= jury::most + 5);
-}
-
 TEST_CASE("each member probes the next one by place") {
     world w{40};
     ring of;
@@ -212,27 +176,4 @@ TEST_CASE("each member probes the next one by place") {
             CHECK(w.table[mine.successor(w.table, order[i])].key == order[(i + 1) % order.size()]);
         }
     }
-}
-
-TEST_CASE("a refutation does not draw another jury, another subject does; the dead do not sit") {
-    world w{60};
-    jury const before{w.table, w.keys[0], w.keys[9], 0x600};
-    jury const after{w.table, w.keys[0], w.keys[9], 0x601};
-    jury const other{w.table, w.keys[0], w.keys[10], 0x600};
-    std::size_t same = 0;
-    for (std::size_t i = 0; i < jury::most; ++i) {
-        CHECK(before[i] == after[i]);
-        for (std::size_t k = 0; k < jury::most; ++k) same += before[i] == other[k] ? 1U : 0U;
-    }
-    CHECK(same < 9);
-    w.table.set_state(w.slot_of(before[0]), member_state::dead, time_point{});
-    jury const without{w.table, w.keys[0], w.keys[9], 0x600};
-    CHECK(without[0] == before[1]);
-}
-
-TEST_CASE("a small cluster has a small jury") {
-    world w{4};
-    CHECK(jury{w.table, w.keys[0], w.keys[1], 1}.size() == 2);
-    world two{2};
-    CHECK(jury{two.table, two.keys[0], two.keys[1], 1}.size() == 0);
 }

@@ -1,0 +1,46 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Remembers removed members for a while, so that old records do not bring them back.
+#ifndef PEERKIT_MEMBERSHIP_DETAIL_FORGOTTEN_HPP
+#define PEERKIT_MEMBERSHIP_DETAIL_FORGOTTEN_HPP
+
+#include <peerkit/core/node_id.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
+
+#include <cstddef>
+#include <cstdint>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace membership {
+
+/// Remembers the last incarnation of members that were removed, so that old news does not bring them back. Of two
+/// members with the same place only the later one is remembered, so a few old records may be accepted. Sixteen bytes a
+/// place, allocated when the first member is removed. Not thread safe.
+class forgotten {
+public:
+    static constexpr std::size_t places = 1024;
+
+    PEERKIT_DECL void add(short_id key, std::uint64_t incarnation);
+    /// Whether that incarnation, or a later one, was forgotten.
+    [[nodiscard]] PEERKIT_DECL bool covers(short_id key, std::uint64_t incarnation) const noexcept;
+    /// Whether it may have been forgotten: another member may have taken its place since.
+    [[nodiscard]] PEERKIT_DECL bool may_cover(short_id key, std::uint64_t incarnation) const noexcept;
+
+private:
+    struct entry {
+        short_id key{};
+        std::uint64_t incarnation = 0;
+    };
+    [[nodiscard]] PEERKIT_DECL static std::size_t place_of(short_id key) noexcept;
+
+    plain_vector<entry> held_;
+};
+
+} // namespace membership
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/membership/impl/forgotten.ipp>
+#endif
+
+#endif

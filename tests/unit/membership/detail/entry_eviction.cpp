@@ -1,0 +1,90 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of membership::entry_eviction: the order in which entries are dropped.
+#include <peerkit/membership/detail/entry_eviction.hpp>
+
+#include <doctest/doctest.h>
+
+#include <peerkit/core/rng.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include <support/puppet.hpp>
+
+using namespace peerkit;
+using namespace peerkit::membership;
+using tests::bytes;
+using tests::puppet;
+
+namespace {
+
+/// A few members with entries; the first row is this node.
+struct full_store {
+    full_store() { self = add(100, 0, true); }
+
+    slot add(std::uint64_t seed, std::size_t value, bool known, member_state state = member_state::alive,
+             std::int64_t since = 0) {
+        puppet const p{seed};
+        bytes const record = p.record(1);
+        slot const at =
+            table.insert(wire::record_view::trusted(record), state, time_point{std::chrono::seconds{since}});
+        REQUIRE(at != no_slot);
+        table[at].answered = known ? 1 : 0;
+        if (value == 0) return at;
+        std::string const text(value, 'x');
+        bytes entry(wire::entry_view::size_of("k", value));
+        REQUIRE_FALSE(wire::entry_view::write(entry, p.key(), 1, "k", as_bytes(text), false).empty());
+        REQUIRE(entries.put(at, wire::entry_view::trusted(entry), time_point{}) != entry_store::none);
+        return at;
+    }
+    slot victim(slot owner, std::size_t size = 100) {
+        return entry_eviction{table, entries, self, rng}.victim_for(owner, size);
+    }
+
+    member_table table{100, 1};
+    entry_store entries{std::size_t{1} << 20U};
+    seeded_rng rng{3};
+    slot self = no_slot;
+};
+
+} // namespace
+
+TEST_CASE("entries of a known member are never dropped for those of an unknown one") {
+    full_store s;
+    s.add(1, 800, true);
+    s.add(2, 800, true, member_state::dead);
+    CHECK(s.victim(s.add(3, 0, false)) == no_slot);
+}
+
+TEST_CASE("entries of dead members are dropped first, then those of unknown members, then those of the member with the "
+          "most") {
+    full_store s;
+    slot const comer = s.add(1, 0, true);
+    slot const much = s.add(2, 800, true);
+    s.add(3, 500, true);
+    CHECK(s.victim(comer) == much);
+    slot const unknown = s.add(4, 300, false);
+    s.add(5, 200, false);
+    CHECK(s.victim(comer) == unknown);
+    s.add(6, 300, true, member_state::dead, 20);
+    slot const longest = s.add(7, 300, false, member_state::left, 10);
+    CHECK(s.victim(comer) == longest);
+}
+
+TEST_CASE("no live member loses entries to one that would then have more") {
+    full_store s;
+    slot const one = s.add(1, 300, true);
+    slot const other = s.add(2, 500, true);
+    CHECK(s.victim(one, 100) == other);
+    CHECK(s.victim(one, 300) == no_slot);
+    CHECK(s.victim(other, 100) == no_slot);
+}
+
+TEST_CASE("this node's own entries and members without any are passed over") {
+    full_store s;
+    slot const comer = s.add(1, 0, true);
+    s.add(2, 0, false, member_state::dead);
+    CHECK(s.victim(comer) == no_slot);
+}
