@@ -12,8 +12,6 @@ better. The measures go to the file that PEERKIT_MEASURES names, as those of the
 Each library has its own defaults for a local network. peerkit and memberlist encrypt every packet; peerkit also checks a
 signature for each member, and carries records of 150 bytes, memberlist 107 bytes a member. foca leaves encryption to its
 user, and carries an address and a counter, 10 bytes a member.
-
-bench/compare/code_size.py compares the size of four examples with the same programs written with memberlist.
 """
 
 import argparse
