@@ -1,13 +1,12 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # A cluster of processes is upgraded from the first release that speaks this version of the protocol, and goes back.
-"""Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it, and the peerkit-node of the commit that docs/internals/wire.md
-names, in first_release/ of PEERKIT_BUILD_DIR; with PEERKIT_FULL=1 it is built there. Exits with 77 if one of them, or the
-history with that commit, is not there."""
+"""Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it, and the peerkit-node of the commit that
+tests/versions/first_commit.txt names, in first_release/ of PEERKIT_BUILD_DIR; with PEERKIT_FULL=1 it is built there. Exits with 77 if
+one of them, or the history with that commit, is not there."""
 import json
 import os
 import pathlib
-import re
 import subprocess
 import tarfile
 import tempfile
@@ -25,7 +24,7 @@ FIRST = BUILD / "peerkit-node"
 
 def build_first() -> None:
     """Builds peerkit-node as it was at the first commit of this version of the protocol."""
-    commit = re.search(r"first commit of version 2 is `([0-9a-f]+)`", (SOURCE / "docs/internals/wire.md").read_text())[1]
+    commit = (SOURCE / "tests/versions/first_commit.txt").read_text().strip()
     BUILD.mkdir(parents=True, exist_ok=True)
     archive = BUILD / "source.tar"
     taken = subprocess.run(["git", "-C", SOURCE, "archive", "-o", archive, commit], capture_output=True, text=True)

@@ -1,10 +1,9 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Two releases in one simulated cluster: this one, and the commit that docs/internals/wire.md names. The headers of that
-# commit come from the history.
+# Two releases in one simulated cluster: this one, and the first commit that speaks version 2 of the protocol, which
+# first_commit.txt names. The headers of that commit come from the history.
 
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/internals/wire.md")
-file(STRINGS "${PROJECT_SOURCE_DIR}/docs/internals/wire.md" first_release REGEX "first commit of version 2 is `")
-string(REGEX REPLACE "^.*is `([0-9a-f]+)`.*$" "\\1" first_release "${first_release}")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/first_commit.txt")
+file(STRINGS "${CMAKE_CURRENT_SOURCE_DIR}/first_commit.txt" first_release LIMIT_COUNT 1)
 set(first_headers "${generated}/release_${first_release}")
 if(NOT EXISTS "${first_headers}/include/peerkit/detail/config.hpp")
     file(MAKE_DIRECTORY "${first_headers}")
