@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The README begins with examples/members.cpp as it is.
+# The README shows examples/members.cpp as it is, above its first section.
 """usage: readme.py [--fix]
 
 --fix puts the program into the README. The check proves on altered texts that it can fail."""
@@ -9,7 +9,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BLOCK = re.compile(r"\A(# peerkit\n[^#`]*```cpp\n)(.*?)(```\n)", re.DOTALL)
+BLOCK = re.compile(r"\A(# peerkit\n(?:(?!\n## ).)*?```cpp\n)(.*?)(```\n)", re.DOTALL)
 
 
 def program():
@@ -20,7 +20,7 @@ def program():
 def check_program(readme):
     block = BLOCK.search(readme)
     if not block:
-        return ["README.md: does not begin with a program in C++"]
+        return ["README.md: has no program in C++ above its first section"]
     if block[2] != program():
         return ["README.md: the program is not that of examples/members.cpp; run tests/integration/readme.py --fix"]
     return []

@@ -586,18 +586,12 @@ def case_conan(world):
 
 def case_readme(world):
     """FetchContent and a bare compiler, as the README shows them."""
-    repository = world.own / "repository"
+    repository = world.own / "peerkit"  # next to the project "host"
     repository.mkdir()
     for name in ("CMakeLists.txt", "cmake", "include"):
         copy = shutil.copytree if (world.source / name).is_dir() else shutil.copy
         copy(world.source / name, repository / name)
-    git = ("git", "-C", repository, "-c", "user.name=peerkit", "-c", "user.email=peerkit@localhost")
-    world.run("git", "init", "--quiet", repository)
-    world.run(*git, "add", ".")
-    world.run(*git, "commit", "--quiet", "--no-gpg-sign", "-m", "Everything a host needs")
-    commit = world.run(*git, "rev-parse", "HEAD").strip()
     snippet = "\n".join(world.documented("FetchContent_Declare"))
-    snippet = snippet.replace("<this repository>", repository.as_uri()).replace("<a commit>", commit)
 
     program = world.own / "main.cpp"
     program.write_text(
