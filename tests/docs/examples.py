@@ -12,6 +12,7 @@ How to write an example:
   it declare, and can declare a variable of the same name again.
 - What no block declares, such as `node` or `log(...)`, comes from tests/docs/context/: pages.hpp for pages, <layer>.hpp
   for headers. That file also includes what examples need. Examples have `using namespace peerkit`.
+- Readers copy examples: write one statement on a line, and check every result, with `if` or `net::or_throw`.
 - For other languages write ```json, or @code{.json}. For what is left out write `// ...`.
 """
 import argparse

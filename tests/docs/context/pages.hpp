@@ -12,6 +12,7 @@
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/node_api.hpp>
 #include <peerkit/net/node_thread.hpp>
+#include <peerkit/net/or_throw.hpp>
 #include <peerkit/net/recorded_node.hpp>
 #include <peerkit/net/shared_map.hpp>
 #include <peerkit/peerkit.hpp>
