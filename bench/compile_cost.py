@@ -91,6 +91,7 @@ def measure(where: pathlib.Path, compiler: str, runs: int) -> dict[str, float]:
     library = sum(least([*command, "-O0"], build, runs).seconds for command in bodies)
     headers = [*plain, "-O0", "-I", str(ROOT / "include"), str(PROGRAMS["hello"])]
     return {
+        "compile.echo_s.O0": echo["-O0"],
         "compile.hello.O0": hello.seconds / echo["-O0"],
         "compile.hello.O2": least([*program["hello"], "-O2"], build, runs).seconds / echo["-O2"],
         "compile.sans_io.O0": least([*program["sans_io"], "-O0"], build, runs).seconds / echo["-O0"],

@@ -5,10 +5,11 @@ set -uo pipefail
 
 usage() {
     cat <<'USAGE'
-usage: bench/run.sh [--quick] [--json FILE]
+usage: bench/run.sh [--quick] [--json FILE [--describe]]
 
   --quick      every key in under four minutes on two cores (after the build); without it the long scenarios run too
   --json FILE  write the measures as one flat JSON object, key to number
+  --describe   add texts about the machine and the run to FILE, with keys that begin with "about."
 
 What is missing is installed by apt when this runs as root or sudo asks for no password. A bar that is not met is no
 failure; a program that fails or a measure that is missing is one. The bars are in bench/bars.txt.
@@ -22,9 +23,11 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 jobs=${JOBS:-$(nproc)}
 mode=full
 json=
+describe=
 while [ $# -gt 0 ]; do
     case $1 in
         --quick) mode=quick ;;
+        --describe) describe=yes ;;
         --json)
             [ $# -ge 2 ] || { usage >&2; exit 2; }
             json=$(realpath -m "$2")
@@ -35,6 +38,10 @@ while [ $# -gt 0 ]; do
     esac
     shift
 done
+if [ -n "$describe" ] && [ -z "$json" ]; then
+    echo "bench/run.sh: --describe needs --json FILE" >&2
+    exit 2
+fi
 cd "$root" || exit 1
 export CXX=${CXX:-g++}
 build=${PEERKIT_BUILD_ROOT:-$root/build}/bench
@@ -123,6 +130,10 @@ if [ "$mode" = quick ]; then
     export PEERKIT_BENCH_QUICK=1
     micro=(--benchmark_min_time=0.05)
     table=(--quick)
+fi
+if [ -n "$describe" ]; then
+    bench/describe.py "$mode" >"$build/about.json" || exit 1
+    table+=(--about "$build/about.json")
 fi
 run_together accuracy detection
 for source in bench/micro/*.cpp bench/scenario/*.cpp; do

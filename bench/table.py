@@ -3,11 +3,11 @@
 # Puts the measures of several benchmark programs beside their bars.
 """Prints one table of measures and bars.
 
-usage: bench/table.py [--quick] [--json FILE] MEASURES...
+usage: bench/table.py [--quick] [--json FILE [--about TEXTS]] MEASURES...
 
 MEASURES are flat JSON objects, key to number. Prints key, measured, the middle half of the rounds, bar and whether it is
 met; with --json writes all measures as one flat object. If the rounds differ so much that their median may be on either side
-of the bar, the table says "too noisy".
+of the bar, the table says "too noisy". TEXTS is a JSON object of texts, which --json writes in front of the measures.
 
 Exit status 1 if a key that bench/bars.txt expects is missing or measured twice; what is marked "long" there is not expected
 with --quick, and what is marked "optional" never is.
@@ -67,6 +67,7 @@ def main():
     options = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     options.add_argument("--quick", action="store_true")
     options.add_argument("--json", metavar="FILE")
+    options.add_argument("--about", metavar="TEXTS", type=pathlib.Path)
     options.add_argument("measures", nargs="*", type=pathlib.Path)
     chosen = options.parse_args()
 
@@ -105,7 +106,8 @@ def main():
     print(f"bars that are processor times are multiplied by {slowness:.2f} for this machine; see {BARS.relative_to(ROOT)}")
 
     if chosen.json:
-        pathlib.Path(chosen.json).write_text(json.dumps(dict(sorted(measured.items())), indent=2) + "\n")
+        about = json.loads(chosen.about.read_text()) if chosen.about else {}
+        pathlib.Path(chosen.json).write_text(json.dumps({**about, **dict(sorted(measured.items()))}, indent=2) + "\n")
     for fault in faults:
         print(f"FAILED: {fault}", file=sys.stderr)
     return 1 if faults else 0

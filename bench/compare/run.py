@@ -7,7 +7,8 @@ usage: bench/compare/run.py --live BENCH_LIVE [--dispatch MEASURES] [--build DIR
 
 BENCH_LIVE is peerkit's program. MEASURES is what bench_dispatch wrote, for the nanoseconds of messages. Without Go or
 cargo, or without their modules, that side is left out and said so. Ratios are theirs divided by ours: above 1 peerkit is
-better. The measures go to the file that PEERKIT_MEASURES names, as those of the other benchmarks.
+better. The measures go to the file that PEERKIT_MEASURES names, as those of the other benchmarks: the ratios,
+and each library's own figures, such as compare.memberlist.detect128.all_s.
 
 Each library has its own defaults for a local network. peerkit and memberlist encrypt every packet; peerkit also checks a
 signature for each member, and carries records of 150 bytes, memberlist 107 bytes a member. foca leaves encryption to its
@@ -130,7 +131,8 @@ def main():
     print(f"{'':34}" + "".join(f"{name:>14}" for name in names))
     measured = {}
 
-    def row(title, values, key, complete=None):
+    def row(title, scenario, figure, values, key, complete=None):
+        measured.update({f"compare.{name}.{scenario}.{figure}": value for name, value in values.items()})
         marks = {name: ">" if complete and complete.get(name) else " " for name in names}
         print(f"{title:34}" + "".join(f"{marks[n] + format(values[n], '.4g') if n in values else '-':>14}" for n in names),
               flush=True)
@@ -148,7 +150,7 @@ def main():
         # Not all saw all within the limit: the figure is the limit, and the truth is more.
         late = {n: words[0] == "join" and f["complete"] < words[1] for n, f in taken.items()}
         for figure, key in wanted.items():
-            row(f"{title}: {figure}", {n: f[figure] for n, f in taken.items()}, key,
+            row(f"{title}: {figure}", f"{words[0]}{words[1]}", figure, {n: f[figure] for n, f in taken.items()}, key,
                 late if figure == "all_see_all_s" else None)
     if others and chosen.dispatch and chosen.dispatch.exists():
         ours = json.loads(chosen.dispatch.read_text())
@@ -157,7 +159,7 @@ def main():
             values = {name: f[figure] for name, f in taken.items()}
             if measure in ours:
                 values["peerkit"] = ours[measure]
-            row(f"10,000 members: {figure}", values, key)
+            row(f"10,000 members: {figure}", "micro", figure, values, key)
 
     for key, ratio in AGAINST_MEMBERLIST.items():
         if theirs_by_ours := measured.get(f"compare.memberlist.{ratio}.ratio"):

@@ -34,6 +34,12 @@ void show(char const* detector, char const* what, setting const& s, tally const&
     std::fflush(stdout);
 }
 
+/// Reports wrong declarations per node-hour, and the node-hours in which they were counted.
+void report_false_dead(std::string const& scenario, double per_hour, tally const& t) {
+    measure::report("sim.false_dead." + scenario, per_hour);
+    measure::report("sim.false_dead." + scenario + ".hours", t.hours());
+}
+
 } // namespace
 
 int main(int count, char** words) {
@@ -66,21 +72,21 @@ int main(int count, char** words) {
         tally const t = under_loss<kit>(s, hours, loss);
         std::string const name = std::to_string(loss);
         show(kit::name, ("loss " + name + " %").c_str(), s, t);
-        if (loss != 0) measure::report("sim.false_dead.loss" + name, t.dead_per_hour());
+        if (loss != 0) report_false_dead("loss" + name, t.dead_per_hour(), t);
         if (loss % 10 == 0 && loss < 30) measure::report("sim.packets_per_s.loss" + name, t.packets_per_second());
     }
     tally const one_way = under_one_way_loss<kit>(s, quick ? 300 : 10'000);
     show(kit::name, "one-way loss 80 %", s, one_way);
-    measure::report("sim.false_dead.oneway80", one_way.dead_per_hour());
+    report_false_dead("oneway80", one_way.dead_per_hour(), one_way);
     setting more = s;
     more.nodes = 128;
     tally const paused = under_pauses<kit>(more, quick ? 50 : 500);
     show(kit::name, "8 paused nodes", more, paused);
-    measure::report("sim.false_dead.paused", paused.dead_per_hour());
+    report_false_dead("paused", paused.dead_per_hour(), paused);
     tally const lied = under_a_liar<kit>(s, quick ? 1 : 50);
     show(kit::name, "a dishonest member", s, lied);
     // Whoever is taken in counts, whether or not it came to the verdict by itself.
-    measure::report("sim.false_dead.dishonest", static_cast<double>(lied.dead + lied.believed) / lied.hours());
+    report_false_dead("dishonest", static_cast<double>(lied.dead + lied.believed) / lied.hours(), lied);
 
     // The other detectors beside it, by datagrams alone as they are described in their papers: streams hide much.
     setting bare = s;
@@ -90,6 +96,9 @@ int main(int count, char** words) {
         using one = decltype(other);
         rainy[other.name] = under_loss<one>(bare, quick ? 10 : 100, 30);
         show(other.name, "30 %, no streams", bare, rainy[other.name]);
+        std::string const key = std::string{"sim.detector."} + other.name;
+        measure::report(key + ".false_dead", rainy[other.name].dead_per_hour());
+        measure::report(key + ".packets_per_s", rainy[other.name].packets_per_second());
         show(other.name, "a tenth comes and goes", s, under_churn<one>(s, quick ? 5 : 100));
         show(other.name, "clocks 10 % off", s, under_drift<one>(s, quick ? 5 : 100));
         if (quick) return;

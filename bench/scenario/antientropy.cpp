@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <functional>
 #include <span>
+#include <string>
 #include <vector>
 
 namespace {
@@ -157,6 +158,13 @@ void print(char const* what, cost const& c) {
                 static_cast<unsigned long long>(c.rounds), static_cast<unsigned long long>(c.dials), c.seconds * 1e6);
 }
 
+void report_cost(std::size_t differing, cost const& c) {
+    std::string const key = "antientropy.differ" + std::to_string(differing);
+    measure::report(key + ".bytes", static_cast<double>(c.bytes));
+    measure::report(key + ".datagrams", static_cast<double>(c.datagrams));
+    measure::report(key + ".cpu_us", c.seconds * 1e6);
+}
+
 /// Half of `differing` members known to one side only, the other half newer on the other.
 cost with_difference(std::size_t members, std::size_t differing, double& record_size) {
     pair_of_nodes nodes{members};
@@ -189,11 +197,14 @@ int main() {
     print("10,000 members, all the same", same);
     synthetic::require(same.rounds == 1 && same.datagrams == 2 && same.dials == 0, "nodes that agree do not notice");
     measure::report("antientropy.in_sync_bytes_10k", static_cast<double>(same.bytes));
+    measure::report("antientropy.record_bytes", size);
+    report_cost(0, same);
     for (std::size_t const differing : {1, 10, 100, 1000}) {
         cost const spent = with_difference(members, differing, size);
         double const ratio = static_cast<double>(spent.bytes) / (static_cast<double>(differing) * size);
         print((std::to_string(differing) + " of them differ").c_str(), spent);
         std::printf("    %.2f bytes sent per byte of the records that differ, which are of %.0f bytes\n", ratio, size);
+        report_cost(differing, spent);
         if (differing == 100) measure::report("antientropy.bytes_per_diff", ratio);
     }
     return 0;

@@ -117,6 +117,7 @@ int main(int count, char** words) {
     measure::report("sim.join1000.s", measure::median(figures.join));
     measure::report("sim.detect.first_s", measure::median(figures.first));
     measure::report("sim.detect.all_s", measure::median(figures.all));
+    measure::report("sim.detect.all_s.p99", spread{figures.all}.high);
     measure::report("sim.massfail.all_s", spread{figures.half}.most);
     measure::report("sim.massfail.false_dead", static_cast<double>(figures.wrong));
     measure::report("sim.outage_tolerated_s", bears<kit>(small, quick ? 100 : 500));
@@ -128,7 +129,10 @@ int main(int count, char** words) {
         detection const found = crash_one(*world, quick ? 15 : 101);
         show_crashes(other.name, small.nodes, small.seed, found);
         known_by_all[other.name] = measure::median(found.all);
-        if (!quick && std::string{other.name} != kit::name) (void)bears<decltype(other)>(small, 200);
+        std::string const key = std::string{"sim.detector."} + other.name;
+        measure::report(key + ".detect_s", known_by_all[other.name]);
+        if (!quick && std::string{other.name} != kit::name)
+            measure::report(key + ".outage_tolerated_s", bears<decltype(other)>(small, 200));
     });
     measure::report("sim.detect100.vs_lifeguard", known_by_all[kit::name] / known_by_all[lifeguard::name]);
     measure::report("sim.detect100.vs_swim", known_by_all[kit::name] / known_by_all[plain_swim::name]);

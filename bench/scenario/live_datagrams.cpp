@@ -241,5 +241,6 @@ int main() {
     measure::report("net.datagrams.vs_asio", busy.ratio);
     measure::report("net.datagrams.single.vs_asio", woken.ratio);
     measure::report("net.datagrams_per_s", busy.per_s);
+    measure::report("net.datagrams.single_per_s", woken.per_s);
     measure::report("net.datagrams.allocs", static_cast<double>(busy.allocations + woken.allocations));
 }

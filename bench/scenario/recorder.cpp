@@ -15,6 +15,7 @@
 #include <deque>
 #include <memory>
 #include <ratio>
+#include <string>
 #include <utility>
 
 namespace {
@@ -58,6 +59,7 @@ void memory(std::size_t nodes, duration window) {
         "joining took %.0f KiB\n",
         nodes, kept / 1048576 / hours, static_cast<double>(recorder.inputs() - inputs) / (hours * 3600),
         kept / static_cast<double>(recorder.inputs() - inputs), static_cast<double>(before) / 1024);
+    measure::report("recorder." + std::to_string(nodes) + ".bytes_per_hour", kept / hours);
 }
 
 /// Processor seconds of one minute of a hundred nodes, per call into a node.
@@ -82,4 +84,5 @@ int main() {
     std::printf(
         "100 nodes, the simulator included: %.0f ns per call into a node without a recorder, %.0f ns with one\n",
         without * 1e9, with * 1e9);
+    measure::report("recorder.vs_none", with / without);
 }

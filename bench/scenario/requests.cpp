@@ -221,6 +221,7 @@ private:
         }
         std::printf("%s: answers of %zu bytes, %zu at a time: peerkit %s us of processor, %llu failed\n",
                     scenario.c_str(), answer, at_a_time, us.text().c_str(), static_cast<unsigned long long>(failed));
+        measure::report("request." + scenario + ".cpu_us", us);
         for (auto const& b : all) {
             std::printf("  %-4s %s us; peerkit / %s %s\n", b.name.c_str(), b.us.text().c_str(), b.name.c_str(),
                         b.ratio.text().c_str());
