@@ -19,6 +19,12 @@ include(CMakePackageConfigHelpers)
 
 option(PEERKIT_BUILD_TESTS "Build peerkit's tests" ${PROJECT_IS_TOP_LEVEL})
 option(PEERKIT_BUILD_EXAMPLES "Build peerkit's examples" ${PROJECT_IS_TOP_LEVEL})
+# Not an option(), which would keep its first value when PEERKIT_BUILD_EXAMPLES changes later.
+set(PEERKIT_BUILD_PROGRAMS "" CACHE STRING
+    "Build peerkit-node, peerkit-registry and peerkit-discover: ON or OFF; empty: as PEERKIT_BUILD_EXAMPLES")
+if(PEERKIT_BUILD_PROGRAMS STREQUAL "")
+    set(PEERKIT_BUILD_PROGRAMS ${PEERKIT_BUILD_EXAMPLES})
+endif()
 option(PEERKIT_BUILD_BENCH "Build peerkit's benchmarks (needs Google Benchmark)" OFF)
 option(PEERKIT_INSTALL "Generate peerkit's install rules" ${PROJECT_IS_TOP_LEVEL})
 option(PEERKIT_COMPILE_ONCE "Compile the library once per project, not in each source file" ON)
@@ -131,10 +137,10 @@ if(PEERKIT_INSTALL)
         DESTINATION "${PEERKIT_INSTALL_CMAKEDIR}" COMPONENT peerkit_development)
 endif()
 
-if(PEERKIT_BUILD_TESTS OR PEERKIT_BUILD_EXAMPLES OR PEERKIT_BUILD_BENCH)
+if(PEERKIT_BUILD_TESTS OR PEERKIT_BUILD_EXAMPLES OR PEERKIT_BUILD_PROGRAMS OR PEERKIT_BUILD_BENCH)
     include(cmake/peerkitDevelopment.cmake)
 endif()
-if(PEERKIT_BUILD_EXAMPLES)
+if(PEERKIT_BUILD_EXAMPLES OR PEERKIT_BUILD_PROGRAMS OR PEERKIT_BUILD_TESTS) # tests link libraries of the programs
     add_subdirectory(examples)
 endif()
 if(PEERKIT_BUILD_BENCH)

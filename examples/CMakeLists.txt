@@ -1,64 +1,64 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# examples/<name>.cpp becomes the program example_<name>; examples/<name>/*.cpp become peerkit_<name>, by that folder's own
-# CMakeLists.txt where it has one.
+# With PEERKIT_BUILD_EXAMPLES, each <name>.cpp becomes the target example_<name>. With PEERKIT_BUILD_PROGRAMS, the folders
+# node, registry and discover become peerkit-node, peerkit-registry and peerkit-discover.
 
 peerkit_require_components("the examples" ${peerkit_peerkit_requires} peerkit)
 
-# Each links the smallest target that has what it uses: peerkit::node, or less.
-set(example_replay_components keys)
-set(example_sans_io_components keys)
-set(example_simulate_partition_components engine)
-
-file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
-if(WIN32)
-    list(FILTER sources EXCLUDE REGEX "/(chat|sans_io|shared_settings)\\.cpp$") # they wait for descriptors of POSIX
-endif()
-foreach(source IN LISTS sources)
-    cmake_path(GET source STEM name)
-    if(NOT DEFINED example_${name}_components)
-        set(example_${name}_components node)
-    endif()
-    peerkit_add_program(example_${name} COMPONENTS ${example_${name}_components} SOURCES "${source}")
-    set_target_properties(example_${name} PROPERTIES OUTPUT_NAME ${name} UNITY_BUILD OFF)
-endforeach()
-
-if(TARGET peerkit::lz4)
-    target_link_libraries(example_replay PRIVATE peerkit::lz4)
-    target_compile_definitions(example_replay PRIVATE EXAMPLE_HAS_LZ4)
-endif()
-
-file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*/*.cpp")
-set(programs)
-set(subdirectories)
-foreach(source IN LISTS sources)
-    cmake_path(GET source PARENT_PATH directory)
-    cmake_path(GET directory FILENAME name)
-    if(EXISTS "${directory}/CMakeLists.txt")
-        list(APPEND subdirectories ${name})
-        continue()
-    endif()
-    list(APPEND programs ${name})
-    list(APPEND program_${name}_sources "${source}")
-endforeach()
-list(REMOVE_DUPLICATES programs)
-foreach(name IN LISTS programs)
-    peerkit_add_program(peerkit_${name} COMPONENTS peerkit SOURCES ${program_${name}_sources})
-    # <build>/examples/<name>/ is CMake's to use, so the program carries the library's name.
-    set_target_properties(peerkit_${name} PROPERTIES OUTPUT_NAME peerkit-${name})
-endforeach()
-list(REMOVE_DUPLICATES subdirectories)
-foreach(name IN LISTS subdirectories)
-    add_subdirectory(${name})
-endforeach()
-
-# One target for all of the above.
+# Builds all examples and programs that are switched on.
 add_custom_target(peerkit_examples)
-foreach(directory IN LISTS subdirectories ITEMS .)
-    get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
-    list(REMOVE_ITEM targets peerkit_examples)
-    if(targets)
-        add_dependencies(peerkit_examples ${targets})
+
+if(PEERKIT_BUILD_EXAMPLES)
+    # Each links the smallest target that has what it uses: peerkit::node, or less.
+    set(example_replay_components keys)
+    set(example_sans_io_components keys)
+    set(example_simulate_partition_components engine)
+
+    file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
+    if(WIN32)
+        list(FILTER sources EXCLUDE REGEX "/(chat|sans_io|shared_settings)\\.cpp$") # they wait for descriptors of POSIX
     endif()
+    foreach(source IN LISTS sources)
+        cmake_path(GET source STEM name)
+        if(NOT DEFINED example_${name}_components)
+            set(example_${name}_components node)
+        endif()
+        peerkit_add_program(example_${name} COMPONENTS ${example_${name}_components} SOURCES "${source}")
+        set_target_properties(example_${name} PROPERTIES OUTPUT_NAME ${name} UNITY_BUILD OFF)
+        add_dependencies(peerkit_examples example_${name})
+    endforeach()
+
+    if(TARGET peerkit::lz4)
+        target_link_libraries(example_replay PRIVATE peerkit::lz4)
+        target_compile_definitions(example_replay PRIVATE EXAMPLE_HAS_LZ4)
+    endif()
+endif()
+
+# peerkit_add_program_library(<target> <file>...)
+# A static library that programs and their tests link. It is built only if one of them is. Its files make no node.
+function(peerkit_add_program_library target)
+    add_library(${target} STATIC EXCLUDE_FROM_ALL ${ARGN})
+    target_compile_definitions(${target} PRIVATE PEERKIT_SEPARATE_COMPILATION)
+    target_link_libraries(${target} PRIVATE peerkit_development PUBLIC peerkit::peerkit)
+    target_include_directories(${target} PUBLIC "${PROJECT_SOURCE_DIR}/examples")
+endfunction()
+
+# peerkit_add_program_of_folder(<name> [<component>...])
+# Makes the target peerkit_<name>, the program <build>/examples/peerkit-<name>. It links the library
+# peerkit_<name>_settings, and compiles all other source files in and below the current folder.
+function(peerkit_add_program_of_folder name)
+    file(GLOB_RECURSE sources RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" CONFIGURE_DEPENDS *.cpp)
+    get_target_property(in_library peerkit_${name}_settings SOURCES)
+    list(REMOVE_ITEM sources ${in_library})
+    peerkit_add_program(peerkit_${name} COMPONENTS peerkit ${ARGN} SOURCES ${sources})
+    target_link_libraries(peerkit_${name} PRIVATE peerkit_${name}_settings)
+    set_target_properties(peerkit_${name} PROPERTIES
+        OUTPUT_NAME peerkit-${name}
+        RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples")
+    add_dependencies(peerkit_examples peerkit_${name})
+endfunction()
+
+foreach(folder IN ITEMS settings discover node registry)
+    add_subdirectory(${folder})
 endforeach()
 
 if(PROJECT_IS_TOP_LEVEL AND TARGET peerkit_node AND NOT WIN32)

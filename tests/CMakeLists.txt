@@ -86,17 +86,9 @@ peerkit_add_doctest(peerkit_trust LABELS trust unit COMPONENTS ${pure_components
 # What the programs in examples/ share, without the programs.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS examples/*.cpp)
 peerkit_add_doctest(peerkit_program_parts LABELS program_parts COMPONENTS ${net_components} SOURCES ${sources})
-set(parts settings/command_line settings/file settings/list settings/reader settings/strategy settings/text
-    node/commands node/compose_file node/json_fields node/json_line node/network_file node/settings node/values
-    registry/settings discover/settings)
-foreach(part IN LISTS parts)
-    cmake_path(GET part PARENT_PATH program)
-    target_sources(peerkit_program_parts PRIVATE ../examples/${part}.cpp)
-    set_source_files_properties(../examples/${part}.cpp PROPERTIES UNITY_GROUP ${program})
-endforeach()
-set_target_properties(peerkit_program_parts PROPERTIES UNITY_BUILD ${PEERKIT_TEST_BATCHES} UNITY_BUILD_MODE GROUP)
 target_sources(peerkit_program_parts PRIVATE support/idle_commands.cpp)
-target_include_directories(peerkit_program_parts PRIVATE "${PROJECT_SOURCE_DIR}/examples")
+target_link_libraries(peerkit_program_parts PRIVATE
+    peerkit_node_settings peerkit_registry_settings peerkit_discover_settings)
 
 foreach(target IN ITEMS peerkit_unit_gossip peerkit_unit_node peerkit_concepts peerkit_trust)
     target_link_libraries(${target} PRIVATE peerkit_compiled_stage)
@@ -152,6 +144,9 @@ endif()
 # How the tests that start the programs of examples/ find them.
 set(with_programs NEEDS peerkit_examples
     ENVIRONMENT "PEERKIT_BUILD_DIR=${PROJECT_BINARY_DIR}" "PEERKIT_EXAMPLES_DIR=${PROJECT_BINARY_DIR}/examples")
+if(NOT PEERKIT_BUILD_PROGRAMS)
+    set(PEERKIT_BUILD_EXAMPLES OFF) # for the folders below, whose tests need both the examples and the programs
+endif()
 
 foreach(folder IN ITEMS compile_fail docs fuzz integration lint odr package released versions)
     add_subdirectory(${folder})

@@ -2,17 +2,18 @@
 // A row for each command: its help, its settings, and the function that carries it out.
 #include "commands.hpp"
 
-#include "change.hpp"
-#include "compose.hpp"
 #include "foreign_words.hpp"
-#include "keys.hpp"
-#include "lists.hpp"
-#include "revoke.hpp"
-#include "rotate_key.hpp"
-#include "run.hpp"
-#include "status.hpp"
-#include "values.hpp"
-#include "watch.hpp"
+
+#include <node/commands/change.hpp>
+#include <node/commands/lists.hpp>
+#include <node/commands/make_key.hpp>
+#include <node/commands/revoke.hpp>
+#include <node/commands/rotate_key.hpp>
+#include <node/commands/status.hpp>
+#include <node/commands/watch.hpp>
+#include <node/common/values.hpp>
+#include <node/compose/compose.hpp>
+#include <node/daemon/run.hpp>
 
 #include <memory>
 #include <string>

@@ -233,7 +233,7 @@ def strategies(discover: pathlib.Path) -> "list[str]":
 def routes() -> "list[str]":
     """What a node answers, as `GET /members`."""
     text = read("net/impl/node_api.ipp") + "".join(
-        (ROOT / "examples/node" / name).read_text() for name in ("run.cpp", "service_routes.cpp")
+        (ROOT / "examples/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp")
     )
     return [f"{method} {path}" for method, path in re.findall(r'(?:on|add)\(\s*"(\w+)",\s*"(/[^"]*)"', text)]
 

@@ -1,14 +1,14 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The commands of peerkit-node for tests that read their settings: none does anything.
-#include <node/change.hpp>
-#include <node/compose.hpp>
-#include <node/keys.hpp>
-#include <node/lists.hpp>
-#include <node/revoke.hpp>
-#include <node/rotate_key.hpp>
-#include <node/run.hpp>
-#include <node/status.hpp>
-#include <node/watch.hpp>
+#include <node/commands/change.hpp>
+#include <node/commands/lists.hpp>
+#include <node/commands/make_key.hpp>
+#include <node/commands/revoke.hpp>
+#include <node/commands/rotate_key.hpp>
+#include <node/commands/status.hpp>
+#include <node/commands/watch.hpp>
+#include <node/compose/compose.hpp>
+#include <node/daemon/run.hpp>
 
 namespace node_program {
 int run(run_settings&, program_settings::reader const&) { return 0; }

@@ -2,7 +2,7 @@
 // What is written for the containers of a network.
 #include "plain_flags.hpp"
 
-#include <node/compose_file.hpp>
+#include <node/compose/compose_file.hpp>
 #include <settings/file.hpp>
 #include <settings/list.hpp>
 

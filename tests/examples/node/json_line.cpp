@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The line of a mistake in JSON.
-#include <node/json_line.hpp>
+#include <node/compose/json_line.hpp>
 
 #include <doctest/doctest.h>
 

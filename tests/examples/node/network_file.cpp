@@ -2,7 +2,7 @@
 // Reading the file that describes a network of containers.
 #include "plain_flags.hpp"
 
-#include <node/network_file.hpp>
+#include <node/compose/network_file.hpp>
 
 #include <doctest/doctest.h>
 

@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_EXAMPLES_NODE_PLAIN_FLAGS_HPP
 #define PEERKIT_TESTS_EXAMPLES_NODE_PLAIN_FLAGS_HPP
 
-#include <node/network_file.hpp>
+#include <node/compose/network_file.hpp>
 
 #include <string>
 

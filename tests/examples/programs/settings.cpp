@@ -2,7 +2,7 @@
 // Every setting of every program: its kind, a value that it takes, and one that it refuses.
 #include <discover/settings.hpp>
 #include <node/commands.hpp>
-#include <node/values.hpp>
+#include <node/common/values.hpp>
 #include <registry/settings.hpp>
 
 #include <doctest/doctest.h>

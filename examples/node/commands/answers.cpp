@@ -1,0 +1,106 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Members, and who has answered, as a node reports them.
+#include "answers.hpp"
+
+#include <node/common/exit_codes.hpp>
+
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/explain.hpp>
+
+#include <settings/text.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace node_program {
+namespace {
+
+using simdjson::dom::element;
+
+/// Where the API of a member is: its own address, with the port that it announces.
+std::string api_of(element const& member) {
+    auto const port = number_of(member, "api_port");
+    auto const there = peerkit::endpoint::parse(text_of(member, "endpoint"));
+    if (!there || port == 0) return {};
+    return peerkit::ip_endpoint{there->address(), static_cast<std::uint16_t>(port)}.to_string();
+}
+
+} // namespace
+
+std::vector<element> list_in(element const& object, std::string_view key) {
+    std::vector<element> all;
+    simdjson::dom::array found;
+    if (object[key].get(found) == simdjson::SUCCESS) all.assign(found.begin(), found.end());
+    return all;
+}
+
+std::vector<std::string> texts_in(element const& object, std::string_view key) {
+    std::vector<std::string> all;
+    for (element const& one : list_in(object, key)) {
+        if (std::string_view text; one.get(text) == simdjson::SUCCESS) all.emplace_back(text);
+    }
+    return all;
+}
+
+node_answer::node_answer(std::string const& api, api_reply reply) : reply_{std::move(reply)} {
+    if (parser_.parse(reply_.document).get(root_) != simdjson::SUCCESS)
+        throw refusal{exit_failed, api + " does not answer as a node does"};
+    if (reply_.status == 200 || reply_.status == 503) return;
+    throw refusal{reply_.status == 400 ? exit_bad_usage : exit_failed, peerkit::printable(text_of(root_, "error"))};
+}
+
+known_member member_of(element const& member) {
+    known_member made{
+        text_of(member, "id"),          text_of(member, "name"),          text_of(member, "state"), api_of(member), {},
+        field_of<bool>(member, "self"), field_of<bool>(member, "revoked")};
+    std::uint64_t microseconds = 0;
+    if (member["round_trip_us"].get(microseconds) == simdjson::SUCCESS) made.round_trip_us = microseconds;
+    return made;
+}
+
+std::vector<known_member> known_members(std::string const& api) {
+    node_answer const said{api, "/members", {{"departed", "yes"}}};
+    std::vector<known_member> all;
+    for (element const& member : said.list("members")) all.push_back(member_of(member));
+    return all;
+}
+
+known_member find_member(std::vector<known_member> const& among, std::string const& text) {
+    std::vector<known_member> found;
+    for (known_member const& m : among) {
+        if (m.name == text || (text.size() >= 4 && m.id.starts_with(text))) found.push_back(m);
+    }
+    if (found.empty()) refuse("no member has the name '" + text + "', or an id that begins so");
+    // A successor often has the name of the identity that it replaces.
+    if (std::any_of(found.begin(), found.end(), [](known_member const& m) { return !m.revoked; }))
+        std::erase_if(found, [](known_member const& m) { return m.revoked; });
+    if (found.size() == 1) return found.front();
+    std::string ids;
+    for (known_member const& m : found) ids += ' ' + m.id + " (" + m.state + ")";
+    refuse("'" + text + "' means several members; write one of these ids:" + ids);
+}
+
+std::string keys_at(std::string const& api) {
+    return program_settings::joined(texts_in(node_answer{api, "/keys"}.root(), "keys"), " ", " ");
+}
+
+tally::tally(std::string const& api) {
+    simdjson::dom::parser parser;
+    element health;
+    if (parser.parse(ask(api, "/health").document).get(health) == simdjson::SUCCESS) own_id_ = text_of(health, "id");
+}
+
+void tally::add(element const& line, bool has_answered) {
+    if (is_self(line)) {
+        self_answered_ = has_answered;
+    } else {
+        ++others_;
+        answered_ += has_answered ? 1U : 0U;
+    }
+}
+
+std::string tally::text() const {
+    return std::to_string(answered_) + " of " + std::to_string(others_) + " other members";
+}
+
+} // namespace node_program

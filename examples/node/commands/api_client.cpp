@@ -1,0 +1,187 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Sends requests to the API of a running node.
+#include "api_client.hpp"
+
+#include <node/common/exit_codes.hpp>
+
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/explain.hpp>
+#include <peerkit/discovery/effect.hpp>
+#include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/http_exchange.hpp>
+#include <peerkit/net/detail/http_message.hpp>
+#include <peerkit/net/error.hpp>
+#include <peerkit/net/system_resolver.hpp>
+
+#include <settings/file.hpp>
+
+#include <asio/co_spawn.hpp>
+#include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
+#include <simdjson.h>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdio>
+#include <exception>
+#include <memory>
+
+namespace node_program {
+
+using namespace std::chrono_literals;
+using peerkit::discovery::http_request;
+
+namespace {
+
+using peerkit::net::http_message;
+
+/// Sends requests to a node.
+class connection {
+public:
+    /// Is given the status of an answer, and the next part of its body.
+    using part_handler = std::function<void(unsigned status, std::string part)>;
+
+    /// @param patience for the next part of an answer
+    connection(std::string const& api, std::chrono::seconds patience) : there_{parse(api)}, patience_{patience} {}
+
+    /// @param take gets the body; empty: it is in the result
+    http_message send(http_request const& request, part_handler const& take = {}) {
+        asio::io_context loop;
+        peerkit::result<http_message> got = peerkit::fail(peerkit::net::net_error::cancelled);
+        asio::co_spawn(loop, exchange(loop, request, take),
+                       [&got](std::exception_ptr thrown, peerkit::result<http_message> answer) {
+                           if (thrown) std::rethrow_exception(thrown);
+                           got = std::move(answer);
+                       });
+        loop.run();
+        if (got) return std::move(*got);
+        throw refusal{exit_failed,
+                      got.error() == peerkit::net::net_error::dial_failed
+                          ? "No node answers at " + there_.to_string() +
+                                "; start one with `peerkit-node --network-key-file FILE`, or name "
+                                "another with --api"
+                          : there_.to_string() + " does not answer as a node does: " + got.error().message()};
+    }
+
+private:
+    static peerkit::endpoint parse(std::string const& api) {
+        auto const there = peerkit::endpoint::parse(api, peerkit::default_api_port);
+        if (!there) refuse("API '" + api + "'", there.error());
+        return *there;
+    }
+    asio::awaitable<peerkit::result<http_message>> exchange(asio::io_context& loop, http_request const& request,
+                                                            part_handler const& take) {
+        using namespace peerkit;
+        auto const socket = std::make_shared<asio::ip::tcp::socket>(loop);
+        auto const stop = std::make_shared<net::stop_state>();
+        net::any_resolver names = net::system_resolver{loop.get_executor()};
+        auto const connected =
+            co_await net::connect_to(*socket, stop, names, there_, std::chrono::steady_clock::now() + 5s);
+        if (!connected) co_return fail(connected.error());
+        net::watchdog guard{loop.get_executor(), stop, patience_, [socket] { socket->close(); }};
+        constexpr std::size_t longest = std::size_t{256} << 20U;
+        net::http_parser parser = net::http_parser::of_answer(longest);
+        auto const on_part = [&] {
+            guard.extend(patience_);
+            if (take && parser.message().status >= 200) take(parser.message().status, parser.take_body());
+        };
+        std::string text = net::http_request_text(request, there_.to_string(), false);
+        net::http_exchange const ended = co_await net::exchange_http(socket, std::move(text), parser, on_part);
+        if (!parser.complete()) co_return fail(net::why_ended(guard, patience_, ended.failure(longest)));
+        co_return parser.take();
+    }
+
+    peerkit::endpoint there_;
+    std::chrono::seconds patience_;
+};
+
+http_request make_request(std::string const& method, std::string const& path, api_parameters const& parameters) {
+    using enum peerkit::discovery::http_method;
+    http_request request;
+    request.method = method == "PUT" ? put : method == "POST" ? post : method == "DELETE" ? remove : get;
+    request.target = path;
+    char before = '?';
+    for (auto const& [name, value] : parameters) {
+        (((request.target += before) += name) += '=') += escaped(value);
+        before = '&';
+    }
+    return request;
+}
+
+void add_token(http_request& request, api_target const& api) {
+    if (api.token_file.empty()) return;
+    request.headers.push_back(
+        {"Authorization", "Bearer " + program_settings::read_secret(api.token_file, "--token-file")});
+}
+
+/// Registries have the same port as nodes, and their state in every answer.
+void refuse_registry(std::string const& api, std::string const& document) {
+    simdjson::dom::parser parser;
+    std::string_view epoch;
+    if (parser.parse(document)["epoch"].get(epoch) == simdjson::SUCCESS)
+        throw refusal{exit_failed, api + " is a registry, not a node; name a node with --api"};
+}
+
+/// The document itself if it is none of a node.
+[[noreturn]] void refuse_answer(std::string const& api, std::string const& document) {
+    refuse_registry(api, document);
+    std::string const reason = reason_in(document);
+    throw refusal{exit_failed, api + ": " + (reason.empty() ? peerkit::printable(document) : reason)};
+}
+
+} // namespace
+
+std::string reason_in(std::string const& document) {
+    simdjson::dom::parser parser;
+    std::string_view why;
+    return parser.parse(document)["error"].get(why) == simdjson::SUCCESS ? peerkit::printable(why) : "";
+}
+
+std::string escaped(std::string_view text) {
+    constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.~";
+    constexpr std::string_view digits = "0123456789ABCDEF";
+    std::string made;
+    for (char const c : text) {
+        auto const byte = static_cast<unsigned char>(c);
+        if (plain.find(c) != plain.npos)
+            made += c;
+        else
+            ((made += '%') += digits[byte >> 4U]) += digits[byte & 15U];
+    }
+    return made;
+}
+
+api_reply ask(std::string const& api, std::string const& path, api_parameters const& parameters) {
+    http_message const got = connection{api, 5s}.send(make_request("GET", path, parameters));
+    refuse_registry(api, got.body);
+    return {static_cast<int>(got.status), got.body};
+}
+
+std::string change(api_target const& api, std::string const& method, std::string const& path, std::string const& body) {
+    http_request request = make_request(method, path, {});
+    add_token(request, api);
+    request.body = body;
+    http_message const got = connection{api.where, 5s}.send(request);
+    if (got.status != 200) refuse_answer(api.where, got.body);
+    refuse_registry(api.where, got.body);
+    return got.body;
+}
+
+void follow(api_target const& api, std::string const& method, std::string const& path, std::string const& body,
+            api_parameters const& parameters, std::function<void(std::string_view line)> const& take) {
+    http_request request = make_request(method, path, parameters);
+    add_token(request, api);
+    request.body = body;
+    std::string rest;
+    auto const take_part = [&](unsigned status, std::string const& part) {
+        rest += part;
+        if (status != 200) return;
+        std::size_t begin = 0;
+        for (std::size_t end = 0; (end = rest.find('\n', begin)) != rest.npos; begin = end + 1)
+            take(std::string_view{rest}.substr(begin, end - begin));
+        rest.erase(0, begin);
+    };
+    if (connection{api.where, 70s}.send(request, take_part).status != 200) refuse_answer(api.where, rest);
+}
+
+} // namespace node_program

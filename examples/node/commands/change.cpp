@@ -1,0 +1,191 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// One or a few requests for each command.
+#include "change.hpp"
+
+#include "answers.hpp"
+#include "printing.hpp"
+
+#include <node/common/exit_codes.hpp>
+
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/net/convert.hpp>
+
+#include <settings/text.hpp>
+
+#include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdio>
+#include <iterator>
+#include <thread>
+
+namespace node_program {
+
+namespace {
+
+std::vector<peerkit::ip_endpoint> look_up(std::string const& peer) {
+    auto const there = peerkit::endpoint::parse(peer);
+    if (!there) refuse("'" + peer + "'", there.error());
+    if (!there->is_host_name()) return {there->ip()};
+    asio::io_context loop;
+    asio::error_code ec;
+    std::vector<peerkit::ip_endpoint> found;
+    for (auto const& one : asio::ip::tcp::resolver{loop}.resolve(std::string{there->host_name()}, "", ec))
+        found.push_back({peerkit::net::from_asio(one.endpoint().address()), there->port()});
+    if (found.empty()) throw refusal{exit_failed, "'" + peer + "' cannot be looked up: " + ec.message()};
+    return found;
+}
+
+struct join_outcome {
+    bool joined = false;
+    std::string line;
+};
+
+join_outcome outcome_of(std::string const& peer, node_answer const& health) {
+    auto const is_there = [&](simdjson::dom::element const& one) {
+        auto const addresses = texts_in(one, "addresses");
+        return std::find(addresses.begin(), addresses.end(), peer) != addresses.end();
+    };
+    bool answered = false;
+    std::string id;
+    for (auto const& candidate : health.list("candidates")) {
+        if (!is_there(candidate) || text_of(candidate, "last") != "answered") continue;
+        answered = true;
+        id = text_of(candidate, "id");
+    }
+    for (auto const& member : health.list("members")) {
+        if (text_of(member, "state") != "alive" || (!is_there(member) && text_of(member, "id") != id)) continue;
+        return {true, peer + " is " +
+                          (field_of<bool>(member, "self") ? "this node" : "the member " + text_of(member, "name"))};
+    }
+    if (answered) return {true, peer + " has answered"};
+    for (std::string const& trouble : texts_in(health.root(), "troubles")) {
+        if (trouble.starts_with(peer + " ") || trouble.starts_with(peer + ":")) return {false, trouble};
+    }
+    return {false, peer + " has not answered; check its address, its port and the firewalls"};
+}
+
+std::string flags_text(std::vector<std::string> names) {
+    for (std::string& name : names) name.insert(0, "--");
+    return program_settings::joined(names, ", ", " and ");
+}
+
+} // namespace
+
+int set_labels(change_request const& what) {
+    for (std::string const& text : what.texts) {
+        std::size_t const equals = text.find('=');
+        std::string const path = "/labels/" + escaped(std::string_view{text}.substr(0, equals));
+        if (equals == text.npos)
+            change(what.api, "DELETE", path);
+        else
+            change(what.api, "PUT", path, text.substr(equals + 1));
+    }
+    return exit_ok;
+}
+
+int set_services(change_request const& what) {
+    for (std::string const& text : what.texts) {
+        std::size_t const equals = std::min(text.find('='), text.size());
+        change(what.api, "PUT", "/services/" + escaped(text.substr(0, equals)),
+               text.substr(std::min(equals + 1, text.size())));
+    }
+    return exit_ok;
+}
+
+int remove_services(change_request const& what) {
+    for (std::string const& name : what.texts) change(what.api, "DELETE", "/services/" + escaped(name));
+    return exit_ok;
+}
+
+int maintain(maintenance_request const& what) {
+    if (!what.begins && !what.reason.empty()) refuse("--reason: belongs to `maintenance on`");
+    std::string const path = "/maintenance/" + escaped(what.service);
+    node_answer const done{what.api.where,
+                           api_reply{200, change(what.api, what.begins ? "PUT" : "DELETE", path, what.reason)}};
+    std::string const names = program_settings::joined(texts_in(done.root(), "services"), ", ", " and ");
+    put_line(what.begins ? "In maintenance, until `peerkit-node maintenance off` or a restart: " + names
+                         : "Not in maintenance any more: " + names);
+    return exit_ok;
+}
+
+int join(change_request const& what) {
+    std::vector<std::string> peers;
+    for (std::string const& peer : what.texts) {
+        for (peerkit::ip_endpoint const& there : look_up(peer)) peers.push_back(there.to_string());
+    }
+    for (std::string const& peer : peers) change(what.api, "POST", "/join/" + escaped(peer));
+    auto const until = std::chrono::steady_clock::now() + std::chrono::seconds{5};
+    std::vector<join_outcome> outcomes;
+    auto const has_joined = [](join_outcome const& one) { return one.joined; };
+    do {
+        std::this_thread::sleep_for(std::chrono::milliseconds{200});
+        node_answer const health{what.api.where, "/health"};
+        outcomes.clear();
+        for (std::string const& peer : peers) outcomes.push_back(outcome_of(peer, health));
+    } while (!std::all_of(outcomes.begin(), outcomes.end(), has_joined) && std::chrono::steady_clock::now() < until);
+    for (join_outcome const& one : outcomes) put_line(one.line);
+    if (std::any_of(outcomes.begin(), outcomes.end(), has_joined)) return exit_ok;
+    throw refusal{exit_failed, "no peer was joined in 5 seconds; the node keeps trying"};
+}
+
+int send_event(event_request const& what) {
+    std::string const reason = reason_in(change(what.api, "POST", "/events/" + escaped(what.topic), what.payload));
+    if (!reason.empty()) std::fprintf(stderr, "peerkit-node: sent to the other members; %s\n", reason.c_str());
+    return exit_ok;
+}
+
+int query_members(query_request const& what) {
+    api_parameters parameters{{"timeout", std::to_string(what.timeout.count())}};
+    if (!what.filter.empty()) parameters.emplace_back("filter", what.filter);
+    if (!what.name.empty()) parameters.emplace_back("name", what.name);
+    simdjson::dom::parser parser;
+    tally all{what.api.where};
+    follow(what.api, "POST", "/queries/" + escaped(what.topic), what.payload, parameters, [&](std::string_view line) {
+        if (what.json) put_line(std::string{line});
+        simdjson::dom::element one;
+        if (parser.parse(std::string{line}).get(one) != simdjson::SUCCESS) return;
+        std::string const name = text_of(one, "name"), error = text_of(one, "error");
+        if (name.empty()) return; // the sum
+        all.add(one, error.empty());
+        if (!what.json)
+            put_line(name + ": " +
+                     on_one_line(error.empty() ? text_of(one, "answer") + text_of(one, "answer_base64") : error));
+    });
+    if (!what.json) put_line((all.self_answered() ? "this node and " : "") + all.text() + " have answered");
+    return all.any() ? exit_ok : exit_failed;
+}
+
+int force_leave(member_choice const& which) {
+    std::vector<known_member> const all = known_members(which.api.where);
+    // A node without an identity file leaves one dead member behind at each crash.
+    std::vector<known_member> chosen;
+    std::copy_if(all.begin(), all.end(), std::back_inserter(chosen),
+                 [&](known_member const& m) { return m.name == which.member && m.state == "dead"; });
+    if (chosen.empty()) chosen.push_back(find_member(all, which.member));
+    for (known_member const& m : chosen) {
+        change(which.api, "POST", "/force-leave/" + m.id);
+        put_line(m.name + " [" + m.id.substr(0, 16) + "] has left" +
+                 (m.state == "alive" || m.state == "suspect" ? "; if it still runs, it comes back by itself" : ""));
+    }
+    return exit_ok;
+}
+
+int leave(api_target const& node) {
+    change(node, "POST", "/leave");
+    return exit_ok;
+}
+
+int reload(api_target const& node) {
+    node_answer const answer{node.where, api_reply{200, change(node, "POST", "/reload")}};
+    auto const applied = texts_in(answer.root(), "applied"), waiting = texts_in(answer.root(), "need_restart");
+    put_line("The node has read its settings again.");
+    if (!applied.empty()) put_line("In effect now: " + flags_text(applied));
+    if (!waiting.empty()) put_line("In effect after a restart: " + flags_text(waiting));
+    return exit_ok;
+}
+
+} // namespace node_program

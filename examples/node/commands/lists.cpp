@@ -1,0 +1,131 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Prints the answers of /members and /services as tables.
+#include "lists.hpp"
+
+#include "answers.hpp"
+#include "printing.hpp"
+
+#include <node/common/exit_codes.hpp>
+
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/explain.hpp>
+
+#include <settings/command_line.hpp>
+#include <settings/text.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdio>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace node_program {
+namespace {
+
+using simdjson::dom::element;
+
+/// "zone=a,rack=\"1,2\"": values with blanks, commas or quotes stand in quotes.
+std::string labels_of(element const& member) {
+    std::string text;
+    simdjson::dom::object labels;
+    if (member["labels"].get(labels) != simdjson::SUCCESS) return text;
+    for (auto const [key, value] : labels) {
+        std::string_view is;
+        if (value.get(is) != simdjson::SUCCESS) continue;
+        if (!text.empty()) text += ',';
+        (text += key) += '=';
+        bool const quoted = is.find_first_of(", \"") != is.npos;
+        text += quoted ? '"' + std::string{is} + '"' : std::string{is};
+    }
+    return text;
+}
+
+api_parameters parameters_of(member_request const& which) {
+    api_parameters all{{"filter", which.filter},
+                       {"name", which.name},
+                       {"role", which.role},
+                       {"service", which.service},
+                       {"state", which.states},
+                       {"nearest", which.nearest != 0 ? std::to_string(which.nearest) : ""},
+                       {"passing", which.passing ? "yes" : ""},
+                       {"departed", which.departed ? "yes" : ""}};
+    std::erase_if(all, [](auto const& one) { return one.second.empty(); });
+    return all;
+}
+
+/// "Not shown: 2 dead (db1, db2), 1 left. ..."; empty if the table has all members that fit.
+std::string not_shown(member_request which) {
+    constexpr std::size_t most_names = 5;
+    which.departed = true;
+    node_answer const all{which.api.where, "/members", parameters_of(which)};
+    std::vector<std::string> dead, parts;
+    std::size_t left = 0;
+    for (element const& one : all.list("members")) {
+        if (text_of(one, "state") == "dead") dead.push_back(text_of(one, "name"));
+        if (text_of(one, "state") == "left") ++left;
+    }
+    if (std::size_t const count = dead.size(); count != 0) {
+        std::sort(dead.begin(), dead.end());
+        if (count > most_names) {
+            dead.resize(most_names);
+            dead.emplace_back("...");
+        }
+        parts.push_back(std::to_string(count) + " dead (" + program_settings::joined(dead, ", ", ", ") + ")");
+    }
+    if (left != 0) parts.push_back(std::to_string(left) + " left");
+    return parts.empty() ? ""
+                         : "Not shown: " + program_settings::joined(parts, ", ", ", ") + ". --departed lists them.";
+}
+
+/// "192.0.2.7:8080", or the address alone.
+std::string address_of(element const& service) {
+    auto const address = peerkit::ip_address::parse(text_of(service, "address"));
+    auto const port = static_cast<std::uint16_t>(number_of(service, "port"));
+    return address && port != 0 ? peerkit::ip_endpoint{*address, port}.to_string() : text_of(service, "address");
+}
+
+} // namespace
+
+int print_members(member_request const& which) {
+    node_answer const said{which.api.where, "/members", parameters_of(which)};
+    if (which.json) return program_settings::print(peerkit::printable(said.document(), "\n"));
+    std::vector<std::vector<std::string>> rows{{"NAME", "ID", "STATE", "ADDRESS", "ROUND TRIP", "LABELS"}};
+    for (element const& one : said.list("members")) {
+        known_member const m = member_of(one);
+        rows.push_back({m.name, m.id.substr(0, 16), m.state, m.revoked ? "(revoked)" : text_of(one, "endpoint"),
+                        round_trip_text(m.round_trip_us), labels_of(one)});
+    }
+    if (which.nearest == 0) {
+        std::sort(rows.begin() + 1, rows.end());
+        std::stable_partition(rows.begin() + 1, rows.end(), [](auto const& row) { return row[2] == "dead"; });
+    }
+    print_table(rows);
+    if (which.departed || !which.states.empty() || which.nearest != 0) return exit_ok;
+    // Scripts that read the table take every line for a live member.
+    std::fflush(stdout);
+    if (std::string const line = not_shown(which); !line.empty())
+        std::fprintf(stderr, "%s\n", peerkit::printable(line).c_str());
+    return exit_ok;
+}
+
+int print_services(member_request const& which) {
+    node_answer const said{which.api.where, "/services", parameters_of(which)};
+    if (which.json) return program_settings::print(peerkit::printable(said.document(), "\n"));
+    std::vector<std::vector<std::string>> rows{{"SERVICE", "MEMBER", "ADDRESS", "HEALTH", "FOR", "REASON"}};
+    for (element const& one : said.list("services")) {
+        std::string health = text_of(one, "health");
+        if (health == "unknown") health = field_of<bool>(one, "usable") ? "unchecked" : "failing";
+        rows.push_back({text_of(one, "name"), text_of(one, "member"), address_of(one), health,
+                        age_text(number_of(one, "since_s")), text_of(one, "reason")});
+    }
+    if (which.nearest == 0) {
+        std::sort(rows.begin() + 1, rows.end());
+        std::stable_partition(rows.begin() + 1, rows.end(),
+                              [](auto const& row) { return row[3] != "passing" && row[3] != "unchecked"; });
+    }
+    print_table(rows);
+    return exit_ok;
+}
+
+} // namespace node_program

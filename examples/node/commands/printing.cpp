@@ -1,0 +1,59 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Aligns columns, and removes characters that a terminal obeys.
+#include "printing.hpp"
+
+#include <peerkit/core/explain.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdio>
+
+namespace node_program {
+
+void put_line(std::string const& line) {
+    std::puts(peerkit::printable(line).c_str());
+    std::fflush(stdout);
+}
+
+void print_table(std::vector<std::vector<std::string>> rows) {
+    auto const width = [](std::string const& text) { // in characters, not in bytes
+        return static_cast<std::size_t>(
+            std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) >> 6U) != 2; }));
+    };
+    std::vector<std::size_t> widths(rows.front().size());
+    for (auto& row : rows) {
+        for (std::string& cell : row) cell = peerkit::printable(cell);
+        for (std::size_t i = 0; i + 1 < row.size(); ++i) widths[i] = std::max(widths[i], width(row[i]));
+    }
+    for (auto const& row : rows) {
+        std::string line;
+        for (std::size_t i = 0; i < row.size(); ++i) {
+            line += row[i];
+            if (i + 1 < row.size()) line.append(widths[i] - width(row[i]) + 2, ' ');
+        }
+        line.erase(line.find_last_not_of(' ') + 1);
+        std::puts(line.c_str());
+    }
+}
+
+std::string round_trip_text(std::optional<std::uint64_t> microseconds) {
+    if (!microseconds) return "-";
+    std::array<char, 32> text{};
+    std::snprintf(text.data(), text.size(), "%.1f ms", static_cast<double>(*microseconds) / 1000);
+    return text.data();
+}
+
+std::string age_text(std::uint64_t seconds) {
+    constexpr std::uint64_t minute = 60, hour = 60 * minute, day = 24 * hour;
+    if (seconds < 2 * minute) return std::to_string(seconds) + " s";
+    if (seconds < 2 * hour) return std::to_string(seconds / minute) + " min";
+    return seconds < 2 * day ? std::to_string(seconds / hour) + " h" : std::to_string(seconds / day) + " d";
+}
+
+std::string on_one_line(std::string text) {
+    std::replace_if(text.begin(), text.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+    return text;
+}
+
+} // namespace node_program

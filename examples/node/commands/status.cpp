@@ -1,0 +1,135 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Puts the health of a node into words, problems first.
+#include "status.hpp"
+
+#include "answers.hpp"
+#include "printing.hpp"
+
+#include <node/common/exit_codes.hpp>
+
+#include <peerkit/core/explain.hpp>
+
+#include <settings/command_line.hpp>
+
+#include <process/system.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdio>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace node_program {
+namespace {
+
+using simdjson::dom::element;
+
+/// "18 alive, 1 dead"; with `zeros` all four states.
+std::string counts_text(element const& health, bool zeros) {
+    std::string text;
+    element counts;
+    if (health["counts"].get(counts) != simdjson::SUCCESS) return text;
+    for (std::string_view const state : {"alive", "suspect", "dead", "left"}) {
+        auto const count = number_of(counts, state);
+        if (count != 0 || zeros)
+            text.append(text.empty() ? "" : ", ").append(std::to_string(count) + " ").append(state);
+    }
+    return text;
+}
+
+/// A node of the first release has no such route.
+bool is_ready(std::string const& api) { return ask(api, "/ready").status != 503; }
+
+/// Adds the first of these lines to `to`, and the number of the others with the command that lists them.
+void add_some(std::vector<std::string> lines, char const* command, std::vector<std::string>& to) {
+    constexpr std::size_t most = 8;
+    std::sort(lines.begin(), lines.end());
+    to.insert(to.end(), lines.begin(), lines.begin() + static_cast<std::ptrdiff_t>(std::min(most, lines.size())));
+    if (lines.size() > most)
+        to.push_back("and " + std::to_string(lines.size() - most) + " more: see `peerkit-node " + command + "`");
+}
+
+std::vector<std::string> dead_members(element const& health) {
+    std::vector<std::string> lines;
+    for (element const& m : list_in(health, "members")) {
+        if (text_of(m, "state") != "dead") continue;
+        lines.push_back(text_of(m, "name") + " at " + text_of(m, "endpoint") + " has been dead for " +
+                        age_text(number_of(m, "in_state_s")));
+    }
+    return lines;
+}
+
+/// Those of live members. A node of an earlier release lists none.
+std::vector<std::string> failing_services(std::string const& api) {
+    std::vector<std::string> lines;
+    simdjson::dom::parser parser;
+    element all;
+    if (parser.parse(ask(api, "/services").document).get(all) != simdjson::SUCCESS) return lines;
+    for (element const& s : list_in(all, "services")) {
+        std::string const health = text_of(s, "health"), reason = text_of(s, "reason");
+        if (text_of(s, "state") == "dead" || (field_of<bool>(s, "usable") && health != "warning")) continue;
+        char const* const is = health == "critical"  ? " has been critical for "
+                               : health == "warning" ? " has had a warning for "
+                                                     : " has failed its checks for ";
+        lines.push_back(text_of(s, "name") + " on " + text_of(s, "member") + is + age_text(number_of(s, "since_s")) +
+                        (reason.empty() ? "" : ": " + reason));
+    }
+    return lines;
+}
+
+void print_words(std::string const& api, node_answer const& health, bool ready) {
+    element const& root = health.root();
+    std::vector<std::string> problems;
+    add_some(texts_in(root, "troubles"), "info", problems);
+    if (element memory; root["memory"].get(memory) == simdjson::SUCCESS && !text_of(memory, "trouble").empty())
+        problems.push_back("this node cannot store its state: " + text_of(memory, "trouble"));
+    add_some(dead_members(root), "members --state dead", problems);
+    add_some(failing_services(api), "services", problems);
+    put_line(problems.empty() ? "No problems." : "Problems:");
+    for (std::string const& one : problems) put_line("  " + one);
+    std::string const name = text_of(root, "name"), network = "the network '" + text_of(root, "network") + "'";
+    put_line(!health.ok() ? name + " is leaving " + network + "."
+             : !ready     ? name + " cannot join " + network + " until you change a setting."
+                          : name + " has run in " + network + " for " + age_text(number_of(root, "uptime_s")) +
+                            ". Members: " + counts_text(root, false) + ".");
+}
+
+} // namespace
+
+int print_status(status_request const& which) {
+    std::string const& api = which.api.where;
+    node_answer const health{api, "/health"};
+    bool const ready = health.ok() && is_ready(api);
+    if (which.format == status_format::usual ? process::prints_to_terminal() : which.format == status_format::text) {
+        print_words(api, health, ready);
+    } else {
+        program_settings::print(peerkit::printable(health.document(), "\n"));
+        if (health.ok() && !ready) {
+            std::string const reasons = peerkit::printable(ask(api, "/ready").document, "\n");
+            std::fprintf(stderr, "peerkit-node: %s is not ready: %s", api.c_str(), reasons.c_str());
+        }
+    }
+    return ready ? exit_ok : exit_failed;
+}
+
+int print_info(api_target const& node) {
+    std::string const& api = node.where;
+    node_answer const answer{api, "/health"};
+    element const& health = answer.root();
+    bool const cannot_join = answer.ok() && !is_ready(api);
+    std::vector<std::vector<std::string>> rows{{"name", text_of(health, "name")},
+                                               {"id", text_of(health, "id")},
+                                               {"network", text_of(health, "network")},
+                                               {"status", cannot_join ? "cannot join" : text_of(health, "status")},
+                                               {"uptime", std::to_string(number_of(health, "uptime_s")) + " s"},
+                                               {"members", counts_text(health, true)},
+                                               {"incarnation", std::to_string(number_of(health, "incarnation"))},
+                                               {"keys", keys_at(api)},
+                                               {"refused", std::to_string(number_of(health, "refused"))}};
+    for (std::string const& trouble : texts_in(health, "troubles")) rows.push_back({"trouble", trouble});
+    print_table(rows);
+    return answer.ok() ? exit_ok : exit_failed;
+}
+
+} // namespace node_program

@@ -1,0 +1,137 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Reads the lines and documents of the API, and prints them for people.
+#include "watch.hpp"
+
+#include "answers.hpp"
+#include "printing.hpp"
+
+#include <node/common/exit_codes.hpp>
+
+#include <peerkit/core/explain.hpp>
+
+#include <settings/command_line.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <set>
+#include <string_view>
+
+namespace node_program {
+
+namespace {
+
+using simdjson::dom::element;
+
+/// @param name of the server-sent event
+std::string line_of(std::string_view name, element const& what) {
+    if (name == "log") return text_of(what, "level") + "  " + text_of(what, "message");
+    if (name != "message") return text_of(what, "text");
+    return "message  " + text_of(what, "topic") + " from " + text_of(what, "from") + ": " + text_of(what, "payload");
+}
+
+/// Why the API of a member cannot be asked from here.
+std::string why_closed(known_member const& m) {
+    return m.api.empty() ? "its API is closed to other machines (--api-bind, --api-port 0)"
+                         : "its API does not answer at " + m.api;
+}
+
+} // namespace
+
+int print_explanation(member_choice const& which) {
+    std::string const& api = which.api.where;
+    node_answer const why{api, "/members", {{"explain", find_member(known_members(api), which.member).id}}};
+    return program_settings::print(peerkit::printable(text_of(why.root(), "text"), "\n"));
+}
+
+int monitor_events(monitor_request const& which) {
+    simdjson::dom::parser parser;
+    std::string name; // of the event whose data comes next
+    follow(which.api, "GET", "/events", {}, {}, [&](std::string_view line) {
+        constexpr std::string_view event = "event: ", data = "data: ";
+        if (line.starts_with(event)) name = line.substr(event.size());
+        if (!line.starts_with(data) || name == "sample") return;
+        std::string const text{line.substr(data.size())};
+        element what;
+        if (parser.parse(text).get(what) != simdjson::SUCCESS) return;
+        std::string const kind = name == "event" ? text_of(what, "event") : name;
+        if (!which.kinds.empty() && std::find(which.kinds.begin(), which.kinds.end(), kind) == which.kinds.end())
+            return;
+        if (which.json) return put_line(text);
+        put_line(text_of(what, "time") + "  " + on_one_line(line_of(name, what)));
+    });
+    throw refusal{exit_failed, which.api.where + " has ended"};
+}
+
+int print_round_trips(trip_request const& which) {
+    auto const& [api, from, to] = which;
+    auto members = known_members(api.where);
+    if (!from.empty() && !to.empty()) {
+        known_member const first = find_member(members, from);
+        if (!first.self) {
+            try {
+                if (first.api.empty()) refuse("it announces none");
+                members = known_members(first.api);
+            } catch (refusal const&) {
+                throw refusal{exit_failed, "only " + first.name + " knows its round trips, and " + why_closed(first) +
+                                               "; run `peerkit-node rtt " + to + "` on its machine"};
+            }
+        }
+    }
+    std::string const wanted = to.empty() ? from : to;
+    if (!wanted.empty()) members = {find_member(members, wanted)};
+    if (wanted.empty()) std::erase_if(members, [](known_member const& m) { return m.self || m.state != "alive"; });
+    std::sort(members.begin(), members.end(), [](known_member const& a, known_member const& b) {
+        return a.round_trip_us.value_or(UINT64_MAX) < b.round_trip_us.value_or(UINT64_MAX);
+    });
+    std::vector<std::vector<std::string>> rows{{"NAME", "ROUND TRIP"}};
+    for (known_member const& m : members) rows.push_back({m.name, round_trip_text(m.round_trip_us)});
+    print_table(rows);
+    return exit_ok;
+}
+
+int print_keys(api_target const& node) {
+    std::string const& api = node.where;
+    std::vector<std::vector<std::string>> rows{{"NAME", "KEYS"}};
+    std::set<std::string> different;
+    bool complete = true;
+    for (known_member const& m : known_members(api)) {
+        if (m.state != "alive") continue;
+        std::string keys;
+        try {
+            keys = m.self ? keys_at(api) : m.api.empty() ? "" : keys_at(m.api);
+        } catch (refusal const&) { // a firewall, or an older release
+        }
+        complete = complete && !keys.empty();
+        rows.push_back({m.name, keys.empty() ? why_closed(m) : keys});
+        if (!keys.empty()) different.insert(keys);
+    }
+    print_table(rows);
+    if (!complete) put_line("a member shows its keys at its API, or at --metrics-port if its API is on loopback");
+    if (different.size() > 1) put_line("the members have different keys; `peerkit-node rotate-key` finishes a change");
+    return complete && different.size() == 1 ? exit_ok : exit_failed;
+}
+
+int check_reachability(api_target const& api) {
+    simdjson::dom::parser parser;
+    tally all{api.where};
+    follow(api, "POST", "/queries/reachability", {}, {}, [&](std::string_view line) {
+        element one;
+        if (parser.parse(std::string{line}).get(one) != simdjson::SUCCESS) return;
+        std::string const name = text_of(one, "name");
+        if (name.empty() || all.is_self(one)) return;
+        auto const reached = field_of<bool>(one, "reached");
+        put_line(name + (reached ? "  answers" : "  does not answer: " + text_of(one, "error")));
+        all.add(one, reached);
+    });
+    std::size_t dead = 0;
+    for (known_member const& m : known_members(api.where)) {
+        if (m.state != "dead") continue;
+        put_line(m.name + "  is dead");
+        ++dead;
+    }
+    put_line(all.text() + " answer" +
+             (dead == 0 ? "" : "; " + std::to_string(dead) + (dead == 1 ? " more is dead" : " more are dead")));
+    return all.all() ? exit_ok : exit_failed;
+}
+
+} // namespace node_program

@@ -1,0 +1,199 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// What has to fit together in the settings of a node. Each refusal names the flag, variable or line that is wrong.
+#include "settings.hpp"
+
+#include "find_peers.hpp"
+#include "keys.hpp"
+#include "numbered_name.hpp"
+#include "record_file.hpp"
+
+#include <peerkit/core/file_access.hpp>
+#include <peerkit/net/node.hpp>
+#include <peerkit/net/node_id_file.hpp>
+#include <peerkit/sys/directory.hpp>
+
+#include <settings/command_line.hpp>
+#include <settings/file.hpp>
+#include <settings/text.hpp>
+
+#include <process/system.hpp>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+
+namespace node_program {
+namespace {
+
+using namespace peerkit;
+using program_settings::reader;
+using program_settings::setting;
+
+void check_secret_files(run_settings& s, reader const& given) {
+    for (setting const& one : given.all()) {
+        if (one.what != setting::kind::secret_file || one.values.empty()) continue;
+        std::string const path = program_settings::at_home(one.values.back().text);
+        if (std::string const found = warn_of_readers(path); !found.empty())
+            s.warnings.push_back(given.where(one.flag()) + ": " + found);
+    }
+}
+
+/// "lab03" for --prefix lab and --node-id 3.
+std::string name_by_number(run_settings const& s, reader const& given) {
+    std::string const where = given.where("--node-id"), &prefix = s.discovery.value_of("--prefix");
+    if (prefix.empty()) refuse(where + ": the name needs --prefix as well, or write the whole name with --name");
+    if (prefix.find_first_of("*?{") != std::string::npos)
+        refuse(where + ": " + given.named("--prefix", prefix) +
+               " is a pattern, so the name of this node is not known; write it with --name");
+    return numbered_name(prefix, s.number);
+}
+
+void check_description(run_settings& s, reader const& given) {
+    description& self = s.self;
+    if (self.name.empty() && s.number != 0) self.name = name_by_number(s, given);
+    bool const has_name = !self.name.empty();
+    if (!has_name) self.name = net::host_label();
+    self.version = program_settings::versioned("peerkit-node");
+    if (auto const ok = normalize(self); !ok) {
+        std::string_view const field = ok.error().field();
+        std::string const where = field.starts_with("role")      ? given.where("--role")
+                                  : field.starts_with("capabil") ? given.where("--capability")
+                                  : field.starts_with("label")   ? given.where("--label")
+                                  : field.starts_with("service") ? given.where("--service")
+                                  : field == "addresses"         ? given.where("--advertise")
+                                                                 : given.named("--name", self.name);
+        bool const in_name = ok.error() == core_error::bad_character && !field.ends_with("value");
+        refuse(where + ": " + ok.error().message() + (in_name ? "; use letters, digits and the signs -_./:" : ""));
+    }
+    if (!has_name) self.name.clear();
+}
+
+void check_services(run_settings const& s, reader const& given) {
+    auto const& all = s.checks.services;
+    for (auto one = all.begin(); one != all.end(); ++one) {
+        std::string const& service = one->first;
+        auto const named = [&] {
+            return given.find("--check-service")->values[static_cast<std::size_t>(one - all.begin())].named();
+        };
+        if (s.self.find_service(service) == nullptr)
+            refuse(named() + ": this node announces no service '" + service + "'; add --service " + service + "=PORT");
+        if (std::any_of(all.begin(), one, [&](auto const& other) { return other.first == service; }))
+            refuse(named() + ": the service '" + service + "' has a check already; a command can check several things");
+    }
+}
+
+void check_dns(run_settings const& s, reader const& given) {
+    if (s.dns.port != 0) return;
+    for (char const* const flag : {"--dns-bind", "--dns-suffix", "--dns-ttl", "--dns-order"}) {
+        setting const* const one = given.find(flag);
+        if (one != nullptr && !one->values.empty()) refuse(given.where(flag) + ": needs --dns-port, such as 8600");
+    }
+}
+
+void check_timing(timing_settings& t, reader const& given) {
+    t.tunables = t.profile();
+    if (t.expect_members != 0 || t.expect_loss != 0) {
+        if (t.profile != &gossip::lan)
+            refuse(given.where(t.expect_members != 0 ? "--expect-members" : "--expect-loss") +
+                   ": is of use with --profile lan only, not with " + given.where("--profile"));
+        t.tunables =
+            gossip::for_cluster(t.expect_members != 0 ? t.expect_members : t.tunables.max_members / 2, t.expect_loss);
+    }
+    duration const quiet = t.gossip_interval;
+    if (quiet != duration::zero()) t.tunables = gossip::paced(t.tunables, quiet / 6, quiet);
+    if (auto const ok = gossip::check(t.tunables); !ok) refuse(given.where("--gossip-interval"), ok.error());
+}
+
+void check_hosted_registry(run_settings& s, reader const& given) {
+    registry_settings& r = s.registry;
+    if (!r.role) {
+        for (auto const& [flag, value] :
+             {std::pair{"--registry-root", &r.root}, {"--registry-root-token-file", &r.token_file}}) {
+            if (!value->empty()) refuse(given.where(flag) + ": is of use with --serve-registry only");
+        }
+        return;
+    }
+    std::string const where = given.where("--serve-registry") + " " + std::string{to_string(*r.role)};
+    bool const replica = *r.role != registry::registry_role::root;
+    if (replica && r.root.empty()) refuse(where + ": a replica needs --registry-root URL");
+    if (!replica && !r.root.empty())
+        refuse(given.where("--registry-root") + ": a root has none; was --serve-registry secondary meant?");
+    if (replica && r.token_file.empty())
+        refuse(where + ": a replica needs the secret of its root, --registry-root-token-file FILE");
+    if (r.token_file.empty()) return;
+    std::string const of_secret = given.where("--registry-root-token-file");
+    r.token = program_settings::read_secret(r.token_file, of_secret);
+    std::string const& of_node = s.discovery.value_of("--registry-token-file");
+    if (std::filesystem::exists(process::path_of(of_node)) && program_settings::first_line(of_node, "") == r.token)
+        refuse(of_secret + ": has the same content as " + given.where("--registry-token-file") +
+               ", which this node shows to registries; make another secret");
+}
+
+/// Refuses a file with faults. The node would report them as well, but without the name of the flag.
+void check_node_ids(std::string const& path, net::node_id_file::use what, std::string const& flag) {
+    net::node_id_file file{path, what};
+    if (!path.empty() && !file.read()) refuse(flag + ": " + file.fault());
+}
+
+/// Makes none if only the settings are checked.
+void make_state_directory(run_settings const& s, reader const& given, bool makes_files) {
+    if (s.state_directory.empty()) return;
+    std::error_code ec{program_settings::why_not_made(s.state_directory, true), std::generic_category()};
+    if (!ec && makes_files) {
+        std::filesystem::path const whole = std::filesystem::absolute(process::path_of(s.state_directory), ec) / "";
+        std::filesystem::create_directories(whole.parent_path().parent_path(), ec);
+        if (!ec) ec.assign(peerkit::sys::directory::make(s.state_directory), std::generic_category());
+    }
+    if (ec) throw refusal{code_of(ec.value()), given.named("--state-dir", s.state_directory) + ": " + ec.message()};
+}
+
+/// The same for its file.
+crypto::ed25519_identity find_identity(run_settings const& s, reader const& given, bool makes_files) {
+    bool const in_directory = s.identity_file.empty() && !s.state_directory.empty();
+    std::string const file = in_directory ? s.state_directory + "/identity.key" : s.identity_file;
+    std::string const flag = given.where(in_directory ? "--state-dir" : "--identity-file");
+    std::error_code ignored;
+    if (makes_files || file.empty() || std::filesystem::exists(process::path_of(file), ignored))
+        return load_identity(file, flag);
+    if (int const why = program_settings::why_not_made(file, false); why != 0 && !in_directory)
+        throw refusal{code_of(why), flag + " " + program_settings::shown(file) + ": " + std::strerror(why)};
+    return load_identity({}, flag);
+}
+
+} // namespace
+
+void check(run_settings& s, reader const& given) {
+    if (program_settings::holds_key(s.network))
+        refuse(given.where("--network") +
+               ": this is a key, and a name is shown in every log; write it into a file, and name that with "
+               "--network-key-file");
+    check_secret_files(s, given);
+    check_timing(s.timing, given);
+    if (!s.api_token_file.empty())
+        s.api_token = program_settings::read_secret(s.api_token_file, given.where("--api-token-file"));
+    check_description(s, given);
+    check_services(s, given);
+    check_dns(s, given);
+    s.discovery.strategy = describe_strategy(s, given);
+    check_hosted_registry(s, given);
+    if (!s.discovery.value_of("--registry-token-file").empty() && s.discovery.value_of("--registry").empty() &&
+        s.discovery.registry_protocol == "registry")
+        s.warnings.push_back(given.where("--registry-token-file") +
+                             ": no registry receives this token, because --registry names none");
+    if (!s.running) s.keys = load_network_keys(s.key_file, s.open_network, given); // takes its variable away
+    if (!s.key_operators.empty() && s.open_network)
+        refuse(given.where("--key-operators") + ": an open network has no key that could be changed");
+    check_node_ids(s.allow_file, net::node_id_file::use::allowed, given.where("--allow-file"));
+    check_node_ids(s.deny_file, net::node_id_file::use::banned, given.where("--deny-file"));
+    bool const makes_files = !s.check_only && !s.running;
+    make_state_directory(s, given, makes_files);
+    s.identity = find_identity(s, given, makes_files);
+    if (s.record_file.empty()) return;
+    if (int const why = try_record(s.record_file); why != 0)
+        throw refusal{code_of(why), given.named("--record", s.record_file) + ": " + std::strerror(why)};
+}
+
+} // namespace node_program

@@ -1,0 +1,32 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// The API of the node, as its settings say.
+#ifndef PEERKIT_NODE_API_HPP
+#define PEERKIT_NODE_API_HPP
+
+#include <node/common/settings.hpp>
+#include <node/common/troubles.hpp>
+
+#include <peerkit/net/node_api.hpp>
+#include <peerkit/net/node_base.hpp>
+#include <peerkit/net/node_health.hpp>
+
+#include <asio/any_io_executor.hpp>
+
+namespace node_program {
+
+/// Takes the port of the API, or the next one that is free. @throws refusal
+peerkit::net::node_api open_api(asio::any_io_executor const& executor, run_settings const& settings);
+
+/// Takes the port of --metrics-port. @throws refusal
+peerkit::net::node_api open_metrics(asio::any_io_executor const& executor, run_settings const& settings);
+
+/// Whether the API listens only on loopback, while other members reach this node at another address.
+bool hides_api(run_settings const& settings, peerkit::description const& self);
+
+/// Says in terms of this program's flags what keeps the node from others.
+void complete(peerkit::net::node_health& health, peerkit::net::node_base const& node,
+              discovery_warnings const& warnings);
+
+} // namespace node_program
+
+#endif

@@ -1,0 +1,58 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Changes a running node as its settings say now.
+#ifndef PEERKIT_NODE_RELOAD_HPP
+#define PEERKIT_NODE_RELOAD_HPP
+
+#include <node/common/settings.hpp>
+
+#include <peerkit/core/description.hpp>
+
+#include <settings/command_line.hpp>
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace node_program {
+
+/// The settings of a running node, read again from the same command line, the variables and the files.
+struct settings_again {
+    run_settings settings{};
+    program_settings::command_line all{"peerkit-node", {}};
+    program_settings::reader const* given = nullptr; ///< what has read them, in `all`
+
+    /// Makes no files. @throws refusal
+    explicit settings_again(std::vector<std::string> const& words);
+    settings_again(settings_again const&) = delete;
+    settings_again& operator=(settings_again const&) = delete;
+};
+
+/// What a node announces with new settings: their roles, capabilities, labels and services. Services that it had keep
+/// their health.
+peerkit::description changed_description(peerkit::description const& now, peerkit::description const& settings);
+
+/// Names of the settings that a reload has found changed.
+struct changed_settings {
+    std::vector<std::string> applied{};
+    std::vector<std::string> need_restart{};
+
+    /// The answer to `POST /reload`.
+    [[nodiscard]] std::string json() const;
+    /// Whether one of `applied` begins so.
+    [[nodiscard]] bool has(std::string_view prefix) const;
+};
+
+/// The values that a running node uses, to compare with those that it reads again.
+class settings_in_use {
+public:
+    explicit settings_in_use(program_settings::reader const& given);
+    /// Takes the values of the settings that reload.
+    changed_settings update(program_settings::reader const& now);
+
+private:
+    std::vector<std::vector<std::string>> values_; ///< of each setting
+};
+
+} // namespace node_program
+
+#endif

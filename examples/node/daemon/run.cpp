@@ -1,0 +1,393 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Runs one node until a signal ends it.
+#include "run.hpp"
+
+#include "api.hpp"
+#include "dns.hpp"
+#include "event_handlers.hpp"
+#include "hosted_registry.hpp"
+#include "memory.hpp"
+#include "query_programs.hpp"
+#include "reload.hpp"
+#include "replaceable_strategy.hpp"
+#include "service_checks.hpp"
+#include "service_routes.hpp"
+
+#include <node/common/find_peers.hpp>
+#include <node/common/make_node.hpp>
+#include <node/common/record_file.hpp>
+#include <node/common/report.hpp>
+#include <node/common/troubles.hpp>
+
+#include <peerkit/gossip/flight_recorder.hpp>
+#include <peerkit/net/node_base.hpp>
+
+#include <asio/co_spawn.hpp>
+#include <asio/io_context.hpp>
+#include <asio/post.hpp>
+#include <asio/signal_set.hpp>
+#include <asio/steady_timer.hpp>
+
+#include <process/descriptor_watch.hpp>
+#include <process/main.hpp>
+#include <process/orphan_collector.hpp>
+#include <process/quiet_signals.hpp>
+#include <process/service_manager.hpp>
+#include <settings/command_line.hpp>
+
+#include <chrono>
+#include <csignal>
+#include <cstdint>
+#include <cstring>
+#include <exception>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace node_program {
+
+namespace {
+
+using program_settings::reader;
+
+/// A node with all that belongs to it. Everything happens in `loop_.run()`, on one thread.
+class program {
+public:
+    /// Makes the node. @param given what has read the settings. Both have to outlive this. @throws refusal
+    program(run_settings& settings, reader const& given)
+        : settings_{settings}, given_{given}, in_use_{given},
+          reporter_{settings.format, settings.level, settings.detail},
+          handlers_{loop_.get_executor(), settings.events, reporter_},
+          queries_{loop_.get_executor(), settings.events, reporter_}, node_{make()} {}
+
+    /// @returns the exit code @throws refusal
+    int run() {
+        process::ignore_closed_pipes();
+        await_signal();
+        await_reload_signal();
+        if (recorder_) await_record_signal();
+        node_.on_event([this](peerkit::gossip::event const& what) { on_event(what); });
+        node_.on_notice([this](peerkit::discovery::notice const& told) { on_notice(told); });
+        reporter_.log(log_level::info,
+                      "node " + name_ + " " + node_.id().to_string() + " listens on " + node_.local().to_string() +
+                          (settings_.open_network ? ", open network '" : ", network '") + settings_.network + "'" +
+                          (api_ ? ", API on port " + std::to_string(api_->port()) : "") +
+                          (metrics_ ? ", metrics on port " + std::to_string(metrics_->port()) : "") +
+                          (dns_ ? ", DNS on " + dns_->local().to_string() : ""));
+        for (std::string const& warning : settings_.warnings) reporter_.log(log_level::warning, warning);
+        tell_memory();
+        (void)node_.on_message("", [this](peerkit::gossip::incoming const& m) { on_message(m); });
+        if (api_) serve_api();
+        if (metrics_) serve_metrics();
+        if (dns_) dns_->serve(node_);
+        if (auto const ok = node_.start(); !ok) {
+            bool const of_system = ok.error().domain() == "store" || ok.error().system_code();
+            throw refusal{of_system ? exit_failed : exit_bad_usage, "the node does not start: " + ok.error().message()};
+        }
+        checks_.emplace(node_, reporter_).replace(settings_.checks);
+        if (api_) add_service_routes(*api_, node_, *checks_);
+        manager_.notify("READY=1");
+        schedule_members();
+        count();
+        loop_.run();
+        if (recorder_ && !write_recording() && code_ == exit_ok) code_ = exit_failed;
+        return code_;
+    }
+
+private:
+    peerkit::net::node_base make() {
+        if (!settings_.record_file.empty()) recorder_.emplace(std::size_t{settings_.record_size} << 20U);
+        if (settings_.registry.role) host_registry();
+        peerkit::net::node_config config = make_config(loop_.get_executor(), settings_);
+        config.store = make_store(settings_);
+        config.discovery = replaceable_strategy{std::move(config.discovery), next_strategy_};
+        config.self = std::move(settings_.self);
+        config.self.api_port = open_ports(config.self);
+        if (recorder_) config.recorder = &*recorder_;
+        auto made = make_node(loop_.get_executor(), std::move(config), settings_.open_network);
+        if (made) {
+            name_ = made->self().name;
+            return std::move(*made);
+        }
+        if (made.error().domain() == "store")
+            throw refusal{exit_failed, "--state-dir " + settings_.state_directory + ": " + made.error().message()};
+        bool const port = made.error() == peerkit::net::net_error::port_in_use;
+        bool const bind = made.error() == peerkit::net::net_error::bind_failed;
+        std::string const flag = port   ? "--port " + std::to_string(settings_.port)
+                                 : bind ? "--bind " + settings_.bind.to_string()
+                                        : "the node cannot be made";
+        throw refusal{exit_failed, flag + ": " + made.error().message()};
+    }
+    /// @returns the port at which other members and Prometheus reach the API or its metrics; 0: none
+    std::uint16_t open_ports(peerkit::description const& self) {
+        if (settings_.dns.port != 0) dns_.emplace(open_dns(loop_.get_executor(), settings_));
+        if (settings_.metrics_port != 0 && !settings_.check_only)
+            metrics_.emplace(open_metrics(loop_.get_executor(), settings_));
+        if (settings_.api_port != 0) {
+            api_.emplace(open_api(loop_.get_executor(), settings_));
+            if (api_->port() != settings_.api_port) {
+                reporter_.log(log_level::warning, "--api-port " + std::to_string(settings_.api_port) +
+                                                      " is taken, using " + std::to_string(api_->port()));
+            }
+            if (!hides_api(settings_, self)) return api_->port();
+        }
+        return settings_.metrics_port;
+    }
+    /// Before the node, whose strategy is to look there.
+    void host_registry() {
+        registry_.emplace(settings_, [this](peerkit::discovery::notice const& told) {
+            asio::post(loop_, [this, told] { reporter_.notice(told); });
+        });
+        look_first_at(registry_->where(), settings_.discovery.strategy);
+        reporter_.log(log_level::info, registry_->describe());
+    }
+    void tell_memory() {
+        auto const memory = node_.memory();
+        if (memory.store == "none") return;
+        reporter_.log(log_level::info, "remembers " + std::to_string(memory.recalled) + " peers of an earlier run (" +
+                                           memory.store + ")");
+    }
+    void on_notice(peerkit::discovery::notice const& told) {
+        warnings_.take(told);
+        std::string const trouble = advice_on(told);
+        if (trouble.empty()) return reporter_.notice(told);
+        reporter_.log(log_level::warning, trouble);
+    }
+    void on_event(peerkit::gossip::event const& what) {
+        using peerkit::gossip::event_kind;
+        reporter_.event(node_, what);
+        handlers_.take(what);
+        switch (what.kind) {
+        case event_kind::discovery_started: return warnings_.search_began();
+        case event_kind::discovery_found:
+        case event_kind::discovery_failed: return warnings_.search_ended();
+        case event_kind::member_up:
+        case event_kind::member_updated:
+        case event_kind::member_suspected:
+        case event_kind::member_refuted:
+        case event_kind::member_dead:
+        case event_kind::member_left:
+        case event_kind::member_removed: return schedule_members();
+        case event_kind::self_left:
+            if (what.why == peerkit::gossip::cause::revoked) end_revoked();
+            return;
+        default: return;
+        }
+    }
+    /// Prints the members soon: once for all changes that come together.
+    void schedule_members() {
+        if (members_due_) return;
+        members_due_ = true;
+        members_timer_.expires_after(std::chrono::milliseconds{200});
+        members_timer_.async_wait([this](asio::error_code ec) {
+            members_due_ = false;
+            if (ec) return;
+            reporter_.members(node_);
+            notify_status();
+        });
+    }
+    /// The line that `systemctl status` shows.
+    void notify_status() const {
+        using enum peerkit::membership::member_state;
+        manager_.notify("STATUS=Members: " + std::to_string(node_.alive_count()) + " alive, " +
+                        std::to_string(node_.count(dead)) + " dead");
+    }
+
+    // ---- The API ----
+
+    void complete_health(peerkit::net::node_health& health) const {
+        health.well = health.well && !leaving_;
+        health.network = settings_.network;
+        health.open = settings_.open_network;
+        complete(health, node_, warnings_);
+        for (std::string& trouble : reporter_.troubles()) health.troubles.push_back(std::move(trouble));
+    }
+    void serve_metrics() {
+        metrics_->on_health([this](peerkit::net::node_health& health) { complete_health(health); });
+        metrics_->serve(node_);
+    }
+    void serve_api() {
+        api_->on_health([this](peerkit::net::node_health& health) { complete_health(health); });
+        api_->add("POST", "/reload", [this](std::string_view, std::string_view) { return reload(); });
+        api_->add("POST", "/leave", [this](std::string_view, std::string_view) {
+            asio::post(loop_, [this] { leave(); }); // so that the answer is sent first
+            return peerkit::net::api_answer{200, R"({"status":"ok"})"};
+        });
+        reporter_.forward_log([this](std::string_view json) { api_->publish("log", json); });
+        api_->serve(node_);
+    }
+    void on_message(peerkit::gossip::incoming const& m) {
+        auto const sender = node_.find(m.what.from);
+        std::string const from = sender ? sender->name : m.what.from.to_string();
+        if (m.is_request()) return queries_.answer(node_, m, from);
+        message_text const what{m.topic(), from, m.text()};
+        reporter_.message(what);
+        handlers_.take(what);
+        if (api_) api_->publish("message", message_line(what));
+    }
+
+    // ---- Settings ----
+
+    void await_reload_signal() {
+        quiet_.pass_on(process::hangup_signal, reload_signal_);
+        reload_signal_.async_wait([this](asio::error_code ec, int) {
+            if (ec) return;
+            (void)reload();
+            await_reload_signal();
+        });
+    }
+    /// @returns what has changed, or why the settings stay as they were
+    peerkit::net::api_answer reload() {
+        try {
+            settings_again now{given_.words};
+            run_settings& fresh = now.settings;
+            if (registry_) look_first_at(registry_->where(), fresh.discovery.strategy);
+            auto strategy = make_strategy(fresh);
+            if (auto const ok = node_.update(changed_description(node_.self(), fresh.self)); !ok)
+                throw refusal{exit_bad_usage, ok.error().message()};
+            *next_strategy_ = std::move(strategy);
+            (void)node_.look_for_peers();
+            reporter_.set_level(fresh.level);
+            if (api_) api_->set_token(fresh.api_token);
+            node_.set_key_operators(fresh.key_operators);
+            changed_settings const changed = in_use_.update(*now.given);
+            if (changed.has("check-")) checks_->replace(fresh.checks);
+            checks_->follow_services();
+            for (std::string const& name : changed.need_restart)
+                reporter_.log(log_level::warning, "--" + name + " has changed: restart this node to use it");
+            reporter_.log(log_level::info, "read the settings again");
+            return {200, changed.json()};
+        } catch (std::runtime_error const& e) {
+            reporter_.log(log_level::error, std::string{"the settings stay as they were: "} + e.what());
+            return {400, peerkit::net::error_json(e.what())};
+        }
+    }
+
+    // ---- The end ----
+
+    void await_signal() {
+        signals_.async_wait([this](asio::error_code ec, int) {
+            if (ec) return;
+            if (leaving_) {
+                reporter_.log(log_level::warning, "stopped without a leave message");
+                code_ = exit_hurried;
+                node_.stop();
+                return end();
+            }
+            leave();
+            await_signal();
+        });
+    }
+    void leave() {
+        if (std::exchange(leaving_, true)) return;
+        manager_.notify("STOPPING=1");
+        reporter_.log(log_level::info, "leaving; once more to stop at once");
+        asio::co_spawn(loop_, node_.leave(), [this](std::exception_ptr) { end(); });
+    }
+    /// Another node has given up the identity of this one.
+    void end_revoked() {
+        reporter_.log(log_level::error, "the identity of this node was revoked, so no member admits it: start it with "
+                                        "another --identity-file, or delete identity.key in its --state-dir");
+        leaving_ = true;
+        code_ = exit_revoked;
+        node_.stop();
+        end();
+    }
+    void count() {
+        reporter_.counted(node_.counters());
+        notify_status(); // force-leave changes the numbers without an event
+        count_timer_.expires_after(std::chrono::seconds{10});
+        count_timer_.async_wait([this](asio::error_code ec) {
+            if (!ec) count();
+        });
+    }
+    void await_record_signal() {
+        quiet_.pass_on(process::first_user_signal, record_signal_);
+        record_signal_.async_wait([this](asio::error_code ec, int) {
+            if (ec) return;
+            (void)write_recording();
+            await_record_signal();
+        });
+    }
+    bool write_recording() {
+        if (int const code = write_record(settings_.record_file, recorder_->dump()); code != 0) {
+            reporter_.log(log_level::error, "--record " + settings_.record_file + ": " + std::strerror(code));
+            return false;
+        }
+        std::string const inputs = std::to_string(recorder_->inputs());
+        reporter_.log(log_level::info,
+                      "recorded in " + settings_.record_file + ": " +
+                          (recorder_->complete() ? "all " + inputs + " inputs"
+                                                 : "the latest of " + inputs + " inputs, the first " +
+                                                       std::to_string(recorder_->dropped()) + " did not fit"));
+        return true;
+    }
+    void end() {
+        asio::error_code ignored;
+        signals_.cancel(ignored);
+        reload_signal_.cancel(ignored);
+        record_signal_.cancel(ignored);
+        if (api_) api_->stop();
+        if (metrics_) metrics_->stop();
+        if (dns_) dns_->stop();
+        quiet_.stop();
+        descriptors_.stop();
+        orphans_.stop();
+        count_timer_.cancel();
+        members_timer_.cancel();
+        queries_.stop();
+        handlers_.finish(std::chrono::seconds{code_ == exit_hurried ? 0 : 5});
+    }
+
+    run_settings& settings_;
+    reader const& given_;
+    settings_in_use in_use_;
+    process::service_manager manager_;
+    asio::io_context loop_{1};
+    asio::signal_set signals_{loop_, SIGINT, SIGTERM}; ///< caught from the beginning
+    asio::signal_set reload_signal_{loop_};
+    asio::signal_set record_signal_{loop_};
+    asio::steady_timer members_timer_{loop_};
+    bool members_due_ = false;
+    bool leaving_ = false;
+    int code_ = exit_ok;
+    std::string name_;
+    reporter reporter_;
+    std::shared_ptr<peerkit::discovery::any_strategy> next_strategy_ =
+        std::make_shared<peerkit::discovery::any_strategy>(); ///< takes over with the next search
+    discovery_warnings warnings_;
+    process::quiet_signals quiet_{loop_, [this](std::string const& text) { reporter_.log(log_level::info, text); }};
+    process::descriptor_watch descriptors_{
+        loop_, [this](std::string const& text) { reporter_.log(log_level::warning, text); }};
+    process::orphan_collector orphans_{loop_};
+    asio::steady_timer count_timer_{loop_};
+    std::optional<peerkit::gossip::flight_recorder> recorder_;
+    std::optional<hosted_registry> registry_; ///< outlives the node, which takes itself out there
+    std::optional<peerkit::net::node_api> api_, metrics_;
+    std::optional<peerkit::net::dns_server> dns_;
+    event_handlers handlers_;
+    query_programs queries_;
+    peerkit::net::node_base node_;
+    std::optional<service_checks> checks_;
+};
+
+} // namespace
+
+int run(run_settings& settings, reader const& given) {
+    settings.warnings = given.warnings;
+    check(settings, given);
+    if (!settings.check_only) return program{settings, given}.run();
+    program_settings::print_warnings(settings.warnings);
+    check_state(settings);
+    // A node that runs with these settings has its ports, its memory and its registry.
+    settings.store = store_kind::none;
+    settings.port = 0;
+    settings.registry.role.reset();
+    settings.record_file.clear();
+    settings.level = log_level::error;
+    static_cast<void>(program{settings, given});
+    return program_settings::print(given.describe());
+}
+
+} // namespace node_program
