@@ -1,10 +1,14 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A line typed here is read everywhere; "/who" asks each member. Try: K=$(openssl rand -hex 32); chat $K 9000 "" ann
-#include <peerkit/discovery/static_list.hpp>
+// A chat: every member prints the lines that you type. "/who" sends a request to each member.
+//
+//   (umask 077 && openssl rand -hex 32 >net.key)
+//   chat net.key 9000 "" ann
+//   chat net.key 9001 127.0.0.1:9000 bob    # in a second terminal
 #include <peerkit/net/node.hpp>
+#include <peerkit/net/or_throw.hpp>
+#include <peerkit/net/read_config.hpp>
 
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <asio/io_context.hpp>
 #include <asio/posix/stream_descriptor.hpp>
 #include <asio/read_until.hpp>
@@ -13,63 +17,102 @@
 
 #include <unistd.h>
 
-#include <cstdio>
+#include <chrono>
+#include <cstddef>
 #include <cstdlib>
+#include <exception>
+#include <iostream>
 #include <string>
+#include <string_view>
+#include <utility>
 
-using peerkit::as_bytes, peerkit::as_text;
+namespace gossip = peerkit::gossip;
+namespace net = peerkit::net;
 
-void print(std::string_view who, std::string_view what) {
-    std::printf("%s: %s\n", peerkit::printable(who).c_str(), peerkit::printable(what).c_str());
-    std::fflush(stdout);
+constexpr std::size_t longest_line = 4096;
+
+/// Text from other members may contain control characters, which `printable` replaces.
+void print(std::string_view name, std::string_view text) {
+    std::cout << peerkit::printable(name) << ": " << peerkit::printable(text) << std::endl;
 }
 
-asio::awaitable<void> talk(peerkit::net::node& node) {
-    asio::posix::stream_descriptor input{node.executor(), ::dup(STDIN_FILENO)};
-    std::string text;
-    for (asio::error_code end;;) {
-        auto const size = co_await asio::async_read_until(input, asio::dynamic_buffer(text, 4096), '\n',
-                                                          asio::redirect_error(asio::use_awaitable, end));
-        if (end) break;
-        std::string const line = text.substr(0, size - 1);
-        text.erase(0, size);
-        if (line == "/who") {
-            for (auto const& member : node.members({.others = true})) {
-                auto const answer = co_await node.request(member.id, "who", {}, std::chrono::seconds{2});
-                print(member.name, answer ? as_text(*answer) : answer.error().sentence());
-            }
-        } else if (auto const said = node.broadcast("chat", as_bytes(line)); !said) {
-            print("not sent", said.error().message());
+std::string name_of(net::node const& node, peerkit::node_id const& id) {
+    auto const member = node.find(id);
+    return member ? member->name : id.to_string();
+}
+
+asio::awaitable<void> ask_each_member(net::node& node) {
+    for (auto const& member : node.members({.others = true})) {
+        auto const answer = co_await node.request(member.id, "who", {}, std::chrono::seconds{2});
+        if (answer) {
+            print(member.name, peerkit::as_text(*answer));
+        } else {
+            print(member.name, answer.error().sentence());
         }
+    }
+}
+
+/// Sends each line of the standard input. The node leaves when the input ends.
+asio::awaitable<void> send_lines(net::node& node) {
+    asio::posix::stream_descriptor input{node.executor(), ::dup(STDIN_FILENO)};
+    std::string unread;
+    asio::error_code problem;
+    while (true) {
+        auto const size = co_await asio::async_read_until(input, asio::dynamic_buffer(unread, longest_line), '\n',
+                                                          asio::redirect_error(asio::use_awaitable, problem));
+        if (problem) break;
+        std::string const line = unread.substr(0, size - 1);
+        unread.erase(0, size);
+
+        if (line == "/who") {
+            co_await ask_each_member(node);
+        } else {
+            auto const sent = node.broadcast("chat", line);
+            if (!sent) print("not sent", sent.error().message());
+        }
+    }
+    if (problem != asio::error::eof) {
+        std::cerr << "cannot read a line of at most " << longest_line << " bytes: " << problem.message() << '\n';
     }
     co_await node.leave();
 }
 
-int main(int argc, char** argv) {
-    auto const fail = [](auto const& e) { return std::fprintf(stderr, "%s\n", e.message().c_str()), EXIT_FAILURE; };
-    if (argc != 5) return std::fputs("usage: chat <network key> <port> <peers> <your name>\n", stderr), 2;
-    auto key = peerkit::crypto::network_key::parse(argv[1]);
-    if (!key) return fail(key.error());
-    auto port = peerkit::parse_port(argv[2]);
-    if (!port) return fail(port.error());
-    auto peers = peerkit::discovery::static_list::parse(argv[3]);
-    if (!peers) return fail(peers.error());
-    peerkit::net::node_config config;
-    config.key = std::move(*key);
+int main(int argc, char** argv) try {
+    if (argc != 5) {
+        std::cerr << "usage: chat <key file> <port> <peers> <your name>\n";
+        return 2;
+    }
+    auto config = net::or_throw(net::read_config(argv[1], argv[2], argv[3]));
     config.self.name = argv[4];
-    config.discovery = std::move(*peers);
-    config.listen.port = *port;
+
+    // Older scripts pass the key instead of its file. Leave this out of your program: all users can read arguments.
+    if (auto key = peerkit::crypto::network_key::parse(argv[1])) {
+        config.key = std::move(*key);
+        config.key_file.clear();
+    }
 
     asio::io_context loop;
-    auto node = peerkit::net::node::create(loop.get_executor(), std::move(config));
-    if (!node) return fail(node.error());
-    auto const name_of = [&](peerkit::node_id const& id) { return node->find(id).value().name; };
-    node->on_topic("chat", [&](peerkit::gossip::incoming const& m) { print(name_of(m.what.from), m.text()); });
-    node->on_topic("who", [&](auto const& m) { return "I am " + node->self().name + ", " + name_of(m.what.from); });
-    node->on_event([&](peerkit::gossip::event const& e) {
-        if (e.kind == peerkit::gossip::event_kind::member_up) print("came", name_of(e.subject));
+    auto node = net::or_throw(net::node::create(loop.get_executor(), std::move(config)));
+
+    node.on_topic("chat", [&](gossip::incoming const& message) {
+        std::string const sender = name_of(node, message.what.from);
+        print(sender, message.text());
     });
-    if (auto const started = node->start(); !started) return fail(started.error());
-    asio::co_spawn(loop, talk(*node), asio::detached);
+    node.on_topic("who", [&](gossip::incoming const& request) {
+        std::string const sender = name_of(node, request.what.from);
+        return "I am " + node.self().name + ", " + sender;
+    });
+    node.on_event([&](gossip::event const& event) {
+        if (event.kind == gossip::event_kind::member_up) print("came", name_of(node, event.subject));
+    });
+
+    net::or_throw(node.start());
+    asio::co_spawn(loop, send_lines(node), [](std::exception_ptr const& thrown) {
+        if (thrown) std::rethrow_exception(thrown);
+    });
     loop.run();
+    return EXIT_SUCCESS;
+} catch (std::exception const& problem) {
+    std::cerr << problem.what() << '\n';
+    return EXIT_FAILURE;
 }

@@ -40,9 +40,12 @@ class Node:
         scratch = tempfile.TemporaryDirectory(prefix="pk-", dir="/tmp")
         test.addCleanup(scratch.cleanup)
         self.said = pathlib.Path(scratch.name) / "said"
+        key_file = pathlib.Path(scratch.name) / "net.key"
+        key_file.touch(mode=0o600)
+        key_file.write_text(key, encoding="utf-8")
         inside = ["ip", "netns", "exec", space] if space else []
         with self.said.open("w", encoding="utf-8") as out:
-            self.process = subprocess.Popen([*inside, str(HELLO), key, str(port), peers], stdout=out, stderr=out)
+            self.process = subprocess.Popen([*inside, HELLO, key_file, str(port), peers], stdout=out, stderr=out)
         test.addCleanup(self.kill)
 
     def kill(self) -> None:

@@ -19,6 +19,8 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -141,11 +143,12 @@ bool find_leave_die_and_return(char const* name, Command command) {
 }
 
 /// Two chat: what one says the other hears, and each member answers who it is.
-bool talks(std::string const& chat, std::string const& key) {
+/// Bob passes the key itself, as scripts for earlier releases do.
+bool talks(std::string const& chat, std::string const& key_file, std::string const& key) {
     std::printf("chat\n");
     std::string const here = free_port(), there = free_port();
     keyboard of_ann, of_bob;
-    program ann{of_ann.attached_to({chat, key, here, "", "ann"})};
+    program ann{of_ann.attached_to({chat, key_file, here, "", "ann"})};
     program bob{of_bob.attached_to({chat, key, there, "127.0.0.1:" + here, "bob"})};
     if (!bob.says("came: ann") || !ann.says("came: bob")) return false;
     if (!of_bob.type("good morning\n") || !ann.says("bob: good morning")) return false;
@@ -155,12 +158,13 @@ bool talks(std::string const& chat, std::string const& key) {
 }
 
 /// Two share their settings: one sets and erases, the other is told, and a third that comes later is told what is left.
-bool shares(std::string const& settings, std::string const& key) {
+/// Eve passes the key itself, as scripts for earlier releases do.
+bool shares(std::string const& settings, std::string const& key_file, std::string const& key) {
     std::printf("shared_settings\n");
     std::string const here = free_port(), there = free_port(), later = free_port();
     keyboard of_ann, of_bob, of_eve;
-    program ann{of_ann.attached_to({settings, key, here, "", "ann"})};
-    program bob{of_bob.attached_to({settings, key, there, "127.0.0.1:" + here, "bob"})};
+    program ann{of_ann.attached_to({settings, key_file, here, "", "ann"})};
+    program bob{of_bob.attached_to({settings, key_file, there, "127.0.0.1:" + here, "bob"})};
     if (!of_ann.type("color=red\n") || !bob.says("ann: color = red")) return false;
     if (!of_ann.type("size=7\n") || !bob.says("ann: size = 7")) return false;
     if (!of_ann.type("size\n") || !bob.says("ann: size is gone")) return false;
@@ -186,8 +190,13 @@ int main() {
         return argv;
     });
     std::string const key = "00112233445566778899aabbccddeeff0123456789abcdef0123456789abcdef";
+    tests::scratch_directory const folder;
+    std::string const key_file = folder.path("net.key");
+    std::ofstream{key_file} << key << '\n';
+    std::filesystem::permissions(key_file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write);
     bool const friendly = find_leave_die_and_return("hello", [&](std::string const& port, std::string const& peer) {
-        return std::vector<std::string>{hello, key, port, peer.empty() ? peer : "127.0.0.1:" + peer};
+        return std::vector<std::string>{hello, key_file, port, peer.empty() ? peer : "127.0.0.1:" + peer};
     });
-    return plain && friendly && talks(examples + "/chat", key) && shares(examples + "/shared_settings", key) ? 0 : 1;
+    if (!plain || !friendly) return 1;
+    return talks(examples + "/chat", key_file, key) && shares(examples + "/shared_settings", key_file, key) ? 0 : 1;
 }

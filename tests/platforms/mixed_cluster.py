@@ -28,8 +28,7 @@ class Nodes(MixedCluster):
     def test_hello_and_the_node_of_each_platform_see_all_others_and_hello_notices_a_crash(self):
         for number, one in enumerate(COMPLETE):
             self.start(one, "peerkit-node", *self.node_flags(number), "--peers", PEERS)
-        key = self.key.read_text().split()[-1]
-        members = [self.start(one, "hello", key, 9010 + i, PEERS) for i, one in enumerate(PLATFORMS)]
+        members = [self.start(one, "hello", self.key, 9010 + i, PEERS) for i, one in enumerate(PLATFORMS)]
         everybody = len(COMPLETE) + len(PLATFORMS)
         for member in members:
             self.until(lambda m=member: f": {everybody} alive" in m.said(), "each hello sees all")

@@ -3,6 +3,8 @@
 #include <peerkit/net/node.hpp>
 
 #include <peerkit/discovery/static_list.hpp>
+#include <peerkit/net/or_throw.hpp>
+#include <peerkit/net/read_config.hpp>
 #include <peerkit/node/node_logic.hpp>
 #include <peerkit/store/detail/node_memory.hpp>
 #include <peerkit/store/memory_store.hpp>
@@ -34,13 +36,14 @@
 #include <memory>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 // The program of the README as a function. All that it includes is included above. Its node leaves after a moment.
 namespace readme {
 #define main hello
-#define run()                                                                                                 \
-    run_for(std::chrono::milliseconds{200}), asio::co_spawn(loop, node->leave(), asio::detached), loop.run(); \
+#define run()                                                                                                \
+    run_for(std::chrono::milliseconds{200}), asio::co_spawn(loop, node.leave(), asio::detached), loop.run(); \
     return EXIT_SUCCESS
 #if defined(__unix__)
 #    include <hello.cpp>
