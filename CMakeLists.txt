@@ -68,12 +68,9 @@ function(peerkit_add_component name)
 
     list(TRANSFORM peerkit_${name}_headers PREPEND "${PROJECT_SOURCE_DIR}/include/" OUTPUT_VARIABLE headers)
     set(bodies)
-    foreach(header IN LISTS headers)
-        string(REGEX REPLACE "(/detail)?/([^/]+)\\.hpp$" "/impl/\\2.ipp" body "${header}")
-        if(EXISTS "${body}")
-            list(APPEND bodies "${body}")
-        endif()
-    endforeach()
+    if(name STREQUAL "engine") # every other component requires this one
+        file(GLOB_RECURSE bodies CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/include/*.ipp")
+    endif()
     list(TRANSFORM peerkit_${name}_sources PREPEND "${PROJECT_SOURCE_DIR}/include/" OUTPUT_VARIABLE sources)
     target_sources(${headers_target} INTERFACE
         FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}/include" FILES ${headers} ${bodies} ${sources})
@@ -128,8 +125,8 @@ endforeach()
 if(PEERKIT_INSTALL)
     configure_package_config_file(cmake/peerkitConfig.cmake.in peerkitConfig.cmake
         INSTALL_DESTINATION "${PEERKIT_INSTALL_CMAKEDIR}" PATH_VARS CMAKE_INSTALL_INCLUDEDIR)
-    write_basic_package_version_file(peerkitConfigVersion.cmake
-        COMPATIBILITY SameMinorVersion ARCH_INDEPENDENT)
+    write_basic_package_version_file(peerkitConfigVersion.cmake # programs for 0.1 work with every later 0.x
+        COMPATIBILITY SameMajorVersion ARCH_INDEPENDENT)
     install(FILES
             "${PROJECT_BINARY_DIR}/peerkitConfig.cmake"
             "${PROJECT_BINARY_DIR}/peerkitConfigVersion.cmake"

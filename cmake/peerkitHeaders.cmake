@@ -64,10 +64,10 @@ set(peerkit_core_headers
     peerkit/discovery/bounded_list.hpp
     peerkit/discovery/candidate.hpp
     peerkit/discovery/candidate_filter.hpp
-    peerkit/discovery/detail/dns_answer.hpp
     peerkit/discovery/detail/entry_lookup.hpp
     peerkit/discovery/detail/entry_source.hpp
     peerkit/discovery/detail/host_lookups.hpp
+    peerkit/discovery/detail/name_server_reply.hpp
     peerkit/discovery/detail/peer_words.hpp
     peerkit/discovery/detail/peers_found.hpp
     peerkit/discovery/detail/peers_table.hpp
@@ -370,6 +370,7 @@ set(peerkit_json_headers
 set(peerkit_net_headers
     peerkit/net/any_http_client.hpp
     peerkit/net/any_resolver.hpp
+    peerkit/net/async_run.hpp
     peerkit/net/cancellation.hpp
     peerkit/net/cares_options.hpp
     peerkit/net/child_input.hpp
@@ -377,32 +378,44 @@ set(peerkit_net_headers
     peerkit/net/convert.hpp
     peerkit/net/coroutine_strategy.hpp
     peerkit/net/datagram_transport.hpp
-    peerkit/net/detail/check_schedule.hpp
-    peerkit/net/detail/child_process.hpp
-    peerkit/net/detail/completion.hpp
-    peerkit/net/detail/coroutine_operation.hpp
-    peerkit/net/detail/event_feeds.hpp
-    peerkit/net/detail/file_read.hpp
-    peerkit/net/detail/file_watch.hpp
-    peerkit/net/detail/flushing.hpp
-    peerkit/net/detail/followed_files.hpp
-    peerkit/net/detail/forwarded_for.hpp
-    peerkit/net/detail/framed_stream.hpp
-    peerkit/net/detail/group_request.hpp
-    peerkit/net/detail/http_exchange.hpp
-    peerkit/net/detail/http_message.hpp
-    peerkit/net/detail/http_server.hpp
-    peerkit/net/detail/http_syntax.hpp
-    peerkit/net/detail/inbox.hpp
-    peerkit/net/detail/incarnation.hpp
-    peerkit/net/detail/interface_monitor.hpp
-    peerkit/net/detail/key_keeper.hpp
-    peerkit/net/detail/memory_keeper.hpp
-    peerkit/net/detail/node_runtime.hpp
-    peerkit/net/detail/port_pair.hpp
-    peerkit/net/detail/unanswered_dials.hpp
-    peerkit/net/detail/waiting_callers.hpp
-    peerkit/net/detail/waiting_sends.hpp
+    peerkit/net/detail/discovery/child_process.hpp
+    peerkit/net/detail/discovery/file_watch.hpp
+    peerkit/net/detail/http/forwarded_for.hpp
+    peerkit/net/detail/http/http_exchange.hpp
+    peerkit/net/detail/http/http_message.hpp
+    peerkit/net/detail/http/http_server.hpp
+    peerkit/net/detail/http/http_syntax.hpp
+    peerkit/net/detail/io/file_read.hpp
+    peerkit/net/detail/io/framed_stream.hpp
+    peerkit/net/detail/io/interface_monitor.hpp
+    peerkit/net/detail/io/port_pair.hpp
+    peerkit/net/detail/io/unanswered_dials.hpp
+    peerkit/net/detail/node/access_files.hpp
+    peerkit/net/detail/node/address_follower.hpp
+    peerkit/net/detail/node/change_feed.hpp
+    peerkit/net/detail/node/completion.hpp
+    peerkit/net/detail/node/coroutine_operation.hpp
+    peerkit/net/detail/node/flushing.hpp
+    peerkit/net/detail/node/group_request.hpp
+    peerkit/net/detail/node/inbox.hpp
+    peerkit/net/detail/node/incarnation.hpp
+    peerkit/net/detail/node/key_keeper.hpp
+    peerkit/net/detail/node/measure_members.hpp
+    peerkit/net/detail/node/member_request.hpp
+    peerkit/net/detail/node/memory_keeper.hpp
+    peerkit/net/detail/node/message_handlers.hpp
+    peerkit/net/detail/node/node_context.hpp
+    peerkit/net/detail/node/node_runtime.hpp
+    peerkit/net/detail/node/notice_sink.hpp
+    peerkit/net/detail/node/open_requests.hpp
+    peerkit/net/detail/node/peer_search.hpp
+    peerkit/net/detail/node/stream_connections.hpp
+    peerkit/net/detail/node/subscribers.hpp
+    peerkit/net/detail/node/subscription_queue.hpp
+    peerkit/net/detail/node/trust_follower.hpp
+    peerkit/net/detail/node/waiting_callers.hpp
+    peerkit/net/detail/node/waiting_sends.hpp
+    peerkit/net/detail/services/check_schedule.hpp
     peerkit/net/discovery_driver.hpp
     peerkit/net/dns_server.hpp
     peerkit/net/entry_watch.hpp
@@ -452,13 +465,13 @@ set(peerkit_net_headers
 
 # The HTTP API of a node.
 set(peerkit_api_headers
-    peerkit/net/detail/api_guard.hpp
-    peerkit/net/detail/api_router.hpp
-    peerkit/net/detail/api_streams.hpp
-    peerkit/net/detail/member_choice.hpp
-    peerkit/net/detail/member_survey.hpp
+    peerkit/net/detail/api/api_guard.hpp
+    peerkit/net/detail/api/api_router.hpp
+    peerkit/net/detail/api/event_followers.hpp
+    peerkit/net/detail/api/member_choice.hpp
+    peerkit/net/detail/api/member_survey.hpp
     peerkit/net/event_writer.hpp
-    peerkit/net/impl/page_script.hpp
+    peerkit/net/impl/api/page_text.hpp
     peerkit/net/node_api.hpp
     peerkit/net/node_health.hpp
     peerkit/net/node_json.hpp
@@ -468,13 +481,13 @@ set(peerkit_api_headers
 # Headers that include c-ares.
 set(peerkit_dns_headers
     peerkit/net/cares_resolver.hpp
-    peerkit/net/detail/cares_channel.hpp
-    peerkit/net/detail/cares_group.hpp
+    peerkit/net/detail/discovery/cares_channel.hpp
+    peerkit/net/detail/discovery/cares_group.hpp
 )
 
 # Headers that include OpenSSL.
 set(peerkit_http_headers
-    peerkit/net/detail/http_client_connection.hpp
+    peerkit/net/detail/http/http_client_connection.hpp
     peerkit/net/http_client.hpp
 )
 
@@ -493,7 +506,7 @@ set(peerkit_sqlite_headers
 
 # The umbrella for hosts.
 set(peerkit_peerkit_headers
-    peerkit/net/detail/boot_clock.hpp
+    peerkit/net/detail/registry/boot_clock.hpp
     peerkit/net/registry_server.hpp
     peerkit/net/registry_thread.hpp
     peerkit/peerkit.hpp

@@ -151,7 +151,7 @@ def node_config() -> "list[str]":
 
 
 def metrics() -> "list[str]":
-    text = read("net/impl/node_metrics.ipp")
+    text = read("net/impl/api/node_metrics.ipp")
     of_process = re.search(r"^inline void write_process\(.*?^}", text, re.M | re.S)
     assert of_process
     total = {"counter": "_total"}
@@ -232,7 +232,7 @@ def strategies(discover: pathlib.Path) -> "list[str]":
 
 def routes() -> "list[str]":
     """What a node answers, as `GET /members`."""
-    text = read("net/impl/node_api.ipp") + "".join(
+    text = read("net/impl/api/node_api.ipp") + "".join(
         (ROOT / "examples/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp")
     )
     return [f"{method} {path}" for method, path in re.findall(r'(?:on|add)\(\s*"(\w+)",\s*"(/[^"]*)"', text)]

@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes reading a name server's reply: what is kept stands in the reply under the right name, and aliases end.
-#include <peerkit/discovery/detail/dns_answer.hpp>
+#include <peerkit/discovery/detail/name_server_reply.hpp>
 
 #include <peerkit/core/bytes.hpp>
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 
 #include <support/event_language.hpp>
 #include <support/puppet.hpp>

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <peerkit/crypto/detail/signed_broadcast.hpp>
 #include <peerkit/crypto/detail/signed_bytes.hpp>
 
 #include <support/script.hpp>

@@ -5,6 +5,8 @@ foreach(lint IN ITEMS floors systems headers pure text macros tests behaviours c
     peerkit_add_test(lint.${lint} LABELS lint COMMAND ${python} "${CMAKE_CURRENT_SOURCE_DIR}/${lint}.py" "${PROJECT_SOURCE_DIR}")
     peerkit_add_test(lint.${lint}.selftest LABELS lint COMMAND ${python} "${CMAKE_CURRENT_SOURCE_DIR}/selftest.py" ${lint})
 endforeach()
+peerkit_add_test(lint.page LABELS lint
+    COMMAND "${CMAKE_COMMAND}" -DCHECK=ON -P "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake")
 
 peerkit_add_test(runner LABELS lint ENVIRONMENT "PEERKIT_BUILD_DIR=${PROJECT_BINARY_DIR}"
     COMMAND ${python} "${PROJECT_SOURCE_DIR}/tests/run/selftest.py")

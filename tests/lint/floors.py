@@ -22,6 +22,27 @@ NOT = {
     "store": {"sim"},
     "net": {"sim"},
 }
+# The subjects of net/ -> the other subjects that each may use. A private file is in detail/<subject>/ or impl/<subject>/.
+NET_SUBJECTS = {
+    "io": set(),
+    "http": {"io"},
+    "discovery": {"io", "http"},
+    "node": {"io", "http", "discovery"},
+    "services": {"io", "http", "discovery", "node"},
+    "api": {"io", "http", "node", "services"},
+    "registry": {"io", "http"},
+}
+# The subject of each public header of net/. Others belong to "node".
+NET_HEADERS = {
+    "io": "any_resolver cancellation convert datagram_transport error file_read framed_stream interface_monitor "
+    "interfaces listen_options port_pair resolver system system_resolver traffic udp_transport",
+    "http": "any_http_client http_client http_get http_server_options pem_file",
+    "discovery": "cares_options cares_resolver child_input command coroutine_strategy discovery_driver local_link "
+    "mdns mdns_local_link mdns_sockets",
+    "services": "dns_server health_checks key_owners service_check shared_map thread_map thread_owners",
+    "api": "event_writer node_api node_health node_json node_metrics node_page",
+    "registry": "registry_journal registry_server registry_thread",
+}
 # First path component of an include -> floors that may have it. The component lists are headers.py's business.
 THIRD_PARTY = {
     "asio": {"sys", "net"},
@@ -41,6 +62,7 @@ THIRD_PARTY = {
 RULES = {
     "floor": "a header includes only its own floor and lower ones; neither store nor net the simulator; "
     "discovery neither membership nor gossip; sys is for crypto, store and net",
+    "subject": "a file of net/ uses only the subjects below its own, and only the node uses the node's private files",
     "unknown-floor": "every header lies in one of the folders " + ", ".join(FLOORS),
     "umbrella": "peerkit.hpp is for hosts and never included by our own headers",
     "third-party": "Asio only in sys and net (its parts, never <asio.hpp>), libsodium only in crypto, simdjson only in "
@@ -50,6 +72,21 @@ RULES = {
     "impl": "<floor>/impl/ holds bodies of headers of that floor: no other floor and no umbrella includes them, and each "
     "is included by a header of its floor, or by the bodies of one",
 }
+
+
+def subject_of(header: str) -> str:
+    """The subject of a file of net/."""
+    parts = header.split("/")
+    if len(parts) == 5:
+        return parts[3]
+    return next((name for name, listed in NET_HEADERS.items() if parts[-1].removesuffix(".hpp") in listed.split()), "node")
+
+
+def may_use(header: str, included: str) -> bool:
+    """Whether a file of net/ may include another one."""
+    own, other = subject_of(header), subject_of(included)
+    private_to_node = other == "node" and included.count("/") > 2
+    return own == other or (other in NET_SUBJECTS.get(own, set()) and not private_to_node)
 
 
 def check(root):
@@ -79,6 +116,8 @@ def check(root):
                     yield tree.Finding("missing", shown, line, f"<{name}> does not exist")
                 elif top[1] not in allowed:
                     yield tree.Finding("floor", shown, line, f"floor {floor} may not include <{name}>")
+                elif floor == top[1] == "net" and not may_use(header, name):
+                    yield tree.Finding("subject", shown, line, f"subject {subject_of(header)} may not include <{name}>")
                 elif top[2] == "impl" and top[1] != floor:
                     yield tree.Finding("impl", shown, line, f"<{name}> is the business of floor {top[1]}")
                 elif top[2] == "impl" and (parts[2] != "impl" or header.endswith(".ipp")):

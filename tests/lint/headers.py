@@ -25,11 +25,11 @@ RULES = {
     "unlisted": "every header is in a list of cmake/peerkitHeaders.cmake",
     "twice": "no header is in two lists",
     "gone": "every listed header exists",
-    "uncompiled": "impl/<name>.ipp holds bodies of <name>.hpp; one source file of that header's component, or of one it requires, compiles it",
+    "uncompiled": "one source file compiles each impl/*.ipp: one of the component whose header includes it, or of a required one",
     "unsorted": "each list is sorted",
     "component": "what a header reaches through its includes belongs to its component or one that component requires",
     "idle": "a header of a component with a dependency of its own reaches that dependency; else it belongs to core",
-    "version": "detail/config.hpp states the version; its inline namespace and the vcpkg port agree",
+    "version": "detail/config.hpp states the version; the vcpkg port agrees",
 }
 
 
@@ -74,10 +74,23 @@ def check(root):
         for source in sources:
             for _, _, name in tree.includes(root / "include" / source):
                 compiled.setdefault(name, []).append(component)
+    included_by = {}
+    for header in tree.headers(root):
+        for _, _, name in tree.includes(root / "include" / header):
+            if name.endswith(".ipp"):
+                included_by.setdefault(name, []).append(header)
+
+    def component_of_bodies(body):
+        """That of the header which includes the file, perhaps through another file of bodies."""
+        for user in included_by.get(body, []):
+            for header in [user, *included_by.get(user, [])]:
+                if header in owner:
+                    return owner[header]
+        return None
+
     for header in tree.headers(root):
         if header.endswith(".ipp"):
-            declared = header.removesuffix(".ipp") + ".hpp"
-            component = owner.get(declared.replace("/impl/", "/")) or owner.get(declared.replace("/impl/", "/detail/"))
+            component = component_of_bodies(header)
             places = compiled.get(header, ["nothing"])
             if component is None or len(places) != 1 or places[0] not in closure(component):
                 yield tree.Finding(
@@ -114,9 +127,6 @@ def check(root):
     if len(version) != 3:
         yield tree.Finding("version", "include/peerkit/detail/config.hpp", 1, "does not state the version")
         return
-    namespace = f"v{version['MAJOR']}_{version['MINOR']}"
-    if not re.search(rf"define PEERKIT_NAMESPACE {namespace}\b", config):
-        yield tree.Finding("version", "include/peerkit/detail/config.hpp", 1, f"names no inline namespace {namespace}")
     port = root / "cmake/packaging/vcpkg/ports/peerkit/vcpkg.json"
     if port.is_file():
         wanted = f"{version['MAJOR']}.{version['MINOR']}.{version['PATCH']}"

@@ -24,7 +24,12 @@ ONLY_WINDOWS = ("tests/unit/sys/windows/", "tests/platforms/msvc/", "tests/platf
 def new_files(paths: list[str], older: set[str]) -> list[str]:
     moved = {pathlib.PurePosixPath(path).name for path in older - set(paths)}
     bodies = {re.sub(r"/([^/]+)\.hpp$", r"/impl/\1.ipp", path) for path in older}
-    return [path for path in paths if path not in older | bodies and pathlib.PurePosixPath(path).name not in moved]
+
+    def is_older(path: str) -> bool:
+        without_subject = re.sub(r"/impl/[a-z]+/", "/impl/", path)
+        return path in older or without_subject in bodies or pathlib.PurePosixPath(path).name in moved
+
+    return [path for path in paths if not is_older(path)]
 
 
 def wanted(path: str, kind: str) -> bool:

@@ -43,8 +43,7 @@ LISTS = {
 }
 CONFIG = """#define PEERKIT_VERSION_MAJOR 0
 #define PEERKIT_VERSION_MINOR 1
-#define PEERKIT_VERSION_PATCH 0
-#define PEERKIT_NAMESPACE v0_1"""
+#define PEERKIT_VERSION_PATCH 0"""
 TABLE = TWO_SCRIPT + """set(peerkit_components core crypto json net peerkit)
 set(peerkit_core_requires)
 set(peerkit_core_dependencies expected)
@@ -181,6 +180,13 @@ BAD = {
                 **with_header("core", "peerkit/sim/world.hpp", "#include <peerkit/net/n.hpp>"),
             },
         ],
+        "subject": [
+            with_header("net", "peerkit/net/detail/io/i.hpp", "#include <peerkit/net/n.hpp>"),
+            {
+                **with_header("net", "peerkit/net/detail/node/r.hpp"),
+                **with_header("net", "peerkit/net/key_owners.hpp", "#include <peerkit/net/detail/node/r.hpp>"),
+            },
+        ],
         "unknown-floor": [with_header("core", "peerkit/misc/m.hpp"), with_header("core", "peerkit/loose.hpp")],
         "umbrella": [core("#include <peerkit/peerkit.hpp>")],
         "third-party": [
@@ -217,7 +223,6 @@ BAD = {
         "idle": [with_header("crypto", "peerkit/crypto/t.hpp")],
         "version": [
             {"cmake/packaging/vcpkg/ports/peerkit/vcpkg.json": '{ "version": "0.2.0" }\n'},
-            {"include/peerkit/detail/config.hpp": header("peerkit/detail/config.hpp", CONFIG.replace("v0_1", "v0_2"))},
             {"include/peerkit/detail/config.hpp": header("peerkit/detail/config.hpp", CONFIG.replace("MINOR 1", ""))},
         ],
     },

@@ -27,7 +27,7 @@ def check(root):
         test = unit / (header.removeprefix("peerkit/").removesuffix(".hpp") + ".cpp")
         if header == "peerkit/src.hpp":  # only includes the source files, which tests/by_hand.sh compiles
             continue
-        if (root / "include" / header).parent.joinpath("detail", header.split("/")[-1]).is_file():
+        if any((root / "include" / header).parent.glob("detail/**/" + header.split("/")[-1])):
             continue  # only includes that one, for older programs: tests/released/programs/moved_headers.cpp
         if not test.is_file() and header.split("/")[2:3] != ["impl"]:
             yield tree.Finding("untested", "include/" + header, 1, f"has no {test.relative_to(root).as_posix()}")

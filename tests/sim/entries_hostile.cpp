@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Scenario: a member forges the entries of others, floods its own and asks for everything; nobody else is the worse.
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 #include <peerkit/sim/insider.hpp>
 
 #include "support.hpp"

@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Scenarios: one of three to seven members is dishonest, and the others work as they always do.
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 #include <peerkit/gossip/access_lists.hpp>
 
 #include <doctest/doctest.h>

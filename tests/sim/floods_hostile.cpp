@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Scenarios: a member sends as much as it can of what is valid, and the others work as they always do.
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 
 #include <doctest/doctest.h>
 

@@ -3,7 +3,7 @@
 #ifndef PEERKIT_TESTS_SUPPORT_DNS_PROGRAMS_HPP
 #define PEERKIT_TESTS_SUPPORT_DNS_PROGRAMS_HPP
 
-#include <peerkit/net/detail/child_process.hpp>
+#include <peerkit/net/detail/discovery/child_process.hpp>
 #include <peerkit/net/system.hpp>
 
 #include <netinet/in.h>

@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // What one holder of the network key can use up by inventing members.
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 
 #include <doctest/doctest.h>
 

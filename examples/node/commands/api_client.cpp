@@ -8,8 +8,8 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/http_exchange.hpp>
-#include <peerkit/net/detail/http_message.hpp>
+#include <peerkit/net/detail/http/http_exchange.hpp>
+#include <peerkit/net/detail/http/http_message.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/system_resolver.hpp>
 

@@ -255,7 +255,7 @@ template <typename Executor>
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/cancellation.ipp>
+#    include <peerkit/net/impl/io/cancellation.ipp>
 #endif
 
 #endif

@@ -87,7 +87,7 @@ struct name_server {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/cares_options.ipp>
+#    include <peerkit/net/impl/discovery/cares_options.ipp>
 #endif
 
 #endif

@@ -8,12 +8,12 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/discovery/detail/dns_answer.hpp>
+#include <peerkit/discovery/detail/name_server_reply.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/cares_options.hpp>
-#include <peerkit/net/detail/file_read.hpp>
+#include <peerkit/net/detail/io/file_read.hpp>
 #include <peerkit/net/resolver.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/sys/socket.hpp>
@@ -109,7 +109,7 @@ static_assert(check_resolver<cares_resolver>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/cares_resolver.ipp>
+#    include <peerkit/net/impl/discovery/cares_resolver.ipp>
 #endif
 
 #endif

@@ -16,9 +16,9 @@
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/command.hpp>
 #include <peerkit/net/convert.hpp>
-#include <peerkit/net/detail/file_read.hpp>
-#include <peerkit/net/detail/file_watch.hpp>
-#include <peerkit/net/detail/http_exchange.hpp>
+#include <peerkit/net/detail/discovery/file_watch.hpp>
+#include <peerkit/net/detail/http/http_exchange.hpp>
+#include <peerkit/net/detail/io/file_read.hpp>
 #include <peerkit/net/resolver.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/net/system_resolver.hpp>

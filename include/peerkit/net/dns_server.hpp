@@ -8,7 +8,7 @@
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/convert.hpp>
-#include <peerkit/net/detail/port_pair.hpp>
+#include <peerkit/net/detail/io/port_pair.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/interfaces.hpp>
 #include <peerkit/net/node_base.hpp>

@@ -89,7 +89,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/entry_watch.ipp>
+#    include <peerkit/net/impl/node/entry_watch.ipp>
 #endif
 
 #endif

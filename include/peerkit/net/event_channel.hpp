@@ -67,7 +67,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/event_channel.ipp>
+#    include <peerkit/net/impl/node/event_channel.ipp>
 #endif
 
 #endif

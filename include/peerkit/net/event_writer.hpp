@@ -73,7 +73,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/event_writer.ipp>
+#    include <peerkit/net/impl/api/event_writer.ipp>
 #endif
 
 #endif

@@ -3,6 +3,6 @@
 #ifndef PEERKIT_NET_FILE_READ_HPP
 #define PEERKIT_NET_FILE_READ_HPP
 
-#include <peerkit/net/detail/file_read.hpp>
+#include <peerkit/net/detail/io/file_read.hpp>
 
 #endif

@@ -3,6 +3,6 @@
 #ifndef PEERKIT_NET_FRAMED_STREAM_HPP
 #define PEERKIT_NET_FRAMED_STREAM_HPP
 
-#include <peerkit/net/detail/framed_stream.hpp>
+#include <peerkit/net/detail/io/framed_stream.hpp>
 
 #endif

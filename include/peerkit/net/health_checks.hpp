@@ -9,7 +9,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/any_resolver.hpp>
 #include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/check_schedule.hpp>
+#include <peerkit/net/detail/services/check_schedule.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/service_check.hpp>
 
@@ -113,7 +113,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/health_checks.ipp>
+#    include <peerkit/net/impl/services/health_checks.ipp>
 #endif
 
 #endif

@@ -77,7 +77,7 @@ static_assert(check_http_client<http_client>());
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/http_client.ipp>
+#    include <peerkit/net/impl/http/http_client.ipp>
 #endif
 
 #endif

@@ -3,6 +3,6 @@
 #ifndef PEERKIT_NET_HTTP_GET_HPP
 #define PEERKIT_NET_HTTP_GET_HPP
 
-#include <peerkit/net/detail/http_exchange.hpp>
+#include <peerkit/net/detail/http/http_exchange.hpp>
 
 #endif

@@ -3,6 +3,6 @@
 #ifndef PEERKIT_NET_INTERFACE_MONITOR_HPP
 #define PEERKIT_NET_INTERFACE_MONITOR_HPP
 
-#include <peerkit/net/detail/interface_monitor.hpp>
+#include <peerkit/net/detail/io/interface_monitor.hpp>
 
 #endif

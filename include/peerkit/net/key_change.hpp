@@ -54,7 +54,7 @@ struct key_change_options {
 PEERKIT_END_NAMESPACE
 
 #if !defined(PEERKIT_COMPILED) && !defined(PEERKIT_SEPARATE_COMPILATION)
-#    include <peerkit/net/impl/key_change.ipp>
+#    include <peerkit/net/impl/node/key_change.ipp>
 #endif
 
 #endif

@@ -12,9 +12,8 @@
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/member_query.hpp>
+#include <peerkit/net/async_run.hpp>
 #include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/completion.hpp>
-#include <peerkit/net/detail/coroutine_operation.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
@@ -159,14 +158,10 @@ public:
     template <typename Token>
     auto request(std::string_view key, std::string_view topic, payload_view payload, duration timeout, handled often,
                  Token&& token) {
-        asio::any_io_executor const& executor = members_->node.executor();
-        return start_operation<result<std::vector<std::byte>>>(
-            executor,
-            [executor, members = members_, key = std::string{key}, topic = std::string{topic},
-             bytes = std::vector<std::byte>{payload.begin(), payload.end()}, timeout, often](auto const& caller) {
-                run_for_caller(executor, ask(members, key, topic, bytes, timeout, often), caller);
-            },
-            std::forward<Token>(token));
+        auto make = [members = members_, key = std::string{key}, topic = std::string{topic},
+                     bytes = std::vector<std::byte>{payload.begin(), payload.end()}, timeout,
+                     often] { return ask(members, key, topic, bytes, timeout, often); };
+        return async_run(members_->node.executor(), std::move(make), std::forward<Token>(token));
     }
     /// Does the same with `handled::at_most_once`.
     template <typename Token>
@@ -198,7 +193,7 @@ private:
             asked.push_back(owners.front());
             outgoing_request next{asked.back(), topic, payload, time};
             next.waits = true;
-            answer = co_await members->node.ask<result<std::vector<std::byte>>>(std::move(next), asio::use_awaitable);
+            answer = co_await members->node.request(std::move(next));
             if (answer || !may_go_on(answer.error(), often) || clock.now() >= end) break;
         }
         co_return answer;

@@ -79,7 +79,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/mdns_local_link.ipp>
+#    include <peerkit/net/impl/discovery/mdns_local_link.ipp>
 #endif
 
 #endif

@@ -261,7 +261,7 @@ template <typename... On>
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/message.ipp>
+#    include <peerkit/net/impl/node/message.ipp>
 #endif
 
 #endif

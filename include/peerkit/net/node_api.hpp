@@ -136,7 +136,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node_api.ipp>
+#    include <peerkit/net/impl/api/node_api.ipp>
 #endif
 
 #endif

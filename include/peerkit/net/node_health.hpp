@@ -56,7 +56,7 @@ struct node_health {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node_health.ipp>
+#    include <peerkit/net/impl/api/node_health.ipp>
 #endif
 
 #endif

@@ -81,7 +81,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node_id_file.ipp>
+#    include <peerkit/net/impl/node/node_id_file.ipp>
 #endif
 
 #endif

@@ -36,7 +36,7 @@ PEERKIT_DECL void write_json(json_writer& out, candidate_info const& candidate);
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node_json.ipp>
+#    include <peerkit/net/impl/api/node_json.ipp>
 #endif
 
 #endif

@@ -35,7 +35,7 @@ namespace net {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node_metrics.ipp>
+#    include <peerkit/net/impl/api/node_metrics.ipp>
 #endif
 
 #endif

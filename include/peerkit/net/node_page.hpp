@@ -24,7 +24,7 @@ namespace net {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node_page.ipp>
+#    include <peerkit/net/impl/api/node_page.ipp>
 #endif
 
 #endif

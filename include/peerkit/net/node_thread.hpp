@@ -13,7 +13,7 @@
 #include <peerkit/gossip/event_queue.hpp>
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/inbox.hpp>
+#include <peerkit/net/detail/node/inbox.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/message.hpp>

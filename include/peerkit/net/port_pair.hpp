@@ -3,6 +3,6 @@
 #ifndef PEERKIT_NET_PORT_PAIR_HPP
 #define PEERKIT_NET_PORT_PAIR_HPP
 
-#include <peerkit/net/detail/port_pair.hpp>
+#include <peerkit/net/detail/io/port_pair.hpp>
 
 #endif

@@ -97,7 +97,7 @@ private:
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/registry_journal.ipp>
+#    include <peerkit/net/impl/registry/registry_journal.ipp>
 #endif
 
 #endif

@@ -83,7 +83,7 @@ struct check_result {
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/service_check.ipp>
+#    include <peerkit/net/impl/services/service_check.ipp>
 #endif
 
 #endif

@@ -6,8 +6,8 @@
 #include <peerkit/net/impl/node.hpp>
 #include <peerkit/net/node.hpp>
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/key_change.ipp>
-#    include <peerkit/net/impl/node_base.ipp>
+#    include <peerkit/net/impl/node/key_change.ipp>
+#    include <peerkit/net/impl/node/node_base.ipp>
 #endif
 
 /// @file

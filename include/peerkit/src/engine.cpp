@@ -19,9 +19,11 @@
 #include <peerkit/discovery/impl/entry_source.ipp>
 #include <peerkit/discovery/impl/host_lookups.ipp>
 #include <peerkit/discovery/impl/nested.ipp>
+#include <peerkit/discovery/impl/peer_words.ipp>
 #include <peerkit/discovery/impl/peers_command.ipp>
 #include <peerkit/discovery/impl/peers_environment.ipp>
 #include <peerkit/discovery/impl/peers_file.ipp>
+#include <peerkit/discovery/impl/peers_table.ipp>
 #include <peerkit/discovery/impl/peers_text.ipp>
 #include <peerkit/discovery/impl/static_list.ipp>
 #include <peerkit/discovery/impl/strategy.ipp>
@@ -96,6 +98,7 @@
 #include <peerkit/node/impl/candidate_table.ipp>
 #include <peerkit/node/impl/discovery_schedule.ipp>
 #include <peerkit/node/impl/fallback_order.ipp>
+#include <peerkit/node/impl/flush.ipp>
 #include <peerkit/node/impl/host_name_queue.ipp>
 #include <peerkit/node/impl/key_rotation.ipp>
 #include <peerkit/node/impl/known_candidate.ipp>
@@ -105,6 +108,7 @@
 #include <peerkit/node/impl/start_order.ipp>
 #include <peerkit/node/impl/trouble.ipp>
 #include <peerkit/store/impl/any_store.ipp>
+#include <peerkit/store/impl/node_memory.ipp>
 #include <peerkit/store/impl/stored_state.ipp>
 #include <peerkit/wire/impl/compression.ipp>
 #include <peerkit/wire/impl/digest.ipp>

@@ -5,6 +5,7 @@
 #include <peerkit/discovery/impl/tailscale_status.ipp>
 #include <peerkit/registry/impl/consul.ipp>
 #include <peerkit/registry/impl/etcd.ipp>
+#include <peerkit/registry/impl/json_reply.ipp>
 #include <peerkit/registry/impl/make_strategy.ipp>
 #include <peerkit/registry/impl/peerkit_http.ipp>
 #include <peerkit/registry/impl/request_reader.ipp>

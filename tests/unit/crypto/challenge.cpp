@@ -6,7 +6,9 @@
 
 #include "golden.hpp"
 
+#include <peerkit/crypto/detail/signed_broadcast.hpp>
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/signed_record.hpp>

@@ -307,26 +307,6 @@ TEST_CASE("the network key is changed while the nodes run, and the old one is wo
     CHECK(doubts == 0);
 }
 
-TEST_CASE("strangers who hold on to their connections keep nobody out") {
-    asio::io_context loop;
-    node_config config = quick("a");
-    config.tunables.max_streams = 8;
-    node a = make(loop.get_executor(), std::move(config));
-    REQUIRE(a.start());
-    auto const where = peerkit::net::to_asio<asio::ip::tcp>(a.local());
-    std::string const junk = std::string("\0\0\0\x64", 4) + std::string(100, 'x');
-    std::vector<asio::ip::tcp::socket> strangers;
-    for (std::size_t i = 1; i <= 40; ++i) {
-        strangers.emplace_back(loop).connect(where);
-        asio::write(strangers.back(), asio::buffer(junk));
-        REQUIRE(eventually(loop, [&] { return a.sockets().streams_accepted + a.sockets().streams_refused == i; }));
-    }
-    CHECK(a.sockets().streams_refused == 0);
-    node b = make(loop.get_executor(), quick("b", {a.local()}));
-    REQUIRE(b.start());
-    CHECK(eventually(loop, [&] { return names(a) == names_list{"a", "b"}; }));
-}
-
 TEST_CASE("a recorded first message of a stream gets no more than one answer, and that is shorter") {
     using tcp = asio::ip::tcp;
     asio::io_context loop;

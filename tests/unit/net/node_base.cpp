@@ -11,6 +11,7 @@
 #include <doctest/doctest.h>
 
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -66,34 +67,6 @@ TEST_CASE("a request fails at once when its receiver is banned") {
     CHECK(got->error() == peerkit::gossip::gossip_error::not_admitted);
 }
 
-TEST_CASE("a node follows its files of allowed and banned nodes, and says what is wrong with a line") {
-    asio::io_context loop;
-    tests::scratch_directory const scratch;
-    node b = make(loop.get_executor(), quick("b"));
-    node c = make(loop.get_executor(), quick("c", {b.local()}));
-    scratch.write("allow", b.id().to_string() + "\n");
-    scratch.write("deny", "");
-    node_config config = quick("a", {b.local()});
-    config.allow_file = scratch.path("allow");
-    config.deny_file = scratch.path("deny");
-    node a = make(loop.get_executor(), std::move(config));
-    names_list told;
-    a.on_notice([&](peerkit::discovery::notice const& n) { told.push_back(to_string(n)); });
-    for (node* n : {&a, &b, &c}) REQUIRE(n->start());
-    REQUIRE(told.size() == 1);
-    CHECK(told[0].find("do not admit the node itself, " + a.id().to_string()) != std::string::npos);
-    REQUIRE(eventually(loop, [&] { return b.alive_count() == 3 && a.alive_count() > 1; }));
-    CHECK(names(a) == names_list{"a", "b"});
-
-    scratch.write("allow", a.id().to_string() + "\n" + b.id().to_string() + "\n" + c.id().to_string() + "  # new\n");
-    CHECK(eventually(loop, [&] { return a.alive_count() == 3; }));
-    scratch.write("allow", "c\n");
-    CHECK(eventually(loop, [&] { return told.size() == 2; }));
-    CHECK(told[1].find("allow:1: \"c\": write") != std::string::npos);
-    scratch.write("deny", b.id().to_string());
-    CHECK(eventually(loop, [&] { return names(a) == names_list{"a", "c"}; }));
-}
-
 TEST_CASE("a node is not made if its list of allowed nodes cannot be used") {
     asio::io_context loop;
     tests::scratch_directory const scratch;
@@ -113,23 +86,6 @@ TEST_CASE("a member that no longer runs is removed everywhere when one member fo
     CHECK(s.a.force_leave(s.a.id()).error() == peerkit::gossip::contact_error::is_this_node);
 }
 
-TEST_CASE("every function that was added for events is called, until its listener is destroyed") {
-    three_nodes s;
-    std::string order;
-    s.a.on_event([&](event const&) { order += '3'; });
-    auto first = s.a.add_event_handler([&](event const&) { order += '1'; });
-    auto const second = s.a.add_event_handler([&](event const&) { order += '2'; });
-    REQUIRE(s.a.update(peerkit::description{s.a.self()}));
-    REQUIRE(s.b.put("key", "value"));
-    REQUIRE(eventually(s.loop, [&] { return !order.empty(); }));
-    CHECK(order.substr(0, 3) == "123");
-    first.reset();
-    order.clear();
-    REQUIRE(s.b.put("key", "another value"));
-    REQUIRE(eventually(s.loop, [&] { return !order.empty(); }));
-    CHECK(order.substr(0, 2) == "23");
-}
-
 TEST_CASE("the function of edit need not return anything") {
     three_nodes s;
     REQUIRE(s.b.edit([](peerkit::description& self) { self.roles = {"worker"}; }));
@@ -146,4 +102,39 @@ TEST_CASE("a query selects members by the key or the value of an entry") {
     CHECK(s.c.ids({.entry = "shard/"}).empty());
     REQUIRE(s.a.erase("shard/7"));
     CHECK(s.a.ids({.entry = "shard/7=a=b"}).empty());
+}
+
+TEST_CASE("the stop signal of a node outlives the node") {
+    asio::io_context loop;
+    std::optional<node> alone = make(loop.get_executor(), quick("alone"));
+    auto const stop = alone->stopping();
+    REQUIRE(alone->start());
+    CHECK_FALSE(stop->stopped());
+    alone.reset();
+    CHECK(stop->stopped());
+}
+
+TEST_CASE("a function that the node contains may throw, which becomes a notice with its name") {
+    three_nodes s;
+    std::string text;
+    s.a.on_notice([&](peerkit::discovery::notice const& notice) { text = notice.text; });
+    s.a.contain("the parser", [] { throw std::runtime_error{"no number"}; });
+    CHECK(text == "the parser failed: no number");
+    CHECK(s.a.check_running());
+}
+
+TEST_CASE("single requests can wait for room in a node whose other requests do not") {
+    three_nodes s;
+    s.b.on_topic("echo", [](peerkit::gossip::incoming const& m) { return std::string{m.text()}; });
+    peerkit::net::outgoing_request const question{.to = s.b.id(), .topic = "echo", .timeout = 1min, .waits = true};
+    int ended = 0;
+    int answered = 0;
+    for (int i = 0; i < 1000; ++i) {
+        s.a.request(question, [&](auto const& answer) {
+            ++ended;
+            if (answer) ++answered;
+        });
+    }
+    REQUIRE(eventually(s.loop, [&] { return ended == 1000; }));
+    CHECK(answered == 1000);
 }

@@ -7,10 +7,14 @@
 
 #include "unit/net/support.hpp"
 
+#include <asio/awaitable.hpp>
+#include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
 
 #include <algorithm>
 #include <array>
+#include <exception>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -87,6 +91,15 @@ inline std::vector<std::string> names(node const& of, member_state state = membe
     }
     std::sort(found.begin(), found.end());
     return found;
+}
+
+/// Runs the loop of running nodes until a coroutine has ended.
+template <typename T>
+T result_of(asio::io_context& loop, asio::awaitable<T> what) {
+    std::optional<T> got;
+    asio::co_spawn(loop, std::move(what), [&](std::exception_ptr, T value) { got = std::move(value); });
+    REQUIRE(eventually(loop, [&] { return got.has_value(); }));
+    return std::move(*got);
 }
 
 /// Three running nodes that know each other.

@@ -9,7 +9,7 @@
 
 #include <peerkit/crypto/network_name.hpp>
 #include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/net/detail/http_message.hpp>
+#include <peerkit/net/detail/http/http_message.hpp>
 #include <peerkit/registry/detail/admission.hpp>
 #include <peerkit/registry/detail/answer_reader.hpp>
 

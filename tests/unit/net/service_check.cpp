@@ -6,7 +6,7 @@
 #include "unit/net/support.hpp"
 
 #include <peerkit/discovery/error.hpp>
-#include <peerkit/net/detail/child_process.hpp>
+#include <peerkit/net/detail/discovery/child_process.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/net/system_resolver.hpp>

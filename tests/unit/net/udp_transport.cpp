@@ -4,7 +4,7 @@
 
 #include "unit/net/support.hpp"
 
-#include <peerkit/net/detail/port_pair.hpp>
+#include <peerkit/net/detail/io/port_pair.hpp>
 
 #include <asio/io_context.hpp>
 #include <asio/steady_timer.hpp>

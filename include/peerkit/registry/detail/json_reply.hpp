@@ -58,30 +58,11 @@ public:
     }
 
     // These functions return false if the document is broken. They ignore a value of another type.
-    [[nodiscard]] static bool read(value& v, std::string& into, std::size_t most) {
-        std::string_view text;
-        discovery::json_reading const state = discovery::read_json(v, text);
-        if (state == discovery::json_reading::got) into = text.substr(0, most);
-        return state != discovery::json_reading::broken;
-    }
+    [[nodiscard]] PEERKIT_DECL static bool read(value& v, std::string& into, std::size_t most);
     /// The text is valid until the next document is read.
-    [[nodiscard]] static bool read(value& v, std::string_view& into) {
-        std::string_view text;
-        discovery::json_reading const state = discovery::read_json(v, text);
-        if (state == discovery::json_reading::got) into = text;
-        return state != discovery::json_reading::broken;
-    }
+    [[nodiscard]] PEERKIT_DECL static bool read(value& v, std::string_view& into);
     /// Numbers may be written as texts, as etcd does with those of 64 bits.
-    [[nodiscard]] static bool read(value& v, std::uint64_t& into) {
-        std::string_view digits = v.raw_json_token();
-        while (!digits.empty() && digits.back() <= ' ') digits.remove_suffix(1);
-        if (digits.size() >= 2 && digits.front() == '"' && digits.back() == '"')
-            digits = digits.substr(1, digits.size() - 2);
-        std::uint64_t number = 0;
-        auto const [end, wrong] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-        if (wrong == std::errc{} && end == digits.data() + digits.size()) into = number;
-        return true;
-    }
+    [[nodiscard]] PEERKIT_DECL static bool read(value& v, std::uint64_t& into);
 
 private:
     template <typename Outer, typename Use>
@@ -127,5 +108,9 @@ private:
 
 } // namespace registry
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/registry/impl/json_reply.ipp>
+#endif
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "unit/crypto/golden.hpp"
 
+#include <peerkit/crypto/detail/signed_broadcast.hpp>
 #include <peerkit/crypto/fake.hpp>
 #include <peerkit/crypto/identity.hpp>
 #include <peerkit/crypto/signed_record.hpp>

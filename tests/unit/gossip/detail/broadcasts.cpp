@@ -2,6 +2,8 @@
 // Tests of the engine's broadcasts: who is told, what is refused, what was missed.
 #include <peerkit/gossip/detail/broadcasts.hpp>
 
+#include <peerkit/crypto/detail/signed_broadcast.hpp>
+
 #include <doctest/doctest.h>
 
 #include <algorithm>

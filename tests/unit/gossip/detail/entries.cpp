@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <peerkit/crypto/detail/signed_bytes.hpp>
+#include <peerkit/crypto/detail/signed_entry.hpp>
 
 #include <support/cluster.hpp>
 #include <support/compiled_stage.hpp>

@@ -1,0 +1,63 @@
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# Makes the header with a node's page from its HTML, CSS and JavaScript. A header-only library has no build step.
+#
+#   cmake -P cmake/embed_page.cmake               writes the header; commit it with the sources
+#   cmake -DCHECK=ON -P cmake/embed_page.cmake    fails if the header differs from what it would write
+cmake_minimum_required(VERSION 3.24)
+
+set(folder "${CMAKE_CURRENT_LIST_DIR}/../include/peerkit/net/impl/api")
+set(longest_piece 16000) # Microsoft's compiler takes no literal of more than 16,380 bytes
+
+file(READ "${folder}/page/index.html" page)
+file(READ "${folder}/page/page.css" style)
+file(READ "${folder}/page/page.js" script)
+string(REPLACE [[<link rel="stylesheet" href="page.css">]] "<style>\n${style}</style>" page "${page}")
+string(REPLACE [[<script src="page.js"></script>]] "<script>\n${script}</script>" page "${page}")
+
+set(pieces "")
+set(count 0)
+while(NOT page STREQUAL "")
+    string(SUBSTRING "${page}" 0 ${longest_piece} piece)
+    string(FIND "${piece}" "\n" last_line_end REVERSE)
+    if(last_line_end EQUAL -1)
+        message(FATAL_ERROR "A line of the page is too long, or index.html does not end with a new line.")
+    endif()
+    math(EXPR length "${last_line_end} + 1")
+    string(SUBSTRING "${page}" 0 ${length} piece)
+    string(SUBSTRING "${page}" ${length} -1 page)
+    string(APPEND pieces "R\"page(${piece})page\",\n")
+    math(EXPR count "${count} + 1")
+endwhile()
+
+set(header "// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Made by cmake/embed_page.cmake from the files in page/. Edit those, and run the script.
+#ifndef PEERKIT_NET_IMPL_API_PAGE_TEXT_HPP
+#define PEERKIT_NET_IMPL_API_PAGE_TEXT_HPP
+
+#include <peerkit/detail/config.hpp>
+
+#include <array>
+#include <string_view>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+// clang-format off
+inline constexpr std::array<std::string_view, ${count}> page_pieces{
+${pieces}};
+// clang-format on
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#endif
+")
+
+if(NOT CHECK)
+    file(WRITE "${folder}/page_text.hpp" "${header}")
+    return()
+endif()
+file(READ "${folder}/page_text.hpp" committed)
+if(NOT committed STREQUAL header)
+    message(FATAL_ERROR "page_text.hpp is out of date. Run: cmake -P cmake/embed_page.cmake")
+endif()

@@ -1,0 +1,43 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Makes a coroutine an operation that takes any completion token.
+#ifndef PEERKIT_NET_ASYNC_RUN_HPP
+#define PEERKIT_NET_ASYNC_RUN_HPP
+
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/node/completion.hpp>
+#include <peerkit/net/detail/node/coroutine_operation.hpp>
+
+#include <asio/any_io_executor.hpp>
+
+#include <memory>
+#include <type_traits>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// Runs the coroutine that `make()` returns on `executor`, and completes a token with its result. `make` returns an
+/// `asio::awaitable<result<T>>`, and the token has the signature `void(result<T>)`. May be called on any thread.
+///
+/// `make` is called on the thread that starts the operation, which lazy tokens put off. So it must own all that the
+/// coroutine uses, and must not throw. If the caller cancels the operation, it ends with `net_error::cancelled`, and
+/// the coroutine is cancelled. An exception of the coroutine leaves `run()`.
+/// @par Example
+/// @code
+/// auto const count = [&node] { return node.measure({}, 1s); };
+/// net::async_run(node.executor(), count, [](result<std::size_t> left) { log(left ? "measured" : "failed"); });
+/// @endcode
+template <typename Make, typename Token>
+auto async_run(asio::any_io_executor const& executor, Make make, Token&& token) {
+    using outcome = typename std::invoke_result_t<Make&>::value_type;
+    auto begin = [executor, make = std::move(make)](std::shared_ptr<pending_operation> const& caller) mutable {
+        run_for_caller(executor, make(), caller);
+    };
+    return start_operation<outcome>(executor, std::move(begin), std::forward<Token>(token));
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,84 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Keeps the addresses that a node announces up to date when the machine's interfaces change.
+#ifndef PEERKIT_NET_DETAIL_NODE_ADDRESS_FOLLOWER_HPP
+#define PEERKIT_NET_DETAIL_NODE_ADDRESS_FOLLOWER_HPP
+
+#include <peerkit/core/description.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/core/ip_address.hpp>
+#include <peerkit/core/limits.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/discovery/strategy.hpp>
+#include <peerkit/net/detail/io/interface_monitor.hpp>
+#include <peerkit/net/detail/node/node_context.hpp>
+#include <peerkit/net/detail/node/notice_sink.hpp>
+#include <peerkit/net/interfaces.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// Tells the logic the addresses and subnets of this machine, and chooses those that the node announces.
+class address_follower {
+public:
+    struct options {
+        std::vector<typed_address> advertised{};
+        std::optional<std::vector<interface_address>> interfaces{}; ///< at the start; none: they are not followed
+        bool advertises_interfaces = false;                         ///< false: the application has set `advertised`
+        ip_family family = ip_family::none;                         ///< of the addresses to announce; `none`: both
+    };
+
+    address_follower(node_context& context, notice_sink& notices, options from)
+        : context_{context}, notices_{notices}, options_{std::move(from)},
+          announces_loopback_{options_.advertises_interfaces && only_loopback(options_.advertised)},
+          reachable_{!context.logic().engine().subnets().empty()} {}
+
+    void begin() {
+        if (!options_.interfaces) return;
+        context_.spawn(watch_interfaces(context_.executor(), context_.stopping(), std::move(*options_.interfaces),
+                                        [self = context_.share(*this)](auto const& now) { self->on_interfaces(now); }));
+    }
+    PEERKIT_DECL void on_interfaces(result<std::vector<interface_address>> const& now);
+    /// Other members see this node at an address that it does not announce.
+    void on_address_observed() {
+        if (options_.advertises_interfaces) on_interfaces(list_interfaces());
+    }
+    /// Call this before the node talks to `other`. If that is another machine, this one has an address by now, and a
+    /// node that announces loopback looks for it. Returns true if it has found one, which may have grown the outbox.
+    bool refresh_addresses_for(ip_address const& other) {
+        if (!announces_loopback_ || other.is_loopback()) return false;
+        on_interfaces(list_interfaces());
+        return !announces_loopback_;
+    }
+
+    /// Whether the machine had no address but loopback when the node last looked.
+    [[nodiscard]] bool announces_loopback() const noexcept { return announces_loopback_; }
+    [[nodiscard]] std::vector<typed_address> const& advertised() const noexcept { return options_.advertised; }
+
+private:
+    [[nodiscard]] static bool only_loopback(std::vector<typed_address> const& all) noexcept {
+        return std::all_of(all.begin(), all.end(), [](typed_address const& one) { return one.address.is_loopback(); });
+    }
+    /// If there are more addresses than fit, those that members use come first.
+    [[nodiscard]] PEERKIT_DECL std::vector<typed_address> choose(std::vector<interface_address> from) const;
+    PEERKIT_DECL void announce(std::vector<typed_address> chosen);
+
+    node_context& context_;
+    notice_sink& notices_;
+    options options_;
+    bool announces_loopback_;
+    bool reachable_; ///< other machines reach the addresses that the node announces
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/node/address_follower.ipp>
+#endif
+
+#endif

@@ -1,0 +1,170 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Connects asynchronous operations of a node to Asio's completion tokens and per-operation cancellation.
+#ifndef PEERKIT_NET_DETAIL_NODE_COMPLETION_HPP
+#define PEERKIT_NET_DETAIL_NODE_COMPLETION_HPP
+
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/error.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/associated_cancellation_slot.hpp>
+#include <asio/associated_executor.hpp>
+#include <asio/async_result.hpp>
+#include <asio/bind_executor.hpp>
+#include <asio/executor_work_guard.hpp>
+#include <asio/post.hpp>
+
+#include <concepts>
+#include <cstddef>
+#include <exception>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// How an operation ended.
+struct completion {
+    result<std::vector<std::byte>> answer{}; ///< empty if the operation succeeded and has no answer
+    std::exception_ptr thrown{};             ///< by a handler of the host that the operation called
+    std::shared_ptr<void> value{};           ///< in place of the bytes of `answer`: the value of another `result`
+};
+
+/// An operation of a node that a caller waits for. The node uses it on its own executor.
+class pending_operation {
+public:
+    pending_operation() = default;
+    pending_operation(pending_operation const&) = delete;
+    pending_operation& operator=(pending_operation const&) = delete;
+    virtual ~pending_operation() = default;
+
+    /// Has the caller's handler called soon, on that handler's executor. Later calls do nothing.
+    PEERKIT_DECL void finish(completion how);
+    /// Does the same, but calls the handler within this function if it belongs to the node's executor. For a node that
+    /// has nothing under way that the handler could disturb.
+    PEERKIT_DECL void finish_now(completion how);
+    [[nodiscard]] bool finished() const noexcept { return finished_; }
+
+    /// `withdraw` is called once if the caller cancels the operation before it has finished.
+    PEERKIT_DECL void on_cancel(std::function<void()> withdraw);
+    /// Finishes the operation with `net_error::cancelled`.
+    PEERKIT_DECL void cancel();
+
+private:
+    virtual void complete(completion how) = 0;
+    virtual void complete_now(completion how) { complete(std::move(how)); }
+
+    std::function<void()> withdraw_;
+    bool finished_ = false;
+};
+
+namespace detail {
+
+/// Cancels an operation on the node's executor, if it still exists then. May be called from any thread.
+PEERKIT_DECL void post_cancel(asio::any_io_executor const& executor, std::weak_ptr<pending_operation> which);
+
+/// What a handler of the signature `void(Outcome)` is called with.
+template <typename Outcome>
+[[nodiscard]] Outcome outcome_of(completion&& how) {
+    if constexpr (std::same_as<Outcome, std::exception_ptr>)
+        return std::move(how.thrown);
+    else if constexpr (std::same_as<Outcome, result<void>>)
+        return how.answer ? result<void>{} : fail(how.answer.error());
+    else if constexpr (std::same_as<Outcome, result<std::vector<std::byte>>>)
+        return std::move(how.answer);
+    else if (!how.answer)
+        return fail(how.answer.error());
+    else
+        return std::move(*static_cast<typename Outcome::value_type*>(how.value.get()));
+}
+
+/// An operation with the caller's handler.
+template <typename Outcome, typename Handler>
+class handled_operation final : public pending_operation {
+public:
+    handled_operation(Handler handler, asio::any_io_executor executor)
+        : executor_{std::move(executor)}, handler_{std::move(handler)} {
+        if constexpr (std::same_as<handler_executor, asio::any_io_executor>) {
+            if (asio::get_associated_executor(handler_, executor_) == executor_) return;
+        }
+        elsewhere_.emplace(asio::get_associated_executor(handler_, executor_));
+    }
+
+private:
+    using handler_executor = asio::associated_executor_t<Handler, asio::any_io_executor>;
+
+    static void call(Handler handler, completion&& how) {
+        // The slot must not keep the node's executor any longer than the operation.
+        if (auto slot = asio::get_associated_cancellation_slot(handler); slot.is_connected()) slot.clear();
+        std::move(handler)(outcome_of<Outcome>(std::move(how)));
+    }
+    /// Posts the handler, so that it runs neither within the initiating function nor within the node.
+    void complete(completion how) override {
+        handler_executor const where = asio::get_associated_executor(handler_, executor_);
+        auto later = [handler = std::move(handler_), how = std::move(how)]() mutable {
+            call(std::move(handler), std::move(how));
+        };
+        asio::post(executor_, asio::bind_executor(where, std::move(later)));
+        elsewhere_.reset();
+    }
+    void complete_now(completion how) override {
+        if (elsewhere_) return complete(std::move(how));
+        call(std::move(handler_), std::move(how));
+    }
+
+    asio::any_io_executor executor_; ///< of the node
+    Handler handler_;
+    /// Keeps the handler's executor running if that is another one. The node's runs as long as the node does.
+    std::optional<asio::executor_work_guard<handler_executor>> elsewhere_;
+};
+
+/// What `asio::async_initiate` calls with the handler that it made from the caller's token.
+template <typename Outcome, typename Begin>
+struct initiation {
+    using executor_type = asio::any_io_executor;
+    [[nodiscard]] executor_type get_executor() const noexcept { return executor; }
+
+    template <typename Handler>
+    void operator()(Handler&& handler) {
+        using operation = handled_operation<Outcome, std::decay_t<Handler>>;
+        auto slot = asio::get_associated_cancellation_slot(handler);
+        auto made = std::make_shared<operation>(std::forward<Handler>(handler), executor);
+        if (slot.is_connected()) {
+            slot.assign([executor = executor, which = std::weak_ptr<pending_operation>{made}](auto) {
+                post_cancel(executor, which);
+            });
+        }
+        begin(std::move(made));
+    }
+
+    asio::any_io_executor executor; ///< of the node
+    Begin begin;
+};
+
+} // namespace detail
+
+/// Starts an operation whose handler has the signature `void(Outcome)`: `std::exception_ptr` or a
+/// `result`. Returns what the completion token asks for, such as an `asio::awaitable`.
+///
+/// `begin(std::shared_ptr<pending_operation>)` is called when the operation starts, which lazy tokens put off. It must
+/// own everything that it uses, must not throw, and may be called on any thread. The handler is never called within
+/// this function. Every type of cancellation ends the operation.
+template <typename Outcome, typename Begin, typename Token>
+auto start_operation(asio::any_io_executor executor, Begin begin, Token&& token) {
+    return asio::async_initiate<Token, void(Outcome)>(
+        detail::initiation<Outcome, Begin>{std::move(executor), std::move(begin)}, token);
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/node/completion.ipp>
+#endif
+
+#endif

@@ -1,0 +1,65 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Runs a coroutine of a node for a caller with any completion token, on any thread.
+#ifndef PEERKIT_NET_DETAIL_NODE_COROUTINE_OPERATION_HPP
+#define PEERKIT_NET_DETAIL_NODE_COROUTINE_OPERATION_HPP
+
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/node/completion.hpp>
+#include <peerkit/net/error.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/awaitable.hpp>
+#include <asio/bind_cancellation_slot.hpp>
+#include <asio/cancellation_signal.hpp>
+#include <asio/co_spawn.hpp>
+#include <asio/post.hpp>
+
+#include <concepts>
+#include <cstddef>
+#include <exception>
+#include <memory>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+namespace detail {
+
+template <typename T>
+asio::awaitable<void> finish_with(asio::awaitable<result<T>> work, std::shared_ptr<pending_operation> caller) {
+    result<T> outcome = co_await std::move(work);
+    if (!outcome)
+        caller->finish({fail(outcome.error())});
+    else if constexpr (std::is_void_v<T>)
+        caller->finish({});
+    else if constexpr (std::same_as<T, std::vector<std::byte>>)
+        caller->finish({std::move(outcome)});
+    else
+        caller->finish({.value = std::make_shared<T>(std::move(*outcome))});
+}
+
+/// Spawns `work` on the node's executor, and cancels it if the caller cancels. An exception leaves `run()`.
+PEERKIT_DECL void spawn_for(asio::any_io_executor const& executor, asio::awaitable<void> work,
+                            std::shared_ptr<pending_operation> caller);
+
+} // namespace detail
+
+/// Runs a coroutine that has not begun on `executor`, and finishes `caller` with its result. May be called on any
+/// thread. The caller's signature is `void(result<T>)`.
+template <typename T>
+void run_for_caller(asio::any_io_executor const& executor, asio::awaitable<result<T>> work,
+                    std::shared_ptr<pending_operation> const& caller) {
+    detail::spawn_for(executor, detail::finish_with(std::move(work), caller), caller);
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/node/coroutine_operation.ipp>
+#endif
+
+#endif

@@ -1,0 +1,188 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// The queue in which messages and events of a node wait for the thread of the application.
+#ifndef PEERKIT_NET_DETAIL_NODE_INBOX_HPP
+#define PEERKIT_NET_DETAIL_NODE_INBOX_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/delivery.hpp>
+#include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/event_queue.hpp>
+#include <peerkit/gossip/topics.hpp>
+#include <peerkit/net/error.hpp>
+#include <peerkit/net/message.hpp>
+#include <peerkit/sys/descriptor.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/awaitable.hpp>
+#include <asio/post.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+namespace detail {
+
+/// Events and messages of a node that wait until the program takes them. All functions may be called on any thread.
+class inbox : public std::enable_shared_from_this<inbox> {
+public:
+    /// So many events wait, and so many messages.
+    static constexpr std::size_t most = 1024;
+
+    /// Readable while something waits; not valid if the system has no descriptor left.
+    [[nodiscard]] sys::descriptor descriptor() const noexcept { return waiting_.get(); }
+
+    void push(gossip::event const& e) {
+        std::lock_guard const locked{mutex_};
+        events_.push(e);
+        wake();
+    }
+    void push(std::function<void()> call) {
+        std::lock_guard const locked{mutex_};
+        calls_.push_back(std::move(call));
+        wake();
+    }
+    /// Returns a handler for the node that has `handler` called by `take`.
+    /// @param node the executor of the node, on which the answers are sent
+    [[nodiscard]] message_handler relay(asio::any_io_executor node, message_handler handler) {
+        return [self = shared_from_this(), node = std::move(node),
+                shared = std::make_shared<message_handler>(std::move(handler))](std::shared_ptr<handler_host> const& on,
+                                                                                gossip::incoming const& m) {
+            if (!self->admits(m.what)) return on->handler_failed(m.what, "too many messages wait for the program");
+            on->handler_deferred(m.what);
+            self->push([shared, host = std::make_shared<distant_host>(node, on), copy = message::copy_of(m),
+                        deadline = on->deadline_of(m.what)] {
+                if (deadline <= system_steady_clock{}.now()) return; // its sender has given up
+                (*shared)(host, gossip::incoming{copy.what, copy.payload});
+                host->handler_ended(copy.what);
+            });
+        };
+    }
+
+    /// Calls what waits, and `tell` for each event. Returns how many there were.
+    /// @param patience how long to wait for the first one
+    template <typename Tell>
+    std::size_t take(duration patience, Tell&& tell) {
+        std::unique_lock locked{mutex_};
+        if (patience > duration::zero()) {
+            auto const time = std::min<duration>(patience, std::chrono::hours{24});
+            arrived_.wait_for(locked, time, [this] { return !empty(); });
+        }
+        std::size_t const count =
+            events_.size() + calls_.size() + (dropped_ != 0 ? 1U : 0U); // not those that come meanwhile
+        for (std::size_t i = 0; i < count && !empty(); ++i) {
+            auto const event = next_event();
+            std::function<void()> call;
+            if (!event) {
+                call = std::move(calls_.front());
+                calls_.pop_front();
+            }
+            if (empty()) rest();
+            locked.unlock();
+            if (event)
+                tell(*event);
+            else
+                call();
+            locked.lock();
+        }
+        return count;
+    }
+    /// Drops everything.
+    void clear() {
+        std::lock_guard const locked{mutex_};
+        while (events_.pop()) {}
+        calls_.clear();
+        dropped_ = 0;
+        rest();
+    }
+
+private:
+    /// A node, for handlers that run on other threads.
+    class distant_host final : public handler_host {
+    public:
+        distant_host(asio::any_io_executor node, std::weak_ptr<handler_host> host)
+            : node_{std::move(node)}, host_{std::move(host)} {}
+
+        void answer(gossip::request_id to, byte_view with) override {
+            post([to, bytes = std::vector<std::byte>{with.begin(), with.end()}](handler_host& host) {
+                host.answer(to, bytes);
+            });
+        }
+        void spawn(asio::awaitable<void> what) override {
+            post([shared = std::make_shared<asio::awaitable<void>>(std::move(what))](handler_host& host) {
+                host.spawn(std::move(*shared));
+            });
+        }
+        void handler_failed(gossip::delivery const& what, std::string_view why) override {
+            post([what, text = std::string{why}](handler_host& host) { host.handler_failed(what, text); });
+        }
+        void handler_ended(gossip::delivery const& what) override {
+            if (what.confirms != gossip::request_id{}) post([what](handler_host& host) { host.handler_ended(what); });
+        }
+
+    private:
+        template <typename Call>
+        void post(Call call) {
+            asio::post(node_, [host = host_, call = std::move(call)] {
+                if (auto const there = host.lock()) call(*there);
+            });
+        }
+        asio::any_io_executor node_;
+        std::weak_ptr<handler_host> host_;
+    };
+
+    /// False if there is no room. A message whose sender does not learn that is counted.
+    [[nodiscard]] bool admits(gossip::delivery const& what) {
+        std::lock_guard const locked{mutex_};
+        if (calls_.size() < most) return true;
+        bool const has_result = what.awaited() != gossip::request_id{};
+        if (!has_result && dropped_ != std::numeric_limits<std::uint32_t>::max()) ++dropped_;
+        return false;
+    }
+    [[nodiscard]] std::optional<gossip::event> next_event() {
+        if (dropped_ == 0) return events_.pop();
+        return gossip::event{.kind = gossip::event_kind::lagged,
+                             .what = error{net_error::inbox_full},
+                             .count = std::exchange(dropped_, 0U)};
+    }
+    [[nodiscard]] bool empty() const noexcept { return events_.empty() && calls_.empty(); }
+    void wake() {
+        if (!std::exchange(awake_, true)) waiting_.raise();
+        arrived_.notify_one();
+    }
+    void rest() noexcept {
+        if (std::exchange(awake_, false)) waiting_.lower();
+    }
+
+    std::mutex mutex_;
+    std::condition_variable arrived_;
+    gossip::event_queue events_{most};
+    std::deque<std::function<void()>> calls_;
+    std::uint32_t dropped_ = 0; ///< messages, since the last event that said so
+    sys::flag waiting_;
+    bool awake_ = false; ///< the descriptor is readable
+};
+
+} // namespace detail
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

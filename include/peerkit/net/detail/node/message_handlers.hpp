@@ -1,0 +1,86 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Finds the handler of a message by its topic, and sends its answer.
+#ifndef PEERKIT_NET_DETAIL_NODE_MESSAGE_HANDLERS_HPP
+#define PEERKIT_NET_DETAIL_NODE_MESSAGE_HANDLERS_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/delivery.hpp>
+#include <peerkit/gossip/outbox.hpp>
+#include <peerkit/gossip/topics.hpp>
+#include <peerkit/net/detail/node/node_context.hpp>
+#include <peerkit/net/detail/node/notice_sink.hpp>
+#include <peerkit/net/message.hpp>
+
+#include <asio/awaitable.hpp>
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// The handlers that the application has set for messages, broadcasts and requests, and the node as they see it.
+class message_handlers final : public handler_host {
+public:
+    message_handlers(node_context& context, notice_sink& notices) noexcept : context_{context}, notices_{notices} {}
+
+    /// @param topic empty: all topics that have no handler of their own
+    void set(std::string_view topic, message_handler handler) {
+        by_topic_.insert_or_assign(std::string{topic}, shared_handler(std::move(handler)));
+    }
+    void set(topics_handler handler) { compiled_ = shared_handler(std::move(handler)); }
+    void clear() noexcept {
+        by_topic_.clear();
+        compiled_.reset();
+    }
+
+    /// Calls the handler of a message, or declines it. The caller carries out the outbox afterwards.
+    PEERKIT_DECL void dispatch(gossip::delivery const& in_outbox, byte_view payload);
+    /// All messages that have arrived so far were dispatched.
+    void on_outbox_empty() noexcept { ran_handler_ = false; }
+
+    PEERKIT_DECL void answer(gossip::request_id to, byte_view with) override;
+    void spawn(asio::awaitable<void> what) override { context_.spawn(std::move(what)); }
+    PEERKIT_DECL void handler_failed(gossip::delivery const& what, std::string_view why) override;
+    void handler_deferred(gossip::delivery const& what) override {
+        if (what.confirms != gossip::request_id{})
+            (void)context_.logic().defer_confirmation(what.confirms, context_.now());
+    }
+    void handler_ended(gossip::delivery const& what) override {
+        if (what.confirms != gossip::request_id{}) answer(what.confirms, {});
+    }
+    [[nodiscard]] time_point deadline_of(gossip::delivery const& what) const noexcept override {
+        return context_.logic().engine().deadline_of(what.awaited());
+    }
+    [[nodiscard]] bool takes_messages() const noexcept override { return !context_.stopped(); }
+
+private:
+    void decline(gossip::delivery const& delivery) {
+        if (delivery.awaited() == gossip::request_id{}) return;
+        (void)context_.logic().decline(delivery.awaited(), context_.now(), context_.outbox());
+    }
+
+    node_context& context_;
+    notice_sink& notices_;
+    std::map<std::string, std::shared_ptr<message_handler const>, std::less<>> by_topic_;
+    std::shared_ptr<topics_handler const> compiled_; ///< of `node_base::on_topics`
+    std::vector<std::byte> payload_;                 ///< of the message that is being handled
+    bool ran_handler_ = false;                       ///< since the outbox was empty
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/node/message_handlers.ipp>
+#endif
+
+#endif

@@ -1,0 +1,144 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// What all parts of a running node work with: its executor, its logic, its outbox and its stop signal.
+#ifndef PEERKIT_NET_DETAIL_NODE_NODE_CONTEXT_HPP
+#define PEERKIT_NET_DETAIL_NODE_NODE_CONTEXT_HPP
+
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/outbox.hpp>
+#include <peerkit/gossip/tunables.hpp>
+#include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/error.hpp>
+#include <peerkit/net/system.hpp>
+#include <peerkit/net/traffic.hpp>
+#include <peerkit/node/node_core.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/awaitable.hpp>
+#include <asio/co_spawn.hpp>
+
+#include <memory>
+#include <type_traits>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// Returns a function of the application in the form in which a node keeps it; null for an empty one. Its caller holds
+/// a copy of the pointer, because the function may replace itself.
+template <typename Handler>
+[[nodiscard]] std::shared_ptr<Handler const> shared_handler(Handler from) {
+    return from ? std::make_shared<Handler const>(std::move(from)) : nullptr;
+}
+
+/// The base of `node_runtime`, whose parts hold a reference to it. Call all functions on the executor.
+///
+/// Any function of the application may stop or destroy the node. So code that calls one holds a `share` of the node,
+/// and asks `stopped` before it goes on.
+class node_context : public std::enable_shared_from_this<node_context> {
+public:
+    using logic_type = peerkit::node::node_core;
+
+    node_context(asio::any_io_executor executor, std::unique_ptr<logic_type> logic, gossip::tunables const& tunables)
+        : executor_{std::move(executor)}, logic_{std::move(logic)}, tunables_{tunables} {}
+    node_context(node_context const&) = delete;
+    node_context& operator=(node_context const&) = delete;
+    virtual ~node_context() = default;
+
+    /// Carries out all actions in the outbox. A handler of the application may call the node again; the actions that
+    /// this adds are carried out as well, after the earlier ones.
+    virtual void carry_out() = 0;
+    /// Does the same after input from the network, and then calls the callers whose answers it has brought.
+    virtual void carry_out_and_answer() = 0;
+
+    /// Returns a pointer to a part of the node that keeps the whole node alive.
+    template <typename Part>
+    [[nodiscard]] std::shared_ptr<Part> share(Part& part) {
+        return {shared_from_this(), &part};
+    }
+    /// Runs code that may call a handler of the application or run out of memory. An exception stops the node before it
+    /// reaches the caller, which keeps the node alive.
+    template <typename Call>
+    decltype(auto) guarded(Call&& call) {
+        try {
+            return std::forward<Call>(call)();
+        } catch (...) {
+            stop();
+            throw;
+        }
+    }
+    /// Returns `call(logic, now, outbox)`, after it has carried out the actions that the logic wants.
+    template <typename Call>
+    auto call_logic(Call const& call) {
+        auto const alive = shared_from_this();
+        return guarded([&] {
+            if constexpr (std::is_void_v<decltype(call(*logic_, time_point{}, outbox_))>) {
+                call(*logic_, now(), outbox_);
+                carry_out();
+            } else {
+                auto answer = call(*logic_, now(), outbox_);
+                carry_out();
+                return answer;
+            }
+        });
+    }
+    /// Does the same for the application, which gets an error if the node does not run.
+    template <typename Call>
+    auto call_if_running(Call const& call) {
+        using outcome = decltype(call_logic(call));
+        using returned = std::conditional_t<std::is_void_v<outcome>, result<void>, outcome>;
+        if (auto const ready = check_running(); !ready) return returned{fail(ready.error())};
+        if constexpr (std::is_void_v<outcome>) {
+            call_logic(call);
+            return returned{};
+        } else {
+            return call_logic(call);
+        }
+    }
+    /// If the coroutine throws, the node stops and `run()` throws the exception.
+    void spawn(asio::awaitable<void> work) {
+        asio::co_spawn(executor_, std::move(work), detail::rethrow_in_run{stop_});
+    }
+
+    /// Ends everything immediately. The coroutines end as soon as the executor runs them.
+    void stop() {
+        if (stopped()) return;
+        auto const alive = shared_from_this();
+        stop_->stop();
+    }
+    [[nodiscard]] bool started() const noexcept { return started_; }
+    [[nodiscard]] bool stopped() const noexcept { return stop_->stopped(); }
+    [[nodiscard]] result<void> check_running() const noexcept {
+        if (stopped()) return fail(net_error::stopped);
+        if (!started_) return fail(net_error::not_started);
+        return {};
+    }
+
+    [[nodiscard]] std::shared_ptr<stop_state> const& stopping() const noexcept { return stop_; }
+    [[nodiscard]] asio::any_io_executor const& executor() const noexcept { return executor_; }
+    [[nodiscard]] logic_type const& logic() const noexcept { return *logic_; }
+    [[nodiscard]] logic_type& logic() noexcept { return *logic_; }
+    [[nodiscard]] gossip::outbox& outbox() noexcept { return outbox_; }
+    [[nodiscard]] gossip::tunables const& tunables() const noexcept { return tunables_; }
+    [[nodiscard]] std::shared_ptr<traffic> const& counters() const noexcept { return counters_; }
+    [[nodiscard]] time_point now() const noexcept { return clock_.now(); }
+
+protected:
+    void set_started() noexcept { started_ = true; }
+
+private:
+    asio::any_io_executor executor_;
+    std::shared_ptr<stop_state> stop_ = std::make_shared<stop_state>();
+    std::shared_ptr<traffic> counters_ = std::make_shared<traffic>();
+    system_steady_clock clock_;
+    std::unique_ptr<logic_type> logic_;
+    gossip::outbox outbox_;
+    gossip::tunables tunables_;
+    bool started_ = false;
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,189 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// The loop of a node: gives its logic what arrives from sockets and the timer, and carries out the actions.
+#ifndef PEERKIT_NET_DETAIL_NODE_NODE_RUNTIME_HPP
+#define PEERKIT_NET_DETAIL_NODE_NODE_RUNTIME_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/delivery.hpp>
+#include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/outbox.hpp>
+#include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/convert.hpp>
+#include <peerkit/net/datagram_transport.hpp>
+#include <peerkit/net/detail/io/port_pair.hpp>
+#include <peerkit/net/detail/node/address_follower.hpp>
+#include <peerkit/net/detail/node/completion.hpp>
+#include <peerkit/net/detail/node/memory_keeper.hpp>
+#include <peerkit/net/detail/node/message_handlers.hpp>
+#include <peerkit/net/detail/node/node_context.hpp>
+#include <peerkit/net/detail/node/notice_sink.hpp>
+#include <peerkit/net/detail/node/open_requests.hpp>
+#include <peerkit/net/detail/node/peer_search.hpp>
+#include <peerkit/net/detail/node/stream_connections.hpp>
+#include <peerkit/net/detail/node/subscribers.hpp>
+#include <peerkit/net/detail/node/trust_follower.hpp>
+#include <peerkit/net/error.hpp>
+#include <peerkit/net/udp_transport.hpp>
+#include <peerkit/store/detail/node_memory.hpp>
+#include <peerkit/sys/descriptor.hpp>
+#include <peerkit/wire/key_message.hpp>
+#include <peerkit/wire/record.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/awaitable.hpp>
+#include <asio/post.hpp>
+#include <asio/redirect_error.hpp>
+#include <asio/steady_timer.hpp>
+#include <asio/use_awaitable.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// One running node. `node_base` is the application's handle to it. This object lives until the last of its operations
+/// has ended, which is soon after `stop`. Everything happens on the executor, without locks.
+///
+/// Each turn of the loop is the same: a datagram, a frame, the timer or the application calls the logic, which writes
+/// actions into the outbox; `carry_out` passes each action to the part that it concerns, and sets the timer.
+class node_runtime final : public node_context {
+public:
+    struct options {
+        port_pair sockets;
+        any_datagram_transport datagrams; ///< empty: the UDP socket of `sockets`
+        std::size_t send_queue;           ///< of that socket
+        std::unique_ptr<logic_type> logic;
+        gossip::tunables tunables;
+        opened_memory store;
+        peer_search::options search;
+        address_follower::options addresses;
+        trust_follower::options trust; ///< its ring of keys is the sealing policy of `logic`
+        bool wait_for_room;
+        std::size_t max_waiting_bytes;
+    };
+
+    PEERKIT_DECL node_runtime(asio::any_io_executor on, options from);
+
+    [[nodiscard]] PEERKIT_DECL result<void> start();
+    /// Leaves, lets discovery withdraw what it has announced, waits for both or until patience is over, and stops.
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> leave(std::shared_ptr<node_runtime> self);
+    /// Finishes `caller` when the node has joined, or with an error if it stops before.
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> await_join(std::shared_ptr<node_runtime> self,
+                                                                       std::shared_ptr<pending_operation> caller);
+    /// Destroys the functions of the application, and stops.
+    PEERKIT_DECL void abandon() noexcept;
+
+    PEERKIT_DECL void carry_out() override;
+    void carry_out_and_answer() override {
+        bool const nested = carrying_out_ || requests_.is_answering(); // a handler polls the event loop
+        if (!nested) requests_.answer_after([this] { empty_outbox(); });
+        carry_out();
+    }
+    /// As `call_if_running`, for a call that gives the node something to deliver.
+    template <typename Call>
+    auto call_to_send(Call const& call) -> decltype(call_if_running(call)) {
+        if (auto const ready = requests_.check_accepting(); !ready) return fail(ready.error());
+        return call_if_running(call);
+    }
+
+    [[nodiscard]] bool running() const noexcept { return check_running() && (logic().running() || left_); }
+    [[nodiscard]] bool knows_members() const noexcept { return knows_members_at_ <= now(); }
+    [[nodiscard]] ip_endpoint const& local() const noexcept { return sockets_.local(); }
+    [[nodiscard]] sys::socket_handle datagram_handle() const noexcept {
+        return stopped() ? sys::no_socket : datagram_handle_;
+    }
+    [[nodiscard]] memory_status store_status() const { return store_ ? store_->status() : memory_status{}; }
+
+    [[nodiscard]] notice_sink& notices() noexcept { return notices_; }
+    [[nodiscard]] subscribers& events() noexcept { return subscribers_; }
+    [[nodiscard]] message_handlers& handlers() noexcept { return handlers_; }
+    [[nodiscard]] open_requests& requests() noexcept { return requests_; }
+    [[nodiscard]] trust_follower& trust() noexcept { return trust_; }
+    [[nodiscard]] address_follower const& addresses() const noexcept { return addresses_; }
+
+private:
+    /// How long leaving waits for the last write to the store.
+    static constexpr duration store_patience = std::chrono::seconds{2};
+    /// How much too early the timer may fire. Without this margin a busy node would set it again with every packet.
+    /// Without a limit an idle node would wake up to repeat a ping that was answered.
+    static constexpr duration most_early = std::chrono::milliseconds{100};
+
+    [[nodiscard]] PEERKIT_DECL result<void> begin();
+    PEERKIT_DECL void begin_storing();
+    /// Called when the node stops, for whatever reason.
+    PEERKIT_DECL void end();
+
+    [[nodiscard]] any_datagram_transport transport_over_socket(std::size_t queue) {
+        return udp_transport{std::move(sockets_.datagrams()), sockets_.system_family(), queue, counters()};
+    }
+    PEERKIT_DECL void listen();
+    PEERKIT_DECL void on_datagrams(std::span<arrived_datagram const> arrived);
+
+    [[nodiscard]] time_point next_deadline() const noexcept {
+        return std::min(logic().next_deadline(), requests_.next_deadline());
+    }
+    /// The timer is set again if it would fire too late, or more than `most_early` too early.
+    PEERKIT_DECL void set_timer();
+    /// Lets the logic tick at the end of this turn of the event loop: requests and answers that the application makes
+    /// until then share datagrams.
+    PEERKIT_DECL void tick_soon();
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> timer_loop(std::shared_ptr<node_runtime> self);
+
+    PEERKIT_DECL void empty_outbox();
+    PEERKIT_DECL void carry_out_action(std::size_t index);
+    void on_own_record(byte_view record) {
+        auto const key = wire::record_view::peek(record);
+        if (store_ && key) store_->announced(key->incarnation);
+        search_.on_announcement_changed();
+    }
+    PEERKIT_DECL void emit_event(gossip::event const& in_outbox);
+    PEERKIT_DECL void dispatch_message(gossip::delivery const& delivery, byte_view payload);
+    [[nodiscard]] static asio::awaitable<void> answer_key_request(std::shared_ptr<node_runtime> self,
+                                                                  gossip::delivery delivery,
+                                                                  std::vector<std::byte> request) {
+        auto const answer = co_await self->trust_.answer_key_request(delivery.from, std::move(request));
+        self->handlers_.answer(delivery.request, answer);
+    }
+
+    stop_state::hook ends_{stopping(), [this] { end(); }}; ///< the first, and so the last to be called
+    port_pair sockets_;
+    asio::steady_timer timer_{executor()};
+    time_point armed_ = time_point::min(); ///< when the timer fires; the first moment while it does not run
+    sys::socket_handle datagram_handle_;
+    any_datagram_transport datagrams_;
+    bool carrying_out_ = false;
+    bool ticks_soon_ = false;
+
+    notice_sink notices_{*this};
+    peer_search search_;
+    std::shared_ptr<memory_keeper> store_; ///< null without a store
+    address_follower addresses_;
+    stream_connections connections_{*this, addresses_, sockets_};
+    trust_follower trust_;
+    message_handlers handlers_{*this, notices_};
+    open_requests requests_;
+    subscribers subscribers_{*this, notices_};
+
+    time_point knows_members_at_ = never;
+    std::vector<std::shared_ptr<pending_operation>> joining_;
+    std::shared_ptr<gate> left_; ///< exists once the node leaves; opened when it has left
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/node/node_runtime.ipp>
+#endif
+
+#endif

@@ -1,0 +1,60 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/api/api_router.hpp.
+#ifndef PEERKIT_NET_IMPL_API_API_ROUTER_IPP
+#define PEERKIT_NET_IMPL_API_API_ROUTER_IPP
+
+#include <peerkit/net/detail/api/api_router.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_DECL http_response api_document(unsigned status, std::string document) {
+    if (!document.ends_with('\n')) document += '\n';
+    http_response made{status, "application/json", {}, std::move(document)};
+    if (status == 401) made.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"peerkit\"");
+    return made;
+}
+
+PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& from, http_responder to) const {
+    auto target = request_target::parse(request.target);
+    if (!target) return to(api_error(400, explain("the query", request.target, target.error())));
+    std::string_view const method = request.method == "HEAD" ? "GET" : std::string_view{request.method};
+    std::string allowed;
+    for (route const& r : routes_) {
+        if (!r.matches(target->path())) continue;
+        if (r.method != method) {
+            (allowed += allowed.empty() ? "" : ", ") += r.method == "GET" ? "GET, HEAD" : r.method;
+            continue;
+        }
+        api_client const client{from.address, to.called().address};
+        if (method != "GET") {
+            if (auto const no = guard_.refuse_change(request, client)) return to(api_error(no->status, no->why));
+            std::string_view const coding = request.header("content-encoding");
+            if (!coding.empty() && coding != "identity")
+                return to(api_error(415, "send the body as it is, without Content-Encoding"));
+        }
+        if (r.takes == api_parameters::none) {
+            if (auto const fault = parameter_reader{*target}.finish())
+                return to(api_error(400, fault->why + (method == "PUT" ? "; write the value into the body" : "")));
+        }
+        std::string below{target->path().substr(std::min(r.path.size(), target->path().size()))};
+        return r.answer({std::move(request), std::move(*target), std::move(below), client}, std::move(to));
+    }
+    if (allowed.empty()) return to(not_found(target->path()));
+    http_response refused = api_error(405, "use " + allowed);
+    refused.headers.emplace_back("Allow", allowed);
+    to(std::move(refused));
+}
+
+PEERKIT_DECL http_response api_router::not_found(std::string_view path) const {
+    std::set<std::string_view> paths;
+    for (route const& r : routes_) paths.insert(r.path);
+    std::string why = "there is no " + in_quotes(path);
+    for (std::string_view const one : paths) (why += one == *paths.begin() ? "; there are " : ", ") += one;
+    return api_error(404, why);
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,51 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/api/member_survey.hpp.
+#ifndef PEERKIT_NET_IMPL_API_MEMBER_SURVEY_IPP
+#define PEERKIT_NET_IMPL_API_MEMBER_SURVEY_IPP
+
+#include <peerkit/net/detail/api/member_survey.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_DECL void member_survey::begin() {
+    std::size_t const first = std::min(most_at_once, members_.size());
+    if (first == 0) (void)to_.send(line_of(std::move(json_writer{}.open('{').field("asked", 0).field("answered", 0))));
+    for (std::size_t i = 0; i < first; ++i) ask_next();
+}
+
+PEERKIT_DECL void member_survey::ask_next() {
+    if (*by_ == nullptr || next_ == members_.size() || !to_.open()) return;
+    member_info const& member = members_[next_++];
+    (*by_)->request(member.id, asked_.topic, as_bytes(asked_.payload), asked_.timeout,
+                    [self = shared_from_this(), &member](result<std::vector<std::byte>> answer) {
+                        self->take(member, answer);
+                        self->ask_next();
+                    });
+}
+
+PEERKIT_DECL void member_survey::take(member_info const& from, result<std::vector<std::byte>> const& answer) {
+    json_writer out;
+    // A member that has no handler, or one that fails, has received the request as well.
+    bool const reached = answer || answer.error() == gossip::gossip_error::request_refused ||
+                         answer.error() == gossip::gossip_error::request_failed;
+    out.open('{').field("name", from.name).field("id", from.id.to_string()).field("reached", reached);
+    if (!answer) {
+        out.field("error", answer.error().message());
+    } else if (std::string_view const text = as_text(*answer); !find_invalid_utf8(text)) {
+        out.field("answer", text);
+    } else {
+        out.key("answer_base64").base64(*answer);
+    }
+    (void)to_.send(line_of(std::move(out)));
+    answered_ += answer ? 1U : 0U;
+    if (++ended_ < members_.size()) return;
+    json_writer sum;
+    sum.open('{').field("asked", members_.size()).field("answered", answered_);
+    (void)to_.send(line_of(std::move(sum)));
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,421 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/node_api.hpp.
+#ifndef PEERKIT_NET_IMPL_API_NODE_API_IPP
+#define PEERKIT_NET_IMPL_API_NODE_API_IPP
+
+#include <peerkit/core/description_edit.hpp>
+#include <peerkit/core/detail/http_fields.hpp>
+#include <peerkit/core/detail/parameter_reader.hpp>
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/json_writer.hpp>
+#include <peerkit/core/metrics_writer.hpp>
+#include <peerkit/core/name_list.hpp>
+#include <peerkit/net/detail/api/api_router.hpp>
+#include <peerkit/net/detail/api/event_followers.hpp>
+#include <peerkit/net/detail/api/member_choice.hpp>
+#include <peerkit/net/detail/api/member_survey.hpp>
+#include <peerkit/net/detail/http/http_server.hpp>
+#include <peerkit/net/detail/io/file_read.hpp>
+#include <peerkit/net/event_writer.hpp>
+#include <peerkit/net/health_checks.hpp>
+#include <peerkit/net/node_api.hpp>
+#include <peerkit/net/node_base.hpp>
+#include <peerkit/net/node_health.hpp>
+#include <peerkit/net/node_json.hpp>
+#include <peerkit/net/node_metrics.hpp>
+#include <peerkit/net/node_page.hpp>
+#include <peerkit/net/system.hpp>
+
+#include <asio/awaitable.hpp>
+#include <asio/co_spawn.hpp>
+#include <asio/detached.hpp>
+#include <asio/steady_timer.hpp>
+
+#include <chrono>
+#include <deque>
+#include <numeric>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+struct node_api::state : std::enable_shared_from_this<node_api::state> {
+    using clock = std::chrono::steady_clock;
+    static constexpr std::chrono::seconds sample_every{5};
+    static constexpr std::size_t most_samples = 720; ///< an hour
+
+    state(http_server server, api_guard guard, std::size_t most_followers, asio::any_io_executor const& executor)
+        : http{std::move(server)}, routes{std::move(guard)},
+          followers{most_followers, static_cast<std::uint64_t>(detail::wall_clock_ms())}, sampler{executor} {}
+
+    [[nodiscard]] node_base& node() const noexcept { return **served; }
+
+    // ---- Routes ----------------------------------------------------------------------------------------------------
+
+    [[nodiscard]] static http_response json(std::string document) { return api_document(200, std::move(document)); }
+    /// Adds a route that answers at once.
+    template <typename Answer>
+    void on(std::string_view method, std::string_view path, Answer answer,
+            api_parameters takes = api_parameters::none) {
+        routes.add(
+            method, path, [answer = std::move(answer)](api_call const& call, http_responder to) { to(answer(call)); },
+            takes);
+    }
+    void add_metrics() {
+        on("GET", "/ready", [this](api_call const&) {
+            node_health now = health();
+            if (!now.well) now.hindrances.insert(now.hindrances.begin(), "this node leaves the network");
+            return api_document(now.hindrances.empty() ? 200 : 503, readiness_json(now));
+        });
+        on("GET", "/keys", [this](api_call const&) { return json(keys()); });
+        on("GET", "/sd", [this](api_call const&) { return json(scrape_targets(node().members())); });
+        on("GET", "/metrics", [this](api_call const& call) {
+            std::string_view const accept = call.request.header("accept");
+            metrics_format const format = accepted_metrics(accept);
+            if (format == metrics_format::prometheus && peerkit::detail::accepted_quality(accept, "text/plain") == 0U)
+                return api_error(406, "metrics are text/plain or application/openmetrics-text; accept one of them");
+            return http_response{200, std::string{content_type(format)}, {}, metrics_text(node(), format, start_time)};
+        });
+    }
+    void add_reading() {
+        on("GET", "/", [](api_call const&) {
+            return http_response{
+                200,
+                "text/html; charset=utf-8",
+                {{"Content-Security-Policy",
+                  "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline'; style-src "
+                  "'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors "
+                  "'none'"},
+                 {"Cache-Control", "no-cache"}},
+                node_page()};
+        });
+        on("GET", "/health", [this](api_call const&) {
+            node_health const now = health();
+            return api_document(now.well ? 200 : 503, to_json(now));
+        });
+        on("GET", "/members", [this](api_call const& call) { return members(call); }, api_parameters::own);
+        on("GET", "/services", [this](api_call const& call) { return services(call); }, api_parameters::own);
+        on("GET", "/entries", [this](api_call const& call) { return entries(call); }, api_parameters::own);
+        on("GET", "/probes", [this](api_call const&) { return json(probes()); });
+        on("GET", "/history", [this](api_call const&) { return json(history()); });
+        routes.add("GET", "/events", [this](api_call const& call, http_responder to) {
+            std::string hidden;
+            if (auto const no = routes.refuse_reading(call)) {
+                if (no->status == 401) return to(api_error(no->status, no->why));
+                json_writer out;
+                hidden = std::move(out.open('{').field("time", wall_time()).field("text", no->why).close('}')).text();
+            }
+            followers.add(std::move(to), call.request.header("last-event-id"), hidden);
+        });
+    }
+    void add_changing() {
+        on("PUT", "/entries/",
+           [this](api_call const& call) { return api_done(node().put(call.below, as_bytes(call.request.body))); });
+        on("DELETE", "/entries/", [this](api_call const& call) { return api_done(node().erase(call.below)); });
+        on("PUT", "/labels/", [this](api_call const& call) {
+            std::string_view value = call.request.body; // `echo` and editors end it with a line end
+            while (value.ends_with('\n') || value.ends_with('\r')) value.remove_suffix(1);
+            value = http_syntax::trimmed(value);
+            return api_done(node().edit([&](description& self) { return set_label(self, call.below, value); }));
+        });
+        on("DELETE", "/labels/", [this](api_call const& call) {
+            return api_done(node().edit([&](description& self) { return erase_label(self, call.below); }));
+        });
+        on("POST", "/join/", [this](api_call const& call) {
+            auto const there = endpoint::parse(call.below);
+            if (!there) return api_error(400, there.error().message());
+            if (there->is_host_name()) return api_error(400, "write an address, not the name of a host");
+            return api_done(node().contact(there->ip()));
+        });
+        on("POST", "/force-leave/", [this](api_call const& call) {
+            auto const id = node_id::parse(call.below);
+            if (!id) return api_error(400, id.error().message());
+            return api_done(node().force_leave(*id));
+        });
+        routes.add("POST", "/events/", [this](api_call const& call, http_responder to) {
+            byte_view const payload = as_bytes(call.request.body);
+            if (auto const sent = node().broadcast(call.below, payload); !sent) return to(api_done(fail(sent.error())));
+            // A broadcast leaves out its sender.
+            auto const answer = std::make_shared<http_responder>(std::move(to));
+            node().send_reliably(node().id(), call.below, payload, [answer](result<void> const& own) {
+                using enum gossip::gossip_error;
+                // Like other members, this node may have no handler, or one that fails.
+                if (own || own.error() == request_refused || own.error() == request_failed)
+                    return (*answer)(api_done({}));
+                json_writer out;
+                out.open('{').field("status", "sent to the other members");
+                out.field("error", "this node did not receive it itself: " + own.error().message());
+                (*answer)(api_document(200, std::move(out.close('}')).text()));
+            });
+        });
+        routes.add(
+            "POST", "/queries/", [this](api_call call, http_responder to) { query(std::move(call), std::move(to)); },
+            api_parameters::own);
+    }
+
+    [[nodiscard]] node_health health() const {
+        node_health now = health_of(node());
+        now.uptime = std::chrono::duration_cast<std::chrono::seconds>(clock::now() - started);
+        if (complete) complete(now);
+        return now;
+    }
+    [[nodiscard]] std::vector<member_info> chosen(member_choice const& by) const {
+        return by.nearest != 0 ? node().nearest(by.nearest, by.query) : node().members(by.query);
+    }
+    /// A revocation has no name that people know, so the name before it is shown if this node has seen it.
+    void restore_name(node_id const& revoked, std::string& name) const {
+        std::string known = events.name_of(revoked.short_id());
+        if (known != to_string(revoked.short_id())) name = std::move(known);
+    }
+    [[nodiscard]] http_response members(api_call const& call) const {
+        parameter_reader from{call.target};
+        member_choice const choice = member_choice::read(from);
+        if (auto const fault = from.finish()) return api_error(400, fault->why);
+        if (choice.explain) {
+            auto why = node().explain(choice.explain);
+            if (!why) return api_error(404, "this member is not known");
+            if (why->revoked) restore_name(why->id, why->name);
+            return json(to_json(*why));
+        }
+        json_writer out;
+        out.open('{').key("members").open('[');
+        for (member_info& one : chosen(choice)) {
+            if (one.incarnation == limits::last_incarnation) restore_name(one.id, one.name);
+            write_json(out, one);
+        }
+        out.close(']');
+        if (!choice.query.departed) {
+            gossip::member_query departed = choice.query;
+            departed.departed = true;
+            out.key("not_shown").open('{');
+            for (auto const hidden : {membership::member_state::dead, membership::member_state::left}) {
+                departed.where = [hidden](gossip::member_view const& m) { return m.state() == hidden; };
+                out.field(to_string(hidden), node().ids(departed).size());
+            }
+            out.close('}');
+        }
+        return json(std::move(out.close('}')).text());
+    }
+    [[nodiscard]] http_response services(api_call const& call) {
+        parameter_reader from{call.target};
+        member_choice choice = member_choice::read(from);
+        if (choice.explain) from.refuse("explain", "ask /members for it");
+        if (auto const fault = from.finish()) return api_error(400, fault->why);
+        bool const only_usable = std::exchange(choice.query.passing, false);
+        bool const with_left = std::exchange(choice.query.departed, true);
+        observe_self();
+        json_writer out;
+        out.open('{').key("services").open('[');
+        for (member_info const& member : chosen(choice)) {
+            if (member.state == membership::member_state::left && !with_left) continue;
+            for (service const& one : member.about.services) {
+                bool const named = choice.query.service.empty() || in_name_list(choice.query.service, one.name);
+                if (named && (!only_usable || is_usable(node(), member, one))) write_service(out, member, one);
+            }
+        }
+        return json(std::move(out.close(']').close('}')).text());
+    }
+    void write_service(json_writer& out, member_info const& member, service const& one) const {
+        bool const gone = member.state > membership::member_state::suspect;
+        std::string const reason = member.state == membership::member_state::dead ? "its member is dead"
+                                   : gone                                         ? "its member has left"
+                                          : health_reason(node(), member.id, one);
+        duration const age = gone ? member.in_state : events.health_age(member, one.name);
+        out.open('{').field("name", one.name).field("member", member.name).field("id", member.id.to_string());
+        out.field("state", to_string(member.state)).field("address", member.endpoint.address.to_string());
+        out.field("port", one.port).field("health", to_string(gone ? service_health::critical : one.health));
+        if (!reason.empty()) out.field("reason", reason);
+        out.field("since_s", std::chrono::duration_cast<std::chrono::seconds>(age).count());
+        out.field("usable", is_usable(node(), member, one)).field("info", one.info).close('}');
+    }
+    [[nodiscard]] http_response entries(api_call const& call) const {
+        if (auto const no = routes.refuse_reading(call)) return api_error(no->status, no->why);
+        parameter_reader from{call.target};
+        std::string_view const prefix = from.text("prefix").value_or("");
+        node_id const member = from.id("member").value_or(node_id{});
+        if (auto const fault = from.finish()) return api_error(400, fault->why);
+        if (member && !node().find(member)) return api_error(404, "this member is not known");
+        auto found = node().entries_with(prefix);
+        if (member) std::erase_if(found, [&](entry_info const& e) { return e.owner != member; });
+        return json(to_json(found));
+    }
+    [[nodiscard]] std::string probes() const {
+        json_writer out;
+        out.open('{').key("order").open('[');
+        for (node_id const& id : node().probing_order()) out.value(id.to_string());
+        return std::move(out.close(']').close('}')).text();
+    }
+    [[nodiscard]] std::string keys() const {
+        json_writer out;
+        out.open('{').key("keys").open('[');
+        for (std::uint32_t const id : node().key_ids()) {
+            std::array<std::byte, 4> bytes;
+            store_big(bytes.data(), id);
+            out.hex(bytes);
+        }
+        return std::move(out.close(']').close('}')).text();
+    }
+    [[nodiscard]] std::string history() const {
+        json_writer out;
+        out.open('{').field("every_s", sample_every.count()).key("samples").open('[');
+        for (std::string const& one : samples) out.raw(one);
+        return std::move(out.close(']').close('}')).text();
+    }
+    void query(api_call call, http_responder to) const {
+        parameter_reader from{call.target};
+        std::chrono::seconds const patience{from.number("timeout", 1, 60).value_or(5)};
+        member_choice const choice = member_choice::read(from);
+        if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+        if (auto const ok = wire::check_topic(call.below); !ok) return to(api_error(400, ok.error().message()));
+        auto const survey = std::make_shared<member_survey>(
+            served, chosen(choice),
+            member_survey::question{std::move(call.below), std::move(call.request.body), patience},
+            to.stream({200, "application/x-ndjson", {}, {}}));
+        survey->begin();
+    }
+
+    // ---- Events ----------------------------------------------------------------------------------------------------
+
+    [[nodiscard]] static asio::awaitable<void> follow(std::weak_ptr<state> of, event_subscription events) {
+        while (auto const what = co_await events.next()) {
+            auto const self = of.lock();
+            if (!self || *self->served == nullptr) co_return;
+            self->tell(*what);
+        }
+    }
+    void observe_self() {
+        if (auto const self = node().find(node().id())) events.observe(*self);
+    }
+    void tell(gossip::event const& what) {
+        events.follow(node(), what);
+        json_writer out;
+        out.open('{').field("time", wall_time());
+        events.fields(out, what);
+        out.field("text", events.text(what));
+        if (what.subject) {
+            if (auto const member = node().find(what.subject)) write_json(out.key("member"), *member);
+        }
+        bool const of_entry =
+            what.kind == gossip::event_kind::entry_changed || what.kind == gossip::event_kind::entry_erased;
+        followers.publish("event", std::move(out.close('}')).text(),
+                          of_entry ? event_audience::readers : event_audience::all);
+    }
+    /// Takes a sample, and the next one after a while.
+    void sample() {
+        if (*served == nullptr) return;
+        observe_self();
+        gossip::counters const& counted = node().counters();
+        traffic const& sockets = node().sockets();
+        json_writer out;
+        out.open('{').field("time_ms", detail::wall_clock_ms());
+        for (std::size_t i = 0; i < 4; ++i) {
+            auto const one = static_cast<membership::member_state>(i);
+            out.field(membership::to_string(one), node().count(one));
+        }
+        auto const& trips = counted.round_trips;
+        out.field("bytes_sent", sockets.bytes_sent + sockets.stream_bytes_sent);
+        out.field("bytes_received", sockets.bytes_received + sockets.stream_bytes_received);
+        out.field("probes", counted.probes).field("probes_failed", counted.probes_failed);
+        out.field("round_trips", std::accumulate(trips.counts.begin(), trips.counts.end(), std::uint64_t{0}));
+        out.field("round_trips_us", std::chrono::duration_cast<std::chrono::microseconds>(trips.sum).count());
+        if (samples.size() == most_samples) samples.pop_front();
+        samples.push_back(std::move(out.close('}')).text());
+        followers.publish_now("sample", samples.back());
+        sample_in(sample_every);
+    }
+    void sample_in(std::chrono::seconds wait) {
+        sampler.expires_after(wait);
+        sampler.async_wait([of = weak_from_this()](asio::error_code ec) {
+            if (auto const self = of.lock(); self && !ec) self->sample();
+        });
+    }
+
+    http_server http;
+    api_router routes;
+    event_followers followers;
+    event_writer events;
+    std::deque<std::string> samples;
+    asio::steady_timer sampler;
+    std::function<void(node_health&)> complete;
+    bool only_metrics = false;
+    clock::time_point started = clock::now();
+    std::chrono::system_clock::time_point start_time = std::chrono::system_clock::now();
+    std::shared_ptr<node_base*> served = std::make_shared<node_base*>(nullptr); ///< points to null after the end
+};
+
+PEERKIT_DECL std::string error_json(std::string_view why) { return error_document(why); }
+
+PEERKIT_DECL result<node_api> node_api::listen(asio::any_io_executor const& executor, api_options options) {
+    http_server_options http;
+    http.address = options.address;
+    http.port = options.port;
+    http.ports = options.ports;
+    http.proxies = options.proxies;
+    // So many clients that follow from one address leave places for others there.
+    http.connections_per_source = options.followers + 256;
+    http.connections = 2 * http.connections_per_source;
+    http.refusal = [](unsigned status, std::string_view why) { return api_error(status, why); };
+    auto server = http_server::listen(executor, std::move(http));
+    if (!server) return fail(server.error());
+    api_guard guard{std::move(options.token), options.readers == api_readers::all, std::move(options.proxies)};
+    auto made = std::make_shared<state>(std::move(*server), std::move(guard), options.followers, executor);
+    made->only_metrics = options.only_metrics;
+    made->add_metrics();
+    if (!options.only_metrics) {
+        made->add_reading();
+        made->add_changing();
+    }
+    return node_api{std::move(made)};
+}
+
+PEERKIT_DECL node_api::node_api(std::shared_ptr<state> made) noexcept : state_{std::move(made)} {}
+PEERKIT_DECL node_api::node_api(node_api&&) noexcept = default;
+PEERKIT_DECL node_api& node_api::operator=(node_api&& from) noexcept {
+    std::swap(state_, from.state_);
+    return *this;
+}
+PEERKIT_DECL node_api::~node_api() {
+    if (state_) stop();
+}
+
+PEERKIT_DECL std::uint16_t node_api::port() const { return state_->http.port(); }
+
+PEERKIT_DECL void node_api::serve(node_base& of) {
+    *state_->served = &of;
+    if (!state_->only_metrics) {
+        asio::co_spawn(of.executor(), state::follow(state_, of.events()), asio::detached);
+        state_->sample_in(std::chrono::seconds{1});
+    }
+    state_->http.serve(
+        [weak = std::weak_ptr{state_}](http_request request, ip_endpoint const& from, http_responder to) {
+            if (auto const self = weak.lock()) self->routes.answer(std::move(request), from, std::move(to));
+        });
+}
+
+PEERKIT_DECL void node_api::stop() {
+    *state_->served = nullptr;
+    state_->sampler.cancel();
+    state_->followers.clear();
+    state_->http.stop();
+}
+
+PEERKIT_DECL void node_api::add(std::string_view method, std::string_view path, route answer) {
+    state_->on(method, path, [answer = std::move(answer)](api_call const& call) {
+        api_answer made = answer(call.below, call.request.body);
+        return api_document(made.status, std::move(made.document));
+    });
+}
+
+PEERKIT_DECL void node_api::on_health(std::function<void(node_health&)> complete) {
+    state_->complete = std::move(complete);
+}
+PEERKIT_DECL void node_api::set_token(std::string token) { state_->routes.set_token(std::move(token)); }
+PEERKIT_DECL void node_api::publish(std::string_view kind, std::string_view json) {
+    state_->followers.publish(kind, json, event_audience::readers);
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

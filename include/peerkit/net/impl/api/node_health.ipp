@@ -1,0 +1,78 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/node_health.hpp.
+#ifndef PEERKIT_NET_IMPL_API_NODE_HEALTH_IPP
+#define PEERKIT_NET_IMPL_API_NODE_HEALTH_IPP
+
+#include <peerkit/core/json_writer.hpp>
+#include <peerkit/net/node_health.hpp>
+#include <peerkit/net/node_json.hpp>
+
+#include <array>
+#include <cstddef>
+#include <numeric>
+#include <string_view>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+namespace detail {
+
+inline void write_texts(json_writer& out, std::string_view name, std::vector<std::string> const& texts) {
+    out.key(name).open('[');
+    for (std::string const& text : texts) out.value(text);
+    out.close(']');
+}
+
+} // namespace detail
+
+PEERKIT_DECL node_health health_of(node_base const& of) {
+    node_health made;
+    made.well = of.running();
+    gossip::counters const& counted = of.counters();
+    made.refused = std::accumulate(counted.refusals.begin(), counted.refusals.end(), counted.malformed);
+    made.members = of.members();
+    made.candidates = of.candidates();
+    made.memory = of.memory();
+    for (peerkit::node::trouble const& one : of.troubles()) {
+        made.troubles.push_back(one.message());
+        if (one.lasting) made.hindrances.push_back(one.message());
+    }
+    return made;
+}
+
+PEERKIT_DECL std::string to_json(node_health const& h) {
+    json_writer out;
+    out.open('{').field("status", h.well ? "ok" : "leaving");
+    std::array<std::size_t, 4> counts{};
+    for (member_info const& m : h.members) {
+        ++counts[static_cast<std::size_t>(m.state)];
+        if (m.is_self) out.field("id", m.id.to_string()).field("name", m.name).field("incarnation", m.incarnation);
+    }
+    if (!h.network.empty()) out.field("network", h.network);
+    out.field("open", h.open).field("uptime_s", h.uptime.count()).key("counts").open('{');
+    for (std::size_t i = 0; i < counts.size(); ++i)
+        out.field(membership::to_string(static_cast<membership::member_state>(i)), counts[i]);
+    out.close('}').field("refused", h.refused);
+    out.key("memory").open('{').field("store", h.memory.store).field("recalled", h.memory.recalled);
+    out.field("left_out", h.memory.left_out).field("saves", h.memory.saves);
+    if (h.memory.trouble) out.field("trouble", h.memory.trouble->message());
+    out.close('}').key("members").open('[');
+    for (member_info const& m : h.members) write_json(out, m);
+    out.close(']').key("candidates").open('[');
+    for (candidate_info const& c : h.candidates) write_json(out, c);
+    out.close(']');
+    detail::write_texts(out, "troubles", h.troubles);
+    return std::move(out.close('}')).text();
+}
+
+PEERKIT_DECL std::string readiness_json(node_health const& h) {
+    json_writer out;
+    out.open('{').field("ready", h.hindrances.empty());
+    detail::write_texts(out, "reasons", h.hindrances);
+    return std::move(out.close('}')).text();
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

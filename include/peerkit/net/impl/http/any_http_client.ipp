@@ -1,0 +1,24 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/any_http_client.hpp.
+#ifndef PEERKIT_NET_IMPL_HTTP_ANY_HTTP_CLIENT_IPP
+#define PEERKIT_NET_IMPL_HTTP_ANY_HTTP_CLIENT_IPP
+
+#include <peerkit/net/any_http_client.hpp>
+#include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/io/file_read.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_DECL http_answer any_http_client::request(std::shared_ptr<stop_state> stop, discovery::http_request what) {
+    return held_ ? held_->request(std::move(stop), std::move(what)) : none();
+}
+
+PEERKIT_DECL http_answer any_http_client::none() {
+    co_return fail(discovery::discovery_error::unsupported, 0, "http client");
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

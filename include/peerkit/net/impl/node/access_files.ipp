@@ -1,0 +1,54 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/node/access_files.hpp.
+#ifndef PEERKIT_NET_IMPL_NODE_ACCESS_FILES_IPP
+#define PEERKIT_NET_IMPL_NODE_ACCESS_FILES_IPP
+
+#include <peerkit/net/detail/node/access_files.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_DECL result<void> access_files::read(gossip::access_lists& lists) {
+    for (node_id_file* const file : {&allowed_, &banned_}) {
+        if (file->path().empty()) continue;
+        if (auto const done = file->read(); !done) return done;
+    }
+    update(lists);
+    return {};
+}
+
+PEERKIT_DECL bool access_files::follow(discovery::notice_handler const& tell) {
+    bool changed = false;
+    for (node_id_file* const file : {&allowed_, &banned_}) {
+        if (file->path().empty() || !file->follow()) continue;
+        if (auto const& why = file->trouble())
+            tell({discovery::notice::severity::warning, *why, file->fault() + "; the list of before stays in use",
+                  true});
+        else
+            changed = true;
+    }
+    return changed;
+}
+
+PEERKIT_DECL void access_files::update(gossip::access_lists& lists) {
+    if (!allowed_.path().empty()) lists.allow_only(allowed_.ids());
+    if (banned_.path().empty()) return;
+    std::vector<node_id> ids = banned_.ids();
+    for (node_id const& id : lists.banned()) {
+        if (applied_.admits(id)) ids.push_back(id); // the application has banned it
+    }
+    lists.set_banned(std::move(ids));
+    applied_.set_banned(banned_.ids());
+}
+
+PEERKIT_DECL discovery::notice refuses_itself(node_id const& self) {
+    return {discovery::notice::severity::warning, gossip::gossip_error::not_admitted,
+            "the lists of this node do not admit the node itself, " + self.to_string() +
+                ": members that have the same lists ignore it",
+            true};
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,46 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/node/completion.hpp.
+#ifndef PEERKIT_NET_IMPL_NODE_COMPLETION_IPP
+#define PEERKIT_NET_IMPL_NODE_COMPLETION_IPP
+
+#include <peerkit/net/detail/node/completion.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_DECL void pending_operation::finish(completion how) {
+    if (std::exchange(finished_, true)) return;
+    withdraw_ = nullptr;
+    complete(std::move(how));
+}
+
+PEERKIT_DECL void pending_operation::finish_now(completion how) {
+    if (std::exchange(finished_, true)) return;
+    withdraw_ = nullptr;
+    complete_now(std::move(how));
+}
+
+PEERKIT_DECL void pending_operation::on_cancel(std::function<void()> withdraw) {
+    if (!finished_) withdraw_ = std::move(withdraw);
+}
+
+PEERKIT_DECL void pending_operation::cancel() {
+    auto const withdraw = std::exchange(withdraw_, nullptr);
+    finish({fail(net_error::cancelled)});
+    if (withdraw) withdraw();
+}
+
+namespace detail {
+
+PEERKIT_DECL void post_cancel(asio::any_io_executor const& executor, std::weak_ptr<pending_operation> which) {
+    asio::post(executor, [which = std::move(which)] {
+        if (auto const found = which.lock()) found->cancel();
+    });
+}
+
+} // namespace detail
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

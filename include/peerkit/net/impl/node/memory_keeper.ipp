@@ -1,0 +1,161 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/node/memory_keeper.hpp.
+#ifndef PEERKIT_NET_IMPL_NODE_MEMORY_KEEPER_IPP
+#define PEERKIT_NET_IMPL_NODE_MEMORY_KEEPER_IPP
+
+#include <peerkit/net/detail/node/memory_keeper.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_DECL result<opened_memory> open_memory(store::any_store where, node_id const& self, network_id const& network,
+                                               store::record_check verify) {
+    opened_memory made{std::move(where), {}, std::nullopt, verify};
+    auto found = made.where.load();
+    if (found) {
+        auto earlier = store::recall(std::move(*found), self, network, verify);
+        if (!earlier) return fail(earlier.error());
+        made.earlier = std::move(*earlier);
+    } else if (found.error() == store::store_error::in_use) {
+        return fail(found.error());
+    } else {
+        made.trouble = found.error();
+    }
+    return made;
+}
+
+PEERKIT_DECL memory_keeper::memory_keeper(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
+                                          opened_memory from)
+    : executor_{std::move(executor)}, stop_{std::move(stop)},
+      store_{std::make_shared<writer>(std::move(from.where), from.verify, from.trouble.has_value())},
+      box_{std::make_shared<mailbox>(executor_)}, registries_{std::move(from.earlier.registries)}, timer_{executor_},
+      hook_{stop_, [this] { end(); }} {
+    status_.store = std::string{store_->where.name()};
+    status_.recalled = from.earlier.peers.size();
+    status_.left_out = from.earlier.left_out;
+    status_.trouble = from.trouble;
+    damage_ = from.earlier.damage;
+}
+
+PEERKIT_DECL void memory_keeper::begin(state_maker make, notice_teller tell, std::function<void()> kept) {
+    make_ = std::move(make);
+    tell_ = std::move(tell);
+    kept_ = std::move(kept);
+    if (status_.trouble) warn(*status_.trouble, "the store; this node runs without memory");
+    if (damage_) warn(*damage_, "a stored state; what is damaged is not used");
+    if (std::size_t const count = status_.left_out; count != 0)
+        warn({store::store_error::bad_field, count, "peers"}, std::to_string(count) + " stored peers were left out");
+}
+
+PEERKIT_DECL void memory_keeper::announced(std::uint64_t incarnation) {
+    if (incarnation > covered_)
+        save_now();
+    else
+        touch();
+}
+
+PEERKIT_DECL void memory_keeper::save_now() {
+    dirty_ = true;
+    if (!make_ || stop_->stopped()) return;
+    if (writing_) {
+        hurried_ = true;
+        return;
+    }
+    write();
+}
+
+PEERKIT_DECL asio::awaitable<void> memory_keeper::flush(std::shared_ptr<memory_keeper> self, duration patience) {
+    if (!self->make_ || self->stop_->stopped()) co_return;
+    auto const done = std::make_shared<gate>(self->executor_);
+    watchdog guard{self->executor_, self->stop_, patience, [done] { done->open(); }};
+    self->flushed_ = done;
+    self->save_now();
+    co_await done->wait();
+}
+
+PEERKIT_DECL void memory_keeper::add_registries(std::vector<std::string>& behind) const {
+    for (std::string const& text : registries_) {
+        bool const room = behind.size() < peerkit::node::most_registries;
+        if (room && std::find(behind.begin(), behind.end(), text) == behind.end()) behind.push_back(text);
+    }
+}
+
+PEERKIT_DECL result<void> memory_keeper::writer::save(store::stored_state& state) {
+    if (unread) {
+        auto found = where.load();
+        if (!found) return fail(found.error());
+        auto memory = store::recall(std::move(*found), state.owner, state.network, verify);
+        if (!memory) return fail(memory.error());
+        late = std::move(*memory);
+        unread = false;
+    }
+    if (late) store::add_earlier(state, *late);
+    return where.save(state);
+}
+
+PEERKIT_DECL void memory_keeper::end() {
+    box_->leave();
+    store_.reset();
+    timer_.cancel();
+    make_ = nullptr;
+    tell_ = nullptr;
+    kept_ = nullptr;
+    if (auto const waiting = std::exchange(flushed_, nullptr)) waiting->open();
+}
+
+PEERKIT_DECL void memory_keeper::arm(duration in) {
+    timer_.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(in));
+    timer_.async_wait([weak = weak_from_this()](asio::error_code ec) {
+        auto const self = weak.lock();
+        if (!ec && self && self->dirty_ && !self->writing_) stop_on_exception(self->stop_, [&] { self->save_now(); });
+    });
+}
+
+PEERKIT_DECL void memory_keeper::write() {
+    writing_ = true;
+    dirty_ = hurried_ = false;
+    store::stored_state state = make_();
+    // An incarnation that begins during this write may need another one.
+    auto const report = [box = box_, weak = weak_from_this(), covers = state.incarnation](result<void> kept,
+                                                                                          duration took) {
+        box->answer([weak, kept, covers, took] {
+            if (auto const self = weak.lock())
+                stop_on_exception(self->stop_, [&] { self->written(kept, covers, took); });
+        });
+    };
+    auto const begun = std::chrono::steady_clock::now();
+    int const failed = run_detached([to = store_, state = std::move(state), report, begun]() mutable {
+        auto const kept = to->save(state);
+        to.reset(); // first: a program that stops the node when it gets the result may open the store again
+        report(kept, std::chrono::steady_clock::now() - begun);
+    });
+    if (failed != 0) report(fail(store::store_error::unusable, static_cast<std::uint64_t>(failed), "thread"), {});
+}
+
+PEERKIT_DECL void memory_keeper::written(result<void> kept, std::uint64_t covers, duration took) {
+    if (stop_->stopped()) return;
+    writing_ = false;
+    if (kept) {
+        ++status_.saves;
+        covered_ = covers;
+        status_.trouble.reset();
+        wait_ = std::clamp(took * writing_share, gap, most_gap);
+    } else {
+        bool const news = !status_.trouble || *status_.trouble != kept.error();
+        status_.trouble = kept.error();
+        dirty_ = true;
+        wait_ = std::min(std::max(wait_, gap) * 2, most_gap);
+        if (news) warn(kept.error(), "the store; nothing new is kept");
+    }
+    if (auto const first = std::exchange(kept_, nullptr)) first();
+    if (stop_->stopped()) return; // by a handler
+    if (hurried_ && kept) return write();
+    hurried_ = false;
+    if (auto const waiting = std::exchange(flushed_, nullptr)) waiting->open();
+    if (dirty_) arm(wait_);
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,534 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/node_base.hpp.
+#ifndef PEERKIT_NET_IMPL_NODE_NODE_BASE_IPP
+#define PEERKIT_NET_IMPL_NODE_NODE_BASE_IPP
+
+#include <peerkit/core/limits.hpp>
+#include <peerkit/gossip/outbox.hpp>
+#include <peerkit/net/detail/io/port_pair.hpp>
+#include <peerkit/net/detail/node/coroutine_operation.hpp>
+#include <peerkit/net/detail/node/flushing.hpp>
+#include <peerkit/net/detail/node/group_request.hpp>
+#include <peerkit/net/detail/node/incarnation.hpp>
+#include <peerkit/net/detail/node/measure_members.hpp>
+#include <peerkit/net/detail/node/memory_keeper.hpp>
+#include <peerkit/net/detail/node/node_runtime.hpp>
+#include <peerkit/net/interfaces.hpp>
+#include <peerkit/net/node_base.hpp>
+#include <peerkit/net/system.hpp>
+#include <peerkit/node/node_core.hpp>
+#include <peerkit/store/stored_state.hpp>
+#include <peerkit/sys/host.hpp>
+
+#include <asio/use_awaitable.hpp>
+
+#include <algorithm>
+#ifndef PEERKIT_COMPILED
+#    include <filesystem> // released programs may rely on it
+#endif
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_NODE_DECL std::string host_label() {
+    std::string name = sys::machine_name();
+    name = name.substr(0, name.find('.'));
+    for (char& c : name) {
+        if (!check_name({&c, 1}, 1, "name")) c = '-';
+    }
+    name.resize(std::min(name.size(), limits::name));
+    return name.empty() ? "node" : name;
+}
+
+namespace detail {
+
+/// Port 0 means the port of the earlier run, if it is free: peers that remember this node try it first.
+inline result<port_pair> open_sockets(asio::any_io_executor const& executor, listen_options listen,
+                                      std::uint16_t earlier) {
+    if (listen.port != 0 || earlier == 0) return port_pair::open(executor, listen);
+    listen.port = earlier;
+    if (auto again = port_pair::open(executor, listen)) return again;
+    listen.port = 0;
+    return port_pair::open(executor, listen);
+}
+inline void complete(description& self, std::uint16_t gossip_port, std::vector<typed_address> const& advertised) {
+    if (self.name.empty()) self.name = host_label();
+    self.gossip_port = gossip_port;
+    if (self.addresses.empty()) self.addresses = advertised;
+}
+[[nodiscard]] inline entry_info copy_of(wire::entry_view const& e, node_id const& owner) {
+    return {owner, std::string{e.key()}, {e.value().begin(), e.value().end()}, e.version()};
+}
+[[nodiscard]] inline member_info copy_of(gossip::member_view const& m, time_point now) {
+    member_info copy;
+    copy.id = m.id();
+    copy.about = m.record().to_description();
+    copy.name = copy.about.name;
+    copy.state = m.state();
+    copy.incarnation = m.incarnation();
+    copy.endpoint = m.endpoint();
+    copy.in_state = now - m.since();
+    copy.is_self = m.is_self();
+    if (auto const trip = m.round_trip()) copy.round_trip = trip->smoothed;
+    if (auto const heard = m.last_heard(now)) copy.heard_since = now - *heard;
+    return copy;
+}
+
+} // namespace detail
+
+PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, node_config config,
+                                               network_id const& network, node_id const& self,
+                                               store::record_check verify, logic_maker const& make) {
+    access_files access{config.allow_file, config.deny_file};
+    if (auto const read = access.read(config.access); !read) return read;
+    auto memory = open_memory(std::move(config.store), self, network, verify);
+    if (!memory) return fail(memory.error());
+    config.listen.streams_only = static_cast<bool>(config.datagrams);
+    auto sockets = detail::open_sockets(executor, config.listen, memory->earlier.gossip_port);
+    if (!sockets) return fail(sockets.error());
+    if (config.self.name.empty()) config.self.name = memory->earlier.name;
+
+    ip_address const& bound = sockets->local().address;
+    ip_family const only = sockets->dual() ? ip_family::none : bound.family();
+    std::vector<interface_address> interfaces;
+    if (bound.is_unspecified()) {
+        auto listed = list_interfaces();
+        if (!listed) return fail(listed.error());
+        interfaces = std::move(*listed);
+    }
+    bool const chosen_here = config.self.addresses.empty();
+    std::vector<typed_address> advertised = config.self.addresses;
+    if (chosen_here) {
+        auto chosen = advertised_addresses(bound, only);
+        if (!chosen) return fail(chosen.error());
+        advertised = std::move(*chosen);
+    }
+    gossip_port_ = sockets->local().port;
+    detail::complete(config.self, gossip_port_, advertised);
+
+    peerkit::node::node_options options;
+    options.network = network;
+    options.self = std::move(config.self);
+    options.tunables = config.tunables;
+    options.discovery = config.schedule;
+    options.incarnation = next_incarnation(memory->earlier.incarnation, wall_clock_incarnation());
+    options.most_remembered = std::min(config.remembered_peers, store::max_peers);
+    options.remembered = memory->earlier.peers;
+    options.has_store = static_cast<bool>(memory->where);
+    options.advertise_observed = config.advertise_observed;
+    options.names = config.names;
+    options.may_dial = std::move(config.may_dial);
+    options.own.port = gossip_port_;
+    options.own.host_names = {host_label()};
+    if (!bound.is_unspecified()) options.own.addresses = {bound};
+    options.own.any_loopback = bound.is_unspecified() && only != ip_family::v6;
+    for (interface_address const& one : interfaces) options.own.addresses.push_back(one.address);
+    options.subnets = own_subnets(interfaces, only);
+    bool const watch = bound.is_unspecified() && config.follow_interfaces;
+    options.recorder = config.recorder;
+    auto [logic, ring] = make(std::move(options));
+    config.key_operators.push_back(self); // for `change_network_key`, which treats all members alike
+    key_keeper keys{ring, std::move(config.key_file), std::move(config.key_operators)};
+    address_follower::options addresses{.advertised = std::move(advertised), .family = only};
+    if (watch) addresses.interfaces = std::move(interfaces);
+    addresses.advertises_interfaces = watch && chosen_here;
+    node_runtime::options parts{
+        .sockets = std::move(*sockets),
+        .datagrams = std::move(config.datagrams),
+        .send_queue = config.send_queue,
+        .logic = std::move(logic),
+        .tunables = config.tunables,
+        .store = std::move(*memory),
+        .search = {std::move(config.discovery), std::move(config.resolver), std::move(config.http),
+                   std::move(config.link)},
+        .addresses = std::move(addresses),
+        .trust = {std::move(config.access), std::move(access), std::move(keys)},
+        .wait_for_room = config.wait_for_room,
+        .max_waiting_bytes = config.max_waiting_bytes,
+    };
+    runtime_ = std::make_shared<node_runtime>(std::move(executor), std::move(parts));
+    return {};
+}
+
+PEERKIT_NODE_DECL peerkit::node::node_core const& node_base::logic_core() const noexcept { return runtime_->logic(); }
+PEERKIT_NODE_DECL peerkit::node::node_core& node_base::logic_core() noexcept { return runtime_->logic(); }
+
+PEERKIT_NODE_DECL result<void> node_base::start() { return runtime_->start(); }
+
+PEERKIT_NODE_DECL void node_base::stop() { runtime_->stop(); }
+
+PEERKIT_NODE_DECL asio::awaitable<void> node_base::leave() { return leave(asio::use_awaitable); }
+
+PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::async_joined() { return async_joined(asio::use_awaitable); }
+
+PEERKIT_NODE_DECL void node_base::on_event(event_handler handler) {
+    runtime_->events().set_event_handler(std::move(handler));
+}
+
+PEERKIT_NODE_DECL event_listener node_base::add_event_handler(event_handler handler) {
+    return runtime_->events().add_listener(std::move(handler));
+}
+
+PEERKIT_NODE_DECL event_listener node_base::follow_self(event_handler handler) {
+    return runtime_->events().add_self_listener(std::move(handler));
+}
+
+PEERKIT_NODE_DECL event_subscription node_base::events(std::size_t most) { return runtime_->events().subscribe(most); }
+
+PEERKIT_NODE_DECL void node_base::on_changes(changes_handler handler, gossip::member_changes::options const& chosen) {
+    runtime_->events().set_changes_handler(std::move(handler), chosen);
+}
+
+PEERKIT_NODE_DECL void node_base::on_notice(discovery::notice_handler handler) {
+    runtime_->notices().set_handler(std::move(handler));
+}
+
+PEERKIT_NODE_DECL void node_base::on_entry(std::string_view prefix, entry_handler handler) {
+    runtime_->events().set_entry_handler(prefix, std::move(handler));
+}
+
+PEERKIT_NODE_DECL result<void> node_base::update(description changed) {
+    detail::complete(changed, gossip_port_, advertised());
+    auto const alive = runtime_; // a listener may destroy the node
+    alive->events().before_own_change(gossip::event_kind::member_updated);
+    return alive->call_if_running(
+        [&](auto& logic, auto now, auto& out) { return logic.update(std::move(changed), now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::set_service_health(std::string_view name, service_health health) {
+    return edit([&](description& self) { return peerkit::set_service_health(self, name, health); });
+}
+
+PEERKIT_NODE_DECL result<std::uint64_t> node_base::broadcast(std::string_view topic, payload_view payload) {
+    return runtime_->call_to_send([&](auto& logic, auto now, auto&) { return logic.broadcast(topic, payload, now); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::send_message(node_id const& to, std::string_view topic,
+                                                       payload_view payload) {
+    return runtime_->call_to_send(
+        [&](auto& logic, auto, auto& out) { return logic.send_message(to, topic, payload, out); });
+}
+
+PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::send_reliably(node_id to, std::string topic,
+                                                                         std::vector<std::byte> payload,
+                                                                         duration timeout) {
+    return ask<result<void>>({to, std::move(topic), std::move(payload), timeout, true}, asio::use_awaitable);
+}
+
+PEERKIT_NODE_DECL asio::awaitable<result<std::vector<std::byte>>> node_base::request(node_id to, std::string topic,
+                                                                                     std::vector<std::byte> payload,
+                                                                                     duration timeout) {
+    return ask<result<std::vector<std::byte>>>({to, std::move(topic), std::move(payload), timeout, false},
+                                               asio::use_awaitable);
+}
+
+PEERKIT_NODE_DECL asio::awaitable<result<std::vector<member_answer>>> node_base::request_all(
+    gossip::query_argument which, std::string_view topic, payload_view payload, duration timeout) {
+    return group_request::collect(runtime_, which.copy(), request_to({}, topic, payload, timeout, false));
+}
+
+PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::request_each(gossip::query_argument which,
+                                                                        std::string_view topic, payload_view payload,
+                                                                        duration timeout, answer_handler take) {
+    return group_request::run(runtime_, which.copy(), request_to({}, topic, payload, timeout, false), std::move(take));
+}
+
+PEERKIT_NODE_DECL result<void> node_base::respond(gossip::request_id to, payload_view answer) {
+    return runtime_->call_if_running(
+        [&](auto& logic, auto now, auto& out) { return logic.respond(to, answer, now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::decline(gossip::request_id which) {
+    return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.decline(which, now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::report_failure(gossip::request_id which) {
+    return runtime_->call_if_running(
+        [&](auto& logic, auto now, auto& out) { return logic.report_failure(which, now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::put(std::string_view key, payload_view value) {
+    auto const alive = runtime_; // a listener may destroy the node
+    alive->events().before_own_change(gossip::event_kind::entry_changed);
+    return alive->call_to_send([&](auto& logic, auto now, auto&) { return logic.put(key, value, now); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::erase(std::string_view key) {
+    auto const alive = runtime_; // a listener may destroy the node
+    alive->events().before_own_change(gossip::event_kind::entry_erased);
+    return alive->call_to_send([&](auto& logic, auto now, auto&) { return logic.erase(key, now); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::contact(ip_endpoint const& where) {
+    return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { logic.contact(where, now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::look_for_peers() {
+    return runtime_->call_if_running([](auto& logic, auto now, auto& out) { logic.on_discovery_hint(now, out); });
+}
+
+PEERKIT_NODE_DECL gossip::access_lists const& node_base::access() const noexcept {
+    return runtime_->logic().engine().access();
+}
+
+PEERKIT_NODE_DECL result<void> node_base::set_access(gossip::access_lists lists) {
+    return runtime_->call_if_running(
+        [&](auto& logic, auto now, auto& out) { logic.set_access(std::move(lists), now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::recheck_access() {
+    return runtime_->call_if_running([](auto& logic, auto now, auto& out) { logic.recheck_access(now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::ban(node_id const& id) {
+    return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.ban(id, now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::unban(node_id const& id) {
+    return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.unban(id, now, out); });
+}
+
+PEERKIT_NODE_DECL result<void> node_base::force_leave(node_id const& id) {
+    return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.force_leave(id, now, out); });
+}
+
+PEERKIT_NODE_DECL void node_base::set_key_operators(std::vector<node_id> operators) {
+    operators.push_back(id());
+    runtime_->trust().keys().set_operators(std::move(operators));
+}
+
+PEERKIT_NODE_DECL result<void> node_base::revoke(byte_view revocation) {
+    auto const record = wire::record_view::parse(revocation);
+    if (!record) return fail(record.error());
+    if (!record->revoked()) return fail(gossip::gossip_error::stale, 0, "revocation");
+    return runtime_->call_if_running(
+        [&](auto& logic, auto now, auto& out) { return logic.introduce(revocation, now, out); });
+}
+
+PEERKIT_NODE_DECL std::vector<member_info> node_base::members() const {
+    std::vector<member_info> copies;
+    time_point const now = runtime_->now();
+    runtime_->logic().for_each_member([&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, now)); });
+    return copies;
+}
+
+PEERKIT_NODE_DECL std::vector<member_info> node_base::members(gossip::member_query const& which) const {
+    std::vector<member_info> copies;
+    time_point const now = runtime_->now();
+    runtime_->logic().for_each_member(which,
+                                      [&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, now)); });
+    return copies;
+}
+
+PEERKIT_NODE_DECL std::vector<node_id> node_base::ids(gossip::member_query const& which) const {
+    std::vector<node_id> found;
+    runtime_->logic().for_each_member(which, [&](gossip::member_view const& m) { found.push_back(m.id()); });
+    return found;
+}
+
+PEERKIT_NODE_DECL std::vector<member_info> node_base::nearest(std::size_t count,
+                                                              gossip::member_query const& which) const {
+    std::vector<member_info> copies;
+    time_point const now = runtime_->now();
+    runtime_->logic().for_each_nearest(
+        count, which, [&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, now)); });
+    return copies;
+}
+
+PEERKIT_NODE_DECL asio::awaitable<result<std::size_t>> node_base::measure(gossip::query_argument which,
+                                                                          duration timeout) {
+    return measure_members(runtime_, which.copy(), timeout);
+}
+
+PEERKIT_NODE_DECL std::optional<member_info> node_base::find(node_id const& id) const {
+    auto const found = runtime_->logic().find(id);
+    if (!found) return std::nullopt;
+    return detail::copy_of(*found, runtime_->now());
+}
+
+PEERKIT_NODE_DECL std::optional<std::vector<std::byte>> node_base::get(node_id const& owner,
+                                                                       std::string_view key) const {
+    auto const held = runtime_->logic().get(owner, key);
+    if (!held) return std::nullopt;
+    return std::vector<std::byte>{held->value().begin(), held->value().end()};
+}
+
+PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries(node_id const& owner) const {
+    std::vector<entry_info> copies;
+    runtime_->logic().for_each_entry(owner,
+                                     [&](wire::entry_view const& e) { copies.push_back(detail::copy_of(e, owner)); });
+    return copies;
+}
+
+PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries_with(std::string_view prefix) const {
+    std::vector<entry_info> copies;
+    runtime_->logic().for_each_entry_with(prefix, [&](gossip::member_view const& m, wire::entry_view const& e) {
+        copies.push_back(detail::copy_of(e, m.id()));
+    });
+    return copies;
+}
+
+PEERKIT_NODE_DECL std::optional<gossip::explanation> node_base::explain(node_id const& id) const {
+    return runtime_->logic().explain(id, runtime_->now());
+}
+
+PEERKIT_NODE_DECL std::vector<node_id> node_base::probing_order() const {
+    return runtime_->logic().engine().probing_order();
+}
+
+PEERKIT_NODE_DECL std::vector<std::uint32_t> node_base::key_ids() const {
+    crypto::xchacha_sealing const* const ring = runtime_->trust().keys().ring();
+    if (ring == nullptr) return {};
+    if (ring->key_count() == 1) return {ring->key_id()};
+    return {ring->key_id(), ring->other_key_id()};
+}
+
+PEERKIT_NODE_DECL std::vector<candidate_info> node_base::candidates() const {
+    std::vector<candidate_info> copies;
+    runtime_->logic().for_each_candidate([&](peerkit::node::known_candidate const& c) {
+        candidate_info copy{c.display_name(), c.id, {}, c.sources, c.last.what, c.last.why};
+        for (auto const& place : c.places) copy.addresses.push_back(place.where);
+        copies.push_back(std::move(copy));
+    });
+    return copies;
+}
+
+PEERKIT_NODE_DECL std::vector<peerkit::node::trouble> node_base::troubles() const {
+    std::vector<peerkit::node::trouble> copies;
+    runtime_->logic().for_each_trouble(runtime_->now(),
+                                       [&](peerkit::node::trouble const& one) { copies.push_back(with_cause(one)); });
+    return copies;
+}
+
+PEERKIT_NODE_DECL bool node_base::ready() const {
+    bool lasting = false;
+    runtime_->logic().for_each_trouble(runtime_->now(),
+                                       [&](peerkit::node::trouble const& one) { lasting |= one.lasting; });
+    return !lasting;
+}
+
+PEERKIT_NODE_DECL std::size_t node_base::alive_count() const noexcept { return runtime_->logic().alive_count(); }
+
+PEERKIT_NODE_DECL std::size_t node_base::count(membership::member_state state) const noexcept {
+    return runtime_->logic().engine().count(state);
+}
+
+PEERKIT_NODE_DECL std::size_t node_base::queued() const noexcept { return runtime_->logic().engine().queued(); }
+
+PEERKIT_NODE_DECL std::uint64_t node_base::count(gossip::event_kind kind) const noexcept {
+    return runtime_->events().count(kind);
+}
+
+PEERKIT_NODE_DECL node_id const& node_base::id() const noexcept { return runtime_->logic().id(); }
+
+PEERKIT_NODE_DECL description const& node_base::self() const noexcept { return runtime_->logic().engine().self(); }
+
+PEERKIT_NODE_DECL memory_status node_base::memory() const { return runtime_->store_status(); }
+
+PEERKIT_NODE_DECL ip_endpoint const& node_base::local() const noexcept { return runtime_->local(); }
+
+PEERKIT_NODE_DECL std::vector<typed_address> const& node_base::advertised() const noexcept {
+    return runtime_->addresses().advertised();
+}
+
+PEERKIT_NODE_DECL bool node_base::running() const noexcept { return runtime_->running(); }
+
+PEERKIT_NODE_DECL bool node_base::knows_members() const noexcept { return runtime_->knows_members(); }
+
+PEERKIT_NODE_DECL gossip::counters const& node_base::counters() const noexcept { return runtime_->logic().counters(); }
+
+PEERKIT_NODE_DECL traffic const& node_base::sockets() const noexcept { return *runtime_->counters(); }
+
+PEERKIT_NODE_DECL asio::any_io_executor const& node_base::executor() const noexcept { return runtime_->executor(); }
+
+PEERKIT_NODE_DECL node_base::executor_type const& node_base::get_executor() const noexcept {
+    return runtime_->executor();
+}
+
+PEERKIT_NODE_DECL sys::socket_handle node_base::datagram_handle() { return runtime_->datagram_handle(); }
+
+PEERKIT_NODE_DECL outgoing_request node_base::request_to(node_id const& to, std::string_view topic, byte_view payload,
+                                                         duration timeout, bool confirm_only) {
+    return {to, std::string{topic}, {payload.begin(), payload.end()}, timeout, confirm_only};
+}
+
+PEERKIT_NODE_DECL void node_base::end() noexcept {
+    if (auto const alive = std::move(runtime_)) alive->abandon();
+}
+
+PEERKIT_NODE_DECL void node_base::begin(runtime_pointer const& on, outgoing_request what,
+                                        std::shared_ptr<pending_operation> caller) {
+    on->requests().begin(std::move(what), std::move(caller));
+}
+
+PEERKIT_NODE_DECL void node_base::begin_detached(outgoing_request what) {
+    runtime_->requests().begin_detached(std::move(what));
+}
+
+PEERKIT_NODE_DECL void node_base::begin_all(runtime_pointer const& on, gossip::member_query which,
+                                            outgoing_request what, std::shared_ptr<pending_operation> const& caller) {
+    run_for_caller(on->executor(), group_request::collect(on, std::move(which), std::move(what)), caller);
+}
+
+PEERKIT_NODE_DECL void node_base::begin_each(runtime_pointer const& on, gossip::member_query which,
+                                             outgoing_request what, answer_handler take,
+                                             std::shared_ptr<pending_operation> const& caller) {
+    answer_handler until_cancelled = [caller, take = std::move(take)](member_answer got) {
+        return !caller->finished() && take(std::move(got));
+    };
+    run_for_caller(on->executor(),
+                   group_request::run(on, std::move(which), std::move(what), std::move(until_cancelled)), caller);
+}
+
+PEERKIT_NODE_DECL void node_base::begin_measuring(runtime_pointer const& on, gossip::member_query which,
+                                                  duration timeout, std::shared_ptr<pending_operation> const& caller) {
+    run_for_caller(on->executor(), measure_members(on, std::move(which), timeout), caller);
+}
+
+PEERKIT_NODE_DECL void node_base::begin_flushing(runtime_pointer const& on, duration timeout,
+                                                 std::shared_ptr<pending_operation> const& caller) {
+    run_for_caller(on->executor(), flushing::flush(on, timeout), caller);
+}
+
+PEERKIT_NODE_DECL void node_base::spawn(asio::awaitable<void> what) { runtime_->spawn(std::move(what)); }
+
+PEERKIT_NODE_DECL void node_base::notify(discovery::notice const& what) { runtime_->notices().emit(what); }
+
+PEERKIT_NODE_DECL void node_base::contain(std::string const& name, std::function<void()> const& call) {
+    auto const alive = runtime_; // the call may destroy the node
+    alive->notices().contain([&] { return name; }, call);
+}
+
+PEERKIT_NODE_DECL void node_base::begin_joining(runtime_pointer const& on, std::shared_ptr<pending_operation> caller) {
+    on->spawn(node_runtime::await_join(on, std::move(caller)));
+}
+
+PEERKIT_NODE_DECL void node_base::begin_leaving(runtime_pointer const& on, std::shared_ptr<pending_operation> caller) {
+    on->spawn(flushing::leave(on, std::move(caller)));
+}
+
+PEERKIT_NODE_DECL void node_base::handle(std::string_view topic, message_handler handler) {
+    runtime_->handlers().set(topic, std::move(handler));
+}
+
+PEERKIT_NODE_DECL void node_base::handle(topics_handler handler) { runtime_->handlers().set(std::move(handler)); }
+
+PEERKIT_NODE_DECL result<void> node_base::check_running() const noexcept { return runtime_->check_running(); }
+
+PEERKIT_NODE_DECL std::shared_ptr<stop_state> const& node_base::stopping() const noexcept {
+    return runtime_->stopping();
+}
+
+PEERKIT_NODE_DECL node_base& node_base::operator=(node_base&& from) noexcept {
+    if (this != &from) {
+        end();
+        runtime_ = std::move(from.runtime_);
+        gossip_port_ = from.gossip_port_;
+    }
+    return *this;
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

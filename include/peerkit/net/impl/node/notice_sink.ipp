@@ -1,0 +1,52 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/node/notice_sink.hpp.
+#ifndef PEERKIT_NET_IMPL_NODE_NOTICE_SINK_IPP
+#define PEERKIT_NET_IMPL_NODE_NOTICE_SINK_IPP
+
+#include <peerkit/net/detail/node/notice_sink.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+PEERKIT_DECL peerkit::node::trouble with_cause(peerkit::node::trouble from) noexcept {
+    using gossip::contact_error;
+    if (from.why == net_error::dial_failed && from.why.position() == ECONNREFUSED)
+        from.why = contact_error::refused;
+    else if (from.why == net_error::dial_timed_out || from.why == gossip::gossip_error::stream_timed_out)
+        from.why = contact_error::timed_out;
+    return from;
+}
+
+PEERKIT_DECL void notice_sink::emit(discovery::notice const& notice) {
+    auto const handler = handler_;
+    if (!handler || context_.stopped()) return;
+    auto const alive = context_.shared_from_this();
+    context_.guarded([&] { (*handler)(notice); });
+}
+
+PEERKIT_DECL void notice_sink::emit_new_troubles() {
+    if (context_.logic().last_trouble() <= latest_trouble_) return;
+    time_point const before = std::exchange(latest_trouble_, context_.logic().last_trouble());
+    std::vector<peerkit::node::trouble> fresh;
+    context_.logic().for_each_trouble(context_.now(), [&](peerkit::node::trouble const& trouble) {
+        if (trouble.reported > before) fresh.push_back(with_cause(trouble));
+    });
+    for (peerkit::node::trouble const& trouble : fresh) emit(notice_of(trouble));
+}
+
+PEERKIT_DECL void notice_sink::emit_seldom(failure_count& failures, error kind, std::string subject,
+                                           std::string_view why) {
+    ++failures.unreported;
+    time_point const now = context_.now();
+    if (now < failures.next_notice) return;
+    failures.next_notice = now + std::chrono::seconds{10};
+    subject += " failed";
+    if (std::uint64_t const more = std::exchange(failures.unreported, 0) - 1; more != 0)
+        subject += ", and " + std::to_string(more) + " times before it since the last such line";
+    emit({discovery::notice::severity::warning, kind, subject.append(": ").append(why), true});
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,74 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of lists of allowed and banned nodes that follow files.
+#include <peerkit/net/detail/node/access_files.hpp>
+
+#include "support/scratch_directory.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+using namespace peerkit;
+using gossip::access_lists;
+using net::access_files;
+
+namespace {
+
+node_id number(char digit) { return *node_id::parse(std::string(64, digit)); }
+std::string line(char digit) { return std::string(64, digit) + "\n"; }
+
+/// Looks until a change counts.
+bool follow(access_files& files, std::vector<std::string>& told) {
+    auto const tell = [&](discovery::notice const& one) { told.push_back(to_string(one)); };
+    bool changed = files.follow(tell);
+    changed |= files.follow(tell);
+    return changed;
+}
+
+} // namespace
+
+TEST_CASE("a changed file takes back what it said before, and no ban of the host") {
+    tests::scratch_directory const scratch;
+    scratch.write("allow", line('1') + line('2'));
+    scratch.write("deny", line('3') + line('4'));
+    access_files files{scratch.path("allow"), scratch.path("deny")};
+    access_lists lists;
+    lists.ban(number('5'));
+    REQUIRE(files.read(lists));
+    CHECK(lists.allowed().size() == 2);
+    CHECK(lists.banned().size() == 3);
+    scratch.write("allow", line('1') + line('2') + line('3'));
+    scratch.write("deny", line('4') + line('6'));
+    std::vector<std::string> told;
+    REQUIRE(follow(files, told));
+    files.update(lists);
+    CHECK(told.empty());
+    CHECK(lists.admits(number('3')));
+    CHECK(std::vector<node_id>{lists.banned().begin(), lists.banned().end()} ==
+          std::vector{number('4'), number('5'), number('6')});
+}
+
+TEST_CASE("a wrong line changes nothing, and is reported once") {
+    tests::scratch_directory const scratch;
+    scratch.write("deny", line('1'));
+    access_files files{"", scratch.path("deny")};
+    access_lists lists;
+    REQUIRE(files.read(lists));
+    scratch.write("deny", "who\n");
+    std::vector<std::string> told;
+    CHECK_FALSE(follow(files, told));
+    CHECK_FALSE(follow(files, told));
+    REQUIRE(told.size() == 1);
+    CHECK(told[0].ends_with("on each line; the list of before stays in use"));
+}
+
+TEST_CASE("without names there are no files, and a missing one is an error at the start") {
+    access_lists lists;
+    access_files none{"", ""};
+    CHECK(none.empty());
+    CHECK(none.read(lists));
+    CHECK(lists.admits_all());
+    tests::scratch_directory const scratch;
+    CHECK_FALSE(access_files{scratch.path("allow"), ""}.read(lists));
+}
