@@ -31,10 +31,10 @@ TELLING = {
     "core": "peerkit/core/error.hpp",
     "crypto": "peerkit/crypto/sodium.hpp",
     "json": "peerkit/discovery/tailscale_status.hpp",
-    "net": "peerkit/net/detail/file_read.hpp",
-    "api": "peerkit/net/detail/api_router.hpp",
-    "dns": "peerkit/net/detail/cares_channel.hpp",
-    "http": "peerkit/net/detail/http_client_connection.hpp",
+    "net": "peerkit/net/detail/io/file_read.hpp",
+    "api": "peerkit/net/detail/api/api_router.hpp",
+    "dns": "peerkit/net/detail/discovery/cares_channel.hpp",
+    "http": "peerkit/net/detail/http/http_client_connection.hpp",
     "lz4": "peerkit/wire/lz4.hpp",
     "sqlite": "peerkit/store/sqlite_connection.hpp",
 }
@@ -375,12 +375,10 @@ def case_unknown_component(world):
 
 
 def case_wrong_version(world):
-    """The same minor version is accepted up to this patch; any other version is refused, and named."""
+    """Versions from 0.1 up to this one are accepted; a later one is refused, and named."""
     major, minor, patch = (int(part) for part in world.version.split("."))
-    accepted = [f"{major}.{minor}", world.version]
+    accepted = ["0.1", "0.1.0", f"{major}.{minor}", world.version]
     refused = [f"{major}.{minor}.{patch + 1}", f"{major}.{minor + 1}", f"{major + 1}.0"]
-    if minor:
-        refused.append(f"{major}.{minor - 1}")
     for version in accepted:
         world.consume("accepted", version=version, components="core")
         shutil.rmtree(world.own / "accepted")

@@ -6,11 +6,11 @@
 /// Version of this copy of peerkit. CMake and the packages read these three lines; nothing else states the
 /// version.
 #define PEERKIT_VERSION_MAJOR 0
-#define PEERKIT_VERSION_MINOR 1
+#define PEERKIT_VERSION_MINOR 2
 #define PEERKIT_VERSION_PATCH 0
 
-/// Every declaration lives in `peerkit::v<MAJOR>_<MINOR>`, which is inline: two versions in one program do
-/// not mix. A program with two copies of one version gives one of them another name.
+/// Every declaration lives in this inline namespace. It is named after the oldest version whose programs still compile,
+/// because they may declare peerkit's classes in it. A program with two copies of peerkit gives one another name.
 #ifndef PEERKIT_NAMESPACE
 #    define PEERKIT_NAMESPACE v0_1
 #endif
