@@ -85,6 +85,7 @@ private:
         auto const lasts = one_of<duration>({50ms, 300ms, 5s});
         at_some_time(lasts, [=, this] {
             world_.call(at, [&](auto& node, auto now, auto& out) { (void)node.ban(world_.id_of(banned), now, out); });
+            world_.check_all(); // a member that was never reported is dropped without an event
             world_.after(lasts, [=, this] { unban(at, banned); });
         });
     }

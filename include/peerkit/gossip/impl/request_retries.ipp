@@ -108,7 +108,7 @@ PEERKIT_DECL void requests::repeat_overtaken(engine_context& node, request_route
     constexpr std::uint64_t later = 3;
     for (std::uint64_t id = by.places.low(); id < by.places.end(); ++id) {
         pending_request* const r = pending_.find(by, id);
-        if (r == nullptr || r->running || r->ready || r->stream != stream_id{}) continue;
+        if (r == nullptr || r->unconfirmed || r->running || r->ready || r->stream != stream_id{}) continue;
         if (r->datagram + later > by.answered) return;
         by.note_loss();
         r->repeated = true;
