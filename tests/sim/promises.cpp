@@ -252,6 +252,12 @@ TEST_CASE("all promises hold with the seeds that have found a fault") {
         CAPTURE(seed);
         CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
     }
+    // 2759: a message that waited for a proof of the address counted as overtaken, and was sent twice.
+    // 63472: a node had reached itself at the address of the seed, and never called it again after it had moved.
+    for (std::uint64_t const seed : {2759U, 63472U}) {
+        CAPTURE(seed);
+        CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
+    }
     // 346: the entries of two runs of a member are too many together. 1014: an erasure gets room late.
     // 1900: a member has higher versions of an earlier run.
     for (std::uint64_t const seed : {346U, 1014U, 1900U}) {

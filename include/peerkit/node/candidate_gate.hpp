@@ -92,7 +92,8 @@ public:
     /// Sets the identity and the description of this node. Call it again after each change.
     PEERKIT_DECL void advertised(node_id const& id, description const& self);
 
-    /// Notes that a connection to `there` reached this node itself.
+    /// Notes that a connection to `there` reached this node itself. That counts until the addresses of the node or its
+    /// machine change, because another node may be there then.
     PEERKIT_DECL void found_itself(ip_endpoint const& there);
 
     /// Replaces the addresses of this machine.
