@@ -179,7 +179,7 @@ void add_dns(reader& all, dns_settings& s) {
     all.number("--dns-port", s.port, unit::port,
                "Answer DNS questions such as web.service.peerkit; UDP and TCP, often 8600 (default: no answers)");
     all.address("--dns-bind", s.bind, "Address of --dns-port (default: 127.0.0.1)").standard = "";
-    all.domain("--dns-suffix", s.suffix, "The end of all names that this node answers for");
+    all.domain("--dns-suffix", s.suffix, "The end of all names that this node answers for (default: peerkit)");
     all.time("--dns-ttl", s.time_to_live, "How long clients may keep an answer (default: 5)", 0, 86400).standard = "";
     all.choice("--dns-order", s.nearest_first, {{"shuffled", false}, {"nearest", true}},
                "Order of the addresses: another one each time, or by round trip");
@@ -231,7 +231,7 @@ void add_output(reader& all, run_settings& s) {
         .reloads = true;
     all.list("--on-event", s.events.programs, list_of::texts, "[EVENT,...=]PROGRAM",
              "Run a program for each event, or for these kinds, with the event as JSON on standard input. Arguments "
-             "follow behind blanks; no shell reads them",
+             "are separated by spaces; no shell reads them",
              read_event_program);
     all.list("--on-query", s.events.queries, list_of::texts, "TOPIC=PROGRAM",
              "Run this program for each query with this topic; what it writes is the answer", read_query_program);

@@ -55,7 +55,7 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <tuple> // programs have always got it from here
+#include <tuple> // released programs may rely on it
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -177,20 +177,12 @@ public:
     /// Asks the announcement handler again which members it admits, and whether it accepts their present announcements.
     /// Without this call it is asked which members it admits within `tunables::contact_period`.
     PEERKIT_DECL void recheck_access(time_point now, outbox& out);
-    /// Drops a member and does not admit it again until `unban`. The node need not be a member now. Other nodes do not
-    /// learn of the ban.
-    /// @par Errors
-    /// `contact_error::is_this_node`
+    /// @copydoc net::node_base::ban
     [[nodiscard]] PEERKIT_DECL result<void> ban(node_id const& id, time_point now, outbox& out);
-    /// Lifts the ban of a node, so that it can join again.
-    /// @par Errors
-    /// `core_error::not_found` if it is not banned
+    /// @copydoc net::node_base::unban
     [[nodiscard]] PEERKIT_DECL result<void> unban(node_id const& id, time_point now, outbox& out);
-    /// Gives a member that will not come back the state `left`, here and at the other members. If it was alive or
-    /// suspected, the event is `member_dead`; a dead member changes without an event. A member that still runs refutes
-    /// this and stays.
-    /// @par Errors
-    /// `not_running`, `unknown_subject`, `contact_error::is_this_node`
+    /// @copydoc net::node_base::force_leave
+    /// @note An engine that does not run returns `not_running`.
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, outbox& out);
 
     /// Pings a member to learn its round trip time, which `member_view::round_trip` returns after the answer. Nothing

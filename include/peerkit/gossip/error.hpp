@@ -62,7 +62,7 @@ enum class gossip_error : std::uint16_t {
     unusable_address,       ///< No single node can have this address; see `can_be_reached`.
     stream_unproven,        ///< The other side of a TCP connection did not prove its identity.
     other_node_answers,     ///< At the address of a member, another node answered.
-    ruled_out,              ///< The host does not allow this node to contact the address.
+    ruled_out,              ///< The application does not allow this node to contact the address.
     exchange_over_budget,   ///< Full exchanges with one address, or with all, took too much time lately.
     other_version,          ///< The other node speaks no version of the protocol that this node speaks.
     request_failed,         ///< The other member's handler failed.
@@ -135,7 +135,7 @@ struct domain_of<gossip::gossip_error> : detail::domain_functions<gossip::gossip
          "no single node can have the address: it is unspecified, multicast, broadcast or reserved"},
         {stream_unproven, "stream_unproven", "the other side of a TCP connection did not prove its identity"},
         {other_node_answers, "other_node_answers", "another node answers at the address of the member"},
-        {ruled_out, "ruled_out", "the host does not allow this node to contact the address"},
+        {ruled_out, "ruled_out", "the application does not allow this node to contact the address"},
         {exchange_over_budget, "exchange_over_budget",
          "full exchanges with one address, or with all, took too much time lately"},
         {other_version, "other_version", "the other node speaks no version of the protocol that this node speaks"},

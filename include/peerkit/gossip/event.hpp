@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Events that a node reports to its host, each with its cause.
+// Events that a node reports to the application, each with its cause.
 #ifndef PEERKIT_GOSSIP_EVENT_HPP
 #define PEERKIT_GOSSIP_EVENT_HPP
 
@@ -34,19 +34,19 @@ enum class event_kind : std::uint8_t {
     member_removed,      ///< this node has forgotten a member that was dead or had left
     conflict,            ///< two nodes use the same identity
     self_refuted,        ///< other members suspected this node; it announced that it is alive
-    self_left,           ///< this node has left; the host can stop it
+    self_left,           ///< this node has left; the application can stop it
     joined,              ///< the first contact with another member since the start, or since `isolated`
     join_failed,         ///< an attempt to join at `where` failed; `what` is the reason
-    isolated,            ///< no other member is alive; discovery runs at once
+    isolated,            ///< no other member is alive; discovery runs immediately
     datagrams_blocked,   ///< a member answers over TCP, but not over UDP; `what` says which side receives nothing
     discovery_started,   ///< the discovery strategies run
     discovery_found,     ///< the strategies have finished; `count` candidates are left after filtering
     discovery_failed,    ///< the strategies failed; `what` is the reason; their last good answer stays valid
-    peer_found,          ///< a member became a candidate that neither the host nor a discovery strategy had named
+    peer_found,          ///< a member became a candidate that neither the application nor a strategy had named
     peer_named,          ///< reverse DNS found a host name for a candidate that had no name
-    refused,             ///< the node refused something that the host should know about; `what` is the reason
+    refused,             ///< the node refused something that the application should know of; `what` is the reason
     lagged,              ///< the application was too slow: `count` events were dropped, or with `what` messages
-    cluster_merged,      ///< two clusters met at this node: `by` brought `count` members at once
+    cluster_merged,      ///< two clusters met at this node: `by` brought `count` members in one step
     address_observed,    ///< `count` members see this node at `where`; without `where`, they do not agree any more
     entry_changed,       ///< a member set the entry `key` to a new value
     entry_erased,        ///< a member erased the entry `key`
@@ -72,7 +72,7 @@ enum class cause : std::uint8_t {
     said_goodbye,      ///< the subject signed its leave message
     tombstone_expired, ///< `tunables::tombstone_time` was over
     evicted,           ///< the space was needed for another member
-    requested,         ///< the host asked for it
+    requested,         ///< the application asked for it
     scheduled,         ///< a timer was due
     alone,             ///< no other member is alive
     name_taken,        ///< `by` has the same name and the better claim to it; see `name_policy`

@@ -96,14 +96,11 @@ struct tunables {
     std::uint32_t verifies_per_second = 5000;    ///< signature checks of member records; twice as many at once
 };
 
-/// Returns the profile for a local network, with delays up to a few milliseconds. In a simulation with 100 members, all
-/// members know after 4.1 s (median) that a machine is off, and after 2.7 s that a program has crashed. A member that
-/// is cut off for 3 s is not declared dead.
+/// Returns the profile for a local network, with delays up to a few milliseconds. docs/internals/performance.md says
+/// how soon each profile notices a crash, and which outages it tolerates.
 [[nodiscard]] constexpr tunables lan() noexcept { return {}; }
 
-/// Returns the profile for several sites, with delays up to 300 ms one way. In a simulation with 100 members and delays
-/// of 20 to 150 ms, all members know after 11.5 s that a machine is off, and after 7.4 s that a program has crashed. A
-/// member that is cut off for 9 s is not declared dead.
+/// Returns the profile for several sites, with delays up to 300 ms one way.
 [[nodiscard]] constexpr tunables wan() noexcept {
     tunables t;
     t.probe_period = std::chrono::seconds{3};
@@ -129,8 +126,7 @@ struct tunables {
     return t;
 }
 
-/// Returns the profile for processes on one machine. In a simulation with 100 members, all members know of a crash
-/// after 1.3 s, and a member that is cut off for 1.5 s is not declared dead.
+/// Returns the profile for processes on one machine. It notices a crash soonest, and tolerates the shortest outages.
 [[nodiscard]] constexpr tunables local() noexcept {
     tunables t;
     t.probe_period = std::chrono::milliseconds{500};

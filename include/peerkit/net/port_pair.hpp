@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// For programs written for commit 2489ad5: this header is in detail/ now.
+// For programs written for release 0.1a: this header is in detail/ now.
 #ifndef PEERKIT_NET_PORT_PAIR_HPP
 #define PEERKIT_NET_PORT_PAIR_HPP
 

@@ -134,21 +134,16 @@ public:
     /// Handles a received datagram. Changes `bytes`.
     /// @see gossip::engine_core::on_datagram
     PEERKIT_DECL void on_datagram(byte_span bytes, ip_endpoint const& from, time_point now, gossip::outbox& out);
-    /// Handles a report of the network that no program listens at an address.
-    /// @see gossip::engine_core::on_unreachable
+    /// @copydoc gossip::engine_core::on_unreachable
     PEERKIT_DECL void on_unreachable(ip_endpoint const& where, time_point now, gossip::outbox& out);
-    /// Handles an accepted TCP connection. On an error, close the connection.
-    /// @see gossip::engine_core::on_stream_accepted
+    /// @copydoc gossip::engine_core::on_stream_accepted
     [[nodiscard]] PEERKIT_DECL result<gossip::stream_id> on_stream_accepted(ip_endpoint const& from, time_point now,
                                                                             gossip::outbox& out);
-    /// Handles the success of an `open_stream` action.
-    /// @see gossip::engine_core::on_stream_opened
+    /// @copydoc gossip::engine_core::on_stream_opened
     PEERKIT_DECL void on_stream_opened(gossip::stream_id stream, time_point now, gossip::outbox& out);
-    /// Handles one frame that was received over TCP, without its length prefix. Changes `frame`.
-    /// @see gossip::engine_core::on_stream_frame
+    /// @copydoc gossip::engine_core::on_stream_frame
     PEERKIT_DECL void on_stream_frame(gossip::stream_id stream, byte_span frame, time_point now, gossip::outbox& out);
-    /// Handles a failed `open_stream` action, or the end of a connection that the other side closed.
-    /// @see gossip::engine_core::on_stream_closed
+    /// @copydoc gossip::engine_core::on_stream_closed
     PEERKIT_DECL void on_stream_closed(gossip::stream_id stream, std::optional<error> why, time_point now,
                                        gossip::outbox& out);
     /// Handles timers. Call it when the time of `next_deadline()` has come.
@@ -173,87 +168,67 @@ public:
 
     // This node.
 
-    /// Announces a changed description of this node.
-    /// @see gossip::engine_core::update
+    /// @copydoc gossip::engine_core::update
     [[nodiscard]] PEERKIT_DECL result<void> update(description changed, time_point now, gossip::outbox& out);
-    /// Adds a member from its signed record.
-    /// @see gossip::engine_core::introduce
+    /// @copydoc gossip::engine_core::introduce
     [[nodiscard]] PEERKIT_DECL result<void> introduce(byte_view record, time_point now, gossip::outbox& out);
     /// Replaces the subnets and addresses of this machine after its network interfaces have changed. To announce other
     /// addresses, call `update`.
     PEERKIT_DECL void moved(std::vector<ip_prefix> subnets, std::vector<ip_address> own);
-    /// Leaves the cluster. The event `self_left` follows.
-    /// @see gossip::engine_core::leave
+    /// @copydoc gossip::engine_core::leave
     PEERKIT_DECL void leave(time_point now, gossip::outbox& out);
 
     // Which nodes may be members. Call these functions after `start`; no packet has been handled by then.
 
-    /// Replaces the access lists.
-    /// @see gossip::engine_core::set_access
+    /// @copydoc gossip::engine_core::set_access
     PEERKIT_DECL void set_access(gossip::access_lists lists, time_point now, gossip::outbox& out);
-    /// Asks the announcement handler again which members and announcements it accepts.
-    /// @see gossip::engine_core::recheck_access
+    /// @copydoc gossip::engine_core::recheck_access
     PEERKIT_DECL void recheck_access(time_point now, gossip::outbox& out);
-    /// Drops a member and does not admit it again until `unban`.
-    /// @see gossip::engine_core::ban
+    /// @copydoc gossip::engine_core::ban
     [[nodiscard]] PEERKIT_DECL result<void> ban(node_id const& id, time_point now, gossip::outbox& out);
-    /// Lifts the ban of a node, so that it can join again.
-    /// @see gossip::engine_core::unban
+    /// @copydoc gossip::engine_core::unban
     [[nodiscard]] PEERKIT_DECL result<void> unban(node_id const& id, time_point now, gossip::outbox& out);
-    /// Declares a member dead that does not run any more.
-    /// @see gossip::engine_core::force_leave
+    /// @copydoc gossip::engine_core::force_leave
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, gossip::outbox& out);
-    /// Pings a member to learn its round trip time.
-    /// @see gossip::engine_core::measure
+    /// @copydoc gossip::engine_core::measure
     [[nodiscard]] PEERKIT_DECL result<void> measure(node_id const& id, time_point now, gossip::outbox& out);
     /// Returns the access lists.
     [[nodiscard]] gossip::access_lists const& access() const noexcept { return engine().access(); }
 
     // User messages.
 
-    /// Sends a message to all other live members. Returns its number.
-    /// @see gossip::engine_core::broadcast
+    /// @copydoc gossip::engine_core::broadcast
     [[nodiscard]] PEERKIT_DECL result<std::uint64_t> broadcast(std::string_view topic, byte_view payload,
                                                                time_point now);
-    /// Sends a message to one member as a single datagram, which may get lost.
-    /// @see gossip::engine_core::send_message
+    /// @copydoc gossip::engine_core::send_message
     [[nodiscard]] PEERKIT_DECL result<void> send_message(node_id const& to, std::string_view topic, byte_view payload,
                                                          gossip::outbox& out);
-    /// Sends a message to one member and repeats it until the member confirms it.
-    /// @see gossip::engine_core::send_reliably
+    /// @copydoc gossip::engine_core::send_reliably
     [[nodiscard]] PEERKIT_DECL result<gossip::request_id> send_reliably(node_id const& to, std::string_view topic,
                                                                         byte_view payload, duration timeout,
                                                                         time_point now, gossip::outbox& out);
-    /// Sends a request to one member. The delivery `response` or `failed` follows.
-    /// @see gossip::engine_core::request
+    /// @copydoc gossip::engine_core::request
     [[nodiscard]] PEERKIT_DECL result<gossip::request_id> request(node_id const& to, std::string_view topic,
                                                                   byte_view payload, duration timeout, time_point now,
                                                                   gossip::outbox& out);
-    /// Stops waiting for the result of a request or a reliable message.
-    /// @see gossip::engine_core::cancel_request
+    /// @copydoc gossip::engine_core::cancel_request
     PEERKIT_DECL void cancel_request(gossip::request_id which, gossip::outbox& out);
-    /// Answers a request of another member.
-    /// @see gossip::engine_core::respond
+    /// @copydoc gossip::engine_core::respond
     [[nodiscard]] PEERKIT_DECL result<void> respond(gossip::request_id to, byte_view payload, time_point now,
                                                     gossip::outbox& out);
-    /// Keeps a reliable message from being confirmed until `respond` is called.
-    /// @see gossip::engine_core::defer_confirmation
+    /// @copydoc gossip::engine_core::defer_confirmation
     [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(gossip::request_id which, time_point now);
-    /// Refuses a request of another member.
-    /// @see gossip::engine_core::decline
+    /// @copydoc gossip::engine_core::decline
     [[nodiscard]] PEERKIT_DECL result<void> decline(gossip::request_id which, time_point now, gossip::outbox& out);
-    /// Tells the sender of a request that its handler has failed.
-    /// @see gossip::engine_core::report_failure
+    /// @copydoc gossip::engine_core::report_failure
     [[nodiscard]] PEERKIT_DECL result<void> report_failure(gossip::request_id which, time_point now,
                                                            gossip::outbox& out);
 
     // Entries.
 
-    /// Sets an entry of this node.
-    /// @see gossip::engine_core::put
+    /// @copydoc gossip::engine_core::put
     [[nodiscard]] PEERKIT_DECL result<void> put(std::string_view key, byte_view value, time_point now);
-    /// Erases an entry of this node.
-    /// @see gossip::engine_core::erase
+    /// @copydoc gossip::engine_core::erase
     [[nodiscard]] PEERKIT_DECL result<void> erase(std::string_view key, time_point now);
     /// Returns an entry of a member; nothing if there is none. Valid until the next call that is not `const`.
     [[nodiscard]] PEERKIT_DECL std::optional<wire::entry_view> get(node_id const& owner,
@@ -306,8 +281,7 @@ public:
     void for_each_member(gossip::member_query const& which, F&& f) const {
         engine().for_each_member(which, std::forward<F>(f));
     }
-    /// Calls `f(gossip::member_view)` for the `count` nearest members that match.
-    /// @see gossip::engine_core::for_each_nearest
+    /// @copydoc gossip::engine_core::for_each_nearest
     template <typename F>
     void for_each_nearest(std::size_t count, gossip::member_query const& which, F&& f) const {
         engine().for_each_nearest(count, which, std::forward<F>(f));

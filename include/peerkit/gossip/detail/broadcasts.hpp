@@ -47,7 +47,7 @@ class engine_context;
 /// broadcasts that are older than its own start. A gap that lasts for `tunables::message_keep` is reported as lost.
 class broadcasts : detail::part_names {
 public:
-    /// The sequences of this node's broadcasts that are being sent differ by less than this. Members of commit d8fd2c26
+    /// The sequences of this node's broadcasts that are being sent differ by less than this. Members of release 0.1c
     /// and before do not accept a broadcast that is so far behind the newest.
     static constexpr std::uint64_t most_apart = 256;
 

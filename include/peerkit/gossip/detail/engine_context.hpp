@@ -87,7 +87,7 @@ public:
         std::vector<ip_prefix> subnets{};
         /// Announce, as the last address, the one that several members say they see this node at.
         bool advertise_observed = false;
-        /// Engines of one thread that are given the same hold the records they have in common once. Outlives them.
+        /// Lets engines on one thread keep one copy of each record that they have in common. Must outlive them.
         membership::shared_records* shared = nullptr;
         /// What becomes of two nodes with one name.
         name_policy names = name_policy::allow;
@@ -275,7 +275,7 @@ public:
                                                                        ip_endpoint const& source) const noexcept;
     /// Whether this host has the address.
     [[nodiscard]] bool is_own(ip_address const& where) const noexcept { return addresses_.is_own(where); }
-    /// How long to wait for an answer of that member, `no_slot`: of any; whoever takes longer than a period is silent.
+    /// Returns how long to wait for an answer of a member, or of any with `no_slot`. At most one probe period.
     [[nodiscard]] PEERKIT_DECL duration answer_time(slot at) const noexcept;
 
     // Sending.

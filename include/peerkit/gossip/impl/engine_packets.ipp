@@ -68,7 +68,7 @@ inline bool engine_core::accept_datagram(member& sender, ip_endpoint const& from
         refuse(gossip_error::source_over_budget);
         return false;
     }
-    sender.met = 1; // only who has the record of this run can make that key
+    sender.met = 1; // the pair key proves that the sender has our current record
     ++counters_.datagrams_accepted;
     last_received_ = now();
     return true;

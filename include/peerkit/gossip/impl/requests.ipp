@@ -129,7 +129,7 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
         }
         [[fallthrough]];
     case wire::response_status::busy:
-        // The application there is working on it. Members of commit 4db5e07e also say "busy" if they have no room or
+        // The application there is working on it. Members of release 0.1b also say "busy" if they have no room or
         // no answer any more, but handle a request only once.
         r->tries = 1;
         r->repeated = true;

@@ -91,7 +91,7 @@ PEERKIT_DECL bool serving::on_repetition(engine_context& node, request_source& b
     stream_state const* const over = node.find_stream(stream);
     stream_id const before = std::exchange(known.stream, over != nullptr ? stream : known.stream);
     if (known.waiting) {
-        // Members of commit 4db5e07e take any response on a stream, or to a reliable message, for the last one.
+        // Members of release 0.1b take any response on a stream, or to a reliable message, for the last one.
         bool const ends_it = (over != nullptr && !over->lasting) || (known.confirms && !by.numbered());
         return !known.ready && !ends_it && send_receipt(node, known, stream);
     }
