@@ -259,8 +259,9 @@ TEST_CASE("all promises hold with the seeds that have found a fault") {
         CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
     }
     // 346: the entries of two runs of a member are too many together. 1014: an erasure gets room late.
-    // 1900: a member has higher versions of an earlier run.
-    for (std::uint64_t const seed : {346U, 1014U, 1900U}) {
+    // 1900: a member has higher versions of an earlier run. 101441: a member evicts an entry that it has confirmed.
+    // 104058: members refuse the broadcasts of a node whose clock is behind its earlier run.
+    for (std::uint64_t const seed : {346U, 1014U, 1900U, 101441U, 104058U}) {
         CAPTURE(seed);
         CHECK(sweep::run_with_sharing(sweep::plan_for_traffic(seed)).what == "");
     }

@@ -31,7 +31,8 @@ public:
     using node_index = peerkit::sim::node_index;
 
     random_sharing(peerkit::sim::default_world& world, peerkit::sim::plan const& plan)
-        : world_{world}, dice_{plan.seed ^ 0x73686172696e67ULL} {
+        : world_{world}, dice_{plan.seed ^ 0x73686172696e67ULL},
+          clocks_leap_{plan.has(peerkit::sim::incident_kind::leap)} {
         world_.on_event([this](node_index at, peerkit::gossip::event const& e) { run_of(at).map.note(e); });
         world_.on_deliver([this](node_index at, auto const& what, auto payload) { on_delivery(at, what, payload); });
         keys_ = draw(3) == 0 ? 200 * std::uint64_t{plan.nodes} : 10 + draw(100);
@@ -131,7 +132,8 @@ private:
                 open.waits.on_answer(asked.to, peerkit::fail(id.error()), now);
         }
         bool const confirmed = open.waits.current() == flush::state::confirmed;
-        if (confirmed && open.runs_then == runs_so_far() && !open.versions.empty()) {
+        if (confirmed && open.waits.broadcasts_left() == 0 && open.runs_then == runs_so_far() &&
+            !open.versions.empty()) {
             history_.flushes.push_back({at, 0});
             for (node_index i = 0; i < world_.size(); ++i)
                 history_.flushes.back().holders += i != at && world_.up(i) && has_all(i, at) ? 1U : 0U;
@@ -147,6 +149,7 @@ private:
             auto const own = world_.node(of).get(world_.id_of(of), key);
             if (own && own->version() == version && (!held || held->version() < version)) return false;
         }
+        if (clocks_leap_) return true; // a broadcast may then seem older than the member's run
         for (std::size_t i = 0; i < sent_.size(); ++i) {
             bool const covered = sent_[i].from == tests::node_run{of, world_.life(of)} && sent_[i].when == open.began;
             if (covered && sent_[i].when > run_of(member).began + 1s && !run_of(member).broadcasts.contains(i))
@@ -166,6 +169,7 @@ private:
 
     peerkit::sim::default_world& world_;
     peerkit::seeded_rng dice_;
+    bool clocks_leap_;
     std::uint64_t keys_ = 0;
     std::size_t value_size_ = 0, writes_ = 0;
     std::map<tests::node_run, run> runs_;

@@ -78,7 +78,8 @@ public:
     /// Whether a broadcast that was sent at that time is meant for this run of the node, and has not arrived.
     [[nodiscard]] bool lacks(short_id sender, std::uint64_t session, std::uint64_t sequence,
                              time_point sent) const noexcept {
-        return sent >= began_ && windows_.fresh(sender, session, sequence);
+        // Those of a session that is over are refused, so this node cannot tell that it has them.
+        return sent >= began_ && (windows_.fresh(sender, session, sequence) || windows_.stale(sender, session));
     }
     /// The broadcasts that are kept.
     [[nodiscard]] message_store const& kept() const noexcept { return store_; }

@@ -53,7 +53,9 @@ public:
     /// How many entries, and how many broadcasts, the member that is furthest behind has not confirmed.
     /// @{
     [[nodiscard]] std::size_t entries_left() const noexcept { return entries_.size() - least_.entries; }
-    [[nodiscard]] std::size_t broadcasts_left() const noexcept { return broadcasts_.size() - least_.broadcasts; }
+    [[nodiscard]] std::size_t broadcasts_left() const noexcept {
+        return broadcasts_.size() - least_.broadcasts + of_earlier_sessions_;
+    }
     /// @}
 
     /// Looks at the members again, and returns the questions to send now.
@@ -76,6 +78,7 @@ private:
         progress sent{};                     ///< with the latest question
         time_point next = time_point::min(); ///< of the next question; `never` while one is under way
         std::size_t room = 0;       ///< of a question with entries. The first has none: most members lack none.
+        bool second_pass = false;   ///< it has confirmed each entry once
         bool knows_question = true; ///< false for a node of an earlier release
     };
 
@@ -93,6 +96,8 @@ private:
     wire::flush_question head_{.lowest_version = ~std::uint64_t{0}};
     std::vector<std::vector<std::byte>> entries_;
     std::vector<std::pair<std::uint64_t, time_point>> broadcasts_; ///< sequence, and when it was sent
+    /// Broadcasts from before the node learnt that its clock is behind its earlier run. No member can confirm them.
+    std::size_t of_earlier_sessions_ = 0;
     std::map<node_id, asked_member> asked_;
     progress least_{};
     state state_ = state::waiting;

@@ -24,7 +24,8 @@ PEERKIT_DECL flush::flush(gossip::engine_core const& engine, time_point now) : b
     });
     engine.for_each_own_broadcast([&](std::uint64_t session, std::uint64_t sequence, time_point sent) {
         if (now - sent >= engine.numbers().message_keep) return;
-        if (std::exchange(head_.session, session) != session) broadcasts_.clear();
+        if (std::exchange(head_.session, session) != session)
+            of_earlier_sessions_ += std::exchange(broadcasts_, {}).size();
         broadcasts_.emplace_back(sequence, sent);
     });
     if (entries_.empty() && broadcasts_.empty()) state_ = state::confirmed;
@@ -66,9 +67,12 @@ PEERKIT_DECL void flush::on_answer(node_id const& from, result<std::vector<std::
     member.reached.entries += std::min<std::size_t>(answer->entries, member.sent.entries);
     member.reached.broadcasts += std::min<std::size_t>(answer->broadcasts, member.sent.broadcasts);
     if (answer->same_sum) member.reached.entries = entries_.size();
+    // A member that holds outdated entries too may have evicted one that it had confirmed, to take a later one.
+    bool const ends_pass = member.reached.entries == entries_.size() && before.entries != entries_.size();
+    if (ends_pass && !answer->same_sum && !std::exchange(member.second_pass, true)) member.reached.entries = 0;
     bool const first_answer = member.room == 0;
     if (first_answer) member.room = most_question;
-    if (first_answer || member.reached != before) member.next = now;
+    if (first_answer || ends_pass || member.reached != before) member.next = now;
 }
 
 PEERKIT_DECL std::vector<node_id> flush::members_in_turn(gossip::engine_core const& engine, std::size_t& alive) const {
