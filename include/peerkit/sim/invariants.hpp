@@ -178,6 +178,11 @@ public:
         if (last.state == membership::member_state::suspect) last.state = membership::member_state::alive;
     }
 
+    /// The node does not admit this one. If it had never reported it, it has dropped it without an event.
+    void on_not_admitted(node_index subject) {
+        if (at(subject).told == phase::none) at(subject) = entry{};
+    }
+
     /// Begins to compare the whole member list. `on_member` follows for each member, then `end_scan`.
     void begin_scan() noexcept { ++scan_; }
     /// Checks one member of the list.

@@ -6,12 +6,12 @@
 #if __has_include(<asio/deferred.hpp>)
 #    include <asio/deferred.hpp>
 namespace net_test {
-constexpr auto const& deferred = asio::deferred;
+inline constexpr auto const& deferred = asio::deferred;
 } // namespace net_test
 #else
 #    include <asio/experimental/deferred.hpp>
 namespace net_test {
-constexpr auto const& deferred = asio::experimental::deferred;
+inline constexpr auto const& deferred = asio::experimental::deferred;
 } // namespace net_test
 #endif
 
