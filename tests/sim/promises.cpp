@@ -254,8 +254,8 @@ TEST_CASE("all promises hold with the seeds that have found a fault") {
     }
     // 2759: a message that waited for a proof of the address counted as overtaken, and was sent twice.
     // 63472: a node had reached itself at the address of the seed, and never called it again after it had moved.
-    // 1139: a ban drops a member that was never reported.
-    for (std::uint64_t const seed : {2759U, 63472U, 1139U}) {
+    // 1139: a ban drops a member that was never reported. 200062: broadcasts go to the old row of a banned member.
+    for (std::uint64_t const seed : {2759U, 63472U, 1139U, 200062U}) {
         CAPTURE(seed);
         CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
     }
