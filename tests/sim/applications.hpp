@@ -154,6 +154,7 @@ private:
         tests::recorded_broadcast const& sent = history_.broadcasts.at(serial);
         tests::received_broadcasts& got = history_.received[{run_of(at), world_.index_of(what.from)}];
         got.sequences[what.session].insert(what.sequence);
+        if (got.runs.try_emplace(what.session, sent.from).first->second != sent.from) got.runs_share_a_session = true;
         got.first = std::min(got.first, serial);
         if (what.from != world_.id_of(sent.from.node) || payload != tests::payload_of(serial, sent.size))
             got.arrived_changed = true;

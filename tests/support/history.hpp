@@ -93,6 +93,9 @@ struct received_broadcasts {
     std::size_t first = ~std::size_t{0};                             ///< the earliest of them in `history::broadcasts`
     std::uint64_t reported_lost = 0;
     bool arrived_changed = false;
+    /// The run of the sender for each session. Two runs share one if both begin without a store at the same wrong time.
+    std::map<std::uint64_t, node_run> runs{};
+    bool runs_share_a_session = false;
 };
 
 struct history {

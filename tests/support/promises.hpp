@@ -123,7 +123,9 @@ inline constexpr about_broadcasts broadcasts[]{
          return !all.lasting.contains(at.receiver) || at.got.reported_lost >= missing(at.got);
      }},
     {"no broadcast that arrives is reported as lost",
-     [](auto const& all, auto const& at) { return at.got.reported_lost <= missing_since_first(all, at); }},
+     [](auto const& all, auto const& at) {
+         return at.got.runs_share_a_session || at.got.reported_lost <= missing_since_first(all, at);
+     }},
 };
 
 [[nodiscard]] inline std::string to_text(recorded_call const& call) {
