@@ -129,12 +129,13 @@ public:
 
     /// Sets the function that is called when members have come, gone or returned, so that the program can hand over
     /// what belongs to the keys that moved. A member that is only suspected keeps its keys. Replaces the function set
-    /// before.
+    /// before. Set `node_config::wait_for_room` if the function sends many messages.
     /// @par Example
     /// @code
     /// owners.on_moved([&](net::moved_keys const& moved) {
     ///     for (auto const& [key, value] : cache) {
-    ///         for (node_id const& to : moved.came(key, 2)) (void)node.send_message(to, "keep", key + '=' + value);
+    ///         for (node_id const& to : moved.came(key, 2))
+    ///             node.send_reliably(to, "keep", key + '=' + value, 60s, asio::detached); // a failure is a notice
     ///     }
     /// });
     /// @endcode
@@ -147,7 +148,7 @@ public:
     /// left
     /// @par Errors
     /// `gossip_error::unknown_subject` if the key has no owner; `net_error::not_joined`; those of `node_base::request`,
-    /// for the last owner asked
+    /// for the last owner that may have handled the request, or else for the last owner asked
     [[nodiscard]] asio::awaitable<result<std::vector<std::byte>>> request(std::string_view key, std::string_view topic,
                                                                           payload_view payload, duration timeout,
                                                                           handled often = handled::at_most_once) {
@@ -193,8 +194,11 @@ private:
             asked.push_back(owners.front());
             outgoing_request next{asked.back(), topic, payload, time};
             next.waits = true;
-            answer = co_await members->node.request(std::move(next));
-            if (answer || !may_go_on(answer.error(), often) || clock.now() >= end) break;
+            auto outcome = co_await members->node.request(std::move(next));
+            if (outcome) co_return outcome;
+            // A later refusal must not hide that an earlier owner may have handled the request.
+            if (is_unhandled(answer.error()) || !is_unhandled(outcome.error())) answer = outcome;
+            if (!may_go_on(outcome.error(), often) || clock.now() >= end) break;
         }
         co_return answer;
     }
@@ -209,9 +213,13 @@ private:
         }
         co_return result<void>{};
     }
+    [[nodiscard]] static bool is_unhandled(error const& why) noexcept {
+        using enum gossip::gossip_error;
+        return why == request_busy || why == request_refused || why == unknown_subject || why == too_many_requests;
+    }
     [[nodiscard]] static bool may_go_on(error const& why, handled often) noexcept {
         using enum gossip::gossip_error;
-        if (why == request_busy || why == request_refused || why == unknown_subject) return true;
+        if (is_unhandled(why)) return true;
         return often == handled::at_least_once &&
                (why == not_reachable || why == request_timed_out || why == request_answer_lost || why == not_admitted);
     }
@@ -226,9 +234,7 @@ private:
                 e.kind == gossip::event_kind::entry_changed || e.kind == gossip::event_kind::entry_erased;
             if (entry && which_.entry.empty() && !which_.where) return;
             stale_ = true;
-            bool const returns =
-                e.kind == gossip::event_kind::member_restarted || e.kind == gossip::event_kind::member_refuted;
-            if (on_moved_ && returns && std::ranges::find(returned_, e.subject) == returned_.end())
+            if (on_moved_ && may_have_missed_keys(e.kind) && std::ranges::find(returned_, e.subject) == returned_.end())
                 returned_.push_back(e.subject);
             if (!on_moved_ || std::exchange(reports_soon_, true)) return;
             asio::post(node.executor(), [weak = weak_from_this()] {
@@ -252,6 +258,12 @@ private:
         std::shared_ptr<stop_state> stop; ///< of the node
 
     private:
+        /// A member that has gone may be back before the next report, which then finds the same members.
+        [[nodiscard]] static bool may_have_missed_keys(gossip::event_kind kind) noexcept {
+            using enum gossip::event_kind;
+            return kind == member_restarted || kind == member_refuted || kind == member_dead || kind == member_left ||
+                   kind == member_removed;
+        }
         void look() {
             if (!std::exchange(stale_, !node.running())) return;
             which_.departed = false;

@@ -104,6 +104,12 @@ TEST_CASE("an owner that does not answer is passed over only if the request may 
     }));
 }
 
+TEST_CASE("a request that one owner may have handled is not reported as refused because the others decline") {
+    cluster c;
+    c.with(c.owners[3]->of("key")[0]).on_topic("who", [](incoming const&) {});
+    CHECK(c.ask("key", 600ms, handled::at_least_once).error() == gossip_error::request_timed_out);
+}
+
 TEST_CASE("a program learns which members own a key after another one has gone") {
     cluster c;
     auto const owners = c.owners[3]->of("key", 3);
@@ -245,6 +251,40 @@ TEST_CASE("the keys of a member that was restarted before it was missed are hand
     REQUIRE(eventually(loop, [&] { return !came.empty(); }));
     CHECK(came == std::vector{b.id()});
     CHECK(a.count(event_kind::member_restarted) == 1);
+}
+
+TEST_CASE("the keys of a member that left and came back while this node was busy are handed to it again") {
+    asio::io_context busy_loop, loop;
+    scratch_directory const folder;
+    node a = make(busy_loop.get_executor(), quick("a"));
+    node witness = make(loop.get_executor(), quick("witness", {a.local()}));
+    auto const start_b = [&] {
+        node_config config = quick("b", {witness.local()});
+        config.identity_file = folder.file("identity");
+        config.tunables.leave_patience = 10ms;
+        node b = make(loop.get_executor(), std::move(config));
+        REQUIRE(b.start());
+        return b;
+    };
+    auto const run_both_until = [&](auto done) {
+        return eventually(loop, [&] {
+            run_ready(busy_loop);
+            return done();
+        });
+    };
+    REQUIRE(a.start());
+    REQUIRE(witness.start());
+    node b = start_b();
+    REQUIRE(run_both_until([&] { return a.alive_count() == 3 && b.alive_count() == 3 && witness.queued() == 0; }));
+    key_owners owners{a};
+    bool has_come = false;
+    owners.on_moved([&](auto const& moved) { has_come |= std::ranges::count(moved.came("key", 3), b.id()) != 0; });
+
+    b.leave(asio::detached);
+    REQUIRE(eventually(loop, [&] { return !b.running(); }));
+    b = start_b();
+    REQUIRE(eventually(loop, [&] { return b.knows_members() && witness.queued() == 0; }));
+    CHECK(run_both_until([&] { return has_come; })); // both changes wait in the socket of `a`
 }
 
 TEST_CASE("a member that has returned has come for the keys that it owns, and has not gone") {
