@@ -117,6 +117,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/accusations.hpp
     peerkit/gossip/detail/address_proofs.hpp
     peerkit/gossip/detail/answer_notes.hpp
+    peerkit/gossip/detail/broadcast_tallies.hpp
     peerkit/gossip/detail/broadcasts.hpp
     peerkit/gossip/detail/budget.hpp
     peerkit/gossip/detail/compressor.hpp
@@ -316,6 +317,7 @@ set(peerkit_core_headers
     peerkit/wire/compression.hpp
     peerkit/wire/detail/digest.hpp
     peerkit/wire/detail/flush_message.hpp
+    peerkit/wire/detail/tally.hpp
     peerkit/wire/dns_message.hpp
     peerkit/wire/dns_name.hpp
     peerkit/wire/dns_writer.hpp

@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the packet checker: what it accepts is read without surprise, and written again are the bytes that it knows.
+#include <peerkit/wire/detail/tally.hpp>
 #include <peerkit/wire/message.hpp>
 
 #include <array>
@@ -49,6 +50,9 @@ void write_again(message const& m, wire::packet_writer& out) {
             return m.record.size();
         }));
     case message_type::observed: return require(out.observed(m.where()));
+    case message_type::tally:
+        if (auto const read = wire::detail::tally::parse(m.record)) return read->write(out);
+        [[fallthrough]];
     case message_type::broadcast:
     case message_type::user_message:
     case message_type::request:
@@ -73,7 +77,7 @@ void check_known_part(byte_view written, byte_view plain) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
         require(static_cast<bool>(theirs));
-        if (type > 130) continue;
+        if (type > 131) continue;
         require(ours.u8() == type);
         byte_view const known = ours.bytes(ours.u16());
         require(ours && !known.empty() && known.size() <= whole.size());

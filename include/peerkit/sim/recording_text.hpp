@@ -69,6 +69,7 @@ namespace sim {
     case wire::message_type::observed: return "observed";
     case wire::message_type::arrived: return "arrived";
     case wire::message_type::progress: return "progress";
+    case wire::message_type::tally: return "tally";
     }
     return "unknown";
 }

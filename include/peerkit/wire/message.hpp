@@ -60,6 +60,7 @@ enum class message_type : std::uint8_t {
     observed = 128,      ///< the address that the answered packet came from, if its sender does not announce it
     arrived = 129,       ///< which requests of the sender have ended; see wire/user_message.hpp
     progress = 130,      ///< nonce: how many bytes the sender has read from this stream
+    tally = 131,         ///< how many broadcasts the sender has made, and which were meant for the receiver
 };
 
 /// Flags of an `exchange_begin` message.
@@ -177,6 +178,7 @@ inline constexpr auto all_limits = [] {
         {observed, 1},
         {arrived, 9, 9 + 64 + 8 * 16},
         {progress, 8},
+        {tally, 32},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;
@@ -295,7 +297,7 @@ public:
             std::byte const* const body = rest_.data() + message_head;
             if (size > rest_.size() - message_head) break; // not in a checked packet
             rest_ = rest_.subspan(message_head + size);
-            if (type > message_type::progress) continue;
+            if (type > message_type::tally) continue;
             read(type, body, size, out);
             return true;
         }

@@ -375,6 +375,7 @@ def vectors():
             message(128, b"\4" + bytes([192, 0, 2, 7]) + struct.pack(">H", 9100)),
             message(129, ended),
             message(130, struct.pack(">Q", 98304)),
+            message(131, struct.pack(">QQQQ", 0x0102030405060708, 7, 2, 9)),
             message(200, b"skipped"),
         ]
     )

@@ -10,6 +10,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/broadcast_tallies.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/message_store.hpp>
@@ -45,6 +46,7 @@ class engine_context;
 ///
 /// `message_windows` knows which broadcasts were received, so that the host gets each once. A node does not get
 /// broadcasts that are older than its own start. A gap that lasts for `tunables::message_keep` is reported as lost.
+/// `broadcast_tallies` shows members the gaps that they cannot see by themselves.
 class broadcasts : detail::part_names {
 public:
     /// The sequences of this node's broadcasts that are being sent differ by less than this. Members of release 0.1c
@@ -64,6 +66,7 @@ public:
     // Messages of others.
     PEERKIT_DECL void on_broadcast(engine_context& node, byte_view body, origin const& from, reply& answer);
     PEERKIT_DECL void on_offer(engine_context& node, byte_view body, origin const& from, reply& answer);
+    PEERKIT_DECL void on_tally(engine_context& node, byte_view body, origin const& from);
     /// Sends what a member asks for, as far as it is still kept: a few datagrams, or all of it on `stream`.
     PEERKIT_DECL void on_fetch(engine_context& node, byte_view body, origin const& from, stream_state* stream);
 
@@ -83,9 +86,12 @@ public:
     }
     /// The broadcasts that are kept.
     [[nodiscard]] message_store const& kept() const noexcept { return store_; }
+    [[nodiscard]] broadcast_tallies& tallies() noexcept { return tallies_; }
 
     /// When `tick` is due.
-    [[nodiscard]] time_point next() const noexcept { return std::min({next_send_, next_report_, next_offer_}); }
+    [[nodiscard]] time_point next() const noexcept {
+        return std::min({next_send_, next_report_, next_offer_, tallies_.next()});
+    }
     PEERKIT_DECL void tick(engine_context& node);
 
     /// Whether some broadcast was not sent to enough members yet.
@@ -145,6 +151,7 @@ private:
                                                   short_id reporter) noexcept;
     PEERKIT_DECL void keep(engine_context& node, wire::broadcast_view const& what, time_point sent);
     PEERKIT_DECL void send_round(engine_context& node);
+    PEERKIT_DECL void arm_report(engine_context const& node) noexcept;
     PEERKIT_DECL void report_losses(engine_context& node);
     [[nodiscard]] PEERKIT_DECL slot next_in_order(engine_context const& node) noexcept;
     [[nodiscard]] PEERKIT_DECL slot random_receiver(engine_context& node, std::array<slot, 4>& latest) noexcept;
@@ -174,6 +181,7 @@ private:
     time_point next_send_ = never;
     time_point next_report_ = never; ///< of lost broadcasts
     time_point next_offer_ = never;
+    broadcast_tallies tallies_;
     slot next_in_order_ = no_slot;
     std::uint64_t order_version_ = 0; ///< of the members, when `next_in_order_` was found
     wire::broadcast_range offered_{}; ///< the last one of the latest offer

@@ -21,8 +21,8 @@ namespace gossip {
 
 /// The highest sequence of the newest session of an origin, and the gaps below it.
 ///
-/// A gap that is given up counts as lost if it lies above a broadcast that the application has got. What lies below the
-/// first one may have been sent before this node started.
+/// A broadcast that is given up counts as lost if it was meant for this run of the node: the application has got an
+/// earlier one, or the origin says so. The others may have been sent before this node started.
 class message_window {
 public:
     /// With more gaps than this, the oldest is given up.
@@ -35,6 +35,8 @@ public:
     /// @param delivered false if it is from before this node started. Unless an earlier one was delivered, all earlier
     /// ones are given up as well.
     PEERKIT_DECL void mark(std::uint64_t session, std::uint64_t sequence, time_point now, bool delivered = true);
+    /// The origin has sent the broadcasts up to `last`, and those from `first` on are meant for this run of the node.
+    PEERKIT_DECL void await(std::uint64_t session, std::uint64_t first, std::uint64_t last, time_point now);
 
     /// When the oldest gap was noticed; `never` if there is none.
     [[nodiscard]] time_point oldest_gap() const noexcept { return gaps_.empty() ? never : gaps_.front().noticed; }
@@ -51,16 +53,23 @@ private:
         std::uint64_t first = 0;
         std::uint64_t last = 0;
         time_point noticed{};
+
+        /// How many of its sequences are `sequence` or above.
+        [[nodiscard]] std::uint64_t size_from(std::uint64_t sequence) const noexcept {
+            return sequence > last ? 0 : last - std::max(first, sequence) + 1;
+        }
     };
 
     /// The index of the first gap that ends at `sequence` or above.
     [[nodiscard]] PEERKIT_DECL std::size_t place(std::uint64_t sequence) const noexcept;
+    PEERKIT_DECL void begin_session(std::uint64_t session) noexcept;
+    PEERKIT_DECL void count_from(std::uint64_t first) noexcept;
     PEERKIT_DECL void fill(std::uint64_t sequence);
     PEERKIT_DECL void give_up_oldest(std::size_t count) noexcept;
 
     std::uint64_t session_ = 0;
     std::uint64_t highest_ = 0;
-    std::uint64_t first_delivered_ = none;
+    std::uint64_t first_counted_ = none; ///< the lowest sequence that is known to be meant for this run
     std::uint64_t lost_ = 0;
     std::vector<gap> gaps_; ///< ascending, and so the oldest first
 };
@@ -88,6 +97,9 @@ public:
     /// See `message_window::mark`. Only for origins that `take` has admitted.
     PEERKIT_DECL void mark(short_id origin, std::uint64_t session, std::uint64_t sequence, time_point now,
                            bool delivered = true);
+    /// See `message_window::await`. It evicts no other origin.
+    PEERKIT_DECL void await(short_id origin, std::uint64_t session, std::uint64_t first, std::uint64_t last,
+                            time_point now);
     /// What of an offer is fresh, as a bitmap of the same shape; 0 if nothing.
     [[nodiscard]] PEERKIT_DECL std::uint64_t missing(wire::broadcast_range const& offered) const noexcept;
 
@@ -116,12 +128,14 @@ private:
         message_window window{};
         token_bucket budget{};
         time_point used{};
+        bool may_have_forgotten = false; ///< an earlier window of this origin may have been evicted
     };
 
     [[nodiscard]] PEERKIT_DECL std::size_t place(short_id origin) const noexcept;
     [[nodiscard]] PEERKIT_DECL entry const* find(short_id origin) const noexcept;
     [[nodiscard]] PEERKIT_DECL entry* find(short_id origin) noexcept;
     [[nodiscard]] PEERKIT_DECL entry* make(short_id origin, time_point now);
+    PEERKIT_DECL void note_gaps(message_window const& window, time_point now) noexcept;
 
     std::size_t capacity_;
     duration keep_;

@@ -138,6 +138,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     }
     member_state const state = late ? member_state::dead : record.left() ? member_state::left : member_state::alive;
     slot const at = table_.insert(record, state, now());
+    broadcasts_.tallies().on_new_run(at);
     if (record.revoked()) find_heirs();
     if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
     addresses_.learn(table_[at]);
@@ -170,6 +171,7 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     if (named || record.revoked()) find_heirs();
     sources_known_.forget(at);
     if (!same_run) {
+        broadcasts_.tallies().on_new_run(at);
         pairs_.forget(at);
         table_[at].met = 0;
         requests_.on_gone(*this, table_[at].key); // the run that they were sent to is over
@@ -266,6 +268,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     if (before == member_state::suspect) notify(event_kind::member_refuted, cause::refuted, at, from.sender);
     if (before >= member_state::dead) {
         row.reported = true;
+        broadcasts_.tallies().on_return(*this, at);
         if (from.in_exchange && from.sender != row.key) exchanges_.on_newcomer();
         probing_.add(*this, at);
         forget_foreign(other_networks_, row.endpoint(), now());

@@ -231,6 +231,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case wire::message_type::request: (void)serving_.on_request(*this, m.record, from, stream_id{}, answer); break;
     case response: requests_.on_response(*this, m.record, from); break;
     case offer: broadcasts_.on_offer(*this, m.record, from, answer); break;
+    case tally: broadcasts_.on_tally(*this, m.record, from); break;
     case fetch: broadcasts_.on_fetch(*this, m.record, from, nullptr); break;
     case entry: entries_.on_entry(*this, m.record, from, answer); break;
     case wire::message_type::heartbeat:

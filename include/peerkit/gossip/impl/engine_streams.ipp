@@ -223,6 +223,7 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
             (void)write_update(self_, packet);
             updates_.fill(*this, packet);
             broadcasts_.write_offer(*this, packet);
+            broadcasts_.tallies().write(*this, table_.find(s.partner), packet);
             repair::write_question(*this, packet);
         });
         break;

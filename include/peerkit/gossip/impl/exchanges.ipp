@@ -5,6 +5,7 @@
 
 #include <peerkit/core/limits.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
+#include <peerkit/gossip/detail/broadcasts.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/exchanges.hpp>
 #include <peerkit/gossip/error.hpp>
@@ -85,7 +86,10 @@ PEERKIT_DECL void exchanges::send_all(engine_context& node, stream_state& s, std
     static_assert(signatures_per_frame * most_per_member < limits::stream_frame / 2);
     while (!ended) {
         node.send_frame(s, [&](wire::packet_writer& packet) {
-            if (!begun) packet.exchange_begin(flags);
+            if (!begun) {
+                packet.exchange_begin(flags);
+                node.broadcasts().tallies().write(node, table.find(s.partner), packet);
+            }
             begun = true;
             unsigned signatures = 0;
             for (; at < table.end() && signatures < signatures_per_frame; ++at) {

@@ -17,21 +17,41 @@ PEERKIT_DECL bool message_window::fresh(std::uint64_t session, std::uint64_t seq
 
 PEERKIT_DECL void message_window::mark(std::uint64_t session, std::uint64_t sequence, time_point now, bool delivered) {
     if (!fresh(session, sequence)) return;
-    if (session > session_) {
-        give_up_oldest(gaps_.size());
-        session_ = session;
-        highest_ = 0;
-        first_delivered_ = none;
-    }
+    if (session > session_) begin_session(session);
     if (delivered)
-        first_delivered_ = std::min(first_delivered_, sequence);
-    else if (sequence > first_delivered_)
+        count_from(sequence);
+    else if (sequence >= first_counted_)
         ++lost_;
     if (sequence <= highest_) fill(sequence);
     if (sequence > highest_ + 1) gaps_.push_back({highest_ + 1, sequence - 1, now});
     highest_ = std::max(highest_, sequence);
-    if (!delivered && sequence < first_delivered_) give_up_oldest(place(sequence));
+    if (!delivered && sequence < first_counted_) give_up_oldest(place(sequence));
     if (gaps_.size() > most_gaps) give_up_oldest(1);
+}
+
+PEERKIT_DECL void message_window::await(std::uint64_t session, std::uint64_t first, std::uint64_t last,
+                                        time_point now) {
+    if (session < session_) return;
+    if (session > session_) begin_session(session);
+    count_from(first);
+    if (last > highest_) gaps_.push_back({std::exchange(highest_, last) + 1, last, now});
+    if (gaps_.size() > most_gaps) give_up_oldest(1);
+}
+
+PEERKIT_DECL void message_window::begin_session(std::uint64_t session) noexcept {
+    give_up_oldest(gaps_.size());
+    session_ = session;
+    highest_ = 0;
+    first_counted_ = none;
+}
+
+/// The application has got no broadcast below `first_counted_`. So those of them that are in no gap are lost already.
+PEERKIT_DECL void message_window::count_from(std::uint64_t first) noexcept {
+    if (first >= first_counted_) return;
+    std::uint64_t const end = std::min(std::exchange(first_counted_, first), highest_ + 1);
+    if (first >= end) return;
+    lost_ += end - first;
+    for (gap const& open : gaps_) lost_ -= open.size_from(first) - open.size_from(end);
 }
 
 PEERKIT_DECL void message_window::give_up(time_point before) noexcept {
@@ -57,9 +77,7 @@ PEERKIT_DECL void message_window::fill(std::uint64_t sequence) {
 }
 
 PEERKIT_DECL void message_window::give_up_oldest(std::size_t count) noexcept {
-    for (std::size_t i = 0; i < count; ++i) {
-        if (gaps_[i].first > first_delivered_) lost_ += gaps_[i].last - gaps_[i].first + 1;
-    }
+    for (std::size_t i = 0; i < count; ++i) lost_ += gaps_[i].size_from(first_counted_);
     gaps_.erase(gaps_.begin(), gaps_.begin() + static_cast<std::ptrdiff_t>(count));
 }
 
@@ -79,7 +97,19 @@ PEERKIT_DECL void message_windows::mark(short_id origin, std::uint64_t session, 
     entry* const e = find(origin);
     if (e == nullptr) return;
     e->window.mark(session, sequence, now, delivered);
-    oldest_gap_ = std::min({oldest_gap_, e->window.oldest_gap(), e->window.has_lost() ? now : never});
+    note_gaps(e->window, now);
+}
+
+PEERKIT_DECL void message_windows::await(short_id origin, std::uint64_t session, std::uint64_t first,
+                                         std::uint64_t last, time_point now) {
+    entry* const e = entries_.size() < capacity_ ? make(origin, now) : find(origin);
+    if (e == nullptr) return;
+    e->window.await(session, e->may_have_forgotten ? last + 1 : first, last, now);
+    note_gaps(e->window, now);
+}
+
+PEERKIT_DECL void message_windows::note_gaps(message_window const& window, time_point now) noexcept {
+    oldest_gap_ = std::min({oldest_gap_, window.oldest_gap(), window.has_lost() ? now : never});
 }
 
 PEERKIT_DECL message_windows::entry* message_windows::find(short_id origin) noexcept {
@@ -135,14 +165,15 @@ PEERKIT_DECL message_windows::entry const* message_windows::find(short_id origin
 
 PEERKIT_DECL message_windows::entry* message_windows::make(short_id origin, time_point now) {
     if (entry* const e = find(origin); e != nullptr) return e;
-    if (entries_.size() >= capacity_) {
+    bool const is_full = entries_.size() >= capacity_;
+    if (is_full) {
         auto const oldest = std::min_element(entries_.begin(), entries_.end(),
                                              [](entry const& a, entry const& b) { return a.used < b.used; });
         if (oldest == entries_.end() || now - oldest->used < keep_) return nullptr;
         entries_.erase(oldest);
     }
     auto const at = entries_.begin() + static_cast<std::ptrdiff_t>(place(origin));
-    return &*entries_.insert(at, {origin, {}, token_bucket{rate_, burst_}, now});
+    return &*entries_.insert(at, {origin, {}, token_bucket{rate_, burst_}, now, is_full});
 }
 
 } // namespace gossip

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_GOSSIP_IMPL_REPAIR_IPP
 #define PEERKIT_GOSSIP_IMPL_REPAIR_IPP
 
+#include <peerkit/gossip/detail/broadcasts.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/exchanges.hpp>
 #include <peerkit/gossip/detail/repair.hpp>
@@ -32,7 +33,10 @@ PEERKIT_DECL std::size_t repair::much_news(engine_context const& node) noexcept 
 PEERKIT_DECL void repair::ask(engine_context& node, slot at) {
     partners_.begin(node.table()[at].key, node.news(), true);
     ++node.counted().comparisons;
-    node.send(at, [&](wire::packet_writer& packet) { write_head(node, packet, wire::digest_kind::ask, 0); });
+    node.send(at, [&](wire::packet_writer& packet) {
+        write_head(node, packet, wire::digest_kind::ask, 0);
+        node.broadcasts().tallies().write(node, at, packet);
+    });
 }
 
 PEERKIT_DECL void repair::write_head(engine_context const& node, wire::packet_writer& packet, wire::digest_kind kind,
@@ -158,6 +162,7 @@ bool repair::send(engine_context& node, wire::digest_kind kind, recipient& to, F
         node.write_proofs(to.answer, to.who, to.where, packet);
         write_head(node, packet, kind, to.salt);
         fill(packet);
+        if (kind == wire::digest_kind::answer) node.broadcasts().tallies().write(node, to.who, packet);
     });
     to.allowed -= static_cast<std::size_t>(node.counted().bytes_sent - before);
     return true;

@@ -80,6 +80,43 @@ TEST_CASE("what was sent before a broadcast that is older than this node is not 
     CHECK(window.take_lost() == 0);
 }
 
+TEST_CASE("each awaited broadcast is delivered or lost once, whenever the tallies arrive") {
+    seeded_rng rng{4};
+    for (int round = 0; round < 500; ++round) {
+        message_window window;
+        std::uint64_t const first = 1 + uniform(rng, std::uint64_t{20});
+        std::uint64_t delivered = 0;
+        for (std::uint64_t last = first; last < 60; ++last) {
+            std::uint64_t const sequence = first + uniform(rng, last - first + 1);
+            if (rng() % 3 == 0 && window.fresh(1, sequence)) {
+                window.mark(1, sequence, start);
+                ++delivered;
+            }
+            if (rng() % 20 == 0) window.await(1, first, last, start);
+            if (rng() % 10 == 0) window.give_up(start);
+        }
+        window.await(1, first, 60, start);
+        window.give_up(start);
+        REQUIRE(delivered + window.take_lost() == 61 - first);
+    }
+}
+
+TEST_CASE("broadcasts that were received before their origin was evicted are not reported as lost") {
+    message_windows all = few(1);
+    auto const receive = [&](short_id origin, std::uint64_t sequence, seconds when) {
+        REQUIRE(all.take(origin, start + when));
+        all.mark(origin, 1, sequence, start + when);
+    };
+    receive(short_id{1}, 1, seconds{0});
+    receive(short_id{2}, 1, seconds{100});
+    all.await(short_id{1}, 1, 1, 1, start + seconds{200});
+    receive(short_id{1}, 2, seconds{300});
+    all.await(short_id{1}, 1, 1, 3, start + seconds{300});
+    std::uint64_t lost = 0;
+    all.give_up(start + seconds{400}, [&](short_id, std::uint64_t count) { lost += count; });
+    CHECK(lost == 1); // the third
+}
+
 TEST_CASE("a new session begins a new window, and the old one is over") {
     message_window window;
     window.mark(5, 100, start);
