@@ -119,7 +119,7 @@ target_link_libraries(peerkit_sweep PRIVATE peerkit_test_settings)
 set(sweep NEEDS peerkit_sweep COMMAND peerkit_sweep --seeds 1..100000 --hours)
 peerkit_add_test(sim.sweep.seeds LABELS short_sweep ${sweep} 100)
 peerkit_add_test(sim.sweep.seeds.long LONG LABELS sweep ${sweep} 2000)
-foreach(kind IN ITEMS traffic sharing)
+foreach(kind IN ITEMS traffic entries sharing)
     peerkit_add_test(sim.sweep.${kind}.long LONG LABELS sweep NEEDS peerkit_sweep
         COMMAND peerkit_sweep --${kind} --seeds 201..500)
 endforeach()

@@ -5,8 +5,8 @@
 
 text  only promises that contain it
 
-BUILD_TREE is configured with the preset test-gcc. Each bug of tests/sim/broken_promises.txt is compiled into the sweep,
-which must then name the promise that the bug breaks."""
+BUILD_TREE is configured with the preset test-gcc. Each bug of tests/sim/broken_promises.txt is compiled into the sweep, or into
+the test with real sockets. That program must then name the promise that the bug breaks."""
 
 import argparse
 import concurrent.futures
@@ -20,35 +20,42 @@ import tempfile
 import mutate
 
 SWEEP = "tests/peerkit_sweep"
-SEEDS = "1..150"
-CHECKERS = {"--traffic": "tests/support/promises.hpp", "--sharing": "tests/support/sharing_promises.hpp"}
+SOCKETS = "tests/integration_promises"
+MAIN = {SWEEP: "sweep/main.cpp.o", SOCKETS: "/promises.cpp.o"}
+SEEDS = ["--seeds", "1..600"]
+CHECKERS = {
+    "tests/support/promises.hpp": [SWEEP, "--traffic", *SEEDS],
+    "tests/support/entry_promises.hpp": [SWEEP, "--entries", *SEEDS],
+    "tests/support/sharing_promises.hpp": [SWEEP, "--sharing", *SEEDS],
+    "tests/support/helper_promises.hpp": [SOCKETS, "--abort-after=1"],
+}
 
 
-def read_promises() -> dict[str, str]:
-    """Returns the flag of the sweep that checks each promise."""
+def read_promises() -> dict[str, list[str]]:
+    """Returns the command that checks each promise."""
     promise = re.compile(r'^(?: +\{|inline constexpr std::string_view \w+ = )"([^"]+)"', re.MULTILINE)
-    return {text: flag for flag, file in CHECKERS.items() for text in promise.findall((mutate.ROOT / file).read_text())}
+    return {text: command for file, command in CHECKERS.items() for text in promise.findall((mutate.ROOT / file).read_text())}
 
 
-def build_sweep(tests: mutate.Tests, bug: mutate.Mutation, room: pathlib.Path) -> pathlib.Path:
+def build(tests: mutate.Tests, program: str, bug: mutate.Mutation, room: pathlib.Path) -> pathlib.Path:
     changed = room / "peerkit" / bug.path
     changed.parent.mkdir(parents=True)
     changed.write_text(bug.text)
-    main = next(word for word in tests.link[SWEEP] if word.endswith("sweep/main.cpp.o"))
+    main = next(word for word in tests.link[program] if word.endswith(MAIN[program]))
     if bug.path.endswith(".hpp"):
         tests.translate(main, room / "bug.o", first=["-I", str(room)])
-        return tests.relink(SWEEP, {main: room / "bug.o"}, room)
+        return tests.relink(program, {main: room / "bug.o"}, room)
     (room / "bug.cpp").write_text(f"#include <peerkit/{bug.path}>\n")
     tests.translate(main, room / "bug.o", room / "bug.cpp", ["-I", str(room)], ["-O1"])
-    return tests.relink(SWEEP, {"": room / "bug.o"}, room)
+    return tests.relink(program, {"": room / "bug.o"}, room)
 
 
-def is_noticed(tests: mutate.Tests, bug: mutate.Mutation, flag: str) -> bool:
+def is_noticed(tests: mutate.Tests, bug: mutate.Mutation, command: list[str]) -> bool:
     with tempfile.TemporaryDirectory(dir=tests.build) as scratch:
-        command = [str(build_sweep(tests, bug, pathlib.Path(scratch))), flag, "--seeds", SEEDS]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as sweep:
-            noticed = any(f"broken: {bug.name}: " in line for line in sweep.stdout or ())
-            sweep.kill()
+        changed = build(tests, command[0], bug, pathlib.Path(scratch))
+        with subprocess.Popen([str(changed), *command[1:]], stdout=subprocess.PIPE, text=True) as checker:
+            noticed = any(f"broken: {bug.name}: " in line for line in checker.stdout or ())
+            checker.kill()
     print(f"{'noticed' if noticed else 'SURVIVED'}: a bug against \"{bug.name}\"", flush=True)
     return noticed
 
@@ -59,11 +66,11 @@ def main() -> int:
     parser.add_argument("build", type=pathlib.Path)
     parser.add_argument("text", nargs="?", default="")
     given = parser.parse_args()
-    promises = {text: flag for text, flag in read_promises().items() if given.text in text}
+    promises = {text: command for text, command in read_promises().items() if given.text in text}
     bugs = mutate.read_bugs(given.text, mutate.mutations.PROMISES)
     if unmatched := set(promises) ^ {bug.name for bug in bugs}:
         sys.exit(f"each promise needs a bug with its text as the name: {sorted(unmatched)}")
-    tests = mutate.Tests(given.build.resolve(), given.jobs, [SWEEP], "-O1")
+    tests = mutate.Tests(given.build.resolve(), given.jobs, list(MAIN), "-O1")
     with concurrent.futures.ThreadPoolExecutor(given.jobs) as pool:
         noticed = sum(pool.map(lambda bug: is_noticed(tests, bug, promises[bug.name]), bugs))
     print(f"the checker has noticed the bugs against {noticed} of {len(bugs)} promises")

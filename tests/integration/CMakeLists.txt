@@ -47,7 +47,11 @@ foreach(source IN LISTS sources)
     cmake_path(GET source STEM name)
     peerkit_add_program(integration_${name} COMPONENTS peerkit dns SOURCES "${source}")
     target_include_directories(integration_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-    target_compile_definitions(integration_${name} PRIVATE PEERKIT_TEST_DATA="${PROJECT_SOURCE_DIR}/tests/data")
+    if(name STREQUAL "promises") # written with doctest
+        target_link_libraries(integration_${name} PRIVATE peerkit_test_main peerkit_test_settings)
+    else()
+        target_compile_definitions(integration_${name} PRIVATE PEERKIT_TEST_DATA="${PROJECT_SOURCE_DIR}/tests/data")
+    endif()
     add_integration_test(integration ${name} $<TARGET_FILE:integration_${name}>)
     # Scripts start some of these programs, too.
     add_dependencies(tests_integration integration_${name})

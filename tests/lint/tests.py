@@ -14,8 +14,8 @@ RULES = {
     "stray": "tests/unit/<floor>/<name>.cpp, or a file in tests/unit/<floor>/<name>/, tests an existing "
     "include/peerkit/<floor>/<name>.hpp",
     "empty": "a file of unit, concept or simulator tests has a test case",
-    "unbuilt": "test cases are only in tests/{unit,examples}/**, tests/{concepts,sim,trust}/* and tests/versions/cluster.cpp, "
-    "which the build takes up",
+    "unbuilt": "test cases are only in tests/{unit,examples}/**, tests/{concepts,sim,trust}/*, tests/versions/cluster.cpp "
+    "and tests/integration/promises.cpp, which the build takes up",
     "main": "one main for all doctest programs, in tests/main.cpp",
 }
 CASE = re.compile(r"\b(?:TEST_CASE|SCENARIO|TEST_CASE_TEMPLATE|TEST_CASE_FIXTURE)\s*\(")
@@ -48,7 +48,7 @@ def check(root):
         built = path.suffix == ".cpp" and (
             shown.startswith(("tests/unit/", "tests/examples/"))
             or relative.parent.as_posix() in ("tests/concepts", "tests/sim", "tests/trust")
-            or shown == "tests/versions/cluster.cpp"
+            or shown in ("tests/versions/cluster.cpp", "tests/integration/promises.cpp")
         )
         if built and not CASE.search(text):
             yield tree.Finding("empty", shown, 1, "has no test case")

@@ -60,10 +60,17 @@ public:
     void broadcast(node_index from, std::size_t size) {
         world_.call(from, [&](auto& node, peerkit::time_point now, peerkit::gossip::outbox&) {
             std::string const text = tests::payload_of(history_.broadcasts.size(), size);
-            if (node.broadcast("all", peerkit::as_bytes(text), now))
-                history_.broadcasts.push_back({run_of(from), size, world_.elapsed()});
+            if (!node.broadcast("all", peerkit::as_bytes(text), now)) return;
+            history_.broadcasts.push_back({run_of(from), size, world_.elapsed()});
+            std::uint64_t session = 0;
+            node.engine().for_each_own_broadcast([&](std::uint64_t of, auto...) { session = of; });
+            for (node_index to = 0; to < world_.size(); ++to) {
+                if (to != from && world_.up(to)) count_broadcast(from, session, to);
+            }
         });
     }
+    /// A node drops a member, and so forgets which broadcasts were meant for it.
+    void on_dropped(node_index at, node_index member) { history_.received[{run_of(member), at}].owed = 0; }
     /// Calls `send()` so often each second, from now until `lasts` is over.
     template <typename Send>
     void repeat(std::uint32_t per_second, duration lasts, Send send) {
@@ -149,6 +156,15 @@ private:
         });
     }
 
+    void count_broadcast(node_index from, std::uint64_t session, node_index to) {
+        tests::received_broadcasts& got = history_.received[{run_of(to), from}];
+        if (got.runs.try_emplace(session, run_of(from)).first->second != run_of(from)) got.runs_share_a_session = true;
+        got.first = std::min(got.first, history_.broadcasts.size() - 1);
+        got.last_sender = run_of(from);
+        if (std::exchange(got.last_session, session) != session) got.owed = 0;
+        auto const known = world_.node(from).find(world_.id_of(to)), real = world_.node(to).find(world_.id_of(to));
+        if (known && real && peerkit::equal(known->record().run_key(), real->record().run_key())) ++got.owed;
+    }
     void on_broadcast(node_index at, peerkit::gossip::delivery const& what, std::string_view payload) {
         std::size_t const serial = tests::serial_of(payload);
         tests::recorded_broadcast const& sent = history_.broadcasts.at(serial);

@@ -22,7 +22,7 @@ struct good_history : tests::history {
         lasting = {{0, 1}, {1, 1}};
         calls.push_back({.from = {0, 1}, .to = 1, .handler_runs = 1, .handler_ended = 1s, .results = 1, .ended = 2s});
         broadcasts.assign(4, {.from = {0, 1}});
-        got() = {.sequences = {{7, {1, 2, 4}}}, .first = 0, .reported_lost = 1};
+        got() = {.sequences = {{7, {1, 2, 4}}}, .first = 0, .last_sender = {0, 1}, .reported_lost = 1};
     }
     [[nodiscard]] tests::recorded_call& call() { return calls.front(); }
     [[nodiscard]] tests::received_broadcasts& got() { return received[{{1, 1}, 0}]; }
@@ -48,6 +48,7 @@ std::map<std::string_view, std::function<void(good_history&)>> const breaches{
     {"a broadcast arrives unchanged", [](auto& h) { h.got().arrived_changed = true; }},
     {"a broadcast leaves out its sender", [](auto& h) { h.received[{{0, 1}, 0}].sequences[7] = {1}; }},
     {"every gap in the broadcasts of a member is reported", [](auto& h) { h.got().reported_lost = 0; }},
+    {"while its sender runs, each broadcast arrives or is reported as lost", [](auto& h) { h.got().owed = 5; }},
     {"no broadcast that arrives is reported as lost", [](auto& h) { h.got().sequences[7].insert(3); }},
 };
 

@@ -11,6 +11,7 @@
 #include <support/promises.hpp>
 
 #include "applications.hpp"
+#include "random_entries.hpp"
 #include "random_sharing.hpp"
 #include "random_traffic.hpp"
 
@@ -87,6 +88,25 @@ TEST_CASE("a member that was cut off for too long learns how many broadcasts it 
     c.finish();
     CHECK(c.received_at(1).reported_lost > 2'000);
     CHECK(c.broadcasts_at(1) + c.received_at(1).reported_lost == c.apps.history().broadcasts.size());
+}
+
+TEST_CASE("a member that was cut off learns of lost broadcasts although it gets none before or after them") {
+    busy_cluster c{100};
+    peerkit::sim::isolate_for(c, 1, 2min);
+    c.broadcasts(1, 3s);
+    c.run_for(4min);
+    CHECK(c.received_at(1).reported_lost == 3);
+    c.finish();
+}
+
+TEST_CASE("a member that has restarted reports no broadcast from before its start as lost") {
+    busy_cluster c{3};
+    c.broadcasts(1, 3s);
+    c.run_for(2min);
+    REQUIRE(c.crash(1));
+    REQUIRE(c.restart(1));
+    c.finish();
+    CHECK(c.received_at(1).reported_lost == 0);
 }
 
 TEST_CASE("a request is handled once although its receiver bans the sender for a moment") {
@@ -279,5 +299,12 @@ TEST_CASE("all promises about shared maps and flushes hold under random faults")
     for (std::uint64_t seed = 1; seed <= (full() ? 200U : 4U); ++seed) {
         INFO("tests/sim/run --sharing --seeds " << seed);
         CHECK(sweep::run_with_sharing(sweep::plan_for_traffic(seed)).what == "");
+    }
+}
+
+TEST_CASE("all promises about entries hold under random faults") {
+    for (std::uint64_t seed = 1; seed <= (full() ? 200U : 12U); ++seed) {
+        INFO("tests/sim/run --entries --seeds " << seed);
+        CHECK(sweep::run_with_entries(sweep::plan_for_traffic(seed)).what == "");
     }
 }

@@ -19,7 +19,7 @@
 
 #include <support/sharing_promises.hpp>
 
-#include "applications.hpp"
+#include "checked_run.hpp"
 #include "map_application.hpp"
 
 namespace sweep {
@@ -179,24 +179,7 @@ private:
 
 /// Runs a plan of `plan_for_traffic` with a shared map, and checks the history besides all that `live_through` checks.
 [[nodiscard]] inline peerkit::sim::verdict run_with_sharing(peerkit::sim::plan const& plan) {
-    namespace sim = peerkit::sim;
-    sim::default_nodes const nodes;
-    auto options = sim::options_for(nodes, plan.seed);
-    scenario::allow_any_traffic(options);
-    sim::default_world world{plan.options(options), nodes};
-    // `live_through` sets handlers of its own, which these replace.
-    std::optional<random_sharing> sharing;
-    world.at({}, [&] { sharing.emplace(world, plan); });
-    sim::verdict found = sim::live_through(world, plan);
-    if (!found.fine()) return found;
-    // The plan ends with a crash, after which the others take over values.
-    for (int minutes = 0; minutes < 10; ++minutes) {
-        world.run_for(std::chrono::minutes{1});
-        found.what = tests::describe_broken_promises(sharing->result());
-        if (found.fine()) return found;
-    }
-    found.broken = sim::property::entries_agree;
-    return found;
+    return run_with<random_sharing>(plan, peerkit::sim::property::entries_agree);
 }
 
 } // namespace sweep

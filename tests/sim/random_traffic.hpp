@@ -9,11 +9,11 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 
 #include <support/promises.hpp>
 
 #include "applications.hpp"
+#include "checked_run.hpp"
 
 namespace sweep {
 
@@ -34,9 +34,15 @@ public:
         for (int i = 0; i < 4; ++i) add_broadcasts();
         for (int i = one_of({0, 0, 8}); i > 0; --i) add_ban();
         for (int i = one_of({0, 0, 4}); i > 0; --i) add_stream_fault();
+        world_.at(plan.faults, [this] { applications_.expect_all_results(); });
     }
 
-    [[nodiscard]] scenario::applications& applications() { return applications_; }
+    /// The history with the nodes that run now.
+    [[nodiscard]] tests::history const& result() {
+        std::erase_if(applications_.history().lasting,
+                      [&](tests::node_run run) { return !world_.up(run.node) || world_.life(run.node) != run.number; });
+        return applications_.history();
+    }
 
 private:
     template <typename T, std::size_t N>
@@ -85,6 +91,7 @@ private:
         auto const lasts = one_of<duration>({50ms, 300ms, 5s});
         at_some_time(lasts, [=, this] {
             world_.call(at, [&](auto& node, auto now, auto& out) { (void)node.ban(world_.id_of(banned), now, out); });
+            if (at != banned) applications_.on_dropped(at, banned);
             world_.check_all(); // a member that was never reported is dropped without an event
             world_.after(lasts, [=, this] { unban(at, banned); });
         });
@@ -111,40 +118,12 @@ private:
     peerkit::seeded_rng dice_;
 };
 
-/// Draws a plan for `run_with_traffic`: few nodes and a short time, so that faults and calls meet.
-[[nodiscard]] inline peerkit::sim::plan plan_for_traffic(std::uint64_t seed) {
-    auto plan = peerkit::sim::plan::draw(
-        seed, {.nodes_least = 2, .nodes_most = 8, .faults_most = std::chrono::minutes{2}, .hosts = false});
-    plan.strangers = 0;
-    return plan;
-}
-
 /// Runs a plan with random traffic, and checks the history besides all that `live_through` checks.
 [[nodiscard]] inline peerkit::sim::verdict run_with_traffic(peerkit::sim::plan const& plan) {
     namespace sim = peerkit::sim;
     sim::default_nodes nodes;
     if (plan.seed % 2 == 0) nodes.tunables.max_served_requests = 32; // so that members are often too busy
-    auto options = sim::options_for(nodes, plan.seed);
-    scenario::allow_any_traffic(options);
-    sim::default_world world{plan.options(options), nodes};
-    // `live_through` sets handlers of its own, which these replace.
-    std::optional<random_traffic> traffic;
-    world.at({}, [&] { traffic.emplace(world, plan); });
-    world.at(plan.faults, [&] { traffic->applications().expect_all_results(); });
-    sim::verdict found = sim::live_through(world, plan);
-    tests::history& history = traffic->applications().history();
-    if (!found.fine()) {
-        history.lasting.clear(); // the run has ended early
-        if (auto const broken = tests::describe_broken_promises(history); !broken.empty()) found.what += '\n' + broken;
-        return found;
-    }
-    world.run_for(nodes.tunables.message_keep); // until the latest gaps in broadcasts are reported
-    // The plan ends with a crash, and a node that was leaving is gone.
-    std::erase_if(history.lasting,
-                  [&](tests::node_run run) { return !world.up(run.node) || world.life(run.node) != run.number; });
-    found.what = tests::describe_broken_promises(history);
-    if (!found.fine()) found.broken = sim::property::requests_end;
-    return found;
+    return run_with<random_traffic>(plan, sim::property::requests_end, nodes);
 }
 
 } // namespace sweep

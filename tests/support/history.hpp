@@ -90,7 +90,11 @@ struct recorded_broadcast {
 /// What one run of a node got of the broadcasts of one member.
 struct received_broadcasts {
     std::map<std::uint64_t, std::multiset<std::uint64_t>> sequences; ///< by the session of the sender
-    std::size_t first = ~std::size_t{0};                             ///< the earliest of them in `history::broadcasts`
+    /// The earliest in `history::broadcasts` that arrived, or was sent during this run of the receiver.
+    std::size_t first = ~std::size_t{0};
+    node_run last_sender{};
+    std::uint64_t last_session = 0;
+    std::uint64_t owed = 0; ///< broadcasts of that session since the sender has known this run of the receiver
     std::uint64_t reported_lost = 0;
     bool arrived_changed = false;
     /// The run of the sender for each session. Two runs share one if both begin without a store at the same wrong time.

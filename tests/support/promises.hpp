@@ -95,14 +95,18 @@ struct reception {
     std::uint32_t sender;
     received_broadcasts const& got;
 };
-/// How many broadcasts the sender made from the first one that arrived on, and that did not arrive.
-[[nodiscard]] inline std::uint64_t missing_since_first(history const& all, reception const& at) {
-    std::uint64_t sent = 0, arrived = 0;
+[[nodiscard]] inline std::uint64_t arrived(received_broadcasts const& got) {
+    std::uint64_t count = 0;
+    for (auto const& [session, sequences] : got.sequences)
+        count += std::set<std::uint64_t>{sequences.begin(), sequences.end()}.size();
+    return count;
+}
+/// How many broadcasts the sender made during the run of the receiver, and that did not arrive.
+[[nodiscard]] inline std::uint64_t missing_in_run(history const& all, reception const& at) {
+    std::uint64_t sent = 0;
     for (std::size_t i = at.got.first; i < all.broadcasts.size(); ++i)
         sent += all.broadcasts[i].from.node == at.sender ? 1U : 0U;
-    for (auto const& [session, sequences] : at.got.sequences)
-        arrived += std::set<std::uint64_t>{sequences.begin(), sequences.end()}.size();
-    return sent - std::min(sent, arrived);
+    return sent - std::min(sent, arrived(at.got));
 }
 
 struct about_broadcasts {
@@ -122,9 +126,14 @@ inline constexpr about_broadcasts broadcasts[]{
      [](auto const& all, auto const& at) {
          return !all.lasting.contains(at.receiver) || at.got.reported_lost >= missing(at.got);
      }},
+    {"while its sender runs, each broadcast arrives or is reported as lost",
+     [](auto const& all, auto const& at) {
+         bool const both_run = all.lasting.contains(at.receiver) && all.lasting.contains(at.got.last_sender);
+         return !both_run || at.got.runs_share_a_session || arrived(at.got) + at.got.reported_lost >= at.got.owed;
+     }},
     {"no broadcast that arrives is reported as lost",
      [](auto const& all, auto const& at) {
-         return at.got.runs_share_a_session || at.got.reported_lost <= missing_since_first(all, at);
+         return at.got.runs_share_a_session || at.got.reported_lost <= missing_in_run(all, at);
      }},
 };
 
@@ -136,9 +145,9 @@ inline constexpr about_broadcasts broadcasts[]{
            "; runs of the handler: " + std::to_string(call.handler_runs) + "; at " + time(call.ended) + ": " + result;
 }
 [[nodiscard]] inline std::string to_text(reception const& at) {
-    return "node " + std::to_string(at.receiver.node) + " lacks " + std::to_string(missing(at.got)) +
-           " broadcasts of node " + std::to_string(at.sender) + ", and reported " +
-           std::to_string(at.got.reported_lost);
+    return "node " + std::to_string(at.receiver.node) + " got " + std::to_string(arrived(at.got)) +
+           " broadcasts of node " + std::to_string(at.sender) + ", was owed " + std::to_string(at.got.owed) +
+           ", and reported " + std::to_string(at.got.reported_lost) + " as lost";
 }
 
 } // namespace promises

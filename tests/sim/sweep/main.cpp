@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Lives through one plan per seed and prints the seeds that go wrong; see tests/sim/run.
+#include "../random_entries.hpp"
 #include "../random_sharing.hpp"
 #include "../random_traffic.hpp"
 #include "../sweep.hpp"
@@ -18,28 +19,42 @@ namespace {
 using namespace sweep;
 
 char const usage[] =
-    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--faults | --hosts | --traffic | --sharing] "
-    "[--shrink] [--trace]\n"
+    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--shrink] [--trace]\n"
+    "                     [--faults | --hosts | --traffic | --entries | --sharing]\n"
     "\n"
     "Every seed is a world of its own: random size, faults and weather, then fair weather in which all is to be well.\n"
     "\n"
     "  --seeds A..B  these seeds, B included (1..100); A alone for one\n"
     "  --hours H     ends early, after so many simulated node-hours in all\n"
-    "  --nodes N     at most so many nodes in a world (40)\n"
+    "  --nodes N     at most so many nodes in a world (40; 8 where a history is checked)\n"
     "  --faults      faults only: hosts leave their nodes alone, and every node keeps its address and its key\n"
     "  --hosts       faults and hosts: every node keeps its address and its key\n"
-    "  --traffic     2 to 8 nodes with many requests and broadcasts, whose history is checked; ignores --nodes\n"
+    "  --traffic     many requests and broadcasts, whose history is checked\n"
+    "  --entries     the same with changes of entries\n"
     "  --sharing     the same with a shared map and flushes\n"
     "  --shrink      makes the plan of every failing seed small and prints it as a program\n"
     "  --trace       prints the trace hash of every seed\n"
     "\n"
     "Exit status 1 if a seed fails, 2 if an argument is not understood.\n";
 
+/// What happens in a world besides its faults.
+struct mode {
+    std::string_view flag;
+    sim::verdict (*run_with_history)(sim::plan const&) = nullptr;
+    bool hosts = false, handovers = true;
+};
+constexpr mode modes[]{
+    {.flag = "--faults", .handovers = false}, {.flag = "--hosts", .hosts = true, .handovers = false},
+    {"--traffic", run_with_traffic},          {"--entries", run_with_entries},
+    {"--sharing", run_with_sharing},
+};
+
 struct options {
     std::uint64_t first = 1, last = 100;
     std::uint64_t hours = ~std::uint64_t{0};
-    std::uint32_t nodes = 40;
-    bool faults = false, hosts = false, traffic = false, sharing = false, shrink = false, trace = false;
+    std::uint32_t nodes = 0; ///< 0 if it was not given
+    mode kind{.flag = "", .hosts = true};
+    bool shrink = false, trace = false;
 };
 
 template <typename T>
@@ -56,20 +71,8 @@ bool read(int count, char** words, options& o) {
             o.shrink = true;
             continue;
         }
-        if (word == "--faults") {
-            o.faults = true;
-            continue;
-        }
-        if (word == "--hosts") {
-            o.hosts = true;
-            continue;
-        }
-        if (word == "--traffic") {
-            o.traffic = true;
-            continue;
-        }
-        if (word == "--sharing") {
-            o.sharing = true;
+        if (auto const* const named = std::ranges::find(modes, word, &mode::flag); named != std::end(modes)) {
+            o.kind = *named;
             continue;
         }
         if (word == "--trace") {
@@ -101,19 +104,15 @@ int main(int count, char** words) {
         std::fputs(usage, stderr);
         return 2;
     }
-    sim::plan_bounds bounds;
-    bounds.nodes_most = o.nodes;
-    bounds.hosts = !o.faults && !o.traffic && !o.sharing;
-    bounds.handovers = !o.faults && !o.hosts;
-    auto const run_plan = [&](sim::plan const& p) {
-        if (o.sharing) return run_with_sharing(p);
-        return o.traffic ? run_with_traffic(p) : run(p);
-    };
+    bool const has_history = o.kind.run_with_history != nullptr;
+    if (o.nodes == 0) o.nodes = has_history ? 8 : 40;
+    sim::plan_bounds const bounds{.nodes_most = o.nodes, .hosts = o.kind.hosts, .handovers = o.kind.handovers};
+    auto const run_plan = [&](sim::plan const& p) { return has_history ? o.kind.run_with_history(p) : run(p); };
     auto const begin = std::chrono::steady_clock::now();
     std::array<std::uint64_t, sim::incident_kinds> struck{};
     std::uint64_t seconds = 0, failed = 0, lived = 0;
     for (std::uint64_t seed = o.first; seed <= o.last && seconds / 3600 < o.hours; ++seed) {
-        sim::plan const p = o.traffic || o.sharing ? plan_for_traffic(seed) : sim::plan::draw(seed, bounds);
+        sim::plan const p = has_history ? plan_for_traffic(seed, o.nodes) : sim::plan::draw(seed, bounds);
         sim::verdict const v = run_plan(p);
         ++lived;
         seconds += v.seconds;
@@ -121,13 +120,8 @@ int main(int count, char** words) {
         if (o.trace) std::printf("seed %ju: trace %ju\n", std::uintmax_t{seed}, std::uintmax_t{v.trace_hash});
         if (v.fine()) continue;
         ++failed;
-        std::printf("FAILED: seed %ju (--nodes %u%s), %u nodes: %s\n", std::uintmax_t{seed}, o.nodes,
-                    o.sharing   ? " --sharing"
-                    : o.traffic ? " --traffic"
-                    : o.faults  ? " --faults"
-                    : o.hosts   ? " --hosts"
-                                : "",
-                    p.nodes, v.what.c_str());
+        std::printf("FAILED: seed %ju (--nodes %u %s), %u nodes: %s\n", std::uintmax_t{seed}, o.nodes,
+                    std::string{o.kind.flag}.c_str(), p.nodes, v.what.c_str());
         if (o.shrink) {
             sim::plan const small = shrink(p, v, run_plan);
             std::printf("%s\n// %s\n", small.code().c_str(), run_plan(small).what.c_str());
