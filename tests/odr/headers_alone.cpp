@@ -2,6 +2,7 @@
 // The part of mixed.cpp that is compiled without PEERKIT_COMPILED.
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/crypto/identity.hpp>
+#include <peerkit/node/node_logic.hpp> // some warnings appear only where the bodies are inline
 
 #include <string>
 

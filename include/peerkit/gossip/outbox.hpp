@@ -129,7 +129,7 @@ private:
     };
 
     void commit(action_kind kind, ip_endpoint const& to, stream_id stream, std::size_t size);
-    PEERKIT_DECL void grow(std::size_t needed);
+    [[gnu::noinline]] PEERKIT_DECL void grow(std::size_t needed);
 
     membership::plain_vector<entry> entries_;
     membership::plain_vector<event> events_;

@@ -47,7 +47,8 @@ PEERKIT_DECL void outbox::deliver(delivery const& what, byte_view payload) {
 }
 
 /// `needed` includes room for the largest frame. Twice as much, because the next frame asks for that room again.
-[[gnu::noinline]] PEERKIT_DECL void outbox::grow(std::size_t needed) {
+// Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
+void outbox::grow(std::size_t needed) {
     std::size_t const larger = std::max<std::size_t>(needed * 2, 4096);
     std::unique_ptr<std::byte[]> moved{new std::byte[larger]};
     copy_bytes({arena_.get(), used_}, {moved.get(), larger});
