@@ -15,13 +15,13 @@
 #include <peerkit/gossip/detail/probing.hpp>
 #include <peerkit/gossip/detail/ring.hpp>
 #include <peerkit/gossip/tunables.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/message.hpp>
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -38,8 +38,9 @@ class engine_context;
 ///    comes.
 class accusations : detail::part_names {
 public:
-    explicit accusations(tunables const& numbers) noexcept
-        : looks_{numbers.looks_per_second, numbers.looks_per_second} {}
+    explicit accusations(tunables const& numbers) : looks_{numbers.looks_per_second, numbers.looks_per_second} {
+        first_looks_.reserve(32); // as many as `suspicion_set` does, so a settled node allocates nothing
+    }
 
     /// This node does not reach a member.
     PEERKIT_DECL void accuse(engine_context& node, slot at);
@@ -97,10 +98,10 @@ private:
     };
 
     accusation_list list_;
-    std::vector<first_look> first_looks_; ///< at most one for each suspicion
-    time_point next_ = never;             ///< when an accusation is due
-    token_bucket looks_;                  ///< last pings
-    std::uint64_t look_secret_ = 0;       ///< drawn with the first of them
+    membership::plain_vector<first_look> first_looks_; ///< at most one for each suspicion
+    time_point next_ = never;                          ///< when an accusation is due
+    token_bucket looks_;                               ///< last pings
+    std::uint64_t look_secret_ = 0;                    ///< drawn with the first of them
 };
 
 } // namespace gossip

@@ -6,11 +6,11 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/message.hpp>
 
 #include <cstddef>
 #include <cstdint>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -57,7 +57,7 @@ private:
     std::uint64_t session_ = 0;
     std::uint64_t before_session_ = 0; ///< sequences go on when a run changes its session
     std::uint64_t last_ = 0;
-    std::vector<receiver> receivers_; ///< by row; rows beyond its end have the defaults
+    membership::plain_vector<receiver> receivers_; ///< by row; rows beyond its end have the defaults
 };
 
 } // namespace gossip

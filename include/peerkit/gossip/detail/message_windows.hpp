@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <algorithm>
@@ -14,7 +15,6 @@
 #include <cstdint>
 #include <limits>
 #include <utility>
-#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -39,7 +39,7 @@ public:
     PEERKIT_DECL void await(std::uint64_t session, std::uint64_t first, std::uint64_t last, time_point now);
 
     /// When the oldest gap was noticed; `never` if there is none.
-    [[nodiscard]] time_point oldest_gap() const noexcept { return gaps_.empty() ? never : gaps_.front().noticed; }
+    [[nodiscard]] time_point oldest_gap() const noexcept { return gaps_.empty() ? never : gaps_[0].noticed; }
     /// Gives up the gaps that were noticed at `before` or earlier.
     PEERKIT_DECL void give_up(time_point before) noexcept;
     /// Returns how many broadcasts were lost since the last call.
@@ -71,7 +71,7 @@ private:
     std::uint64_t highest_ = 0;
     std::uint64_t first_counted_ = none; ///< the lowest sequence that is known to be meant for this run
     std::uint64_t lost_ = 0;
-    std::vector<gap> gaps_; ///< ascending, and so the oldest first
+    membership::plain_vector<gap> gaps_; ///< ascending, and so the oldest first
 };
 
 /// One window for each origin, at most `capacity`. If there is no room for another origin, the one that was silent for
@@ -141,7 +141,7 @@ private:
     duration keep_;
     std::uint32_t rate_;
     std::uint32_t burst_;
-    std::vector<entry> entries_;
+    membership::plain_vector<entry> entries_;
     time_point oldest_gap_ = never;
 };
 

@@ -177,17 +177,18 @@ PEERKIT_DECL bool accusations::answers_look(engine_context const& node, wire::me
 }
 
 PEERKIT_DECL std::uint64_t accusations::counter_before_look(member const& sender) const noexcept {
-    auto const found = std::ranges::find(first_looks_, sender.key, &first_look::subject);
-    return found == first_looks_.end() ? sender.window.highest : found->counter_before;
+    first_look const* const found =
+        first_looks_.find_if([&](first_look const& one) { return one.subject == sender.key; });
+    return found == nullptr ? sender.window.highest : found->counter_before;
 }
 
 PEERKIT_DECL void accusations::note_look(engine_context const& node, member const& subject) {
-    std::erase_if(first_looks_, [&](first_look const& one) {
+    first_looks_.erase_if([&](first_look const& one) {
         slot const at = node.table().find(one.subject);
         return at == no_slot || node.table()[at].state != member_state::suspect ||
                node.table()[at].incarnation() != one.incarnation;
     });
-    if (std::ranges::find(first_looks_, subject.key, &first_look::subject) == first_looks_.end())
+    if (first_looks_.find_if([&](first_look const& one) { return one.subject == subject.key; }) == nullptr)
         first_looks_.push_back({subject.key, subject.incarnation(), subject.window.highest});
 }
 

@@ -47,7 +47,7 @@ PEERKIT_DECL void broadcast_tallies::tick(engine_context& node) {
 }
 
 PEERKIT_DECL broadcast_tallies::receiver& broadcast_tallies::receiver_at(slot at) {
-    if (at >= receivers_.size()) receivers_.resize(std::size_t{at} + 1);
+    while (at >= receivers_.size()) receivers_.emplace_back();
     return receivers_[at];
 }
 

@@ -65,20 +65,21 @@ PEERKIT_DECL std::size_t message_window::place(std::uint64_t sequence) const noe
 }
 
 PEERKIT_DECL void message_window::fill(std::uint64_t sequence) {
-    auto const at = gaps_.begin() + static_cast<std::ptrdiff_t>(place(sequence));
+    std::size_t const index = place(sequence);
+    gap* const at = &gaps_[index];
     if (at->first == at->last) {
         gaps_.erase(at);
     } else if (sequence == at->last) {
         --at->last;
     } else {
         gap const below{std::exchange(at->first, sequence + 1), sequence - 1, at->noticed};
-        if (below.first <= below.last) gaps_.insert(at, below);
+        if (below.first <= below.last) gaps_.insert(index, below);
     }
 }
 
 PEERKIT_DECL void message_window::give_up_oldest(std::size_t count) noexcept {
     for (std::size_t i = 0; i < count; ++i) lost_ += gaps_[i].size_from(first_counted_);
-    gaps_.erase(gaps_.begin(), gaps_.begin() + static_cast<std::ptrdiff_t>(count));
+    gaps_.erase(gaps_.begin(), count);
 }
 
 PEERKIT_DECL bool message_windows::fresh(short_id origin, std::uint64_t session,
@@ -172,8 +173,7 @@ PEERKIT_DECL message_windows::entry* message_windows::make(short_id origin, time
         if (oldest == entries_.end() || now - oldest->used < keep_) return nullptr;
         entries_.erase(oldest);
     }
-    auto const at = entries_.begin() + static_cast<std::ptrdiff_t>(place(origin));
-    return &*entries_.insert(at, {origin, {}, token_bucket{rate_, burst_}, now, is_full});
+    return &entries_.insert(place(origin), {origin, {}, token_bucket{rate_, burst_}, now, is_full});
 }
 
 } // namespace gossip

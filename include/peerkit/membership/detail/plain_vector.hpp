@@ -91,15 +91,16 @@ public:
     /// Inserts in front of the value with index `at`.
     T& insert(std::size_t at, T value) {
         push_back(value);
-        for (std::size_t i = size_ - 1; i > at; --i) values_[i] = values_[i - 1];
-        return (*this)[at] = value;
+        for (std::size_t i = size_ - 1; i > at; --i) values_[i] = std::move(values_[i - 1]);
+        return (*this)[at] = std::move(value);
     }
 
     void clear() noexcept { keep(0); }
     void pop_back() noexcept { keep(checked(size_ - 1)); }
     /// Removes `count` values from `first` on. The others keep their order.
     void erase(T* first, std::size_t count = 1) noexcept {
-        for (; first + count != end(); ++first) *first = first[count];
+        if (count == 0) return;
+        for (; first + count != end(); ++first) *first = std::move(first[count]);
         keep(size_ - count);
     }
     /// Calls `goes(value)` once for each value, in order, and removes those for which it is true.

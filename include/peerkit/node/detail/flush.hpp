@@ -11,6 +11,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/gossip/error.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/detail/flush_message.hpp>
 
 #include <algorithm>
@@ -95,7 +96,7 @@ private:
     time_point began_;
     wire::flush_question head_{.lowest_version = ~std::uint64_t{0}};
     std::vector<std::vector<std::byte>> entries_;
-    std::vector<std::pair<std::uint64_t, time_point>> broadcasts_; ///< sequence, and when it was sent
+    membership::plain_vector<std::pair<std::uint64_t, time_point>> broadcasts_; ///< sequence, and when it was sent
     /// Broadcasts from before the node learnt that its clock is behind its earlier run. No member can confirm them.
     std::size_t of_earlier_sessions_ = 0;
     std::map<node_id, asked_member> asked_;

@@ -26,7 +26,7 @@ PEERKIT_DECL flush::flush(gossip::engine_core const& engine, time_point now) : b
         if (now - sent >= engine.numbers().message_keep) return;
         if (std::exchange(head_.session, session) != session)
             of_earlier_sessions_ += std::exchange(broadcasts_, {}).size();
-        broadcasts_.emplace_back(sequence, sent);
+        broadcasts_.push_back({sequence, sent});
     });
     if (entries_.empty() && broadcasts_.empty()) state_ = state::confirmed;
 }
@@ -38,15 +38,16 @@ PEERKIT_DECL std::vector<flush::question> flush::step(gossip::engine_core const&
     std::size_t const needed = std::clamp<std::size_t>(alive, 1, holders);
     auto const seconds = static_cast<std::size_t>((now - began_) / std::chrono::seconds{1});
     std::vector<question> questions;
-    std::vector<progress> reached;
+    membership::plain_vector<progress> reached; // the furthest first
     for (std::size_t i = 0; i < members.size() && i < holders + seconds; ++i) {
         asked_member& member = asked_[members[i]];
-        reached.push_back(member.reached);
+        std::size_t rank = 0;
+        while (rank < reached.size() && reached[rank] > member.reached) ++rank;
+        reached.insert(rank, member.reached);
         if (member.reached == all() || member.next > now) continue;
         if (questions.empty()) follow_changes(engine);
         questions.push_back({members[i], make_question(member, now)});
     }
-    std::ranges::sort(reached, std::greater{});
     least_ = reached.size() < needed ? progress{} : reached[needed - 1];
     state_ = least_ == all() ? state::confirmed : members.empty() ? state::alone : state::waiting;
     return state_ == state::waiting ? questions : std::vector<question>{};
