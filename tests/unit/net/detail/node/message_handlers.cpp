@@ -28,3 +28,11 @@ TEST_CASE("a handler does not begin a request whose time the handlers before it 
     REQUIRE(eventually(s.loop, [&] { return ended; }));
     CHECK(begun == std::vector<std::string>{"slow", "patient"});
 }
+
+TEST_CASE("a request whose answer is one byte too long is reported as failed, not as refused") {
+    three_nodes s;
+    s.b.on_topic("job", [](incoming const&) { return std::string(peerkit::limits::payload + 1, 'x'); });
+    auto const answer = result_of(s.loop, s.a.request(s.b.id(), "job", "", 1min));
+    REQUIRE_FALSE(answer);
+    CHECK(answer.error() == peerkit::gossip::gossip_error::request_failed);
+}
