@@ -176,16 +176,27 @@ private:
             got.arrived_changed = true;
     }
     void on_event(node_index at, peerkit::gossip::event const& e) {
+        bool const has_twin = !has_own_run_key(at);
         if (e.kind != peerkit::gossip::event_kind::broadcasts_lost) return;
         for (node_index sender = 0; sender < world_.size(); ++sender) {
-            if (world_.id_of(sender).short_id() == e.by)
-                history_.received[{run_of(at), sender}].reported_lost += e.count;
+            if (world_.id_of(sender).short_id() != e.by) continue;
+            tests::received_broadcasts& got = history_.received[{run_of(at), sender}];
+            got.reported_lost += e.count;
+            if (has_twin) got.runs_share_a_session = true;
         }
+    }
+    /// Notes the run key of a node. False if an earlier run had it too: without encryption it follows from the session.
+    bool has_own_run_key(node_index at) {
+        auto const self = world_.node(at).find(world_.id_of(at));
+        if (!self) return true;
+        std::string const key{peerkit::as_text(self->record().run_key())};
+        return runs_by_key_.try_emplace(key, run_of(at)).first->second == run_of(at);
     }
 
     peerkit::sim::default_world& world_;
     tests::history history_;
     std::map<std::pair<tests::node_run, peerkit::gossip::request_id>, std::size_t> serials_;
+    std::map<std::string, tests::node_run> runs_by_key_;
     std::map<node_index, duration> paused_; ///< so far
 };
 

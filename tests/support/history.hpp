@@ -99,7 +99,7 @@ struct received_broadcasts {
     bool arrived_changed = false;
     /// The run of the sender for each session. Two runs share one if both begin without a store at the same wrong time.
     std::map<std::uint64_t, node_run> runs{};
-    bool runs_share_a_session = false;
+    bool runs_share_a_session = false; ///< two of the sender, or two of the receiver
 };
 
 struct history {
