@@ -46,6 +46,19 @@ void enter_rooms(net::node_thread& node) {
     }
 }
 
+/// Prints the rooms whenever they change. Each pass of the loop is one frame of the game.
+void show_rooms(net::node_thread& node, std::atomic<bool> const& playing) {
+    std::string shown;
+    while (playing) {
+        node.poll(std::chrono::milliseconds{50});
+        std::string const rooms = node.call([](net::node const& self) { return list_rooms(self); });
+        if (rooms != shown) {
+            std::cout << rooms << std::endl;
+            shown = rooms;
+        }
+    }
+}
+
 int main(int argc, char** argv) try {
     if (argc != 5) {
         std::cerr << "usage: lobby <key file> <port> <peers> <your name>\n";
@@ -61,15 +74,11 @@ int main(int argc, char** argv) try {
         playing = false;
     }};
 
-    // Each pass is one frame of the game.
-    std::string shown;
-    while (playing) {
-        node.poll(std::chrono::milliseconds{50});
-        std::string const rooms = node.call([](net::node const& self) { return list_rooms(self); });
-        if (rooms != shown) {
-            std::cout << rooms << std::endl;
-            shown = rooms;
-        }
+    try {
+        show_rooms(node, playing);
+    } catch (std::exception const& problem) {
+        std::cerr << problem.what() << '\n';
+        std::_Exit(EXIT_FAILURE); // the other thread waits for input, so it cannot be joined
     }
     keyboard.join();
     node.leave();
