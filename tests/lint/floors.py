@@ -1,16 +1,16 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A header includes only its own floor and lower ones, and third-party libraries only where they belong.
-"""Checks the floors of include/peerkit: folder = floor."""
+# A header includes only its own layer and lower ones, and third-party libraries only where they belong.
+"""Checks the layers of include/peerkit: folder = layer."""
 import sys
 
 import tree
 
-FLOORS = [
+LAYERS = [
     "detail", "core", "sys", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "sim", "store",
     "net",
 ]
-# Besides everything above it, a floor may not touch these lower ones.
+# Besides everything above it, a layer may not touch these lower ones.
 NOT = {
     "wire": {"sys"},
     "membership": {"sys"},
@@ -43,7 +43,7 @@ NET_HEADERS = {
     "api": "event_writer node_api node_health node_json node_metrics node_page",
     "registry": "registry_journal registry_server registry_thread",
 }
-# First path component of an include -> floors that may have it. The component lists are headers.py's business.
+# First path component of an include -> layers that may have it. The component lists are headers.py's business.
 THIRD_PARTY = {
     "asio": {"sys", "net"},
     "asio.hpp": set(),
@@ -60,17 +60,17 @@ THIRD_PARTY = {
     "benchmark": set(),
 }
 RULES = {
-    "floor": "a header includes only its own floor and lower ones; neither store nor net the simulator; "
+    "layer": "a header includes only its own layer and lower ones; neither store nor net the simulator; "
     "discovery neither membership nor gossip; sys is for crypto, store and net",
     "subject": "a file of net/ uses only the subjects below its own, and only the node uses the node's private files",
-    "unknown-floor": "every header lies in one of the folders " + ", ".join(FLOORS),
+    "unknown-layer": "every header lies in one of the folders " + ", ".join(LAYERS),
     "umbrella": "peerkit.hpp is for hosts and never included by our own headers",
     "third-party": "Asio only in sys and net (its parts, never <asio.hpp>), libsodium only in crypto, simdjson only in "
     "discovery, registry and store",
-    "own-include": "our own headers are included as <peerkit/floor/name.hpp>",
+    "own-include": "our own headers are included as <peerkit/layer/name.hpp>",
     "missing": "an included header of ours exists",
-    "impl": "<floor>/impl/ holds bodies of headers of that floor: no other floor and no umbrella includes them, and each "
-    "is included by a header of its floor, or by the bodies of one",
+    "impl": "<layer>/impl/ holds bodies of headers of that layer: no other layer and no umbrella includes them, and each "
+    "is included by a header of its layer, or by the bodies of one",
 }
 
 
@@ -98,13 +98,13 @@ def check(root):
         shown = "include/" + header
         parts = header.split("/")
         umbrella = len(parts) == 2
-        floor = None if umbrella else parts[1]
-        if (umbrella and parts[1] not in ("peerkit.hpp", "src.hpp")) or (not umbrella and floor not in FLOORS):
-            yield tree.Finding("unknown-floor", shown, 1, "lies on no floor")
+        layer = None if umbrella else parts[1]
+        if (umbrella and parts[1] not in ("peerkit.hpp", "src.hpp")) or (not umbrella and layer not in LAYERS):
+            yield tree.Finding("unknown-layer", shown, 1, "lies in no layer")
             continue
-        if parts[1] == "src.hpp":  # includes the source files of all floors
+        if parts[1] == "src.hpp":  # includes the source files of all layers
             continue
-        allowed = set(FLOORS if umbrella else FLOORS[: FLOORS.index(floor) + 1]) - NOT.get(floor, set())
+        allowed = set(LAYERS if umbrella else LAYERS[: LAYERS.index(layer) + 1]) - NOT.get(layer, set())
         for line, bracket, name in tree.includes(path):
             top = name.split("/")
             if bracket == '"':
@@ -115,18 +115,18 @@ def check(root):
                 if len(top) < 3 or not (root / "include" / name).is_file():
                     yield tree.Finding("missing", shown, line, f"<{name}> does not exist")
                 elif top[1] not in allowed:
-                    yield tree.Finding("floor", shown, line, f"floor {floor} may not include <{name}>")
-                elif floor == top[1] == "net" and not may_use(header, name):
+                    yield tree.Finding("layer", shown, line, f"layer {layer} may not include <{name}>")
+                elif layer == top[1] == "net" and not may_use(header, name):
                     yield tree.Finding("subject", shown, line, f"subject {subject_of(header)} may not include <{name}>")
-                elif top[2] == "impl" and top[1] != floor:
-                    yield tree.Finding("impl", shown, line, f"<{name}> is the business of floor {top[1]}")
+                elif top[2] == "impl" and top[1] != layer:
+                    yield tree.Finding("impl", shown, line, f"<{name}> is the business of layer {top[1]}")
                 elif top[2] == "impl" and (parts[2] != "impl" or header.endswith(".ipp")):
                     bodies[name] = True
-            elif top[0] in THIRD_PARTY and floor not in THIRD_PARTY[top[0]]:
-                yield tree.Finding("third-party", shown, line, f"<{name}> has no place on floor {floor or 'umbrella'}")
+            elif top[0] in THIRD_PARTY and layer not in THIRD_PARTY[top[0]]:
+                yield tree.Finding("third-party", shown, line, f"<{name}> has no place in layer {layer or 'umbrella'}")
     for body, used in bodies.items():
         if not used:
-            yield tree.Finding("impl", "include/" + body, 1, "is included by no header of its floor")
+            yield tree.Finding("impl", "include/" + body, 1, "is included by no header of its layer")
 
 
 if __name__ == "__main__":

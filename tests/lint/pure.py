@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The pure floors print nothing, end nothing, throw nothing, and ask neither clock, thread nor entropy.
+# The pure layers print nothing, end nothing, throw nothing, and ask neither clock, thread nor entropy.
 """Checks include/peerkit/{core,wire,crypto,membership,gossip,discovery,registry,node,sim} for what a pure core must not do."""
 import re
 import sys
@@ -13,8 +13,8 @@ CLOCKS = {"peerkit/core/clock.hpp"}
 
 RULES = {
     "output": "no iostream, no stdio output: a library does not print",
-    "exception": "no throw, try or catch: the pure floors compile with -fno-exceptions",
-    "rtti": "no typeid or dynamic_cast: the pure floors compile with -fno-rtti",
+    "exception": "no throw, try or catch: the pure layers compile with -fno-exceptions",
+    "rtti": "no typeid or dynamic_cast: the pure layers compile with -fno-rtti",
     "end": "no abort, exit, terminate or assert: an error is a value",
     "world": "no threads, locks, sockets, environment, entropy or clock: they are passed in",
 }
@@ -51,7 +51,7 @@ def check(root):
                 match = pattern.search(line)
                 if not match or (header in CLOCKS and "_clock" in match[0]):
                     continue
-                yield tree.Finding(rule, "include/" + header, number, f"'{match[0].strip()}' in a pure floor")
+                yield tree.Finding(rule, "include/" + header, number, f"'{match[0].strip()}' in a pure layer")
 
 
 if __name__ == "__main__":

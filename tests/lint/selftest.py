@@ -166,7 +166,7 @@ BAD = {
         "call": [core("inline int f() { return ::getpid(); }"), core("using pipe = asio::posix::stream_descriptor;")],
     },
     "floors": {
-        "floor": [
+        "layer": [
             core("#include <peerkit/crypto/s.hpp>"),
             {
                 **with_header("core", "peerkit/gossip/g.hpp"),
@@ -187,7 +187,7 @@ BAD = {
                 **with_header("net", "peerkit/net/key_owners.hpp", "#include <peerkit/net/detail/node/r.hpp>"),
             },
         ],
-        "unknown-floor": [with_header("core", "peerkit/misc/m.hpp"), with_header("core", "peerkit/loose.hpp")],
+        "unknown-layer": [with_header("core", "peerkit/misc/m.hpp"), with_header("core", "peerkit/loose.hpp")],
         "umbrella": [core("#include <peerkit/peerkit.hpp>")],
         "third-party": [
             core("#include <asio/buffer.hpp>"),
