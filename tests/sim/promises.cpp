@@ -279,6 +279,8 @@ TEST_CASE("all promises hold with the seeds that have found a fault") {
         CAPTURE(seed);
         CHECK(sweep::run_with_traffic(sweep::plan_for_traffic(seed)).what == "");
     }
+    // The entries of an earlier run, whose clock was ahead, evicted those of the present one.
+    CHECK(sweep::run_with_entries(sweep::plan_for_traffic(3201279)).what == "");
     // 346: the entries of two runs of a member are too many together. 1014: an erasure gets room late.
     // 1900: a member has higher versions of an earlier run. 101441: a member evicts an entry that it has confirmed.
     // 104058: members refuse the broadcasts of a node whose clock is behind its earlier run.

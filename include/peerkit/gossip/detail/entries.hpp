@@ -82,6 +82,8 @@ private:
     /// Signs the next version of one of this node's own keys.
     [[nodiscard]] PEERKIT_DECL result<void> sign(engine_context& node, std::string_view key, byte_view value,
                                                  bool erased);
+    [[nodiscard]] PEERKIT_DECL result<void> sign_again(engine_context& node, store_type::id own);
+    [[nodiscard]] PEERKIT_DECL bool protect_own(engine_context& node, wire::entry_view const& earlier);
     [[nodiscard]] PEERKIT_DECL bool may_take(engine_context& node, slot owner, wire::entry_view const& what,
                                              origin const& from);
     PEERKIT_DECL void on_own_entry(engine_context& node, wire::entry_view const& what,

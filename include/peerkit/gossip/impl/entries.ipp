@@ -136,6 +136,7 @@ PEERKIT_DECL void entries::on_own_entry(engine_context& node, wire::entry_view c
         held == membership::entry_store::none && what.version() > first_ && what.version() <= dropped_;
     if (!of_this_run && !erased_since) {
         if (standing == membership::entry_standing::loses) return;
+        if (!protect_own(node, what)) return node.refuse(gossip_error::too_many_entries);
         auto const at = store_.put(node.self_row(), what, node.now());
         if (at == membership::entry_store::none) return node.refuse(gossip_error::too_many_entries);
         version_ = std::max(version_, what.version());
@@ -145,16 +146,29 @@ PEERKIT_DECL void entries::on_own_entry(engine_context& node, wire::entry_view c
     }
     if (!adoptions_.take(node.now())) return node.own_record().notify_conflict(node);
     version_ = std::max(version_, what.version());
-    std::array<std::byte, limits::entry_value> kept;
-    std::size_t size = 0;
-    bool erased = erased_since;
-    if (of_this_run) {
-        wire::entry_view const mine = store_[held];
-        erased = mine.erased();
-        size = mine.value().size();
-        copy_bytes(mine.value(), kept);
+    auto const done = of_this_run ? sign_again(node, held) : sign(node, what.key(), {}, true);
+    if (!done) node.refuse(gossip_error::too_many_entries);
+}
+
+PEERKIT_DECL result<void> entries::sign_again(engine_context& node, store_type::id own) {
+    wire::entry_view const held = store_[own]; // `sign` has copied it before it changes the store
+    return sign(node, held.key(), held.value(), held.erased());
+}
+
+/// A full map evicts its lowest versions. If the clock was set back, those are the entries of this run, so they get
+/// higher versions before an entry of an earlier run is taken over. False if the budget does not allow that now.
+PEERKIT_DECL bool entries::protect_own(engine_context& node, wire::entry_view const& earlier) {
+    constexpr std::uint64_t lead = 65'536; // so that the next entries of that run are below them too
+    slot const self = node.self_row();
+    bool const fits =
+        store_.count(self) < limits::entries && store_.bytes(self) + earlier.bytes().size() <= limits::entry_bytes;
+    if (fits || earlier.erased()) return true;
+    for (auto at = store_.next(self, store_type::none); at != store_type::none; at = store_.next(self, at)) {
+        if (!store_.own(at) || store_[at].erased() || store_[at].version() > earlier.version()) continue;
+        version_ = std::max(version_, earlier.version() + lead);
+        if (!adoptions_.take(node.now()) || !sign_again(node, at)) return false;
     }
-    if (!sign(node, what.key(), byte_view{kept}.first(size), erased)) node.refuse(gossip_error::too_many_entries);
+    return true;
 }
 
 /// Makes room for so many bytes of a member, if need be by forgetting entries of others: see `entry_eviction`.

@@ -402,6 +402,20 @@ TEST_CASE("entries of an earlier life come back to their owner; what was put sin
     CHECK(s.fault == "");
 }
 
+TEST_CASE("a full map of an earlier run, whose clock was ahead, evicts nothing that this run has put") {
+    table s{quiet(), 1000};
+    puppet& p = s.add_member(1);
+    puppet earlier{table::own_seed};
+    REQUIRE(s.put("kept", "new"));
+    for (std::uint64_t i = 0; i < limits::entries + 10; ++i) {
+        s.say(p, entry_of(earlier, std::to_string(i), "old", 5000 + i));
+        s.advance(10ms);
+    }
+    CHECK(s.value(s->id(), "kept") == "new");
+    CHECK(s.value(s->id(), "0") == "nothing");
+    CHECK(s.fault == "");
+}
+
 TEST_CASE("what goes with its member: a forgotten member's entries are forgotten") {
     gossip::tunables t = quiet();
     t.tombstone_time = 100h;
