@@ -28,20 +28,14 @@ namespace net {
 /// @endcode
 /// @par Errors
 /// those of `parse_port` and `discovery::static_list::parse`. The key file is read when the node is made.
-[[nodiscard]] inline result<node_config> read_config(std::string_view key_file, std::string_view port,
-                                                     std::string_view peers) {
-    auto const parsed_port = parse_port(port);
-    if (!parsed_port) return fail(parsed_port.error());
-    auto parsed_peers = discovery::static_list::parse(peers);
-    if (!parsed_peers) return fail(parsed_peers.error());
-    node_config config;
-    config.key_file = key_file;
-    config.listen.port = *parsed_port;
-    config.discovery = std::move(*parsed_peers);
-    return config;
-}
+[[nodiscard]] PEERKIT_DECL result<node_config> read_config(std::string_view key_file, std::string_view port,
+                                                           std::string_view peers);
 
 } // namespace net
 PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/node/read_config.ipp>
+#endif
 
 #endif

@@ -36,6 +36,7 @@
 #include <peerkit/net/impl/node/notice_sink.ipp>
 #include <peerkit/net/impl/node/open_requests.ipp>
 #include <peerkit/net/impl/node/peer_search.ipp>
+#include <peerkit/net/impl/node/read_config.ipp>
 #include <peerkit/net/impl/node/stream_connections.ipp>
 #include <peerkit/net/impl/node/subscribers.ipp>
 #include <peerkit/net/impl/node/subscription_queue.ipp>
