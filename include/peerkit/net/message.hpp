@@ -150,9 +150,15 @@ struct outgoing_request {
     std::string topic{};
     std::vector<std::byte> payload{};
     duration timeout{};
-    bool confirm_only = false; ///< no answer is wanted, only the confirmation that it arrived
-    bool waits = false;        ///< for room, whatever `node_config::wait_for_room` says
+    bool confirm_only = false;  ///< no answer is wanted, only the confirmation that it arrived
+    bool waits = false;         ///< for room, whatever `node_config::wait_for_room` says
+    bool while_leaving = false; ///< the node also sends it while it delivers its backlog before it leaves
 };
+
+/// Returns how many items are not delivered yet, of those that a class had accepted when this function was made.
+using backlog_count = std::function<std::size_t()>;
+/// Makes such a function when a flush begins, or when the node begins to leave; see `node_base::add_backlog`.
+using backlog_source = std::function<backlog_count(bool leaves)>;
 
 /// What a message handler can ask of the node that calls it. Nodes implement it; tests can do so as well.
 class handler_host {

@@ -90,6 +90,9 @@ private:
     std::atomic<std::size_t> current_{0};
 };
 
+template <typename Node, typename Part>
+class on_node_thread;
+
 } // namespace detail
 
 /// A node on a thread of its own. The program calls it from any thread, and needs no Asio. `net::node_thread` is the
@@ -235,6 +238,8 @@ private:
     friend class basic_thread_map;
     template <typename>
     friend class basic_thread_owners;
+    template <typename, typename>
+    friend class detail::on_node_thread;
 
     template <typename Handler>
     void relay(std::string_view topic, Handler handler) {

@@ -138,3 +138,22 @@ TEST_CASE("single requests can wait for room in a node whose other requests do n
     REQUIRE(eventually(s.loop, [&] { return ended == 1000; }));
     CHECK(answered == 1000);
 }
+
+TEST_CASE("all members know the run of a node by one number") {
+    three_nodes s;
+    REQUIRE(s.a.run_of(s.a.id()));
+    CHECK(s.b.run_of(s.a.id()) == s.a.run_of(s.a.id()));
+    CHECK(s.b.run_of(s.a.id()) != s.b.run_of(s.c.id()));
+    CHECK_FALSE(s.b.run_of(peerkit::node_id{}));
+}
+
+TEST_CASE("a node refuses requests whose handler was removed") {
+    three_nodes s;
+    s.a.on_topic("time", [](peerkit::gossip::incoming const&) { return "noon"; });
+    REQUIRE(s.a.has_handler("time"));
+    s.a.remove_handler("time");
+    CHECK_FALSE(s.a.has_handler("time"));
+    auto const answer = result_of(s.loop, s.b.request(s.a.id(), "time", "", 1min));
+    REQUIRE_FALSE(answer);
+    CHECK(answer.error() == peerkit::gossip::gossip_error::request_refused);
+}

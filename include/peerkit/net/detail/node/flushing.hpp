@@ -34,8 +34,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Covers the requests, reliable messages, broadcasts and entries that the node has when this object is made. Lives on
-/// the node's executor.
+/// Covers the requests, reliable messages, broadcasts, entries and backlogs that the node has when this object is made.
+/// Lives on the node's executor.
 class flushing {
 public:
     /// @see node_base::flush
@@ -46,8 +46,9 @@ public:
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> leave(std::shared_ptr<node_runtime> on,
                                                                   std::shared_ptr<pending_operation> caller);
 
-    explicit flushing(std::shared_ptr<node_runtime> on)
-        : on_{std::move(on)}, spread_{on_->logic().engine(), on_->now()}, sends_{on_->requests().callers()} {}
+    flushing(std::shared_ptr<node_runtime> on, std::vector<backlog_count> backlogs)
+        : on_{std::move(on)}, spread_{on_->logic().engine(), on_->now()}, sends_{on_->requests().callers()},
+          backlogs_{std::move(backlogs)} {}
     flushing(flushing const&) = delete;
     flushing& operator=(flushing const&) = delete;
     /// Cancels the questions that are under way, so none of them calls this object later.
@@ -61,6 +62,9 @@ private:
     /// Further callers of `leave` wait for the first one.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> deliver_once(std::shared_ptr<node_runtime> on);
 
+    [[nodiscard]] PEERKIT_DECL static std::vector<backlog_count> backlogs_of(node_runtime& on, bool leaves);
+    [[nodiscard]] PEERKIT_DECL std::size_t backlog_left() const;
+
     [[nodiscard]] PEERKIT_DECL asio::awaitable<void> wait(duration timeout, bool leaves);
     PEERKIT_DECL void ask(peerkit::node::flush::question question);
 
@@ -72,6 +76,7 @@ private:
     std::shared_ptr<node_runtime> on_;
     peerkit::node::flush spread_;
     std::vector<std::shared_ptr<pending_operation>> sends_, questions_;
+    std::vector<backlog_count> backlogs_;
 };
 
 } // namespace net

@@ -37,6 +37,8 @@ public:
         by_topic_.insert_or_assign(std::string{topic}, shared_handler(std::move(handler)));
     }
     void set(topics_handler handler) { compiled_ = shared_handler(std::move(handler)); }
+    [[nodiscard]] bool has(std::string_view topic) const { return by_topic_.contains(topic); }
+    void remove(std::string_view topic) { by_topic_.erase(std::string{topic}); }
     void clear() noexcept {
         by_topic_.clear();
         compiled_.reset();

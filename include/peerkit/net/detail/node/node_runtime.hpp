@@ -108,6 +108,7 @@ public:
     [[nodiscard]] subscribers& events() noexcept { return subscribers_; }
     [[nodiscard]] message_handlers& handlers() noexcept { return handlers_; }
     [[nodiscard]] open_requests& requests() noexcept { return requests_; }
+    [[nodiscard]] std::vector<std::weak_ptr<backlog_source>>& backlog_sources() noexcept { return backlog_sources_; }
     [[nodiscard]] trust_follower& trust() noexcept { return trust_; }
     [[nodiscard]] address_follower const& addresses() const noexcept { return addresses_; }
 
@@ -173,6 +174,7 @@ private:
     message_handlers handlers_{*this, notices_};
     open_requests requests_;
     subscribers subscribers_{*this, notices_};
+    std::vector<std::weak_ptr<backlog_source>> backlog_sources_;
 
     time_point knows_members_at_ = never;
     std::vector<std::shared_ptr<pending_operation>> joining_;

@@ -11,7 +11,7 @@ namespace net {
 PEERKIT_DECL asio::awaitable<result<void>> flushing::flush(std::shared_ptr<node_runtime> on, duration timeout) {
     if (auto const ready = on->check_running(); !ready) co_return ready;
     std::uint64_t const reported = on->requests().detached_failures_flushed();
-    flushing all{on};
+    flushing all{on, backlogs_of(*on, false)};
     try {
         co_await all.wait(timeout, false);
     } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
@@ -41,10 +41,26 @@ PEERKIT_DECL asio::awaitable<void> flushing::leave(std::shared_ptr<node_runtime>
 
 PEERKIT_DECL asio::awaitable<void> flushing::deliver_once(std::shared_ptr<node_runtime> on) {
     if (auto const begun = on->requests().last_delivery()) co_return co_await begun->wait();
+    auto backlogs = backlogs_of(*on, true); // first, so that their sources can still change entries
     detail::at_exit const ends{[over = on->requests().begin_last_delivery()] { over->open(); }};
-    flushing all{on};
+    flushing all{on, std::move(backlogs)};
     co_await all.wait(on->logic().engine().numbers().leave_patience, true);
     all.report_what_is_left();
+}
+
+PEERKIT_DECL std::vector<backlog_count> flushing::backlogs_of(node_runtime& on, bool leaves) {
+    std::vector<backlog_count> made;
+    auto const sources = on.backlog_sources(); // a copy, because a source may add others
+    for (auto const& weak : sources) {
+        if (auto const source = weak.lock()) made.push_back((*source)(leaves));
+    }
+    return made;
+}
+
+PEERKIT_DECL std::size_t flushing::backlog_left() const {
+    std::size_t left = 0;
+    for (backlog_count const& count : backlogs_) left += count();
+    return left;
 }
 
 PEERKIT_DECL asio::awaitable<void> flushing::wait(duration timeout, bool leaves) {
@@ -54,7 +70,7 @@ PEERKIT_DECL asio::awaitable<void> flushing::wait(duration timeout, bool leaves)
         std::erase_if(questions_, [](auto const& one) { return one->finished(); });
         for (auto& question : spread_.step(on_->logic().engine(), on_->now())) ask(std::move(question));
         bool const spread = spread_.current() == state::confirmed || (leaves && spread_.current() == state::alone);
-        if ((spread && sends_.empty()) || on_->now() >= end) break;
+        if ((spread && sends_.empty() && backlog_left() == 0) || on_->now() >= end) break;
         co_await pause_for(on_->executor(), on_->stopping(), std::chrono::milliseconds{5});
     }
 }
@@ -71,7 +87,8 @@ PEERKIT_DECL std::vector<std::pair<std::size_t, char const*>> flushing::unconfir
     auto const open = std::ranges::count_if(sends_, [](auto const& one) { return !one->finished(); });
     return {{failed_sends + static_cast<std::size_t>(open), "messages"},
             {spread_.entries_left(), "entries"},
-            {spread_.broadcasts_left(), "broadcasts"}};
+            {spread_.broadcasts_left(), "broadcasts"},
+            {backlog_left(), "backlog"}};
 }
 
 PEERKIT_DECL void flushing::report_what_is_left() const {

@@ -515,6 +515,27 @@ PEERKIT_NODE_DECL void node_base::handle(topics_handler handler) { runtime_->han
 
 PEERKIT_NODE_DECL result<void> node_base::check_running() const noexcept { return runtime_->check_running(); }
 
+PEERKIT_NODE_DECL result<void> node_base::check_accepting() const noexcept {
+    return runtime_->requests().check_accepting();
+}
+
+PEERKIT_NODE_DECL std::optional<std::uint64_t> node_base::run_of(node_id const& member) const {
+    auto const found = runtime_->logic().find(member);
+    if (!found || found->record().run_key().empty()) return std::nullopt;
+    return load_big<std::uint64_t>(found->record().run_key().data());
+}
+
+PEERKIT_NODE_DECL bool node_base::has_handler(std::string_view topic) const { return runtime_->handlers().has(topic); }
+
+PEERKIT_NODE_DECL void node_base::remove_handler(std::string_view topic) { runtime_->handlers().remove(topic); }
+
+PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_backlog(backlog_source source) {
+    auto made = std::make_shared<backlog_source>(std::move(source));
+    std::erase_if(runtime_->backlog_sources(), [](auto const& weak) { return weak.expired(); });
+    runtime_->backlog_sources().push_back(made);
+    return made;
+}
+
 PEERKIT_NODE_DECL std::shared_ptr<stop_state> const& node_base::stopping() const noexcept {
     return runtime_->stopping();
 }

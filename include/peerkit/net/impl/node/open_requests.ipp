@@ -66,7 +66,8 @@ PEERKIT_DECL std::vector<open_requests::caller> open_requests::callers() const {
 
 PEERKIT_DECL void open_requests::send_or_wait(outgoing_request request, caller by, time_point now) {
     if (by->finished()) return; // cancelled before it began
-    if (auto const ready = check_accepting(); !ready) return by->finish({fail(ready.error())});
+    auto const ready = request.while_leaving ? context_.check_running() : check_accepting();
+    if (!ready) return by->finish({fail(ready.error())});
     bool const waits = request.waits || wait_for_room_;
     if (waits && !waiting_.may_begin(request.to, free_places()))
         return waiting_.add(std::move(request), std::move(by), now);

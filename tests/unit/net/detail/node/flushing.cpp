@@ -131,3 +131,31 @@ TEST_CASE("a flush ends when its node stops") {
     s.member.on_topic("silent", [&](incoming const&) { s.sender.stop(); });
     CHECK(s.flush(1min).error() == net_error::stopped);
 }
+
+TEST_CASE("a flush says how much of a backlog is left") {
+    sender_and_member s;
+    auto const source = s.sender.add_backlog([](bool) { return [] { return std::size_t{7}; }; });
+    auto const done = s.flush(20ms);
+    REQUIRE_FALSE(done);
+    CHECK(done.error().field() == "backlog");
+    CHECK(done.error().position() == 7);
+}
+
+TEST_CASE("a flush does not wait for the backlog of a source that is gone") {
+    sender_and_member s;
+    s.sender.add_backlog([](bool) { return [] { return std::size_t{7}; }; }).reset();
+    CHECK(s.flush(1min));
+}
+
+TEST_CASE("a node sends its backlog before it leaves") {
+    sender_and_member s;
+    std::size_t left = 1;
+    auto const source = s.sender.add_backlog([&](bool) {
+        peerkit::net::outgoing_request const last{
+            .to = s.member.id(), .topic = "count", .timeout = 1min, .confirm_only = true, .while_leaving = true};
+        s.sender.request(last, [&](auto const&) { left = 0; });
+        return [&] { return left; };
+    });
+    s.leave();
+    CHECK(s.received == 1);
+}
