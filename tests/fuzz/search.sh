@@ -7,6 +7,7 @@ set -euo pipefail
 here=$(dirname "${BASH_SOURCE[0]}") program=$1 target=$2
 mkdir -p "$target/corpus" "$target/crashes"
 flags=("-max_total_time=${PEERKIT_FUZZ_SECONDS:-20}" -timeout=60 -rss_limit_mb=2048 "-artifact_prefix=$PWD/$target/crashes/")
+flags+=(-error_exitcode=1) # the default is 77, which CTest takes for a skipped test
 if [ -f "$here/$target.dict" ]; then
     flags+=("-dict=$here/$target.dict")
 fi
