@@ -99,6 +99,9 @@ private:
     }
     void on_event(node_index at, peerkit::gossip::event const& e) {
         using enum peerkit::gossip::event_kind;
+        // Many applications put their entries when they start, before those of an earlier run have come back.
+        if (e.kind == listening && world_.elapsed() < faults_end_ && draw(2) == 0)
+            world_.after({}, [this, at] { change_some(at); });
         if (e.kind != member_suspected && e.kind != entry_changed && e.kind != entry_erased) return;
         node_index const owner = world_.index_of(e.subject);
         if (e.kind == member_suspected) {
