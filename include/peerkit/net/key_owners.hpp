@@ -23,6 +23,7 @@
 #include <asio/use_awaitable.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <concepts>
 #include <cstddef>
@@ -86,6 +87,15 @@ private:
     std::vector<node_id> returned_;
 };
 
+/// The labels by which `key_owners` places keys. All members must name the same ones.
+struct owner_options {
+    /// A member with the value 3 gets three times the keys of one with 1, and one with 0 gets none. A member whose
+    /// label is missing, or is not a number up to 100, has the weight 1.
+    std::string weight_label{};
+    /// The first owners of a key have different values as far as possible.
+    std::string zone_label{};
+};
+
 /// Says which members own a key, as `rendezvous` decides, and sends them requests. It follows the members of a node.
 ///
 /// All members agree on the owners of a key as soon as they know the same members. While members come and go, two of
@@ -105,8 +115,10 @@ public:
 
     /// Divides all keys among the members that match a query. Its function `where`, if any, must decide by what
     /// members announce and by their entries, so that all members decide alike.
-    explicit key_owners(node_base& of, gossip::member_query among = {})
-        : members_{std::make_shared<followed>(of, std::move(among))},
+    explicit key_owners(node_base& of, gossip::member_query among = {}) : key_owners{of, std::move(among), {}} {}
+    /// Does the same with weights and zones. Without them, or if they are all equal, the owners are the same as above.
+    key_owners(node_base& of, gossip::member_query among, owner_options by)
+        : members_{std::make_shared<followed>(of, std::move(among), std::move(by))},
           events_{of.add_event_handler([to = members_.get()](gossip::event const& e) { to->on_event(e); })},
           own_changes_{of.follow_self(*events_)} {}
     key_owners(key_owners const&) = delete;
@@ -227,7 +239,8 @@ private:
     /// The members among which the keys are divided. They are read again only after events that may have changed them.
     class followed : public std::enable_shared_from_this<followed> {
     public:
-        followed(node_base& of, gossip::member_query which) : node{of}, stop{of.stopping()}, which_{std::move(which)} {}
+        followed(node_base& of, gossip::member_query which, owner_options by)
+            : node{of}, stop{of.stopping()}, which_{std::move(which)}, by_{std::move(by)} {}
 
         void on_event(gossip::event const& e) {
             bool const entry =
@@ -275,9 +288,18 @@ private:
             std::ranges::sort(sure);
             now_ = all_ = {};
             for (node_id const& id : ids_) {
-                all_.add(id);
-                now_.add(id, !std::ranges::binary_search(sure, id));
+                bool const has_labels = !by_.weight_label.empty() || !by_.zone_label.empty();
+                description const about = has_labels ? node.find(id)->about : description{};
+                std::uint32_t const weight = weight_in(about.label_value(by_.weight_label).value_or(""));
+                std::string_view const zone = about.label_value(by_.zone_label).value_or("");
+                all_.add(id, weight, zone);
+                now_.add(id, weight, zone, !std::ranges::binary_search(sure, id));
             }
+        }
+        [[nodiscard]] static std::uint32_t weight_in(std::string_view label) noexcept {
+            std::uint32_t weight = 0;
+            auto const [end, failed] = std::from_chars(label.data(), label.data() + label.size(), weight);
+            return failed == std::errc{} && end == label.data() + label.size() && weight <= 100 ? weight : 1;
         }
         void report() {
             reports_soon_ = false;
@@ -290,6 +312,7 @@ private:
         }
 
         gossip::member_query which_;
+        owner_options by_;
         std::vector<node_id> ids_;      ///< sorted
         std::vector<node_id> returned_; ///< since the last report
         rendezvous now_, all_, reported_;

@@ -81,3 +81,21 @@ TEST_CASE("a key has as many owners as there are nodes, at most") {
     one.add(node(1), true);
     CHECK(one.of("a") == std::vector{node(1)});
 }
+
+TEST_CASE("equal weights and zones change no owner") {
+    rendezvous labelled;
+    for (unsigned i = 0; i < 10; ++i) labelled.add(node(i), 1, "zone");
+    for (int key = 0; key < 100; ++key)
+        CHECK(labelled.of(std::to_string(key), 3) == nodes(10).of(std::to_string(key), 3));
+}
+
+TEST_CASE("the order of a key takes the zones in turn") {
+    rendezvous zoned;
+    std::map<node_id, unsigned> zone_of;
+    for (unsigned i = 0; i < 9; ++i) zoned.add(node(i), 1, std::to_string(zone_of[node(i)] = i % 3));
+    for (int key = 0; key < 100; ++key) {
+        std::map<unsigned, int> places;
+        for (node_id const& owner : zoned.of(std::to_string(key), 6)) ++places[zone_of[owner]];
+        CHECK(places == std::map<unsigned, int>{{0, 2}, {1, 2}, {2, 2}});
+    }
+}

@@ -296,3 +296,22 @@ TEST_CASE("a member that has returned has come for the keys that it owns, and ha
     CHECK(moved.came("key", 2) == std::vector{order[1]});
     CHECK(moved.went("key", 2).empty());
 }
+
+TEST_CASE("owners follow the labels for weight and zone") {
+    cluster s;
+    key_owners labelled{s.nodes[3], {}, {.weight_label = "weight", .zone_label = "zone"}};
+    for (std::size_t i = 0; i < 4; ++i) {
+        REQUIRE(s.nodes[i].edit([&](peerkit::description& self) {
+            self.labels = {{"weight", i == 0 ? "0" : "2"}, {"zone", i == 1 ? "b" : "a"}};
+        }));
+    }
+    auto const is_placed = [&] {
+        for (int key = 0; key < 100; ++key) {
+            auto const two = labelled.of(std::to_string(key), 2);
+            if (std::ranges::count(two, s.nodes[0].id()) != 0 || std::ranges::count(two, s.nodes[1].id()) != 1)
+                return false;
+        }
+        return true;
+    };
+    CHECK(eventually(s.loop, is_placed));
+}
