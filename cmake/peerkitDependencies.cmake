@@ -35,7 +35,7 @@ set(peerkit_node_sources peerkit/src/node.cpp)
 
 set(peerkit_core_requires engine)
 set(peerkit_core_dependencies expected system)
-set(peerkit_core_sources peerkit/src/core.cpp)
+set(peerkit_core_sources peerkit/src/core.cpp peerkit/src/data.cpp)
 
 set(peerkit_crypto_requires core keys)
 set(peerkit_crypto_dependencies sodium)
@@ -46,7 +46,7 @@ set(peerkit_json_sources peerkit/src/json.cpp)
 
 set(peerkit_net_requires core crypto node)
 set(peerkit_net_dependencies asio)
-set(peerkit_net_sources peerkit/src/net.cpp)
+set(peerkit_net_sources peerkit/src/net.cpp peerkit/src/data_on_node.cpp)
 
 # These five are not part of peerkit::peerkit.
 set(peerkit_api_requires core crypto net)

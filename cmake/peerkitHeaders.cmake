@@ -58,6 +58,37 @@ set(peerkit_core_headers
     peerkit/crypto/signed_record.hpp
     peerkit/crypto/signing.hpp
     peerkit/crypto/stream_keys.hpp
+    peerkit/data/detail/comparison.hpp
+    peerkit/data/detail/confirmations.hpp
+    peerkit/data/detail/group.hpp
+    peerkit/data/detail/handover.hpp
+    peerkit/data/detail/holdings.hpp
+    peerkit/data/detail/host.hpp
+    peerkit/data/detail/key_index.hpp
+    peerkit/data/detail/map_clock.hpp
+    peerkit/data/detail/map_file.hpp
+    peerkit/data/detail/map_loader.hpp
+    peerkit/data/detail/map_log.hpp
+    peerkit/data/detail/map_machine.hpp
+    peerkit/data/detail/partition_client.hpp
+    peerkit/data/detail/partition_server.hpp
+    peerkit/data/detail/partitioned_machine.hpp
+    peerkit/data/detail/placement.hpp
+    peerkit/data/detail/publisher.hpp
+    peerkit/data/detail/record.hpp
+    peerkit/data/detail/record_tree.hpp
+    peerkit/data/detail/repair_schedule.hpp
+    peerkit/data/detail/replica.hpp
+    peerkit/data/detail/replicated_machine.hpp
+    peerkit/data/detail/seen_writes.hpp
+    peerkit/data/detail/stored_record.hpp
+    peerkit/data/detail/subscriber.hpp
+    peerkit/data/detail/topic_batch.hpp
+    peerkit/data/detail/topic_log.hpp
+    peerkit/data/detail/topic_machine.hpp
+    peerkit/data/error.hpp
+    peerkit/data/map.hpp
+    peerkit/data/topic.hpp
     peerkit/detail/config.hpp
     peerkit/discovery/all_of.hpp
     peerkit/discovery/any_strategy.hpp
@@ -200,6 +231,8 @@ set(peerkit_core_headers
     peerkit/membership/round_trip.hpp
     peerkit/membership/shared_records.hpp
     peerkit/membership/suspicion.hpp
+    peerkit/net/detail/services/prefix_handlers.hpp
+    peerkit/net/subscription.hpp
     peerkit/node/candidate_book.hpp
     peerkit/node/candidate_gate.hpp
     peerkit/node/detail/address_rule.hpp
@@ -294,6 +327,7 @@ set(peerkit_core_headers
     peerkit/sim/world_options.hpp
     peerkit/store/any_store.hpp
     peerkit/store/detail/checksum.hpp
+    peerkit/store/detail/map_files.hpp
     peerkit/store/detail/node_memory.hpp
     peerkit/store/detail/state_directory.hpp
     peerkit/store/error.hpp
@@ -335,6 +369,7 @@ set(peerkit_core_headers
 
 # Headers that include <sodium.h>.
 set(peerkit_crypto_headers
+    peerkit/crypto/detail/content_hash.hpp
     peerkit/crypto/detail/noise.hpp
     peerkit/crypto/identity.hpp
     peerkit/crypto/key_file.hpp
@@ -372,6 +407,7 @@ set(peerkit_json_headers
 set(peerkit_net_headers
     peerkit/net/any_http_client.hpp
     peerkit/net/any_resolver.hpp
+    peerkit/net/async_call.hpp
     peerkit/net/async_run.hpp
     peerkit/net/cancellation.hpp
     peerkit/net/cares_options.hpp
@@ -418,6 +454,10 @@ set(peerkit_net_headers
     peerkit/net/detail/node/waiting_callers.hpp
     peerkit/net/detail/node/waiting_sends.hpp
     peerkit/net/detail/services/check_schedule.hpp
+    peerkit/net/detail/services/data_link.hpp
+    peerkit/net/detail/services/map_writer.hpp
+    peerkit/net/detail/services/on_node_thread.hpp
+    peerkit/net/detail/services/topic_handlers.hpp
     peerkit/net/discovery_driver.hpp
     peerkit/net/dns_server.hpp
     peerkit/net/entry_watch.hpp
@@ -446,11 +486,14 @@ set(peerkit_net_headers
     peerkit/net/node_metrics.hpp
     peerkit/net/node_thread.hpp
     peerkit/net/or_throw.hpp
+    peerkit/net/partitioned_map.hpp
     peerkit/net/pem_file.hpp
     peerkit/net/port_pair.hpp
+    peerkit/net/pubsub.hpp
     peerkit/net/read_config.hpp
     peerkit/net/recorded_node.hpp
     peerkit/net/registry_journal.hpp
+    peerkit/net/replicated_map.hpp
     peerkit/net/resolver.hpp
     peerkit/net/service_check.hpp
     peerkit/net/shared_map.hpp
@@ -459,6 +502,9 @@ set(peerkit_net_headers
     peerkit/net/system_resolver.hpp
     peerkit/net/thread_map.hpp
     peerkit/net/thread_owners.hpp
+    peerkit/net/thread_partitioned_map.hpp
+    peerkit/net/thread_pubsub.hpp
+    peerkit/net/thread_replicated_map.hpp
     peerkit/net/traffic.hpp
     peerkit/net/udp_transport.hpp
     peerkit/sys/async.hpp

@@ -118,14 +118,15 @@ peerkit_add_program(peerkit_sweep COMPONENTS ${pure_components} SOURCES sim/swee
 target_link_libraries(peerkit_sweep PRIVATE peerkit_test_settings)
 set(sweep NEEDS peerkit_sweep COMMAND peerkit_sweep --seeds 1..100000 --hours)
 peerkit_add_test(sim.sweep.seeds LABELS short_sweep ${sweep} 100)
+peerkit_add_test(sim.sweep.data LABELS short_sweep NEEDS peerkit_sweep COMMAND peerkit_sweep --data --seeds 1..30)
 peerkit_add_test(sim.sweep.seeds.long LONG LABELS sweep ${sweep} 2000)
-foreach(kind IN ITEMS traffic entries sharing)
+foreach(kind IN ITEMS traffic entries sharing topics replicated partitioned)
     peerkit_add_test(sim.sweep.${kind}.long LONG LABELS sweep NEEDS peerkit_sweep
         COMMAND peerkit_sweep --${kind} --seeds 201..500)
 endforeach()
 
 set(simulations peerkit_scenarios peerkit_determinism peerkit_canaries peerkit_sweep)
-foreach(target IN LISTS simulations ITEMS peerkit_unit_sim peerkit_trust)
+foreach(target IN LISTS simulations ITEMS peerkit_unit_data peerkit_unit_sim peerkit_trust)
     target_link_libraries(${target} PRIVATE peerkit_default_world)
 endforeach()
 # Thousands of nodes in one process: unoptimised, these tests are all of the waiting. -O2 takes longer than it saves.

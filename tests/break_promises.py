@@ -27,6 +27,7 @@ CHECKERS = {
     "tests/support/promises.hpp": [SWEEP, "--traffic", *SEEDS],
     "tests/support/entry_promises.hpp": [SWEEP, "--entries", *SEEDS],
     "tests/support/sharing_promises.hpp": [SWEEP, "--sharing", *SEEDS],
+    "tests/support/data_promises.hpp": [SWEEP, "--data", *SEEDS],
     "tests/support/helper_promises.hpp": [SOCKETS, "--abort-after=1"],
 }
 

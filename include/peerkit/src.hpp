@@ -25,6 +25,8 @@
 #include <peerkit/src/bodies_are_here.cpp>
 #include <peerkit/src/core.cpp>
 #include <peerkit/src/crypto.cpp>
+#include <peerkit/src/data.cpp>
+#include <peerkit/src/data_on_node.cpp>
 #include <peerkit/src/engine.cpp>
 #include <peerkit/src/json.cpp>
 #include <peerkit/src/net.cpp>

@@ -7,8 +7,8 @@ import sys
 import tree
 
 LAYERS = [
-    "detail", "core", "sys", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "sim", "store",
-    "net",
+    "detail", "core", "sys", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "data", "sim",
+    "store", "net",
 ]
 # Besides everything above it, a layer may not touch these lower ones.
 NOT = {
@@ -18,6 +18,7 @@ NOT = {
     "discovery": {"sys", "membership", "gossip"},
     "registry": {"sys"},
     "node": {"sys"},
+    "data": {"sys"},
     "sim": {"sys"},
     "store": {"sim"},
     "net": {"sim"},
@@ -39,7 +40,8 @@ NET_HEADERS = {
     "http": "any_http_client http_client http_get http_server_options pem_file",
     "discovery": "cares_options cares_resolver child_input command coroutine_strategy discovery_driver local_link "
     "mdns mdns_local_link mdns_sockets",
-    "services": "dns_server health_checks key_owners service_check shared_map thread_map thread_owners",
+    "services": "dns_server health_checks key_owners partitioned_map pubsub replicated_map service_check shared_map "
+    "subscription thread_map thread_owners thread_partitioned_map thread_pubsub thread_replicated_map",
     "api": "event_writer node_api node_health node_json node_metrics node_page",
     "registry": "registry_journal registry_server registry_thread",
 }

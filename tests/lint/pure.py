@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The pure layers print nothing, end nothing, throw nothing, and ask neither clock, thread nor entropy.
-"""Checks include/peerkit/{core,wire,crypto,membership,gossip,discovery,registry,node,sim} for what a pure core must not do."""
+"""Checks include/peerkit/{core,wire,crypto,membership,gossip,discovery,registry,node,data,sim} for what a pure core must not do."""
 import re
 import sys
 
 import tree
 
-PURE = {"detail", "core", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "sim"}
+PURE = {"detail", "core", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "data", "sim"}
 # The one place where the standard clock is wrapped as a model of the clock concept.
 CLOCKS = {"peerkit/core/clock.hpp"}
 

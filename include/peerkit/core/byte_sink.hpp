@@ -36,6 +36,8 @@ public:
     [[nodiscard]] std::size_t size() const noexcept { return bytes_.size(); }
     /// Removes all bytes and keeps the memory.
     void clear() noexcept { bytes_.clear(); }
+    /// Allocates memory for so many bytes in all.
+    void reserve(std::size_t size) { bytes_.reserve(size); }
     /// Returns all bytes as a vector. The sink is empty afterwards and has no memory.
     [[nodiscard]] std::vector<std::byte> take() noexcept { return std::exchange(bytes_, {}); }
 

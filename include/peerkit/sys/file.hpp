@@ -151,6 +151,11 @@ public:
     [[nodiscard]] int write(byte_view bytes) noexcept { return write_all(fd_.get(), bytes); }
     /// Removes the content. Call it before anything is read or written.
     [[nodiscard]] int clear() noexcept { return failure_of(::ftruncate(fd_.get(), 0)); }
+    /// Gives the file that size. The next write goes to its end.
+    [[nodiscard]] int cut_off(std::uint64_t size) noexcept {
+        auto const end = static_cast<off_t>(size);
+        return ::ftruncate(fd_.get(), end) != 0 || ::lseek(fd_.get(), end, SEEK_SET) < 0 ? errno : 0;
+    }
     /// Waits until the content survives the loss of power.
     [[nodiscard]] int sync() noexcept {
 #    if defined(__APPLE__)

@@ -1,7 +1,10 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Lives through one plan per seed and prints the seeds that go wrong; see tests/sim/run.
 #include "../random_entries.hpp"
+#include "../random_partitioned.hpp"
+#include "../random_replicated.hpp"
 #include "../random_sharing.hpp"
+#include "../random_topics.hpp"
 #include "../random_traffic.hpp"
 #include "../sweep.hpp"
 
@@ -20,7 +23,8 @@ using namespace sweep;
 
 char const usage[] =
     "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--shrink] [--trace]\n"
-    "                     [--faults | --hosts | --traffic | --entries | --sharing]\n"
+    "                     [--faults | --hosts | --traffic | --entries | --sharing |\n"
+    "                      --topics | --replicated | --partitioned | --data]\n"
     "\n"
     "Every seed is a world of its own: random size, faults and weather, then fair weather in which all is to be well.\n"
     "\n"
@@ -32,10 +36,18 @@ char const usage[] =
     "  --traffic     many requests and broadcasts, whose history is checked\n"
     "  --entries     the same with changes of entries\n"
     "  --sharing     the same with a shared map and flushes\n"
+    "  --topics      the same with published messages\n"
+    "  --replicated  the same with a replicated map\n"
+    "  --partitioned the same with a partitioned map\n"
+    "  --data        these three in turn\n"
     "  --shrink      makes the plan of every failing seed small and prints it as a program\n"
     "  --trace       prints the trace hash of every seed\n"
     "\n"
     "Exit status 1 if a seed fails, 2 if an argument is not understood.\n";
+
+sim::verdict run_with_any_data(sim::plan const& plan) {
+    return std::array{run_with_topics, run_with_replicated, run_with_partitioned}[plan.seed % 3](plan);
+}
 
 /// What happens in a world besides its faults.
 struct mode {
@@ -44,9 +56,15 @@ struct mode {
     bool hosts = false, handovers = true;
 };
 constexpr mode modes[]{
-    {.flag = "--faults", .handovers = false}, {.flag = "--hosts", .hosts = true, .handovers = false},
-    {"--traffic", run_with_traffic},          {"--entries", run_with_entries},
+    {.flag = "--faults", .handovers = false},
+    {.flag = "--hosts", .hosts = true, .handovers = false},
+    {"--traffic", run_with_traffic},
+    {"--entries", run_with_entries},
     {"--sharing", run_with_sharing},
+    {"--topics", run_with_topics},
+    {"--replicated", run_with_replicated},
+    {"--partitioned", run_with_partitioned},
+    {"--data", run_with_any_data},
 };
 
 struct options {

@@ -177,6 +177,12 @@ public:
 
     [[nodiscard]] int write(byte_view bytes) noexcept { return write_all(fd_.get(), bytes); }
     [[nodiscard]] int clear() noexcept { return detail::failure_unless(::SetEndOfFile(fd_.get())); }
+    [[nodiscard]] int cut_off(std::uint64_t size) noexcept {
+        LARGE_INTEGER end{};
+        end.QuadPart = static_cast<LONGLONG>(size);
+        return detail::failure_unless(::SetFilePointerEx(fd_.get(), end, nullptr, FILE_BEGIN) &&
+                                      ::SetEndOfFile(fd_.get()));
+    }
     [[nodiscard]] int sync() noexcept {
         int const failed = detail::failure_unless(::FlushFileBuffers(fd_.get()));
         if (failed != EACCES) return failed;

@@ -1,0 +1,101 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Answers the reads and writes of the keys that a node owns.
+#ifndef PEERKIT_DATA_DETAIL_PARTITION_SERVER_HPP
+#define PEERKIT_DATA_DETAIL_PARTITION_SERVER_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/handover.hpp>
+#include <peerkit/data/detail/holdings.hpp>
+#include <peerkit/data/detail/placement.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/delivery.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+/// The first owner of a key makes its writes, and copies them to the other owners. While it does not have the whole
+/// partition, it first asks the holders that may have a newer record of the key.
+class partition_server {
+public:
+    partition_server(group& members, holdings& all, placement const& owners, handover const& moving) noexcept
+        : group_{members}, held_{all}, placement_{owners}, handover_{moving} {}
+
+    /// Whether this node has all writes of a partition that have succeeded.
+    [[nodiscard]] PEERKIT_DECL bool can_read(std::size_t partition) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::optional<std::string_view> read(std::size_t partition, std::string_view key) const;
+
+    PEERKIT_DECL void on_read(group::request& request);
+    PEERKIT_DECL void on_write(group::request& request);
+    PEERKIT_DECL void on_copy(group::request& request);
+    PEERKIT_DECL void on_look_up(group::request& request);
+    PEERKIT_DECL void on_stored();
+
+private:
+    static constexpr duration timeout = std::chrono::seconds{5};
+    /// A write may wait in a connection while a link is down, and arrive after its sender has made it elsewhere and
+    /// has gone on. It would then replace later writes. So it says at which time of this clock it expects to arrive.
+    static constexpr duration most_lateness = std::chrono::seconds{1};
+
+    struct write_order {
+        std::string_view key;
+        std::optional<std::string_view> value;
+        duration time_to_live;
+        bool allows_fewer;
+    };
+    /// A write that waits for the disk and for other owners.
+    struct open_write {
+        gossip::request_id id;
+        std::size_t needed; ///< further confirmations; 0 once it is answered
+        std::size_t may_fail;
+    };
+    /// The answers of the holders that may have a newer record of a key.
+    struct look_up {
+        gossip::request_id id;
+        std::string key;
+        std::uint64_t round;
+        std::size_t left;
+        std::function<void()> then;
+        std::vector<bytes> answers{};
+    };
+
+    [[nodiscard]] bool is_first(std::size_t partition) const noexcept {
+        return placement_.rank(partition, group_.node().id()) == 0;
+    }
+    /// Calls `then` when this node has the newest record of the key. Otherwise it refuses the request.
+    PEERKIT_DECL void fetch_key(gossip::request_id id, std::string_view key, std::function<void()> then);
+    [[nodiscard]] PEERKIT_DECL result<void> merge(look_up const& found);
+    PEERKIT_DECL void answer_read(gossip::request_id id, std::size_t partition, std::string_view key);
+    PEERKIT_DECL void write(gossip::request_id id, std::size_t partition, write_order const& order);
+    PEERKIT_DECL void on_confirmed(open_write& write, result<byte_view> const& outcome);
+    PEERKIT_DECL void when_stored(std::function<void()> then);
+
+    group& group_;
+    holdings& held_;
+    placement const& placement_;
+    handover const& handover_;
+    std::deque<std::pair<std::uint64_t, std::function<void()>>> unstored_;
+};
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/data/impl/partition_server.ipp>
+#endif
+
+#endif

@@ -1,0 +1,296 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of data/detail/comparison.hpp.
+#ifndef PEERKIT_DATA_IMPL_COMPARISON_IPP
+#define PEERKIT_DATA_IMPL_COMPARISON_IPP
+
+#include <peerkit/core/limits.hpp>
+#include <peerkit/data/detail/comparison.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+[[nodiscard]] inline bool bit_at(byte_view bits, std::size_t index) noexcept {
+    return (std::to_integer<unsigned>(bits[index / 8]) >> (index % 8) & 1U) != 0;
+}
+
+inline void set_bit(bytes& bits, std::size_t index) noexcept { bits[index / 8] |= std::byte{1} << (index % 8); }
+
+/// The bounds of most ranges end in many equal bits. Reversed, they are small numbers.
+[[nodiscard]] inline std::uint64_t reversed_bytes(std::uint64_t value) noexcept {
+    std::uint64_t made = 0;
+    for (int i = 0; i < 8; ++i, value >>= 8U) made = made << 8U | (value & 0xffU);
+    return made;
+}
+
+PEERKIT_DECL void comparison::begin() {
+    token_ = group_.find(with_)->token;
+    theirs_ = own_.seen();
+    own_sums_ = theirs_.sums(std::min(theirs_.all().size() / 16 + 1, most_groups));
+    open(0);
+}
+
+PEERKIT_DECL void comparison::open(std::uint64_t first_writer) {
+    byte_sink question = group::question(request_kind::open_comparison, token_);
+    question.varint(partition_);
+    question.u64(group_.node().wall_clock());
+    question.varint(first_writer);
+    for (std::uint64_t const sum : own_sums_) question.u64(sum);
+    ask(std::move(question), [this, first_writer](byte_view answer) { on_opened(answer, first_writer); });
+}
+
+PEERKIT_DECL void comparison::answer_opening(group& members, holdings& all, group::request& request, standing own) {
+    byte_reader& in = request.body;
+    replica const* const held = all.find(static_cast<std::size_t>(read_varint(in)));
+    std::uint64_t const their_clock = in.u64();
+    std::uint64_t const first_writer = read_varint(in);
+    std::size_t const groups = in.remaining() / 8;
+    if (!in || groups == 0 || groups > most_groups) return members.refuse(request.id, data_error::malformed);
+    if (members.find(request.from) != nullptr) all.clock().note(request.from, their_clock);
+
+    seen_writes const nothing;
+    seen_writes const& seen = held != nullptr ? held->seen() : nothing;
+    std::vector<std::uint64_t> const sums = seen.sums(groups);
+    bytes differing((groups + 7) / 8);
+    for (std::size_t i = 0; i < groups; ++i) {
+        if (in.u64() != sums[i]) set_bit(differing, i);
+    }
+    seen_writes::rows rows;
+    auto next = seen.all().lower_bound(first_writer);
+    for (; next != seen.all().end() && rows.size() < most_rows; ++next) {
+        if (bit_at(differing, static_cast<std::size_t>(next->first % groups))) rows.insert(*next);
+    }
+
+    range_summary const total = held != nullptr ? held->records().summary() : range_summary{};
+    byte_sink made = group::answer();
+    made.u8(static_cast<std::uint8_t>((own.is_ready ? 1U : 0U) | (own.is_catching_up ? 2U : 0U)));
+    made.u64(members.node().wall_clock());
+    made.u64(held != nullptr ? held->writer() : 0);
+    made.varint(held != nullptr ? held->floor() : 0);
+    made.u64(total.sum);
+    made.varint(total.count);
+    made.varint(next != seen.all().end() ? next->first : 0);
+    made.raw(differing);
+    seen_writes::write(rows, made);
+    members.node().respond(request.id, made.take());
+}
+
+PEERKIT_DECL void comparison::on_opened(byte_view answer, std::uint64_t first_writer) {
+    byte_reader in{answer};
+    unsigned const flags = in.u8();
+    their_standing_ = {(flags & 1U) != 0, (flags & 2U) != 0};
+    std::uint64_t const their_clock = in.u64();
+    std::uint64_t const writer_before = std::exchange(their_writer_, in.u64());
+    std::uint64_t const floor = read_varint(in);
+    std::uint64_t const sum = in.u64();
+    their_count_ = read_varint(in);
+    std::uint64_t const next_writer = read_varint(in);
+    byte_view const differing = in.bytes((own_sums_.size() + 7) / 8);
+    bool const goes_on = next_writer == 0 || next_writer > first_writer;
+    if (!in || !goes_on || !holdings_.is_plausible(floor)) return end(fail(data_error::malformed));
+    if (first_writer != 0 && writer_before != their_writer_) return end(fail(data_error::other_run));
+
+    for (auto at = theirs_.all().lower_bound(first_writer); at != theirs_.all().end();) {
+        std::uint64_t const writer = (at++)->first;
+        if (next_writer != 0 && writer >= next_writer) break;
+        if (bit_at(differing, static_cast<std::size_t>(writer % own_sums_.size()))) theirs_.erase(writer);
+    }
+    bool const is_true = theirs_.read(in) && in.remaining() == 0 && theirs_.of(own_.writer()) <= own_.written();
+    if (!is_true) return end(fail(data_error::malformed));
+    holdings_.clock().note(with_, their_clock);
+    own_.raise_floor(floor);
+    if (next_writer != 0) return open(next_writer);
+
+    range_summary const own = own_.records().summary();
+    if (their_standing_.is_catching_up && their_count_ < own.count) return end(fail(data_error::busy));
+    if (sum != own.sum && (their_count_ != 0 || !theirs_.all().empty())) add_range({});
+    go_on();
+}
+
+PEERKIT_DECL void comparison::add_range(hash_range differing) {
+    open_.push_front({differing, own_.records().summary(differing).count > few && differing.has_parts()});
+}
+
+PEERKIT_DECL void comparison::go_on() {
+    while (!open_.empty() && under_way_ < most_under_way) {
+        std::size_t const places = most_under_way - under_way_;
+        std::size_t const share = std::min((open_.size() + places - 1) / places, most_ranges);
+        byte_sink question = group::question(request_kind::compare_ranges, token_);
+        question.varint(partition_);
+        question.u64(their_writer_);
+        std::vector<range_question> asked;
+        while (!open_.empty() && asked.size() < share && question.size() < most_question) {
+            range_question const& next = asked.emplace_back(take_range());
+            write_range(question, next.range);
+            question.varint(next.wants_sums ? 0 : next.listed.size() + 1);
+            for (listed_record const& one : next.listed) question.u64(one.id);
+        }
+        ask(std::move(question),
+            [this, asked = std::move(asked)](byte_view answer) mutable { on_ranges(std::move(asked), answer); });
+    }
+    if (under_way_ != 0) return;
+    if (refused_) return end(fail(*refused_));
+    for (auto const& [writer, number] : theirs_.all()) own_.raise_seen(writer, number);
+    end({});
+}
+
+PEERKIT_DECL comparison::range_question comparison::take_range() {
+    range_question made = std::move(open_.front());
+    open_.pop_front();
+    made.listed.clear();
+    if (made.wants_sums) return made;
+    own_.records().for_each(made.range, [&](std::uint64_t hash, record const& one) {
+        if (made.listed.size() >= most_listed && hash != made.listed.back().hash) {
+            open_.push_front({{hash, std::exchange(made.range.last, hash - 1)}, false});
+            return false;
+        }
+        made.listed.push_back({hash, one.id()});
+        return true;
+    });
+    return made;
+}
+
+PEERKIT_DECL void comparison::answer_ranges(group& members, holdings const& all, group::request& request) {
+    byte_reader& in = request.body;
+    replica const* const held = all.find(static_cast<std::size_t>(read_varint(in)));
+    if (held == nullptr || in.u64() != held->writer()) return members.refuse(request.id, data_error::other_run);
+    byte_sink made = group::answer();
+    made.varint(held->floor());
+    constexpr std::size_t room_for_a_range = 256;
+    for (std::size_t left = most_ranges; left != 0 && in.remaining() != 0; --left) {
+        if (made.size() + room_for_a_range > limits::payload) break;
+        hash_range const range = read_range(in);
+        std::uint64_t const form = read_varint(in);
+        byte_view const ids = in.bytes(form == 0 ? 0 : static_cast<std::size_t>(form - 1) * 8);
+        bool const is_valid =
+            in && range.first <= range.last && (form == 0 ? range.has_parts() : form <= 2 * most_listed);
+        if (!is_valid) return members.refuse(request.id, data_error::malformed);
+        for (std::size_t i = 0; form == 0 && i < 16; ++i) made.u64(held->records().summary(range.part(i)).sum);
+        if (form != 0 && !answer_with_records(held->records(), range, ids, made)) break;
+    }
+    members.node().respond(request.id, made.take());
+}
+
+PEERKIT_DECL bool comparison::answer_with_records(record_tree const& held, hash_range range, byte_view ids,
+                                                  byte_sink& to) {
+    std::vector<std::pair<std::uint64_t, std::size_t>> listed;
+    for (byte_reader in{ids}; in.remaining() != 0;) listed.emplace_back(in.u64(), listed.size());
+    std::ranges::sort(listed);
+    bytes also_held((listed.size() + 7) / 8);
+    std::size_t const room = limits::payload - also_held.size() - 16;
+    std::uint64_t until = 0;
+    bool const is_complete = held.for_each(range, [&](std::uint64_t hash, record const& one) {
+        auto const found = std::ranges::lower_bound(listed, std::pair{one.id(), std::size_t{0}});
+        if (found != listed.end() && found->first == one.id()) {
+            set_bit(also_held, found->second);
+            return true;
+        }
+        until = hash;
+        if (to.size() + record::most_overhead + one.key.text.size() + one.value.size() > room) return false;
+        one.write(to);
+        return true;
+    });
+    to.u8(record::end_mark);
+    to.u8(is_complete ? 1 : 0);
+    if (!is_complete) to.u64(until);
+    to.raw(also_held);
+    return is_complete;
+}
+
+PEERKIT_DECL void comparison::on_ranges(std::vector<range_question> asked, byte_view answer) {
+    byte_reader in{answer};
+    std::uint64_t const floor = read_varint(in);
+    if (!in || in.remaining() == 0 || !holdings_.is_plausible(floor)) return end(fail(data_error::malformed));
+    own_.raise_floor(floor);
+    for (range_question& one : asked) {
+        if (in.remaining() == 0)
+            open_.push_back(std::move(one));
+        else if (!(one.wants_sums ? read_sums(one.range, in) : read_records(one, in, &one == asked.data())))
+            return end(fail(data_error::malformed));
+    }
+    go_on();
+}
+
+PEERKIT_DECL bool comparison::read_sums(hash_range of, byte_reader& in) {
+    for (std::size_t i = 0; i < 16; ++i) {
+        if (in.u64() != own_.records().summary(of.part(i)).sum) add_range(of.part(i));
+    }
+    return static_cast<bool>(in);
+}
+
+PEERKIT_DECL bool comparison::read_records(range_question const& asked, byte_reader& in, bool is_first) {
+    bool took_all = true;
+    while (byte_reader{in}.u8() != record::end_mark) {
+        auto const other = record::read(in);
+        if (!other || !holdings_.is_plausible(other->stamp)) return false;
+        auto const merged = own_.merge(*other, &theirs_);
+        if (merged) continue;
+        took_all = false;
+        refused_ = merged.error();
+        holdings_.on_refused(merged.error());
+    }
+    bool const is_complete = in.bytes(1).size() == 1 && in.u8() != 0;
+    std::uint64_t const until = is_complete ? 0 : in.u64();
+    byte_view const also_held = in.bytes((asked.listed.size() + 7) / 8);
+    bool const goes_on =
+        until <= asked.range.last && (is_first ? until > asked.range.first : until >= asked.range.first);
+    if (!in || (!is_complete && !goes_on)) return false;
+
+    for (std::size_t i = 0; took_all && i < asked.listed.size(); ++i) {
+        if ((is_complete || asked.listed[i].hash < until) && !bit_at(also_held, i)) drop_if_covered(asked.listed[i]);
+    }
+    if (is_complete) return true;
+    hash_range rest{until, asked.range.last};
+    if (open_.size() + under_way_ + 1 < most_under_way && rest.has_parts()) { // so that several answers travel together
+        std::uint64_t const middle = rest.part(8).first;
+        open_.push_back({{middle, std::exchange(rest.last, middle - 1)}, false});
+    }
+    open_.push_front({rest, false});
+    return true;
+}
+
+PEERKIT_DECL void comparison::drop_if_covered(listed_record which) {
+    std::optional<record> held;
+    own_.records().for_each({which.hash, which.hash}, [&](std::uint64_t, record const& one) {
+        if (one.id() == which.id) held = one;
+        return !held;
+    });
+    if (!held || !theirs_.covers(*held)) return;
+    if (held->is_leased && held->writer == own_.writer() && on_lease_dropped) return on_lease_dropped(*held);
+    own_.drop(held->key);
+}
+
+PEERKIT_DECL void comparison::ask(byte_sink question, std::function<void(byte_view)> then) {
+    ++under_way_;
+    group_.ask(with_, std::move(question), timeout,
+               [weak = weak_from_this(), then = std::move(then)](result<byte_view> const& outcome) {
+                   auto const self = weak.lock();
+                   if (!self || !self->done_) return;
+                   --self->under_way_;
+                   if (!outcome) return self->end(fail(outcome.error()));
+                   then(*outcome);
+               });
+}
+
+PEERKIT_DECL void comparison::end(result<void> outcome) { std::exchange(done_, nullptr)(outcome); }
+
+PEERKIT_DECL void comparison::write_range(byte_sink& to, hash_range range) {
+    to.varint(reversed_bytes(range.first));
+    to.varint(reversed_bytes(~range.last));
+}
+
+PEERKIT_DECL hash_range comparison::read_range(byte_reader& from) noexcept {
+    return {reversed_bytes(read_varint(from)), ~reversed_bytes(read_varint(from))};
+}
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,55 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of data/detail/record.hpp.
+#ifndef PEERKIT_DATA_IMPL_RECORD_IPP
+#define PEERKIT_DATA_IMPL_RECORD_IPP
+
+#include <peerkit/data/detail/record.hpp>
+
+#include <algorithm>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+namespace record_flags {
+inline constexpr unsigned erased = 1, leased = 2, counter = 4, deadline = 8, all = 15;
+} // namespace record_flags
+
+PEERKIT_DECL void record::write(byte_sink& to) const {
+    to.u8(static_cast<std::uint8_t>((is_erased ? record_flags::erased : 0) | (is_leased ? record_flags::leased : 0) |
+                                    (key.is_counter ? record_flags::counter : 0) |
+                                    (deadline != 0 ? record_flags::deadline : 0)));
+    to.u64(stamp);
+    to.u64(writer);
+    to.varint(number);
+    if (deadline != 0) to.u64(deadline);
+    to.text(key.text);
+    to.text(value);
+}
+
+PEERKIT_DECL std::optional<record> record::read(byte_reader& from) noexcept {
+    constexpr std::uint64_t most_number = std::uint64_t{1} << 62U;
+    record made;
+    unsigned const flags = from.u8();
+    made.is_erased = (flags & record_flags::erased) != 0;
+    made.is_leased = (flags & record_flags::leased) != 0;
+    made.stamp = from.u64();
+    made.writer = from.u64();
+    made.number = read_varint(from);
+    if ((flags & record_flags::deadline) != 0) made.deadline = from.u64();
+    made.key = {read_text(from), (flags & record_flags::counter) != 0};
+    made.value = read_text(from);
+
+    std::size_t const key_size = made.key.text.size();
+    bool const key_fits = made.key.is_counter ? key_size >= 10 && key_size <= most_key + 10 : key_size <= most_key;
+    bool const value_fits = made.is_erased        ? made.value.empty() && made.deadline != 0 && !made.is_leased
+                            : made.key.is_counter ? made.value.size() == 8
+                                                  : made.value.size() <= most_value;
+    bool const in_range = made.number != 0 && std::max({made.number, made.stamp, made.deadline}) < most_number;
+    if (!from || flags > record_flags::all || !key_fits || !value_fits || !in_range) return std::nullopt;
+    return made;
+}
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,225 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of data/detail/replicated_machine.hpp.
+#ifndef PEERKIT_DATA_IMPL_REPLICATED_MACHINE_IPP
+#define PEERKIT_DATA_IMPL_REPLICATED_MACHINE_IPP
+
+#include <peerkit/data/detail/replicated_machine.hpp>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <memory>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+PEERKIT_DECL replicated_machine::replicated_machine(host& node, map_options const& options)
+    : map_machine{node, options, 1}, own_{held_.take(0, group_.token())},
+      publisher_{group_, {.queue_bytes = std::size_t{16} << 20U}, counters_},
+      subscriber_{group_, counters_, [this](received_batch const& batch) { on_batch(batch); }}, repair_{group_, held_},
+      confirmations_{group_, held_, [this](node_id const& holder) { repair_.want(holder); }} {}
+
+PEERKIT_DECL void replicated_machine::begin() {
+    held_.on_change = [this](record const* before, record const* now) { on_record_changed(before, now); };
+    repair_.on_compared = [this] { confirmations_.go_on(); };
+    repair_.on_lease_dropped = [this](record const& held) {
+        stored_record::pointer const copy = stored_record::copy_of(held);
+        if (auto const done = write(copy->view()); !done) held_.on_refused(done.error());
+    };
+    static_cast<void>(subscriber_.add("")); // the first prefix always fits
+    for (auto const& [member, about] : group_.members()) on_member_changed(member);
+}
+
+PEERKIT_DECL result<void> replicated_machine::set(std::string_view key, byte_view value, value_options const& options) {
+    if (auto const checked = holdings::check(key, value, options); !checked) return checked;
+    return write(held_.proposal({key}, as_text(value), options));
+}
+
+PEERKIT_DECL result<void> replicated_machine::erase(std::string_view key) {
+    if (auto const checked = holdings::check(key, {}, {}); !checked) return checked;
+    return write(held_.proposal({key}, std::nullopt, {}));
+}
+
+PEERKIT_DECL result<void> replicated_machine::add(std::string_view counter, std::int64_t amount,
+                                                  duration time_to_live) {
+    if (auto const checked = holdings::check(counter, {}, {time_to_live}); !checked) return checked;
+    std::array<std::byte, 8> number{};
+    store_big(number.data(), own_.writer());
+    std::string const key = counter_prefix(counter).append(as_text(number));
+    auto const held = own_.find({key, true});
+    std::uint64_t const before = held && is_visible(*held) ? byte_reader{as_bytes(held->value)}.u64() : 0;
+    store_big(number.data(), before + static_cast<std::uint64_t>(amount));
+    return write(held_.proposal({key, true}, as_text(number), {time_to_live}));
+}
+
+PEERKIT_DECL std::int64_t replicated_machine::count(std::string_view counter) const {
+    std::string const prefix = counter_prefix(counter);
+    std::uint64_t sum = 0;
+    own_.index().for_each({prefix, true}, [&](record const& one) {
+        if (!one.key.text.starts_with(prefix)) return false;
+        if (is_visible(one)) sum += byte_reader{as_bytes(one.value)}.u64();
+        return true;
+    });
+    return static_cast<std::int64_t>(sum);
+}
+
+PEERKIT_DECL void replicated_machine::for_each(
+    std::string_view prefix, std::string_view first,
+    std::function<bool(std::string_view, std::string_view)> const& visit) const {
+    own_.index().for_each({std::max(prefix, first)}, [&](record const& one) {
+        if (one.key.is_counter || !one.key.text.starts_with(prefix)) return false;
+        return !is_visible(one) || visit(one.key.text, one.value);
+    });
+}
+
+PEERKIT_DECL void replicated_machine::confirm(std::size_t holders, duration timeout, completion done,
+                                              interest is_wanted) {
+    confirmations_.wait(
+        {holders, holders, saturating_add(node_.now(), timeout), std::move(done), std::move(is_wanted)});
+}
+
+PEERKIT_DECL void replicated_machine::wait_until_ready(duration timeout, completion done) {
+    awaiting_ready_.emplace(saturating_add(node_.now(), timeout), std::move(done));
+    node_.wake_at(node_.now());
+}
+
+PEERKIT_DECL map_status replicated_machine::status() const {
+    std::size_t hidden = 0;
+    for (auto const& [writer, keys] : own_.leases()) hidden += live_writers_.contains(writer) ? 0 : keys.size();
+    return {held_.values() - hidden,     held_.size(),      writer_of_.size(), repair_.lag(),
+            repair_.standing().is_ready, held_.disk_error()};
+}
+
+PEERKIT_DECL std::function<std::size_t()> replicated_machine::backlog(bool leaves) {
+    auto const is_done = std::make_shared<bool>(false);
+    std::weak_ptr<bool> const weak = is_done;
+    confirmations_.wait({.holders = 2,
+                         .least_holders = leaves || held_.has_log() ? 0U : 1U,
+                         .done = [weak](result<void> const&) { *weak.lock() = true; },
+                         .is_wanted = [weak] { return !weak.expired(); }});
+    return [this, is_done] {
+        return *is_done ? 0 : std::max<std::size_t>(static_cast<std::size_t>(confirmations_.unconfirmed()), 1);
+    };
+}
+
+PEERKIT_DECL void replicated_machine::on_request(node_id const& from, gossip::request_id id, byte_view payload) {
+    auto request = group_.open(from, id, payload);
+    if (!request) return;
+    switch (request->kind) {
+    case request_kind::batch: return subscriber_.on_batch(*request);
+    case request_kind::fetch_batch: return subscriber_.on_fetch(*request);
+    case request_kind::open_comparison: return comparison::answer_opening(group_, held_, *request, repair_.standing());
+    case request_kind::compare_ranges: return comparison::answer_ranges(group_, held_, *request);
+    case request_kind::confirm_writes: return confirmations_.on_question(*request);
+    default: return group_.refuse(id, data_error::malformed);
+    }
+}
+
+PEERKIT_DECL void replicated_machine::on_event(gossip::event const& e) {
+    if (group_.on_event(e)) on_member_changed(e.subject);
+}
+
+PEERKIT_DECL void replicated_machine::on_tick() {
+    group_.on_tick();
+    held_.on_tick();
+    subscriber_.on_tick();
+    publisher_.on_tick();
+    confirmations_.go_on();
+    repair_.on_tick();
+    drop_old_leases();
+    bool const is_ready = repair_.standing().is_ready;
+    while (!awaiting_ready_.empty() && (is_ready || awaiting_ready_.begin()->first <= node_.now()))
+        awaiting_ready_.extract(awaiting_ready_.begin())
+            .mapped()(is_ready ? result<void>{} : fail(data_error::not_ready));
+    if (!awaiting_ready_.empty()) node_.wake_at(awaiting_ready_.begin()->first);
+}
+
+PEERKIT_DECL void replicated_machine::on_stop() {
+    group_.erase_entries();
+    confirmations_.stop();
+    awaiting_ready_.clear();
+}
+
+PEERKIT_DECL std::string replicated_machine::counter_prefix(std::string_view counter) {
+    std::array<std::byte, 2> size{};
+    store_big(size.data(), static_cast<std::uint16_t>(counter.size()));
+    return std::string{as_text(size)}.append(counter);
+}
+
+PEERKIT_DECL result<void> replicated_machine::write(record const& proposal) {
+    auto const written = own_.write(proposal, held_.clock().now());
+    if (!written) return fail(written.error());
+    encoded_.clear();
+    written->write(encoded_);
+    publisher_.publish("", encoded_.bytes());
+    return {};
+}
+
+PEERKIT_DECL void replicated_machine::on_batch(received_batch const& batch) {
+    bool const is_whole = for_each_message(batch.messages, [&](std::string_view, byte_view payload) {
+        byte_reader in{payload};
+        auto const other = record::read(in);
+        bool const is_theirs = other && other->writer == batch.publisher && other->writer != own_.writer();
+        if (!is_theirs || !held_.is_plausible(other->stamp)) return false;
+        if (auto const merged = own_.merge_in_order(*other); !merged) held_.on_refused(merged.error());
+        return true;
+    });
+    subscriber_.confirm(batch);
+    if (batch.lost != 0 || !is_whole) repair_.want(batch.from);
+    confirmations_.go_on();
+}
+
+PEERKIT_DECL void replicated_machine::on_record_changed(record const* before, record const* now) {
+    auto const counts = [this](record const* one) { return one != nullptr && !one->is_erased && !is_absent(*one); };
+    if (!on_change || (!counts(before) && !counts(now))) return;
+    record_key const key = (now != nullptr ? now : before)->key;
+    on_change(key.is_counter ? key.text.substr(2, key.text.size() - 10) : key.text, key.is_counter);
+}
+
+PEERKIT_DECL void replicated_machine::on_member_changed(node_id const& member) {
+    group::participant const* const about = group_.find(member);
+    if (about == nullptr) held_.clock().forget(member);
+    if (member != node_.id()) {
+        publisher_.on_member_changed(member);
+        repair_.on_member_changed(member);
+    }
+
+    auto const report_leases = [this](std::uint64_t writer) {
+        auto const found = own_.leases().find(writer);
+        if (!on_change || found == own_.leases().end()) return;
+        for (std::string const& key : found->second) on_change(key, false);
+    };
+    bool const is_live = about != nullptr && about->may_be_alive();
+    auto const known = writer_of_.find(member);
+    if (known != writer_of_.end()) {
+        if (is_live && known->second == about->token) return;
+        live_writers_.erase(live_writers_.find(known->second));
+        report_leases(writer_of_.extract(known).mapped());
+    }
+    if (!is_live) return;
+    live_writers_.insert(writer_of_[member] = about->token);
+    absent_since_.erase(about->token);
+    report_leases(about->token);
+}
+
+PEERKIT_DECL void replicated_machine::drop_old_leases() {
+    time_point const now = node_.now();
+    if (now < next_lease_look_) return;
+    next_lease_look_ = now + std::chrono::seconds{1};
+    std::erase_if(absent_since_, [this](auto const& one) { return !own_.leases().contains(one.first); });
+    constexpr std::size_t most_in_one_look = 1'000;
+    std::vector<std::string> old;
+    for (auto const& [writer, keys] : own_.leases()) {
+        if (live_writers_.contains(writer)) continue;
+        if (now - absent_since_.try_emplace(writer, now).first->second < held_.keep_erasures()) continue;
+        for (auto key = keys.begin(); key != keys.end() && old.size() < most_in_one_look; ++key) old.push_back(*key);
+    }
+    for (std::string const& key : old) own_.collect(*own_.find({key}));
+}
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#endif

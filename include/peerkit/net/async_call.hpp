@@ -1,0 +1,85 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Makes a function that ends with a callback an operation that takes any completion token.
+#ifndef PEERKIT_NET_ASYNC_CALL_HPP
+#define PEERKIT_NET_ASYNC_CALL_HPP
+
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/node/completion.hpp>
+#include <peerkit/net/error.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/dispatch.hpp>
+
+#include <concepts>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// Ends an operation of `async_call`. Copies stand for the same operation. If the last one is destroyed before any was
+/// called, the operation ends with `net_error::stopped`. Use it on the executor of the operation.
+template <typename T>
+class completer {
+public:
+    /// Is made by `async_call`.
+    explicit completer(std::shared_ptr<pending_operation> caller)
+        : state_{std::make_shared<state>(std::move(caller))} {}
+
+    /// Has the caller's handler called soon, never within this call. Later calls do nothing.
+    void operator()(result<T> outcome) const {
+        completion how;
+        if (!outcome)
+            how.answer = fail(outcome.error());
+        else if constexpr (!std::is_void_v<T>)
+            how.value = std::make_shared<T>(std::move(*outcome));
+        state_->caller->finish(std::move(how));
+    }
+    /// Returns a function that returns false once the operation has ended, also because its caller has cancelled it.
+    /// Use that only while a copy of this object exists.
+    [[nodiscard]] std::function<bool()> interest() const {
+        return [caller = state_->caller.get()] { return !caller->finished(); };
+    }
+
+private:
+    struct state {
+        explicit state(std::shared_ptr<pending_operation> of) noexcept : caller{std::move(of)} {}
+        state(state const&) = delete;
+        state& operator=(state const&) = delete;
+        ~state() { caller->finish({fail(net_error::stopped)}); }
+
+        std::shared_ptr<pending_operation> caller;
+    };
+
+    std::shared_ptr<state> state_;
+};
+
+/// Calls `begin(completer<T>)` on `executor`, and completes a token of the signature `void(result<T>)` with what that
+/// is called with. May be called on any thread. It costs less than `async_run`, because it needs no coroutine.
+///
+/// Lazy tokens put off the start, so `begin` must own all that it uses. `T` is not `std::vector<std::byte>`.
+/// @par Example
+/// @code
+/// auto const count = [&node](net::completer<std::size_t> const& done) { done(node.alive_count()); };
+/// net::async_call<std::size_t>(node.executor(), count, [](result<std::size_t> alive) { log(alive.value_or(0)); });
+/// @endcode
+template <typename T, typename Begin, typename Token>
+auto async_call(asio::any_io_executor const& executor, Begin begin, Token&& token) {
+    static_assert(!std::same_as<T, std::vector<std::byte>>);
+    auto start = [executor, begin = std::move(begin)](std::shared_ptr<pending_operation> caller) mutable {
+        asio::dispatch(executor, [begin = std::move(begin), caller = std::move(caller)]() mutable {
+            if (!caller->finished()) begin(completer<T>{std::move(caller)});
+        });
+    };
+    return start_operation<result<T>>(executor, std::move(start), std::forward<Token>(token));
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,65 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Stores a map on a thread of its own, so that the event loop never waits for the disk.
+#ifndef PEERKIT_NET_DETAIL_SERVICES_MAP_WRITER_HPP
+#define PEERKIT_NET_DETAIL_SERVICES_MAP_WRITER_HPP
+
+#include <peerkit/core/error.hpp>
+#include <peerkit/data/detail/map_machine.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/store/detail/map_files.hpp>
+
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+/// Writes one order at a time. Changes that are made meanwhile share the next one.
+class map_writer {
+public:
+    /// Loads the map from its directory, if it has one, and stores its changes until the link is closed. What is left
+    /// is written then, on the caller's thread.
+    /// @par Errors
+    /// those of `store::map_files`; `net_error::no_thread`
+    [[nodiscard]] PEERKIT_DECL static result<void> attach(data_link& link, data::detail::map_machine& map,
+                                                          std::string const& directory, std::string const& file_name);
+
+    map_writer(data_link& link, data::detail::map_machine& map, store::map_files files)
+        : link_{link.weak_from_this()}, executor_{link.executor()}, map_{map}, files_{std::move(files)} {}
+    map_writer(map_writer const&) = delete;
+    map_writer& operator=(map_writer const&) = delete;
+    ~map_writer() { join(); }
+
+private:
+    PEERKIT_DECL void run();
+    PEERKIT_DECL void after_input(bool is_closed);
+    PEERKIT_DECL void join();
+    /// Takes the result of the latest order, if it has one.
+    [[nodiscard]] PEERKIT_DECL std::optional<result<void>> take_outcome();
+
+    std::weak_ptr<data_link> link_;
+    asio::any_io_executor executor_;
+    data::detail::map_machine& map_;
+    store::map_files files_;
+    std::mutex mutex_;
+    std::condition_variable has_work_;
+    std::shared_ptr<data::detail::disk_order const> order_;
+    std::optional<result<void>> outcome_;
+    bool ends_ = false;
+    std::thread thread_;
+};
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/services/map_writer.ipp>
+#endif
+
+#endif

@@ -1,0 +1,48 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// The functions of one subscription, and how a batch is passed to them.
+#ifndef PEERKIT_NET_DETAIL_SERVICES_TOPIC_HANDLERS_HPP
+#define PEERKIT_NET_DETAIL_SERVICES_TOPIC_HANDLERS_HPP
+
+#include <peerkit/core/explain.hpp>
+#include <peerkit/data/topic.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/pubsub.hpp>
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+/// Is used on one thread: that of the node, or the one that polls.
+struct topic_handlers {
+    pubsub::message_handler on_message;
+    pubsub::gap_handler on_gap;
+    std::function<void()> on_exception; ///< is called while it is being handled
+    bool has_ended = false;
+
+    /// A handler may end the subscription. None is called after that, or once `is_open` returns false.
+    template <typename IsOpen>
+    void call(topic_batch const& batch, IsOpen const& is_open) const {
+        auto const contained = [&](auto const& handler, auto const& what) {
+            try {
+                if (!has_ended && is_open()) handler(what);
+            } catch (...) {
+                on_exception();
+            }
+        };
+        if (batch.gap().count != 0) contained(on_gap, batch.gap());
+        batch.for_each([&](data::topic_message const& m) { contained(on_message, m); });
+    }
+};
+
+/// Returns how notices name the handler of a prefix.
+[[nodiscard]] inline std::string handler_name(std::string_view prefix) {
+    return "the handler of the prefix " + in_quotes(prefix);
+}
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,182 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/services/data_link.hpp.
+#ifndef PEERKIT_NET_IMPL_SERVICES_DATA_LINK_IPP
+#define PEERKIT_NET_IMPL_SERVICES_DATA_LINK_IPP
+
+#include <peerkit/crypto/detail/content_hash.hpp>
+#include <peerkit/data/error.hpp>
+#include <peerkit/net/convert.hpp>
+#include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/net/system.hpp>
+
+#include <asio/post.hpp>
+
+#include <chrono>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+PEERKIT_DECL result<std::shared_ptr<data_link>> data_link::open(node_base& on, std::string topic) {
+    if (on.stopping()->stopped()) return fail(net_error::stopped);
+    if (on.has_handler(topic)) return fail(data::data_error::name_in_use);
+    auto random = crypto::secure_rng::make();
+    if (!random) return fail(random.error());
+    return std::make_shared<data_link>(on, std::move(topic), std::move(*random));
+}
+
+PEERKIT_DECL data_link::data_link(node_base& on, std::string topic, crypto::secure_rng random)
+    : node_{&on}, executor_{on.executor()}, id_{on.id()}, topic_{std::move(topic)}, random_{std::move(random)},
+      closes_{on.stopping(),
+              [this] {
+                  node_ = nullptr; // it may be in its destructor
+                  close();
+              }},
+      timer_{executor_} {}
+
+PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> machine, backlog_source source) {
+    machine_ = std::move(machine);
+    events_ = node_->add_event_handler([this](gossip::event const& e) { input([&] { machine_->on_event(e); }); });
+    auto const on_request = [this](gossip::incoming const& m) {
+        if (m.what.kind != gossip::delivery_kind::request) return;
+        input([&] { machine_->on_request(m.what.from, m.what.request, m.payload); });
+    };
+    static_cast<void>(node_->on_message(topic_, on_request)); // the name was checked
+    backlog_ = node_->add_backlog([weak = weak_from_this(), source = std::move(source)](bool leaves) -> backlog_count {
+        return [weak, count = source(leaves)]() -> std::size_t {
+            auto const self = weak.lock();
+            return self && self->machine_ ? count() : 0;
+        };
+    });
+}
+
+PEERKIT_DECL void data_link::close() {
+    auto const alive = shared_from_this();
+    if (machine_) machine_->on_stop();
+    if (node_ != nullptr && machine_) node_->remove_handler(topic_);
+    node_ = nullptr;
+    events_.reset();
+    backlog_.reset();
+    timer_.cancel();
+    later_.clear();
+    if (auto const last = std::exchange(after_input, nullptr)) last(true);
+    machine_.reset();
+}
+
+PEERKIT_DECL void data_link::input(std::function<void()> const& call) {
+    if (node_ == nullptr) return;
+    auto const alive = shared_from_this();
+    auto const machine = machine_; // a handler may close the link
+    bool const is_nested = std::exchange(is_in_input_, true);
+    at_exit const ends{[&] { is_in_input_ = is_nested; }};
+    call();
+    send_answers();
+    while (!is_nested && !later_.empty()) {
+        auto const next = std::move(later_.front());
+        later_.pop_front();
+        next();
+        send_answers();
+    }
+}
+
+PEERKIT_DECL void data_link::later(std::function<void()> call) {
+    if (node_ == nullptr) return;
+    later_.push_back(std::move(call));
+    if (!is_in_input_) wake_at(time_point::min());
+}
+
+PEERKIT_DECL void data_link::report_exception(std::string const& name) {
+    if (node_ != nullptr) node_->contain(name, [thrown = std::current_exception()] { std::rethrow_exception(thrown); });
+}
+
+PEERKIT_DECL void data_link::send_answers() {
+    if (after_input) after_input(false);
+    if (answers_.empty()) return;
+    auto const alive = shared_from_this();
+    while (node_ != nullptr && !answers_.empty()) {
+        auto const [to, answer] = std::move(answers_.front());
+        answers_.pop_front();
+        static_cast<void>(node_->respond(to, answer)); // fails only if the sender has given up
+    }
+}
+
+PEERKIT_DECL std::uint64_t data_link::wall_clock() const {
+    auto const since_1970 = std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds{1};
+    return since_1970 > 0 ? static_cast<std::uint64_t>(since_1970) : 0;
+}
+
+PEERKIT_DECL data::detail::digest data_link::hash(byte_view of) const { return crypto::content_hash(of); }
+
+PEERKIT_DECL std::size_t data_link::cluster_size() const {
+    return node_ != nullptr && node_->knows_members() ? node_->alive_count() : 0;
+}
+
+PEERKIT_DECL std::optional<data_link::member> data_link::find(node_id const& id) const {
+    auto const found = node_ != nullptr && node_->check_running() ? node_->find(id) : std::nullopt;
+    if (!found) return std::nullopt;
+    return member{found->state, node_->run_of(id)};
+}
+
+PEERKIT_DECL std::vector<data_link::entry> data_link::entries(std::string_view prefix,
+                                                              std::optional<node_id> of) const {
+    std::vector<entry> found;
+    if (node_ == nullptr) return found;
+    for (entry_info& one : of ? node_->entries(*of) : node_->entries_with(prefix)) {
+        if (one.key.starts_with(prefix))
+            found.push_back({one.owner, std::move(one.key), std::move(one.value), one.version});
+    }
+    return found;
+}
+
+PEERKIT_DECL result<void> data_link::put(std::string_view key, byte_view value) {
+    return node_ != nullptr ? node_->put(key, value) : fail(net_error::stopped);
+}
+
+PEERKIT_DECL void data_link::erase(std::string_view key) {
+    if (node_ != nullptr) static_cast<void>(node_->erase(key)); // fails only if the node leaves
+}
+
+PEERKIT_DECL void data_link::request(node_id const& to, data::detail::bytes payload, duration timeout,
+                                     answer_handler then) {
+    if (node_ == nullptr) return;
+    node_->request({to, topic_, std::move(payload), timeout, false, true, true},
+                   [weak = weak_from_this(), then = std::move(then)](result<data::detail::bytes> const& outcome) {
+                       if (auto const self = weak.lock()) self->input([&] { then(outcome); });
+                   });
+}
+
+PEERKIT_DECL void data_link::respond(gossip::request_id to, data::detail::bytes answer) {
+    answers_.emplace_back(to, std::move(answer));
+}
+
+PEERKIT_DECL void data_link::wake_at(time_point when) {
+    if (node_ == nullptr || ticks_soon_) return; // that tick wishes anew
+    auto const tick = [](data_link& self) { self.input([&] { self.machine_->on_tick(); }); };
+    if (when <= now()) {
+        ticks_soon_ = true;
+        asio::post(executor_, [weak = weak_from_this(), tick] {
+            auto const self = weak.lock();
+            if (!self) return;
+            self->ticks_soon_ = false;
+            tick(*self);
+        });
+    } else if (when < armed_) {
+        timer_.expires_at(to_steady(armed_ = when));
+        timer_.async_wait([weak = weak_from_this(), tick](asio::error_code cancelled) {
+            auto const self = weak.lock();
+            if (!self || cancelled) return;
+            self->armed_ = never;
+            tick(*self);
+        });
+    }
+}
+
+PEERKIT_DECL void data_link::notify(error what, std::string sentence) {
+    later([this, notice = discovery::notice{discovery::notice::severity::warning, what, std::move(sentence), true}] {
+        node_->notify(notice);
+    });
+}
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,70 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/partitioned_map.hpp.
+#ifndef PEERKIT_NET_IMPL_SERVICES_PARTITIONED_MAP_IPP
+#define PEERKIT_NET_IMPL_SERVICES_PARTITIONED_MAP_IPP
+
+#include <peerkit/data/detail/partitioned_machine.hpp>
+#include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/net/detail/services/map_writer.hpp>
+#include <peerkit/net/partitioned_map.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+struct partitioned_map::state {
+    std::shared_ptr<detail::data_link> link;
+    std::shared_ptr<data::detail::partitioned_machine> machine;
+    duration timeout;
+};
+
+PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& on, std::string_view name,
+                                                           data::partition_options const& division,
+                                                           data::map_options const& options) {
+    if (auto const checked = data::check_map_name(name); !checked) return fail(checked.error());
+    if (auto const checked = data::detail::holder_role::check(division); !checked) return fail(checked.error());
+    if (auto const checked = data::detail::holdings::check(options); !checked) return fail(checked.error());
+    auto link = detail::data_link::open(on, "peerkit/shards/" + std::string{name});
+    if (!link) return fail(link.error());
+    auto const machine = std::make_shared<data::detail::partitioned_machine>(**link, options, division);
+    partitioned_map made{std::make_shared<state>(state{*link, machine, division.timeout}), on.executor()};
+    auto const attached =
+        detail::map_writer::attach(**link, *machine, options.directory, std::string{name} + ".shards");
+    if (!attached) return fail(attached.error());
+    machine->begin();
+    (*link)->run(machine);
+    return made;
+}
+
+PEERKIT_DECL partitioned_map::~partitioned_map() {
+    if (state_) state_->link->close();
+}
+
+PEERKIT_DECL std::vector<node_id> partitioned_map::owners(std::string_view key) const {
+    return state_->machine->owners(key);
+}
+
+PEERKIT_DECL data::map_status partitioned_map::status() const { return state_->machine->status(); }
+
+PEERKIT_DECL void partitioned_map::begin_reading(state& on, std::string_view key,
+                                                 completer<std::optional<std::string>> const& done) {
+    on.link->begin(done, [&] { on.machine->get(key, on.timeout, done, done.interest()); });
+}
+
+PEERKIT_DECL void partitioned_map::begin_writing(state& on, std::string_view key,
+                                                 std::optional<std::string> const& value,
+                                                 data::value_options const& options, completer<void> const& done) {
+    auto const bytes = value ? std::optional{as_bytes(*value)} : std::nullopt;
+    auto const without_value = [done](result<std::optional<std::string>> const& outcome) {
+        done(outcome ? result<void>{} : fail(outcome.error()));
+    };
+    on.link->begin(done, [&] { on.machine->set(key, bytes, options, on.timeout, without_value, done.interest()); });
+}
+
+PEERKIT_DECL void partitioned_map::begin_handing_over(state& on, duration timeout, completer<void> const& done) {
+    on.link->begin(done, [&] { on.machine->hand_over(timeout, done); });
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,129 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/replicated_map.hpp.
+#ifndef PEERKIT_NET_IMPL_SERVICES_REPLICATED_MAP_IPP
+#define PEERKIT_NET_IMPL_SERVICES_REPLICATED_MAP_IPP
+
+#include <peerkit/data/detail/replicated_machine.hpp>
+#include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/net/detail/services/map_writer.hpp>
+#include <peerkit/net/detail/services/prefix_handlers.hpp>
+#include <peerkit/net/replicated_map.hpp>
+
+#include <set>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+class replicated_map::state : public std::enable_shared_from_this<state> {
+public:
+    state(std::shared_ptr<detail::data_link> on, data::map_options const& options)
+        : link{std::move(on)}, machine{std::make_shared<data::detail::replicated_machine>(*link, options)} {
+        machine->on_change = [this](std::string_view key, bool is_counter) { note(key, is_counter); };
+    }
+
+    std::shared_ptr<detail::data_link> link;
+    std::shared_ptr<data::detail::replicated_machine> machine;
+    detail::prefix_handlers<change_handler> watchers;
+
+private:
+    void note(std::string_view key, bool is_counter) {
+        if (watchers.empty() || watchers.matching(key).empty()) return;
+        if (changed_.empty()) link->later([self = shared_from_this()] { self->report(); });
+        changed_.emplace(key, is_counter);
+    }
+    void report() {
+        for (auto const& [key, is_counter] : std::exchange(changed_, {})) {
+            for (auto const& ticket : watchers.matching(key)) {
+                auto const handler = ticket.lock();
+                if (!handler || link->is_closed()) continue;
+                map_change change{key};
+                if (is_counter)
+                    change.count = machine->count(key);
+                else if (auto const value = machine->get(key))
+                    change.value.emplace(*value);
+                try {
+                    (*handler)(change);
+                } catch (...) {
+                    link->report_exception("the handler of the key " + in_quotes(key));
+                }
+            }
+        }
+    }
+
+    std::set<std::pair<std::string, bool>> changed_;
+};
+
+PEERKIT_DECL result<replicated_map> replicated_map::open(node_base& on, std::string_view name,
+                                                         data::map_options const& options) {
+    if (auto const checked = data::check_map_name(name); !checked) return fail(checked.error());
+    if (auto const checked = data::detail::holdings::check(options); !checked) return fail(checked.error());
+    auto link = detail::data_link::open(on, "peerkit/map/" + std::string{name});
+    if (!link) return fail(link.error());
+    replicated_map made{std::make_shared<state>(*link, options), on.executor()};
+    auto const attached =
+        detail::map_writer::attach(**link, *made.state_->machine, options.directory, std::string{name} + ".map");
+    if (!attached) return fail(attached.error());
+    made.state_->machine->begin();
+    (*link)->run(made.state_->machine);
+    return made;
+}
+
+PEERKIT_DECL replicated_map::~replicated_map() {
+    if (state_) state_->link->close();
+}
+
+PEERKIT_DECL result<void> replicated_map::set(std::string_view key, payload_view value,
+                                              data::value_options const& options) {
+    return state_->link->change([&] { return state_->machine->set(key, value, options); });
+}
+
+PEERKIT_DECL result<void> replicated_map::erase(std::string_view key) {
+    return state_->link->change([&] { return state_->machine->erase(key); });
+}
+
+PEERKIT_DECL result<void> replicated_map::add(std::string_view counter, std::int64_t amount, duration time_to_live) {
+    return state_->link->change([&] { return state_->machine->add(counter, amount, time_to_live); });
+}
+
+PEERKIT_DECL std::optional<std::string> replicated_map::get(std::string_view key) const {
+    auto const value = state_->machine->get(key);
+    return value ? std::optional{std::string{*value}} : std::nullopt;
+}
+
+PEERKIT_DECL std::int64_t replicated_map::count(std::string_view counter) const {
+    return state_->machine->count(counter);
+}
+
+PEERKIT_DECL std::vector<std::pair<std::string, std::string>> replicated_map::list(
+    std::string_view prefix, std::size_t most, std::optional<std::string_view> after) const {
+    std::vector<std::pair<std::string, std::string>> found;
+    state_->machine->for_each(prefix, after.value_or(""), [&](std::string_view key, std::string_view value) {
+        if (found.size() < most && key != after) found.emplace_back(key, value);
+        return found.size() < most;
+    });
+    return found;
+}
+
+PEERKIT_DECL subscription replicated_map::watch(std::string_view prefix, change_handler on_change) {
+    std::string text{prefix};
+    auto ticket = state_->watchers.add(text, std::move(on_change));
+    return subscription{[weak = std::weak_ptr{state_}, text = std::move(text), ticket = std::move(ticket)] {
+        if (auto const self = weak.lock()) self->watchers.remove(text, ticket);
+    }};
+}
+
+PEERKIT_DECL data::map_status replicated_map::status() const { return state_->machine->status(); }
+
+PEERKIT_DECL void replicated_map::begin_confirming(state& on, std::size_t holders, duration timeout,
+                                                   completer<void> const& done) {
+    on.link->begin(done, [&] { on.machine->confirm(holders, timeout, done, done.interest()); });
+}
+
+PEERKIT_DECL void replicated_map::begin_waiting(state& on, duration timeout, completer<void> const& done) {
+    on.link->begin(done, [&] { on.machine->wait_until_ready(timeout, done); });
+}
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

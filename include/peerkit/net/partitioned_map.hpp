@@ -1,0 +1,139 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// A map that is divided among its holders, for more data than one machine can hold.
+#ifndef PEERKIT_NET_PARTITIONED_MAP_HPP
+#define PEERKIT_NET_PARTITIONED_MAP_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/core/node_id.hpp>
+#include <peerkit/data/error.hpp>
+#include <peerkit/data/map.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/async_call.hpp>
+#include <peerkit/net/node_base.hpp>
+
+#include <asio/any_io_executor.hpp>
+#include <asio/use_awaitable.hpp>
+
+#include <concepts>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// The members that open a partitioned map with the same name are its holders, and a few of them own each key. When
+/// holders come, leave, fail, pause or restart, one at a time, a read gets the latest write that has succeeded.
+///
+/// While the network is split, each side goes on with the keys that it has, so a read may be old or find nothing. Of
+/// two writes that do not know of each other, the one with the later clock wins. There is no compare-and-set, so the
+/// map is not for locks or elections. Calls that are under way together may take effect in any order.
+///
+/// Functions with a completion token may be called on any thread, the others on the node's executor. The node must stay
+/// at its place in memory. `node_base::leave` hands this node's keys over, as far as its time allows.
+/// @par Example
+/// @code
+/// auto cache = net::or_throw(net::partitioned_map::open(node, "cache", {.copies = 3, .confirmations = 2}));
+/// net::or_throw(co_await cache.set("user:17", "Ann"));
+/// auto const name = net::or_throw(co_await cache.get("user:17"));
+/// log(name.value_or("unknown"));
+/// @endcode
+class partitioned_map {
+public:
+    /// Makes this node a holder, before or after its start. With a directory, this blocks while it reads its part.
+    /// @par Errors
+    /// those of `replicated_map::open`
+    [[nodiscard]] PEERKIT_DECL static result<partitioned_map> open(node_base& on, std::string_view name,
+                                                                   data::partition_options const& division = {},
+                                                                   data::map_options const& options = {});
+    /// Moves the map. The object moved from may only be destroyed.
+    partitioned_map(partitioned_map&&) noexcept = default;
+    /// Leaves the map without handing over. With a directory, this blocks until all changes are stored.
+    PEERKIT_DECL ~partitioned_map();
+
+    /// Reads a key from one of its owners. Takes a completion token of the signature
+    /// `void(result<std::optional<std::string>>)`, which gets no string if the key has no value.
+    /// @par Errors
+    /// `data_error::key_too_long`; `net_error::cancelled`; those of `node_base::check_accepting`. After
+    /// `partition_options::timeout`, the reason of the last attempt: `data_error::owners_changing`, `too_few_owners`,
+    /// `not_ready`, or one of `node_base::request`.
+    template <typename Token = asio::use_awaitable_t<>>
+    auto get(std::string_view key, Token&& token = {}) {
+        auto begin = [state = state_, key = std::string{key}](completer<std::optional<std::string>> const& done) {
+            begin_reading(*state, key, done);
+        };
+        return async_call<std::optional<std::string>>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+    /// Sets a key, and waits until `partition_options::confirmations` owners have the value. Owners with a directory
+    /// must have it on their disk. Takes a completion token of the signature `void(result<void>)`.
+    /// @par Errors
+    /// those of `get`; `data_error::value_too_large`, `bad_option`, `map_full`, `disk_behind`. A write that was sent
+    /// may take effect although it has failed.
+    template <typename Token = asio::use_awaitable_t<>>
+    auto set(std::string_view key, payload_view value, data::value_options const& options, Token&& token = {}) {
+        return write(key, std::string{as_text(value)}, options, std::forward<Token>(token));
+    }
+    /// Does the same for a value that never expires.
+    template <typename Token = asio::use_awaitable_t<>>
+        requires(!std::convertible_to<Token, data::value_options>)
+    auto set(std::string_view key, payload_view value, Token&& token = {}) {
+        return set(key, value, data::value_options{}, std::forward<Token>(token));
+    }
+    /// Erases a key, and waits as `set` does.
+    template <typename Token = asio::use_awaitable_t<>>
+    auto erase(std::string_view key, Token&& token = {}) {
+        return write(key, std::nullopt, {}, std::forward<Token>(token));
+    }
+
+    /// Gives up this node's share for good, and waits until the new owners have it. The node can still use the map.
+    /// Call it before `node_base::leave` if that may need more than `tunables::leave_patience`. Takes a completion
+    /// token of the signature `void(result<void>)`.
+    /// @par Errors
+    /// `data_error::not_handed_over`; `net_error::cancelled`; those of `node_base::check_accepting`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto hand_over(duration timeout, Token&& token = {}) {
+        auto begin = [state = state_, timeout](completer<void> const& done) {
+            begin_handing_over(*state, timeout, done);
+        };
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+    /// Returns the owners of a key as this node knows them, first the one that makes its writes.
+    [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key) const;
+    /// Returns the size of this node's part, and how much of it is moving.
+    [[nodiscard]] PEERKIT_DECL data::map_status status() const;
+
+private:
+    struct state;
+
+    partitioned_map(std::shared_ptr<state> made, asio::any_io_executor executor) noexcept
+        : state_{std::move(made)}, executor_{std::move(executor)} {}
+    template <typename Token>
+    auto write(std::string_view key, std::optional<std::string> value, data::value_options const& options,
+               Token&& token) {
+        auto begin = [state = state_, key = std::string{key}, value = std::move(value),
+                      options](completer<void> const& done) { begin_writing(*state, key, value, options, done); };
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+    PEERKIT_DECL static void begin_reading(state& on, std::string_view key,
+                                           completer<std::optional<std::string>> const& done);
+    PEERKIT_DECL static void begin_writing(state& on, std::string_view key, std::optional<std::string> const& value,
+                                           data::value_options const& options, completer<void> const& done);
+    PEERKIT_DECL static void begin_handing_over(state& on, duration timeout, completer<void> const& done);
+
+    std::shared_ptr<state> state_;
+    asio::any_io_executor executor_;
+};
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/services/partitioned_map.ipp>
+#endif
+
+#endif

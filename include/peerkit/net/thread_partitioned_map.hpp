@@ -1,0 +1,79 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// A partitioned map for a node on a thread of its own.
+#ifndef PEERKIT_NET_THREAD_PARTITIONED_MAP_HPP
+#define PEERKIT_NET_THREAD_PARTITIONED_MAP_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/services/on_node_thread.hpp>
+#include <peerkit/net/node_thread.hpp>
+#include <peerkit/net/partitioned_map.hpp>
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net {
+
+/// A `partitioned_map` that lives on the thread of a `basic_node_thread`. `net::thread_partitioned_map` is the one for
+/// `net::node_thread`. Destroy it before the node.
+///
+/// @par Thread safety
+/// All functions may be called on any thread, and block until they have their result.
+/// @par Example
+/// @code
+/// auto cache = net::or_throw(net::thread_partitioned_map::open(own_thread, "cache"));
+/// net::or_throw(cache.set("user:17", "Ann"));
+/// @endcode
+template <typename Node>
+class basic_thread_partitioned_map {
+public:
+    /// The functions of `partitioned_map` with the same names.
+    /// @{
+    [[nodiscard]] static result<basic_thread_partitioned_map> open(basic_node_thread<Node>& on, std::string_view name,
+                                                                   data::partition_options const& division = {},
+                                                                   data::map_options const& options = {}) {
+        auto made = remote::make(on, [&](Node& n) { return partitioned_map::open(n, name, division, options); });
+        if (!made) return fail(made.error());
+        return basic_thread_partitioned_map{std::move(*made)};
+    }
+    [[nodiscard]] result<std::optional<std::string>> get(std::string_view key) const {
+        return map_->call([&](partitioned_map& m) { return m.get(key); });
+    }
+    [[nodiscard]] result<void> set(std::string_view key, payload_view value, data::value_options const& options = {}) {
+        return map_->call([&](partitioned_map& m) { return m.set(key, value, options); });
+    }
+    [[nodiscard]] result<void> erase(std::string_view key) {
+        return map_->call([&](partitioned_map& m) { return m.erase(key); });
+    }
+    [[nodiscard]] result<void> hand_over(duration timeout) {
+        return map_->call([&](partitioned_map& m) { return m.hand_over(timeout); });
+    }
+    [[nodiscard]] std::vector<node_id> owners(std::string_view key) const {
+        return map_->call([&](partitioned_map& m) { return m.owners(key); });
+    }
+    [[nodiscard]] data::map_status status() const {
+        return map_->call([](partitioned_map& m) { return m.status(); });
+    }
+    /// @}
+
+private:
+    using remote = detail::on_node_thread<Node, partitioned_map>;
+
+    explicit basic_thread_partitioned_map(std::shared_ptr<remote> made) noexcept : map_{std::move(made)} {}
+
+    std::shared_ptr<remote> map_;
+};
+/// A `partitioned_map` for a `net::node_thread`.
+using thread_partitioned_map = basic_thread_partitioned_map<node>;
+
+} // namespace net
+PEERKIT_END_NAMESPACE
+
+#endif

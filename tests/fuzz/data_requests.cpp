@@ -1,0 +1,74 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Fuzzes topics and maps with the requests and answers of a member: each request gets one answer at most.
+#include <peerkit/data/detail/partitioned_machine.hpp>
+#include <peerkit/data/detail/replicated_machine.hpp>
+#include <peerkit/data/detail/topic_machine.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+#include <support/lone_host.hpp>
+
+namespace {
+
+using namespace peerkit;
+using namespace peerkit::data::detail;
+
+constexpr std::size_t most_bytes = 4'096;
+
+/// Each step is a byte that says what happens, and a block with the request or answer.
+void play(tests::lone_host& node, machine& with, byte_reader steps) {
+    with.on_tick();
+    auto const own_entry = node.entries(node.name, node.self).at(0).value;
+    std::size_t requests = 0;
+    while (steps && steps.remaining() != 0) {
+        std::uint8_t const step = steps.u8();
+        byte_view const body = read_block(steps);
+        if (step == 0 && !node.requests.empty()) {
+            auto const then = std::move(node.requests.front().then);
+            node.requests.pop_front();
+            then(bytes{body.begin(), body.end()});
+        } else if (step < 128) {
+            byte_sink request =
+                group::question(static_cast<request_kind>(step), load_big<std::uint64_t>(&own_entry[8]));
+            request.raw(body);
+            with.on_request(tests::numbered_id(1), static_cast<gossip::request_id>(++requests), request.bytes());
+        } else {
+            node.pass(std::chrono::seconds{step - 128});
+        }
+        with.on_tick();
+    }
+    if (node.answers.size() > requests) __builtin_trap();
+}
+
+void play(tests::lone_host& node, map_machine& with, byte_reader steps) {
+    with.begin();
+    with.on_tick();
+    node.pass(std::chrono::seconds{5});
+    play(node, static_cast<machine&>(with), steps);
+    if (with.held().size() > most_bytes) __builtin_trap();
+}
+
+} // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size) {
+    byte_reader in{byte_view{reinterpret_cast<std::byte const*>(data), size}};
+    unsigned const kind = in.u8() % 3U;
+    tests::lone_host node;
+    node.add_member(tests::numbered_id(1), 7, read_block(in));
+    if (kind == 0) {
+        topic_machine topics{node, {}, [](received_batch const&) {}};
+        if (!topics.subscribe("") || !topics.publish_now("a", {})) __builtin_trap();
+        play(node, topics, in);
+    } else if (kind == 1) {
+        replicated_machine map{node, {.max_bytes = most_bytes}};
+        if (!map.set("k", as_bytes("v"), {})) __builtin_trap();
+        play(node, map, in);
+    } else {
+        partitioned_machine map{node, {.max_bytes = most_bytes}, {}};
+        play(node, map, in);
+    }
+    return 0;
+}

@@ -1,0 +1,129 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// The sweep with a partitioned map on disks, under the faults of a plan.
+#ifndef PEERKIT_TESTS_SIM_RANDOM_PARTITIONED_HPP
+#define PEERKIT_TESTS_SIM_RANDOM_PARTITIONED_HPP
+
+#include <peerkit/sim/plan.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "random_data.hpp"
+
+namespace sweep {
+
+class random_partitioned : random_data {
+public:
+    random_partitioned(peerkit::sim::default_world& world, peerkit::sim::plan const& plan) : random_data{world, plan} {
+        at_random_times(30, [this](node_index at) {
+            runs_.call(at, [&](tests::partitioned_run& own) {
+                for (std::uint64_t left = 1 + draw(keys_); left != 0; --left)
+                    use(runs_.host(at), own, std::to_string(draw(keys_)));
+            });
+        });
+        // The plan crashes one more node in the end, which may have the only copies.
+        world_.at(plan.faults, [this] { look_at_owners(); });
+    }
+
+    [[nodiscard]] tests::partitioned_history result() {
+        tests::partitioned_history made{{}, calls(), clocks_leap_};
+        for (auto const& [name, key] : history_) made.keys.push_back(key);
+        return made;
+    }
+
+private:
+    using value = std::optional<std::string>;
+    static constexpr duration timeout = std::chrono::seconds{10};
+
+    std::unique_ptr<tests::partitioned_run> start(tests::simulated_host& host) {
+        peerkit::data::partition_options const division{.copies = copies_,
+                                                        .confirmations = confirmations_,
+                                                        .weight = static_cast<std::uint32_t>(1 + draw(3)),
+                                                        .zone = std::to_string(draw(3)),
+                                                        .wait_for_return = wait_for_return_};
+        return std::make_unique<tests::partitioned_run>(host, division, peerkit::data::map_options{},
+                                                        &disk_of(host.index()));
+    }
+    void use(tests::simulated_host& host, tests::partitioned_run& own, std::string const& name) {
+        tests::partitioned_key& key = history_[name];
+        key.name = name;
+        if (draw(3) == 0 || !writing_.insert(name).second) {
+            return own.map->get(name, timeout,
+                                [&key, end = begin_call(host, timeout)](peerkit::result<value> const& got) {
+                                    end();
+                                    if (got) key.read.insert(*got);
+                                });
+        }
+        value const made =
+            draw(5) == 0 ? std::nullopt : value{tests::payload_of(++serial_, draw(50) == 0 ? 20'000 : 10)};
+        key.written.insert(made);
+        key.possible.insert(made);
+        own.map->set(name, made ? std::optional{peerkit::as_bytes(*made)} : std::nullopt, {}, timeout,
+                     [this, &key, made, end = begin_call(host, timeout)](peerkit::result<value> const& done) {
+                         end();
+                         on_written(key, made, done.has_value());
+                     });
+    }
+    void on_written(tests::partitioned_key& key, value const& made, bool has_succeeded) {
+        writing_.erase(key.name);
+        if (!has_succeeded) failed_[key.name].insert(made);
+        if (!has_succeeded) return;
+        key.possible = failed_[key.name];
+        key.possible.insert(made);
+        std::size_t have = 0;
+        runs_.for_each([&](auto&, tests::partitioned_run const& other) {
+            auto const held = other.held(key.name);
+            have += held && key.possible.contains(value_of(held)) ? 1U : 0U;
+        });
+        key.succeeded_too_early = key.succeeded_too_early || (have < confirmations_ && !clocks_leap_);
+    }
+    /// Notes what the holders have, as long as all of them run.
+    void look_at_owners() {
+        if (world_.running() < std::exchange(running_, world_.running())) return;
+        for (auto& [name, key] : history_) {
+            key.at_owners.clear();
+            key.is_elsewhere = false;
+        }
+        for (node_index at = 0; at < world_.size(); ++at) {
+            runs_.call(at, [&](tests::partitioned_run& own) {
+                for (auto& [name, key] : history_) {
+                    if (std::ranges::count(own.map->owners(name), world_.id_of(at)) != 0)
+                        key.at_owners.insert(value_of(own.held(name)));
+                    else
+                        key.is_elsewhere = key.is_elsewhere || own.held(name);
+                }
+            });
+        }
+        world_.after(std::chrono::seconds{5}, [this] { look_at_owners(); });
+    }
+    [[nodiscard]] static value value_of(std::optional<peerkit::data::detail::record> const& held) {
+        return held && !held->is_erased ? value{held->value} : std::nullopt;
+    }
+
+    std::uint64_t keys_ = draw(3) == 0 ? 300 : 1 + draw(20);
+    std::size_t copies_ = static_cast<std::size_t>(1 + draw(3)),
+                confirmations_ = static_cast<std::size_t>(1 + draw(copies_));
+    duration wait_for_return_ = std::chrono::seconds{draw(2) * 20};
+    std::size_t serial_ = 0, running_ = 0;
+    std::map<std::string, tests::partitioned_key> history_;
+    std::map<std::string, std::set<value>> failed_;
+    std::set<std::string> writing_;
+    tests::simulated_runs<tests::partitioned_run> runs_{world_,
+                                                        [this](tests::simulated_host& host) { return start(host); }};
+};
+
+[[nodiscard]] inline peerkit::sim::verdict run_with_partitioned(peerkit::sim::plan const& plan) {
+    return run_with<random_partitioned>(plan, peerkit::sim::property::entries_agree);
+}
+
+} // namespace sweep
+
+#endif

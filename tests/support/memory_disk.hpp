@@ -1,0 +1,49 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// The files of a map in memory, for tests that cut the power at any moment.
+#ifndef PEERKIT_TESTS_SUPPORT_MEMORY_DISK_HPP
+#define PEERKIT_TESTS_SUPPORT_MEMORY_DISK_HPP
+
+#include <peerkit/data/detail/holdings.hpp>
+#include <peerkit/data/detail/map_loader.hpp>
+#include <peerkit/data/detail/map_log.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+namespace tests {
+
+struct memory_disk {
+    using bytes = peerkit::data::detail::bytes;
+
+    std::optional<bytes> current, next;
+    bool is_full = false;
+
+    /// Returns true if the files are damaged.
+    bool load(peerkit::data::detail::holdings& into) const {
+        peerkit::data::detail::map_loader loader{into};
+        if (current) static_cast<void>(loader.load(*current, false));
+        if (next) static_cast<void>(loader.load(*next, true));
+        return loader.finish();
+    }
+    /// @param most the power fails after so many bytes of the frames
+    void write(peerkit::data::detail::disk_order const& order, std::size_t most = ~std::size_t{0}) {
+        std::optional<bytes>& file = order.is_for_next ? next : current;
+        if (!order.header.empty()) file = order.header;
+        file->resize(static_cast<std::size_t>(order.offset));
+        std::size_t const size = std::min(most, order.frames.size());
+        file->insert(file->end(), order.frames.begin(), order.frames.begin() + static_cast<std::ptrdiff_t>(size));
+        if (order.then_replace && most > size) current = std::exchange(next, std::nullopt);
+    }
+    void write_all(peerkit::data::detail::holdings& from) {
+        while (auto const order = from.next_order()) {
+            write(*order);
+            from.on_written({});
+        }
+    }
+};
+
+} // namespace tests
+
+#endif

@@ -1,0 +1,61 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of how members take part in topics or a map.
+#include <peerkit/data/detail/group.hpp>
+
+#include <doctest/doctest.h>
+
+#include <optional>
+#include <string>
+
+#include <support/lone_host.hpp>
+
+using peerkit::data::data_error;
+using peerkit::data::detail::group;
+using peerkit::data::detail::request_kind;
+using tests::numbered_id;
+
+TEST_CASE("the entry of a member's earlier run does not count") {
+    tests::lone_host host;
+    group members{host, {}};
+    REQUIRE(members.on_event(host.add_member(numbered_id(1), 7, {})));
+    REQUIRE(members.find(numbered_id(1))->token == 7);
+    host.members[numbered_id(1)].run = 2;
+    CHECK(members.on_event({.kind = peerkit::gossip::event_kind::member_restarted, .subject = numbered_id(1)}));
+    CHECK(members.find(numbered_id(1)) == nullptr);
+}
+
+TEST_CASE("a member that is not allowed takes no part, and its requests are refused") {
+    tests::lone_host host;
+    group members{host, {numbered_id(2)}};
+    CHECK_FALSE(members.on_event(host.add_member(numbered_id(1), 7, {})));
+    CHECK_FALSE(members.open(numbered_id(1), {}, group::question(request_kind::batch, members.token()).bytes()));
+    CHECK(host.refusal() == data_error::not_allowed);
+}
+
+TEST_CASE("a request for another token is refused") {
+    tests::lone_host host;
+    group members{host, {}};
+    CHECK_FALSE(members.open(numbered_id(1), {}, group::question(request_kind::batch, members.token() + 1).bytes()));
+    CHECK(host.refusal() == data_error::other_run);
+}
+
+TEST_CASE("the reason of a refusal reaches the sender") {
+    tests::lone_host host;
+    group members{host, {}};
+    members.refuse({}, {data_error::map_full, 4'096});
+    std::optional<peerkit::error> why;
+    members.ask(numbered_id(1), {}, {}, [&](auto const& outcome) { why = outcome.error(); });
+    host.requests.back().then(host.answers.back());
+    CHECK(why == data_error::map_full);
+    CHECK(why->position() == 4'096);
+}
+
+TEST_CASE("a node erases the entries of its earlier run") {
+    tests::lone_host host;
+    host.all_entries[{host.self, "peerkit/test/5"}] = {host.self, "peerkit/test/5", tests::lone_host::bytes(16), 1};
+    group members{host, {}};
+    members.announce(0, {});
+    members.on_tick();
+    REQUIRE(host.all_entries.size() == 1);
+    CHECK(host.all_entries.begin()->second.key == "peerkit/test/0");
+}

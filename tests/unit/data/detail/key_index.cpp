@@ -1,0 +1,32 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of the order of keys against a plain map.
+#include <peerkit/data/detail/key_index.hpp>
+
+#include <peerkit/core/rng.hpp>
+
+#include <doctest/doctest.h>
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+using namespace peerkit::data::detail;
+
+TEST_CASE("an index that grows and shrinks lists keys as a plain map does") {
+    peerkit::seeded_rng dice{1};
+    key_index index;
+    std::map<std::string, stored_record::pointer> plain;
+    for (int step = 1; step <= 20'000; ++step) {
+        std::string const key = peerkit::to_hex(peerkit::as_bytes(std::to_string(dice() % 2'000))) + '\xff';
+        auto made = step < 8'000 || dice() % 50 == 0 ? stored_record::copy_of({{key}}) : nullptr;
+        index.replace(plain[key].get(), made.get());
+        plain[key] = std::move(made);
+        if (!plain[key]) plain.erase(key);
+        if (step % 200 != 0) continue;
+        std::vector<std::string> expected, found;
+        for (auto at = plain.lower_bound(key); at != plain.end(); ++at) expected.push_back(at->first);
+        index.for_each({key}, [&](record const& one) { return !found.emplace_back(one.key.text).empty(); });
+        REQUIRE(found == expected);
+    }
+}

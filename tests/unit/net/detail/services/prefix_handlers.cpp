@@ -1,0 +1,19 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of handlers by prefix.
+#include <peerkit/net/detail/services/prefix_handlers.hpp>
+
+#include <doctest/doctest.h>
+
+TEST_CASE("a text finds the handlers of all its prefixes, until they are removed") {
+    peerkit::net::detail::prefix_handlers<int> handlers;
+    handlers.add("", 1);
+    auto const first = handlers.add("a/", 2);
+    auto const second = handlers.add("a/", 3);
+    handlers.add("b/", 4);
+    handlers.add("a/longer", 5);
+    CHECK(handlers.matching("a/x").size() == 3);
+    CHECK_FALSE(handlers.remove("a/", first));
+    CHECK(first.expired());
+    CHECK(handlers.remove("a/", second));
+    CHECK(handlers.matching("a/x").size() == 1);
+}

@@ -1,0 +1,22 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of a partitioned map on a node's own thread.
+#include <peerkit/net/thread_partitioned_map.hpp>
+
+#include <doctest/doctest.h>
+
+#include <optional>
+
+#include "unit/net/threads.hpp"
+
+using namespace net_test;
+using peerkit::net::thread_partitioned_map;
+
+TEST_CASE("one thread reads what another has set or erased in a partitioned map") {
+    pair_of_threads s;
+    auto of_a = thread_partitioned_map::open(s.a, "m", {.timeout = 1min}).value();
+    auto of_b = thread_partitioned_map::open(s.b, "m", {.timeout = 1min}).value();
+    REQUIRE(of_a.set("k", "v"));
+    CHECK(of_b.get("k").value() == "v");
+    REQUIRE(of_b.erase("k"));
+    CHECK(of_a.get("k").value() == std::nullopt);
+}
