@@ -515,6 +515,8 @@ set(peerkit_net_headers
 set(peerkit_api_headers
     peerkit/net/detail/api/api_guard.hpp
     peerkit/net/detail/api/api_router.hpp
+    peerkit/net/detail/api/data_routes.hpp
+    peerkit/net/detail/api/data_streams.hpp
     peerkit/net/detail/api/event_followers.hpp
     peerkit/net/detail/api/member_choice.hpp
     peerkit/net/detail/api/member_survey.hpp

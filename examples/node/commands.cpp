@@ -5,6 +5,7 @@
 #include "foreign_words.hpp"
 
 #include <node/commands/change.hpp>
+#include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
 #include <node/commands/make_key.hpp>
 #include <node/commands/revoke.hpp>
@@ -226,6 +227,56 @@ void add_removal(reader& all, member_choice& to) {
     add_api_and_token(all, to.api);
 }
 
+void add_publication(reader& all, data_request& to) {
+    all.text("topic", to.key, "TOPIC", "Its topic").is_needed = true;
+    all.payload("payload", to.value, "TEXT", "Its text");
+    add_api_and_token(all, to.api);
+}
+
+/// Of `subscribe` and `watch`.
+void add_prefix(reader& all, data_request& to) {
+    all.text("prefix", to.key, "PREFIX", "Only names that begin so (default: all)");
+    add_format(all, to.json, "For people, or a JSON object on each line");
+    add_api_and_token(all, to.api);
+}
+
+void add_map(reader& all, data_request& to) {
+    all.text("map", to.map, "MAP", "As in --map of the node").is_needed = true;
+}
+
+void add_key(reader& all, data_request& to) {
+    add_map(all, to);
+    all.text("key", to.key, "KEY", "The key").is_needed = true;
+}
+
+void add_reading(reader& all, data_request& to) {
+    add_key(all, to);
+    add_api_and_token(all, to.api);
+}
+
+void add_confirmations(reader& all, data_request& to) {
+    all.number("--confirm", to.confirmations, program_settings::unit::number,
+               "In a replicated map: wait until so many other holders have the change", 0, 1000);
+    add_api_and_token(all, to.api);
+}
+
+void add_writing(reader& all, data_request& to) {
+    add_key(all, to);
+    all.payload("value", to.value, "TEXT", "The value").is_needed = true;
+    all.time("--ttl", to.time_to_live, "Erase the value after this time (default: never)", 1, 1'000'000'000);
+    add_confirmations(all, to);
+}
+
+void add_erasure(reader& all, data_request& to) {
+    add_key(all, to);
+    add_confirmations(all, to);
+}
+
+void add_watch(reader& all, data_request& to) {
+    add_map(all, to);
+    add_prefix(all, to);
+}
+
 void add_compose(reader& all, compose_settings& to) {
     all.path("network", to.file, "FILE", "File that describes the network, JSON").is_needed = true;
     all.variables("PEERKIT_COMPOSE_");
@@ -300,6 +351,13 @@ command_line all_commands() {
         remove_services);
     add(all, {"maintenance", "Services", "Make services of a node critical, so that clients use other members"},
         add_maintenance, maintain);
+
+    add(all, {"publish", "Data", "Send a message to the subscribers of its topic"}, add_publication, publish);
+    add(all, {"subscribe", "Data", "Print the messages of topics as they come"}, add_prefix, subscribe);
+    add(all, {"get", "Data", "Print a value of a map; exit status 1 if there is none"}, add_reading, print_value);
+    add(all, {"set", "Data", "Give a key of a map a value"}, add_writing, set_value);
+    add(all, {"erase", "Data", "Erase a key of a map"}, add_erasure, erase_value);
+    add(all, {"watch", "Data", "Print the changes of a replicated map as they happen"}, add_watch, watch_map);
 
     add(all,
         {"compose", "Containers",

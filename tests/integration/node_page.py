@@ -234,6 +234,11 @@ class ScriptedAnswers(PageCase):
         self.show(troubled(), statuses={"services": 404})
         self.says(r"lab07 has been dead for 3 min; web on lab04 is critical\.")
 
+    def test_maps_are_listed_with_their_size_and_lag(self):
+        flags = {"name": "flags", "kind": "replicated", "keys": 1200, "bytes": 150000, "holders": 3, "lag": 7, "ready": True}
+        self.show(troubled(), maps=[flags])
+        self.sees("#maps td", "flags", "replicated", "1,200", "150 kB", "3", "7 writes behind")
+
     def test_the_page_shows_no_figures_if_only_a_proxy_answers(self):
         self.show(troubled(), statuses=dict.fromkeys(["health", "services", "probes", "history", "events"], 503))
         self.says(r"No connection to the node\.")

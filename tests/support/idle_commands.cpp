@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The commands of peerkit-node for tests that read their settings: none does anything.
 #include <node/commands/change.hpp>
+#include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
 #include <node/commands/make_key.hpp>
 #include <node/commands/revoke.hpp>
@@ -35,5 +36,11 @@ int query_members(query_request const&) { return 0; }
 int force_leave(member_choice const&) { return 0; }
 int leave(api_target const&) { return 0; }
 int reload(api_target const&) { return 0; }
+int publish(data_request const&) { return 0; }
+int subscribe(data_request const&) { return 0; }
+int print_value(data_request const&) { return 0; }
+int set_value(data_request const&) { return 0; }
+int erase_value(data_request const&) { return 0; }
+int watch_map(data_request const&) { return 0; }
 int make_network(compose_settings const&) { return 0; }
 } // namespace node_program

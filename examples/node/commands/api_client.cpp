@@ -157,13 +157,14 @@ api_reply ask(std::string const& api, std::string const& path, api_parameters co
     return {static_cast<int>(got.status), got.body};
 }
 
-std::string change(api_target const& api, std::string const& method, std::string const& path, std::string const& body) {
+std::string change(api_target const& api, std::string const& method, std::string const& path, std::string const& body,
+                   std::chrono::seconds patience) {
     http_request request = make_request(method, path, {});
     add_token(request, api);
     request.body = body;
-    http_message const got = connection{api.where, 5s}.send(request);
+    http_message const got = connection{api.where, patience}.send(request);
     if (got.status != 200) refuse_answer(api.where, got.body);
-    refuse_registry(api.where, got.body);
+    if (got.header("content-type") != "application/octet-stream") refuse_registry(api.where, got.body);
     return got.body;
 }
 

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NODE_API_CLIENT_HPP
 #define PEERKIT_NODE_API_CLIENT_HPP
 
+#include <chrono>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -38,7 +39,7 @@ api_reply ask(std::string const& api, std::string const& path, api_parameters co
 
 /// Sends what changes the node. @returns the answer @throws refusal as `ask`, and with the reason that the node gives
 std::string change(api_target const& api, std::string const& method, std::string const& path,
-                   std::string const& body = {});
+                   std::string const& body = {}, std::chrono::seconds patience = std::chrono::seconds{5});
 
 /// Calls `take` with each line of an answer as it comes, until the node ends it. @throws refusal as `change`
 void follow(api_target const& api, std::string const& method, std::string const& path, std::string const& body,

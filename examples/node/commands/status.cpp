@@ -38,6 +38,10 @@ std::string counts_text(element const& health, bool zeros) {
     return text;
 }
 
+std::string count_text(std::uint64_t count, std::string const& noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
 /// A node of the first release has no such route.
 bool is_ready(std::string const& api) { return ask(api, "/ready").status != 503; }
 
@@ -78,12 +82,28 @@ std::vector<std::string> failing_services(std::string const& api) {
     return lines;
 }
 
+/// "The map flags has 12 keys in 2 KiB here, and 3 holders. It is 7 writes behind."
+std::string map_text(element const& map) {
+    std::string text = "The map " + text_of(map, "name") + " has " + count_text(number_of(map, "keys"), "key") +
+                       " in " + std::to_string((number_of(map, "bytes") + 1023) / 1024) + " KiB here, and " +
+                       count_text(number_of(map, "holders"), "holder") + ".";
+    std::uint64_t const lag = number_of(map, "lag");
+    if (!field_of<bool>(map, "ready")) return text + " It waits for the other holders.";
+    if (lag == 0) return text;
+    if (text_of(map, "kind") == "replicated") return text + " It is " + count_text(lag, "write") + " behind.";
+    return text + " It moves " + count_text(lag, "partition") + ".";
+}
+
 void print_words(std::string const& api, node_answer const& health, bool ready) {
     element const& root = health.root();
     std::vector<std::string> problems;
     add_some(texts_in(root, "troubles"), "info", problems);
     if (element memory; root["memory"].get(memory) == simdjson::SUCCESS && !text_of(memory, "trouble").empty())
         problems.push_back("this node cannot store its state: " + text_of(memory, "trouble"));
+    for (element const& map : list_in(root, "maps")) {
+        if (std::string const why = text_of(map, "trouble"); !why.empty())
+            problems.push_back("this node cannot store the map " + text_of(map, "name") + ": " + why);
+    }
     add_some(dead_members(root), "members --state dead", problems);
     add_some(failing_services(api), "services", problems);
     put_line(problems.empty() ? "No problems." : "Problems:");
@@ -93,6 +113,7 @@ void print_words(std::string const& api, node_answer const& health, bool ready) 
              : !ready     ? name + " cannot join " + network + " until you change a setting."
                           : name + " has run in " + network + " for " + age_text(number_of(root, "uptime_s")) +
                             ". Members: " + counts_text(root, false) + ".");
+    for (element const& map : list_in(root, "maps")) put_line(map_text(map));
 }
 
 } // namespace

@@ -85,6 +85,13 @@ void check_services(run_settings const& s, reader const& given) {
     }
 }
 
+void check_maps(run_settings const& s, reader const& given) {
+    for (held_map const& map : s.maps) {
+        if (std::ranges::count(s.maps, map.name, &held_map::name) > 1)
+            refuse(given.where("--map") + ": the map " + map.name + " is named twice");
+    }
+}
+
 void check_dns(run_settings const& s, reader const& given) {
     if (s.dns.port != 0) return;
     for (char const* const flag : {"--dns-bind", "--dns-suffix", "--dns-ttl", "--dns-order"}) {
@@ -176,6 +183,7 @@ void check(run_settings& s, reader const& given) {
         s.api_token = program_settings::read_secret(s.api_token_file, given.where("--api-token-file"));
     check_description(s, given);
     check_services(s, given);
+    check_maps(s, given);
     check_dns(s, given);
     s.discovery.strategy = describe_strategy(s, given);
     check_hosted_registry(s, given);

@@ -174,6 +174,16 @@ void add_this_node(reader& all, run_settings& s) {
                     true);
 }
 
+void add_maps(reader& all, run_settings& s) {
+    all.group("Maps");
+    all.list("--map", s.maps, list_of::words, "NAME[=COPIES],...",
+             "Maps that this node holds, and stores in --state-dir. Without COPIES each holder has all keys; with it, "
+             "so many holders have each key",
+             read_map)
+        .variable = "PEERKIT_MAPS";
+    all.number("--map-size", s.map_size, unit::mebibytes, "Most memory of each map on this node", 1, 1'048'576);
+}
+
 void add_dns(reader& all, dns_settings& s) {
     all.group("DNS answers");
     all.number("--dns-port", s.port, unit::port,
@@ -255,6 +265,7 @@ void add_run(reader& all, run_settings& s) {
              "Nodes that may change the network key here, with `rotate-key` (default: none)", read_node_id)
         .reloads = true;
     add_discovery(all, s);
+    add_maps(all, s);
     add_dns(all, s.dns);
     add_hosted_registry(all, s);
     add_output(all, s);

@@ -24,6 +24,7 @@
 #include <settings/reader.hpp>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -107,6 +108,12 @@ struct event_settings {
     std::chrono::seconds timeout{30};
 };
 
+/// A map that the node holds.
+struct held_map {
+    std::string name{};
+    std::size_t copies = 0; ///< of each key; 0: each holder has all keys
+};
+
 /// Timing of the protocol.
 struct timing_settings {
     peerkit::gossip::tunables (*profile)() noexcept = &peerkit::gossip::lan;
@@ -144,6 +151,9 @@ struct run_settings {
 
     discovery_settings discovery{};
     registry_settings registry{};
+
+    std::vector<held_map> maps{};
+    std::uint32_t map_size = 512; ///< memory of each map in MiB
 
     std::string state_directory{};
     store_kind store = store_kind::usual;

@@ -5,6 +5,7 @@
 #include <peerkit/core/command_words.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/label_filter.hpp>
+#include <peerkit/data/map.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <settings/file.hpp>
@@ -174,6 +175,15 @@ query_program read_query_program(value const& v) {
     std::string topic{trimmed(name)};
     if (auto const ok = wire::check_topic(topic); !ok) refuse(v.named() + ": " + ok.error().message());
     return {std::move(topic), read_program(program, v.named())};
+}
+
+held_map read_map(value const& v) {
+    auto const [name, copies] = split(v.text);
+    if (auto const ok = data::check_map_name(name); !ok) refuse(v.named() + ": " + ok.error().message());
+    if (name.size() == v.text.size()) return {name};
+    if (copies.size() != 1 || copies[0] < '1' || copies[0] > '8')
+        refuse(v.named() + ": write NAME, or NAME=COPIES with 1 to 8 copies");
+    return {name, static_cast<std::size_t>(copies[0] - '0')};
 }
 
 std::string doubt_about_filter(std::string_view filter) {

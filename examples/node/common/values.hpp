@@ -32,6 +32,8 @@ peerkit::node_id read_node_id(program_settings::value const& v);
 event_program read_event_program(program_settings::value const& v);
 /// "TOPIC=PROGRAM"
 query_program read_query_program(program_settings::value const& v);
+/// "flags" or "sessions=3"
+held_map read_map(program_settings::value const& v);
 
 /// A warning for a filter that is valid but probably matches no member, such as "zone=a rack=3"; otherwise empty.
 std::string doubt_about_filter(std::string_view filter);

@@ -5,6 +5,7 @@
 #include "api.hpp"
 #include "dns.hpp"
 #include "event_handlers.hpp"
+#include "held_data.hpp"
 #include "hosted_registry.hpp"
 #include "memory.hpp"
 #include "query_programs.hpp"
@@ -78,6 +79,7 @@ public:
         for (std::string const& warning : settings_.warnings) reporter_.log(log_level::warning, warning);
         tell_memory();
         (void)node_.on_message("", [this](peerkit::gossip::incoming const& m) { on_message(m); });
+        data_.emplace(node_, settings_);
         if (api_) serve_api();
         if (metrics_) serve_metrics();
         if (dns_) dns_->serve(node_);
@@ -205,6 +207,7 @@ private:
     }
     void serve_metrics() {
         metrics_->on_health([this](peerkit::net::node_health& health) { complete_health(health); });
+        data_->attach_to(*metrics_);
         metrics_->serve(node_);
     }
     void serve_api() {
@@ -215,6 +218,7 @@ private:
             return peerkit::net::api_answer{200, R"({"status":"ok"})"};
         });
         reporter_.forward_log([this](std::string_view json) { api_->publish("log", json); });
+        data_->attach_to(*api_);
         api_->serve(node_);
     }
     void on_message(peerkit::gossip::incoming const& m) {
@@ -370,6 +374,7 @@ private:
     query_programs queries_;
     peerkit::net::node_base node_;
     std::optional<service_checks> checks_;
+    std::optional<held_data> data_;
 };
 
 } // namespace

@@ -22,6 +22,9 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 class node_base;
+class partitioned_map;
+class pubsub;
+class replicated_map;
 struct node_health;
 
 /// Which clients may read entries, messages and log lines over the API. All clients may read the rest.
@@ -113,6 +116,13 @@ public:
     /// });
     /// @endcode
     PEERKIT_DECL void add(std::string_view method, std::string_view path, route answer);
+    /// Serves topics at `/topics`, or a map at `/maps/NAME`, and adds it to `/metrics` and `/health`. Clients that may
+    /// read messages may subscribe and read values. What you attach must stay at its place in memory until `stop`.
+    /// @{
+    PEERKIT_DECL void attach(pubsub& topics);
+    PEERKIT_DECL void attach(std::string_view name, replicated_map& map);
+    PEERKIT_DECL void attach(std::string_view name, partitioned_map& map);
+    /// @}
     /// Sets a function that can change what `/health` and `/ready` report. It is called for each of these requests.
     PEERKIT_DECL void on_health(std::function<void(node_health&)> complete);
     /// Replaces `api_options::token`.

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_NODE_HEALTH_HPP
 #define PEERKIT_NET_NODE_HEALTH_HPP
 
+#include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_config.hpp>
@@ -14,6 +15,13 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
+
+/// The state of a map that is attached to the API.
+struct map_health {
+    std::string name{};
+    bool is_partitioned = false;
+    data::map_status status{};
+};
 
 /// The health of a node at one moment. `node_api::on_health` lets a program change it before it is sent.
 struct node_health {
@@ -27,6 +35,7 @@ struct node_health {
     memory_status memory{};
     std::vector<std::string> troubles{};   ///< the problems that keep this node from others, as sentences
     std::vector<std::string> hindrances{}; ///< those that will not end by themselves; if there are any, it is not ready
+    std::vector<map_health> maps{};
 };
 
 /// Returns the health of a node. Call it on the node's executor.
@@ -46,8 +55,10 @@ struct node_health {
 ///              "addresses":["127.0.0.1:9000"],"api_port":8000,..},..],
 ///  "memory":{"store":"file","recalled":3,"left_out":0,"saves":7},
 ///  "candidates":[{"name":"db2","sources":"static+dns","addresses":["192.0.2.7:9000"],"last":"answered"},..],
+///  "maps":[{"name":"flags","kind":"replicated","keys":12,"bytes":1400,"holders":3,"lag":0,"ready":true},..],
 ///  "troubles":["192.0.2.8:9000 uses another network key",..]}
 /// @endcode
+/// Without maps, `maps` is left out.
 [[nodiscard]] PEERKIT_DECL std::string to_json(node_health const& health);
 /// Returns whether the node is ready as JSON, as `GET /ready` does: `{"ready":false,"reasons":[..]}`.
 [[nodiscard]] PEERKIT_DECL std::string readiness_json(node_health const& health);

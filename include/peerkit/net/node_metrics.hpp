@@ -9,6 +9,7 @@
 #include <peerkit/net/node_config.hpp>
 
 #include <chrono>
+#include <functional>
 #include <span>
 #include <string>
 
@@ -26,6 +27,10 @@ namespace net {
 /// @param started when this process started
 [[nodiscard]] PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
                                                     std::chrono::system_clock::time_point started);
+/// Returns the same with metrics of your own, which `add` writes. Their names begin with `peerkit_node_`.
+[[nodiscard]] PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
+                                                    std::chrono::system_clock::time_point started,
+                                                    std::function<void(metrics_writer&)> const& add);
 
 /// Returns the members that are alive or suspected and have an API port, as a JSON list of targets for
 /// `http_sd_configs` of Prometheus. Each target has the name, id, version, roles and labels of its member.

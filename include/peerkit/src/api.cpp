@@ -2,6 +2,8 @@
 // Compiles the bodies of a node's HTTP API.
 #include <peerkit/net/impl/api/api_guard.ipp>
 #include <peerkit/net/impl/api/api_router.ipp>
+#include <peerkit/net/impl/api/data_routes.ipp>
+#include <peerkit/net/impl/api/data_streams.ipp>
 #include <peerkit/net/impl/api/event_followers.ipp>
 #include <peerkit/net/impl/api/event_writer.ipp>
 #include <peerkit/net/impl/api/member_choice.ipp>

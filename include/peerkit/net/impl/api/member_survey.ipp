@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_API_MEMBER_SURVEY_IPP
 #define PEERKIT_NET_IMPL_API_MEMBER_SURVEY_IPP
 
+#include <peerkit/net/detail/api/data_streams.hpp>
 #include <peerkit/net/detail/api/member_survey.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -32,10 +33,8 @@ PEERKIT_DECL void member_survey::take(member_info const& from, result<std::vecto
     out.open('{').field("name", from.name).field("id", from.id.to_string()).field("reached", reached);
     if (!answer) {
         out.field("error", answer.error().message());
-    } else if (std::string_view const text = as_text(*answer); !find_invalid_utf8(text)) {
-        out.field("answer", text);
     } else {
-        out.key("answer_base64").base64(*answer);
+        detail::write_text_or_base64(out, "answer", as_text(*answer));
     }
     (void)to_.send(line_of(std::move(out)));
     answered_ += answer ? 1U : 0U;

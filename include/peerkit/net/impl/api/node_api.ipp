@@ -11,6 +11,7 @@
 #include <peerkit/core/metrics_writer.hpp>
 #include <peerkit/core/name_list.hpp>
 #include <peerkit/net/detail/api/api_router.hpp>
+#include <peerkit/net/detail/api/data_routes.hpp>
 #include <peerkit/net/detail/api/event_followers.hpp>
 #include <peerkit/net/detail/api/member_choice.hpp>
 #include <peerkit/net/detail/api/member_survey.hpp>
@@ -46,7 +47,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     static constexpr std::size_t most_samples = 720; ///< an hour
 
     state(http_server server, api_guard guard, std::size_t most_followers, asio::any_io_executor const& executor)
-        : http{std::move(server)}, routes{std::move(guard)},
+        : http{std::move(server)}, routes{std::move(guard)}, held{routes, most_followers},
           followers{most_followers, static_cast<std::uint64_t>(detail::wall_clock_ms())}, sampler{executor} {}
 
     [[nodiscard]] node_base& node() const noexcept { return **served; }
@@ -75,7 +76,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             metrics_format const format = accepted_metrics(accept);
             if (format == metrics_format::prometheus && peerkit::detail::accepted_quality(accept, "text/plain") == 0U)
                 return api_error(406, "metrics are text/plain or application/openmetrics-text; accept one of them");
-            return http_response{200, std::string{content_type(format)}, {}, metrics_text(node(), format, start_time)};
+            auto text = metrics_text(node(), format, start_time, [&](metrics_writer& out) { held.write_metrics(out); });
+            return http_response{200, std::string{content_type(format)}, {}, std::move(text)};
         });
     }
     void add_reading() {
@@ -157,6 +159,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     [[nodiscard]] node_health health() const {
         node_health now = health_of(node());
         now.uptime = std::chrono::duration_cast<std::chrono::seconds>(clock::now() - started);
+        now.maps = held.health();
         if (complete) complete(now);
         return now;
     }
@@ -322,6 +325,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         if (samples.size() == most_samples) samples.pop_front();
         samples.push_back(std::move(out.close('}')).text());
         followers.publish_now("sample", samples.back());
+        held.keep_alive();
         sample_in(sample_every);
     }
     void sample_in(std::chrono::seconds wait) {
@@ -333,6 +337,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
 
     http_server http;
     api_router routes;
+    detail::data_routes held;
     event_followers followers;
     event_writer events;
     std::deque<std::string> samples;
@@ -397,6 +402,7 @@ PEERKIT_DECL void node_api::stop() {
     *state_->served = nullptr;
     state_->sampler.cancel();
     state_->followers.clear();
+    state_->held.stop();
     state_->http.stop();
 }
 
@@ -405,6 +411,14 @@ PEERKIT_DECL void node_api::add(std::string_view method, std::string_view path, 
         api_answer made = answer(call.below, call.request.body);
         return api_document(made.status, std::move(made.document));
     });
+}
+
+PEERKIT_DECL void node_api::attach(pubsub& topics) { state_->held.attach(topics, !state_->only_metrics); }
+PEERKIT_DECL void node_api::attach(std::string_view name, replicated_map& map) {
+    state_->held.attach(name, {.replicated = &map}, !state_->only_metrics);
+}
+PEERKIT_DECL void node_api::attach(std::string_view name, partitioned_map& map) {
+    state_->held.attach(name, {.partitioned = &map}, !state_->only_metrics);
 }
 
 PEERKIT_DECL void node_api::on_health(std::function<void(node_health&)> complete) {

@@ -23,6 +23,18 @@ inline void write_texts(json_writer& out, std::string_view name, std::vector<std
     out.close(']');
 }
 
+inline void write_maps(json_writer& out, std::vector<map_health> const& maps) {
+    out.key("maps").open('[');
+    for (auto const& [name, is_partitioned, now] : maps) {
+        out.open('{').field("name", name).field("kind", is_partitioned ? "partitioned" : "replicated");
+        out.field("keys", now.keys).field("bytes", now.bytes).field("holders", now.holders).field("lag", now.lag);
+        out.field("ready", now.is_ready);
+        if (now.disk) out.field("trouble", now.disk->message());
+        out.close('}');
+    }
+    out.close(']');
+}
+
 } // namespace detail
 
 PEERKIT_DECL node_health health_of(node_base const& of) {
@@ -61,6 +73,7 @@ PEERKIT_DECL std::string to_json(node_health const& h) {
     out.close(']').key("candidates").open('[');
     for (candidate_info const& c : h.candidates) write_json(out, c);
     out.close(']');
+    if (!h.maps.empty()) detail::write_maps(out, h.maps);
     detail::write_texts(out, "troubles", h.troubles);
     return std::move(out.close('}')).text();
 }

@@ -278,6 +278,13 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
         <button class="end" id="close" aria-label="Close">&times;</button></div>
       <dl id="facts"></dl><pre id="why"></pre>
     </div>
+    <section class="card" id="held" aria-labelledby="h-maps" hidden>
+      <div class="head"><h2 id="h-maps">Maps</h2><span class="dim end">on this node</span></div>
+      <div class="scroll" tabindex="0" role="group" aria-labelledby="h-maps"><table aria-labelledby="h-maps">
+        <thead><tr>
+          <th>Name</th><th class="wider">Kind</th><th>Keys</th><th>Size</th><th class="wider">Holders</th><th>State</th>
+        </tr></thead><tbody id="maps"></tbody></table></div>
+    </section>
     <div class="pair">
       <section class="card" aria-labelledby="h-ring">
         <div class="head"><h2 id="h-ring">Probe ring</h2><span class="dim end" id="ring-note"></span>
@@ -300,7 +307,8 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
           <ol id="log"></ol><div class="empty" id="quiet">No events yet.</div></div>
       </section>
       <section class="card" aria-labelledby="h-found">
-        <div class="head"><h2 id="h-found">Discovery</h2></div>
+)page",
+R"page(        <div class="head"><h2 id="h-found">Discovery</h2></div>
         <div class="scroll" tabindex="0" role="group" aria-labelledby="h-found">
           <ul id="found"></ul><div class="empty" id="none-found">Discovery has found no other node.</div></div>
       </section>
@@ -311,8 +319,7 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
 </main>
 <script>
 'use strict';
-)page",
-R"page(const $ = id => document.getElementById(id);
+const $ = id => document.getElementById(id);
 // Members choose their names, labels and reasons, so the script writes only text, never markup.
 const make = (tag, text = '', name = '') =>
   Object.assign(document.createElement(tag), { textContent: text, className: name });
@@ -611,7 +618,9 @@ function showAll() {
     write($('about'), 'seen by ' + node.name + (node.open ? ', open network' : ''));
     $('cluster').hidden = false;
     showMembers();
-    showFound();
+    showMaps();
+)page",
+R"page(    showFound();
     explain();
   }
   showSummary();
@@ -625,8 +634,7 @@ const healthWord = s => (s.health === 'unknown' ? 'no check' : s.health);
 const serviceName = s => s.name + (s.port ? ':' + s.port : '');
 const labelsOf = m => Object.entries(m.labels).map(label => label.join('='));
 const searched = m =>
-)page",
-R"page(  [m.name, m.id, m.endpoint, m.state, m.version, ...labelsOf(m), ...m.roles,
+  [m.name, m.id, m.endpoint, m.state, m.version, ...labelsOf(m), ...m.roles,
     ...m.services.map(s => serviceName(s) + ' ' + healthWord(s))].join(' ').toLowerCase();
 const has = (m, health) => m.services.some(s => s.health === health);
 const urgency = m =>
@@ -906,6 +914,23 @@ function showFound() {
   $('none-found').hidden = lines.length > 0;
 }
 
+const mapState = m =>
+  m.trouble ? 'cannot be stored: ' + m.trouble
+  : !m.ready ? 'waits for the other holders'
+  : m.lag === 0 ? 'up to date'
+  : m.kind === 'replicated' ? count(m.lag, 'write') + ' behind' : 'moves ' + count(m.lag, 'partition');
+function showMaps() {
+  const lines = (node.maps ?? []).map(m =>
+    [m.name, m.kind, m.keys.toLocaleString('en-GB'), scaled(m.bytes, ['B', 'kB', 'MB']), m.holders, mapState(m)]);
+  const looks = ['', 'wider', '', '', 'wider', 'wraps'];
+  fill($('maps'), lines, () => lines.map(cells => {
+    const row = make('tr');
+    row.append(...cells.map((text, column) => make('td', text, looks[column])));
+    return row;
+  }));
+  $('held').hidden = lines.length === 0;
+}
+
 const shape = (tag, attributes, text = '') => {
   const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
   for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
@@ -929,7 +954,8 @@ function groupLabel(all) {
   fill($('group'), keys, () => [...keys.map(key => new Option(key, key)), new Option('nothing', '')]);
   $('grouping').hidden = !keys.length;
   const key = wantedLabel === '' || keys.includes(wantedLabel) ? wantedLabel : keys[0] ?? '';
-  if ($('group').value !== key) $('group').value = key;
+)page",
+R"page(  if ($('group').value !== key) $('group').value = key;
   return key;
 }
 const drawRing = soon(() => {
@@ -947,8 +973,7 @@ const drawRing = soon(() => {
   const texts = [], caption = (angle, r, lines) => {
     const side = Math.sin(angle), [tx, ty] = at(angle, r);
     const anchor = Math.abs(side) < 0.1 ? 'middle' : side > 0 ? 'start' : 'end';
-)page",
-R"page(    const room = anchor === 'middle' ? 20 : Math.max(6, Math.floor((x - Math.abs(tx - x)) / 7.2));
+    const room = anchor === 'middle' ? 20 : Math.max(6, Math.floor((x - Math.abs(tx - x)) / 7.2));
     const top = ty + 4 - 4 * Math.cos(angle) - 7.5 * (lines.length - 1) * (1 + Math.cos(angle));
     lines.forEach(([text, name], i) => texts.push(
       shape('text', { x: tx, y: top + 15 * i, 'text-anchor': anchor, class: name }, short(text, Math.min(room, 20)))));

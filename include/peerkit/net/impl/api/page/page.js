@@ -298,6 +298,7 @@ function showAll() {
     write($('about'), 'seen by ' + node.name + (node.open ? ', open network' : ''));
     $('cluster').hidden = false;
     showMembers();
+    showMaps();
     showFound();
     explain();
   }
@@ -590,6 +591,23 @@ function showFound() {
     return line;
   }));
   $('none-found').hidden = lines.length > 0;
+}
+
+const mapState = m =>
+  m.trouble ? 'cannot be stored: ' + m.trouble
+  : !m.ready ? 'waits for the other holders'
+  : m.lag === 0 ? 'up to date'
+  : m.kind === 'replicated' ? count(m.lag, 'write') + ' behind' : 'moves ' + count(m.lag, 'partition');
+function showMaps() {
+  const lines = (node.maps ?? []).map(m =>
+    [m.name, m.kind, m.keys.toLocaleString('en-GB'), scaled(m.bytes, ['B', 'kB', 'MB']), m.holders, mapState(m)]);
+  const looks = ['', 'wider', '', '', 'wider', 'wraps'];
+  fill($('maps'), lines, () => lines.map(cells => {
+    const row = make('tr');
+    row.append(...cells.map((text, column) => make('td', text, looks[column])));
+    return row;
+  }));
+  $('held').hidden = lines.length === 0;
 }
 
 const shape = (tag, attributes, text = '') => {

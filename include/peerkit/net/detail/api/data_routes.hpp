@@ -1,0 +1,81 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// The routes and metrics of topics and maps.
+#ifndef PEERKIT_NET_DETAIL_API_DATA_ROUTES_HPP
+#define PEERKIT_NET_DETAIL_API_DATA_ROUTES_HPP
+
+#include <peerkit/core/error.hpp>
+#include <peerkit/core/metrics_writer.hpp>
+#include <peerkit/data/map.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/api/api_router.hpp>
+#include <peerkit/net/detail/api/data_streams.hpp>
+#include <peerkit/net/node_health.hpp>
+#include <peerkit/net/partitioned_map.hpp>
+#include <peerkit/net/pubsub.hpp>
+#include <peerkit/net/replicated_map.hpp>
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+/// Lives as long as its router. docs/reference/http.md lists the routes.
+class data_routes {
+public:
+    /// One of the two is set.
+    struct attached_map {
+        replicated_map* replicated = nullptr;
+        partitioned_map* partitioned = nullptr;
+
+        [[nodiscard]] data::map_status status() const {
+            return replicated != nullptr ? replicated->status() : partitioned->status();
+        }
+    };
+
+    data_routes(api_router& routes, std::size_t most_followers) noexcept : routes_{routes}, streams_{most_followers} {}
+
+    /// @param has_routes false for an API that serves only metrics
+    /// @{
+    PEERKIT_DECL void attach(pubsub& topics, bool has_routes);
+    PEERKIT_DECL void attach(std::string_view name, attached_map map, bool has_routes);
+    /// @}
+    [[nodiscard]] PEERKIT_DECL std::vector<map_health> health() const;
+    PEERKIT_DECL void write_metrics(metrics_writer& out) const;
+    void keep_alive() { streams_.keep_alive(); }
+    void stop() noexcept { streams_.clear(); }
+
+private:
+    /// What follows "/maps/" in a path: the name of a map, and after a slash a key.
+    struct place {
+        attached_map map;
+        std::optional<std::string> key;
+    };
+
+    /// Answers the request and returns none if there is no such map.
+    [[nodiscard]] PEERKIT_DECL std::optional<place> find(api_call const& call, http_responder& to) const;
+    [[nodiscard]] PEERKIT_DECL bool may_read(api_call const& call, http_responder& to) const;
+    PEERKIT_DECL void subscribe(api_call const& call, http_responder to);
+    PEERKIT_DECL void read(api_call const& call, http_responder to);
+    PEERKIT_DECL void list_or_watch(replicated_map& map, api_call const& call, http_responder to);
+    PEERKIT_DECL void write(api_call const& call, http_responder to) const;
+
+    api_router& routes_;
+    data_streams streams_;
+    pubsub* topics_ = nullptr;
+    std::map<std::string, attached_map, std::less<>> maps_;
+};
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/api/data_routes.ipp>
+#endif
+
+#endif

@@ -1,0 +1,197 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/api/data_routes.hpp.
+#ifndef PEERKIT_NET_IMPL_API_DATA_ROUTES_IPP
+#define PEERKIT_NET_IMPL_API_DATA_ROUTES_IPP
+
+#include <peerkit/core/detail/parameter_reader.hpp>
+#include <peerkit/core/explain.hpp>
+#include <peerkit/core/json_writer.hpp>
+#include <peerkit/data/error.hpp>
+#include <peerkit/net/detail/api/data_routes.hpp>
+
+#include <chrono>
+#include <memory>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+/// 400 for what the client has got wrong, and 503 for what may work later.
+[[nodiscard]] inline http_response data_refusal(error const& why) {
+    using enum data::data_error;
+    if (why == map_full || why == disk_behind) return api_error(507, why.message());
+    bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large || why == bad_option;
+    return api_error(is_wrong ? 400 : 503, why.message());
+}
+
+/// Returns a completion handler that answers the request.
+[[nodiscard]] inline auto answer_when_done(http_responder to) {
+    return [answer = std::make_shared<http_responder>(std::move(to))](result<void> const& done) {
+        (*answer)(done ? api_done({}) : data_refusal(done.error()));
+    };
+}
+
+[[nodiscard]] inline http_response value_response(result<std::optional<std::string>> const& value) {
+    if (!value) return data_refusal(value.error());
+    if (!*value) return api_error(404, "this key has no value");
+    return {200, "application/octet-stream", {{"X-Content-Type-Options", "nosniff"}}, **value};
+}
+
+PEERKIT_DECL void data_routes::attach(pubsub& topics, bool has_routes) {
+    topics_ = &topics;
+    if (!has_routes) return;
+    routes_.add("POST", "/topics/", [this](api_call const& call, http_responder to) {
+        topics_->publish(call.below, call.request.body, answer_when_done(std::move(to)));
+    });
+    routes_.add(
+        "GET", "/topics", [this](api_call const& call, http_responder to) { subscribe(call, std::move(to)); },
+        api_parameters::own);
+}
+
+PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, bool has_routes) {
+    maps_[std::string{name}] = map;
+    if (!has_routes) return;
+    auto const on_read = [this](api_call const& call, http_responder to) { read(call, std::move(to)); };
+    auto const on_write = [this](api_call const& call, http_responder to) { write(call, std::move(to)); };
+    routes_.add("GET", "/maps/", on_read, api_parameters::own);
+    routes_.add("PUT", "/maps/", on_write, api_parameters::own);
+    routes_.add("DELETE", "/maps/", on_write, api_parameters::own);
+}
+
+PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
+    if (topics_ != nullptr) {
+        data::topic_counters const& counted = topics_->counters();
+        out.counter("topic_published", "Messages that this node has published.").sample(counted.published);
+        out.counter("topic_received", "Messages that its subscriptions have received.").sample(counted.received);
+        out.counter("topic_lost", "Messages that its subscriptions have missed.").sample(counted.lost);
+        out.gauge("topic_queued_bytes", "Bytes that wait for subscribers.").sample(counted.queued_bytes);
+    }
+    if (maps_.empty()) return;
+    auto const of_each_map = [&out, all = health()](auto const& figure) {
+        for (map_health const& map : all) out.sample(figure(map.status), {{"map", map.name}});
+    };
+    out.gauge("map_keys", "Keys of a map on this node.");
+    of_each_map([](data::map_status const& of) { return of.keys; });
+    out.gauge("map_bytes", "Memory of a map on this node.");
+    of_each_map([](data::map_status const& of) { return of.bytes; });
+    out.gauge("map_holders", "Live holders of a map.");
+    of_each_map([](data::map_status const& of) { return of.holders; });
+    out.gauge("map_lag", "Writes of a replicated map that this node may lack, or partitions that are moving.");
+    of_each_map([](data::map_status const& of) { return of.lag; });
+    out.gauge("map_disk_failing", "1 while a map cannot be stored.");
+    of_each_map([](data::map_status const& of) { return of.disk ? 1U : 0U; });
+}
+
+PEERKIT_DECL std::optional<data_routes::place> data_routes::find(api_call const& call, http_responder& to) const {
+    std::size_t const slash = call.below.find('/');
+    std::string const name = call.below.substr(0, slash);
+    if (auto const found = maps_.find(name); found != maps_.end())
+        return place{found->second,
+                     slash == std::string::npos ? std::nullopt : std::optional{call.below.substr(slash + 1)}};
+    std::string why = "this node has no map " + in_quotes(name);
+    for (auto const& [known, map] : maps_) why.append(known == maps_.begin()->first ? "; it has " : ", ").append(known);
+    to(api_error(404, why));
+    return std::nullopt;
+}
+
+PEERKIT_DECL bool data_routes::may_read(api_call const& call, http_responder& to) const {
+    auto const no = routes_.refuse_reading(call);
+    if (no) to(api_error(no->status, no->why));
+    return !no;
+}
+
+PEERKIT_DECL std::vector<map_health> data_routes::health() const {
+    std::vector<map_health> all;
+    for (auto const& [name, map] : maps_) all.push_back({name, map.partitioned != nullptr, map.status()});
+    return all;
+}
+
+PEERKIT_DECL void data_routes::subscribe(api_call const& call, http_responder to) {
+    if (!may_read(call, to)) return;
+    parameter_reader from{call.target};
+    std::string_view const prefix = from.text("prefix").value_or("");
+    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+    streams_.add(std::move(to), [&](data_streams::line_sink const& send) {
+        auto const on_message = [send](data::topic_message const& m) {
+            json_writer out;
+            write_text_or_base64(out.open('{').field("from", m.from.to_string()).field("topic", m.topic), "payload",
+                                 m.text());
+            send(std::move(out.close('}')));
+        };
+        auto const on_gap = [send](data::topic_gap const& gap) {
+            json_writer out;
+            send(std::move(out.open('{').field("from", gap.from.to_string()).field("lost", gap.count).close('}')));
+        };
+        return topics_->subscribe(prefix, on_message, on_gap);
+    });
+}
+
+PEERKIT_DECL void data_routes::read(api_call const& call, http_responder to) {
+    auto const found = may_read(call, to) ? find(call, to) : std::nullopt;
+    if (!found) return;
+    replicated_map* const replicated = found->map.replicated;
+    if (!found->key && replicated == nullptr)
+        return to(api_error(400, "a partitioned map cannot be listed or watched; name a key"));
+    if (!found->key) return list_or_watch(*replicated, call, std::move(to));
+    if (auto const fault = parameter_reader{call.target}.finish()) return to(api_error(400, fault->why));
+    if (replicated != nullptr && !replicated->status().is_ready) return to(data_refusal(data::data_error::not_ready));
+    if (replicated != nullptr) return to(value_response(replicated->get(*found->key)));
+    found->map.partitioned->get(*found->key, [answer = std::make_shared<http_responder>(std::move(to))](
+                                                 auto const& value) { (*answer)(value_response(value)); });
+}
+
+PEERKIT_DECL void data_routes::list_or_watch(replicated_map& map, api_call const& call, http_responder to) {
+    parameter_reader from{call.target};
+    std::string_view const prefix = from.text("prefix").value_or("");
+    bool const watches = from.flag("watch");
+    auto const after = watches ? std::nullopt : from.text("after");
+    auto const most = watches ? std::nullopt : from.number("limit", 1, 1'000);
+    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+    if (watches) {
+        return streams_.add(std::move(to), [&](data_streams::line_sink const& send) -> result<subscription> {
+            return map.watch(prefix, [send](map_change const& change) {
+                json_writer out;
+                write_text_or_base64(out.open('{'), "key", change.key);
+                if (change.value) write_text_or_base64(out, "value", *change.value);
+                if (change.count) out.field("count", *change.count);
+                if (!change.value && !change.count) out.field("erased", true);
+                send(std::move(out.close('}')));
+            });
+        });
+    }
+    if (!map.status().is_ready) return to(data_refusal(data::data_error::not_ready));
+    json_writer out;
+    out.open('{').key("values").open('[');
+    for (auto const& [key, value] : map.list(prefix, static_cast<std::size_t>(most.value_or(100)), after)) {
+        write_text_or_base64(out.open('{'), "key", key);
+        write_text_or_base64(out, "value", value);
+        out.close('}');
+    }
+    to(api_document(200, std::move(out.close(']').close('}')).text()));
+}
+
+PEERKIT_DECL void data_routes::write(api_call const& call, http_responder to) const {
+    auto const found = find(call, to);
+    if (!found) return;
+    if (!found->key) return to(api_error(400, "name a key, as in /maps/NAME/KEY"));
+    bool const erases = call.request.method == "DELETE";
+    replicated_map* const replicated = found->map.replicated;
+    parameter_reader from{call.target};
+    data::value_options options;
+    if (!erases) options.time_to_live = std::chrono::seconds{from.number("ttl", 1, 1'000'000'000).value_or(0)};
+    auto const holders = replicated != nullptr ? from.number("confirm", 0, 1'000) : std::nullopt;
+    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+
+    auto const answer = answer_when_done(std::move(to));
+    if (replicated == nullptr && erases) return found->map.partitioned->erase(*found->key, answer);
+    if (replicated == nullptr) return found->map.partitioned->set(*found->key, call.request.body, options, answer);
+    auto const done =
+        erases ? replicated->erase(*found->key) : replicated->set(*found->key, call.request.body, options);
+    if (!done) return answer(done);
+    replicated->confirm(static_cast<std::size_t>(holders.value_or(0)), std::chrono::seconds{10}, answer);
+}
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#endif
