@@ -8,7 +8,9 @@ peerkit_require_components("the examples" ${peerkit_peerkit_requires} peerkit)
 add_custom_target(peerkit_examples)
 
 if(PEERKIT_BUILD_EXAMPLES)
-    # Each links the smallest target that has what it uses: peerkit::node, or less.
+    # Each links the smallest target that has what it uses: peerkit::node, unless it is named here.
+    set(example_cache_components net)
+    set(example_chat_components net)
     set(example_replay_components keys)
     set(example_sans_io_components keys)
     set(example_simulate_partition_components engine)

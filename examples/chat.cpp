@@ -6,6 +6,7 @@
 //   chat net.key 9001 127.0.0.1:9000 bob    # in a second terminal
 #include <peerkit/net/node.hpp>
 #include <peerkit/net/or_throw.hpp>
+#include <peerkit/net/pubsub.hpp>
 #include <peerkit/net/read_config.hpp>
 
 #include <asio/co_spawn.hpp>
@@ -22,6 +23,7 @@
 #include <cstdlib>
 #include <exception>
 #include <iostream>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -53,7 +55,7 @@ asio::awaitable<void> ask_each_member(net::node& node) {
 }
 
 /// Sends each line of the standard input. The node leaves when the input ends.
-asio::awaitable<void> send_lines(net::node& node) {
+asio::awaitable<void> send_lines(net::node& node, net::pubsub& topics) {
     asio::posix::stream_descriptor input{node.executor(), ::dup(STDIN_FILENO)};
     std::string unread;
     asio::error_code problem;
@@ -67,7 +69,7 @@ asio::awaitable<void> send_lines(net::node& node) {
         if (line == "/who") {
             co_await ask_each_member(node);
         } else {
-            auto const sent = node.broadcast("chat", line);
+            auto const sent = co_await topics.publish("chat", line);
             if (!sent) print("not sent", sent.error().message());
         }
     }
@@ -94,20 +96,31 @@ int main(int argc, char** argv) try {
     asio::io_context loop;
     auto node = net::or_throw(net::node::create(loop.get_executor(), std::move(config)));
 
-    node.on_topic("chat", [&](gossip::incoming const& message) {
-        std::string const sender = name_of(node, message.what.from);
-        print(sender, message.text());
-    });
+    auto topics = net::or_throw(net::pubsub::open(node));
+    auto const on_line = [&](peerkit::data::topic_message const& message) {
+        if (message.from != node.id()) print(name_of(node, message.from), message.text());
+    };
+    auto const on_gap = [&](peerkit::data::topic_gap const& gap) {
+        print(name_of(node, gap.from), "(" + std::to_string(gap.count) + " lines are lost)");
+    };
+    auto const subscription = net::or_throw(topics.subscribe("chat", on_line, on_gap));
+
     node.on_topic("who", [&](gossip::incoming const& request) {
         std::string const sender = name_of(node, request.what.from);
         return "I am " + node.self().name + ", " + sender;
     });
-    node.on_event([&](gossip::event const& event) {
-        if (event.kind == gossip::event_kind::member_up) print("came", name_of(node, event.subject));
+    // A member gets lines from the moment at which its subscription has arrived here.
+    std::set<peerkit::node_id> present{node.id()};
+    node.on_event([&](gossip::event const&) {
+        auto const subscribers = topics.subscribers("chat");
+        for (auto const& member : subscribers) {
+            if (!present.contains(member)) print("came", name_of(node, member));
+        }
+        present = {subscribers.begin(), subscribers.end()};
     });
 
     net::or_throw(node.start());
-    asio::co_spawn(loop, send_lines(node), [](std::exception_ptr const& thrown) {
+    asio::co_spawn(loop, send_lines(node, topics), [](std::exception_ptr const& thrown) {
         if (thrown) std::rethrow_exception(thrown);
     });
     loop.run();
