@@ -53,11 +53,12 @@ def programs(target):
     elif build("memberlist", [go, "build", "-o", target / "compare-memberlist", "."], HERE / "memberlist", {}):
         yield "memberlist", target / "compare-memberlist"
     cargo = tool("cargo", "~/.cargo/bin/cargo")
-    if cargo is None:
-        print("foca is left out: no cargo")
-    elif build("foca", [cargo, "build", "--release", "--locked", "--quiet"], HERE / "foca",
-               {"CARGO_TARGET_DIR": str(target / "foca"), "RUSTC": tool("rustc", "~/.cargo/bin/rustc") or "rustc"}):
-        yield "foca", target / "foca/release/compare-foca"
+    for name in ("foca", "chitchat"):
+        if cargo is None:
+            print(f"{name} is left out: no cargo")
+        elif build(name, [cargo, "build", "--release", "--locked", "--quiet"], HERE / name,
+                   {"CARGO_TARGET_DIR": str(target / name), "RUSTC": tool("rustc", "~/.cargo/bin/rustc") or "rustc"}):
+            yield name, target / name / f"release/compare-{name}"
 
 
 def figures(program, *words):
@@ -125,6 +126,7 @@ def main():
     others = dict(programs(chosen.build.resolve()))
     if chosen.only_build:
         return 0
+    chitchat = others.pop("chitchat", None)  # only maps are compared with it
 
     print("peerkit and memberlist encrypted, foca not; defaults of each for a local network\n")
     names = ["peerkit", *others]
@@ -160,6 +162,14 @@ def main():
             if measure in ours:
                 values["peerkit"] = ours[measure]
             row(f"10,000 members: {figure}", "micro", figure, values, key)
+
+    if chitchat:
+        maps = {"peerkit": chosen.live.resolve().with_name("bench_replicated_map"), "chitchat": chitchat}
+        times = {name: f["converge_s"] for name, f in in_turns(maps, ("--only", "converge"), 1 if chosen.quick else 5).items()}
+        print(f"\n100,000 writes until 5 nodes have all, seconds: {times}")
+        measured.update({f"compare.{name}.converge.s": seconds for name, seconds in times.items()})
+        if "chitchat" in times:
+            measured["map.converge.vs_chitchat"] = times["peerkit"] / times["chitchat"]
 
     for key, ratio in AGAINST_MEMBERLIST.items():
         if theirs_by_ours := measured.get(f"compare.memberlist.{ratio}.ratio"):
