@@ -68,7 +68,7 @@ def check_routes(page: str) -> "Iterator[str]":
         methods: "list[str]" = []
         for word in re.findall(r"[^`, |]+", line.split("|")[1] if "|" in line else ""):
             if word.startswith("/"):
-                written |= {f"{method} {re.sub('[A-Z:]+$', '', word)}" for method in methods}
+                written |= {f"{method} {re.sub('[A-Z][A-Z:/]*$', '', word)}" for method in methods}
             else:
                 methods.append(word)
     for route in sorted(written ^ set(facts.routes())):

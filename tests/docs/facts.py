@@ -15,6 +15,7 @@ ERRORS = {
     "net": "net/error.hpp",
     "gossip": "gossip/error.hpp",
     "contact": "gossip/contact_error.hpp",
+    "data": "data/error.hpp",
     "crypto": "crypto/error.hpp",
     "discovery": "discovery/error.hpp",
     "store": "store/error.hpp",
@@ -151,7 +152,7 @@ def node_config() -> "list[str]":
 
 
 def metrics() -> "list[str]":
-    text = read("net/impl/api/node_metrics.ipp")
+    text = read("net/impl/api/node_metrics.ipp") + read("net/impl/api/data_routes.ipp")
     of_process = re.search(r"^inline void write_process\(.*?^}", text, re.M | re.S)
     assert of_process
     total = {"counter": "_total"}
@@ -232,9 +233,8 @@ def strategies(discover: pathlib.Path) -> "list[str]":
 
 def routes() -> "list[str]":
     """What a node answers, as `GET /members`."""
-    text = read("net/impl/api/node_api.ipp") + "".join(
-        (ROOT / "examples/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp")
-    )
+    text = read("net/impl/api/node_api.ipp") + read("net/impl/api/data_routes.ipp")
+    text += "".join((ROOT / "examples/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp"))
     return [f"{method} {path}" for method, path in re.findall(r'(?:on|add)\(\s*"(\w+)",\s*"(/[^"]*)"', text)]
 
 

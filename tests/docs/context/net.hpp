@@ -9,6 +9,7 @@
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/net/any_http_client.hpp>
 #include <peerkit/net/any_resolver.hpp>
+#include <peerkit/net/async_call.hpp>
 #include <peerkit/net/cares_resolver.hpp>
 #include <peerkit/net/command.hpp>
 #include <peerkit/net/convert.hpp>
@@ -28,12 +29,18 @@
 #include <peerkit/net/node_metrics.hpp>
 #include <peerkit/net/node_page.hpp>
 #include <peerkit/net/node_thread.hpp>
+#include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/pem_file.hpp>
+#include <peerkit/net/pubsub.hpp>
 #include <peerkit/net/read_config.hpp>
 #include <peerkit/net/recorded_node.hpp>
 #include <peerkit/net/registry_server.hpp>
 #include <peerkit/net/registry_thread.hpp>
+#include <peerkit/net/replicated_map.hpp>
 #include <peerkit/net/system_resolver.hpp>
+#include <peerkit/net/thread_partitioned_map.hpp>
+#include <peerkit/net/thread_pubsub.hpp>
+#include <peerkit/net/thread_replicated_map.hpp>
 #include <peerkit/net/udp_transport.hpp>
 
 #include <asio/co_spawn.hpp>

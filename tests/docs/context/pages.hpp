@@ -13,7 +13,10 @@
 #include <peerkit/net/node_api.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/or_throw.hpp>
+#include <peerkit/net/partitioned_map.hpp>
+#include <peerkit/net/pubsub.hpp>
 #include <peerkit/net/recorded_node.hpp>
+#include <peerkit/net/replicated_map.hpp>
 #include <peerkit/net/shared_map.hpp>
 #include <peerkit/peerkit.hpp>
 #include <peerkit/registry/make_strategy.hpp>
