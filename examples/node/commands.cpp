@@ -351,6 +351,11 @@ command_line all_commands() {
         remove_services);
     add(all, {"maintenance", "Services", "Make services of a node critical, so that clients use other members"},
         add_maintenance, maintain);
+    add(all,
+        {"compose", "Services",
+         "Write a Compose file, and settings and keys for each node of a network that one file describes: see "
+         "docs/operate.md"},
+        add_compose, make_network);
 
     add(all, {"publish", "Data", "Send a message to the subscribers of its topic"}, add_publication, publish);
     add(all, {"subscribe", "Data", "Print the messages of topics as they come"}, add_prefix, subscribe);
@@ -358,12 +363,6 @@ command_line all_commands() {
     add(all, {"set", "Data", "Give a key of a map a value"}, add_writing, set_value);
     add(all, {"erase", "Data", "Erase a key of a map"}, add_erasure, erase_value);
     add(all, {"watch", "Data", "Print the changes of a replicated map as they happen"}, add_watch, watch_map);
-
-    add(all,
-        {"compose", "Containers",
-         "Write a Compose file, and settings and keys for each node of a network that one file describes: see "
-         "docs/operate.md"},
-        add_compose, make_network);
     return all;
 }
 

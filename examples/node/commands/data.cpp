@@ -31,7 +31,7 @@ std::string with_parameters(data_request const& what) {
     return path_of(what) + (parameters.empty() ? "" : "?" + parameters.substr(1));
 }
 
-std::string shown(element const& line, std::string const& name) {
+std::string text_or_base64(element const& line, std::string const& name) {
     std::string const encoded = text_of(line, name + "_base64");
     return encoded.empty() ? on_one_line(text_of(line, name)) : "base64:" + encoded;
 }
@@ -59,7 +59,7 @@ int subscribe(data_request const& what) {
     print_stream(what, "/topics", {{"prefix", what.key}}, [](element const& line) {
         std::uint64_t const lost = number_of(line, "lost");
         if (lost != 0) return std::to_string(lost) + " messages of " + text_of(line, "from") + " are lost";
-        return text_of(line, "topic") + ": " + shown(line, "payload");
+        return text_of(line, "topic") + ": " + text_or_base64(line, "payload");
     });
 }
 
@@ -89,8 +89,9 @@ int watch_map(data_request const& what) {
     print_stream(what, "/maps/" + escaped(what.map), {{"watch", "yes"}, {"prefix", what.key}}, [](element const& line) {
         std::int64_t count = 0;
         if (line["count"].get(count) == simdjson::SUCCESS)
-            return shown(line, "key") + " counts " + std::to_string(count);
-        return shown(line, "key") + (field_of<bool>(line, "erased") ? " is erased" : " = " + shown(line, "value"));
+            return text_or_base64(line, "key") + " counts " + std::to_string(count);
+        return text_or_base64(line, "key") +
+               (field_of<bool>(line, "erased") ? " is erased" : " = " + text_or_base64(line, "value"));
     });
 }
 

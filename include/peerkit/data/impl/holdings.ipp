@@ -171,7 +171,7 @@ PEERKIT_DECL void holdings::go_on_with_snapshot() {
     bool const is_wasteful = !log_->has_snapshot() && log_->file_size() > size_ + size_ / 2 + least_waste;
     if (std::exchange(needs_snapshot_, false) || is_wasteful) {
         log_->begin_snapshot(node_.random());
-        snapshot_.emplace();
+        snapshot_ = snapshot_place{};
     }
     if (!snapshot_) return;
     std::size_t written = 0;
