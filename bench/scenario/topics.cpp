@@ -109,7 +109,7 @@ void measure_processor() {
     constexpr std::size_t subscribers = 8, count = 100'000;
     fan_out all{subscribers};
 #ifdef PEERKIT_BENCH_NATS_SERVER
-    nats_fan_out nats{subscribers};
+    nats_fan_out nats{PEERKIT_BENCH_NATS_SERVER, subscribers};
     measure::series ratio;
 #endif
     measure::series per_second;

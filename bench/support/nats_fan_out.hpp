@@ -24,7 +24,7 @@ namespace live {
 
 class nats_fan_out {
 public:
-    explicit nats_fan_out(std::size_t subscribers) {
+    nats_fan_out(std::string const& server, std::size_t subscribers) {
         std::string folder = (std::filesystem::temp_directory_path() / "nats-XXXXXX").string();
         require(::mkdtemp(folder.data()) != nullptr, "no temporary folder");
         folder_ = folder;
@@ -38,8 +38,8 @@ public:
         asio::io_context loop;
         std::string const port = std::to_string(
             asio::ip::tcp::acceptor{loop, {asio::ip::address_v4::loopback(), 0}}.local_endpoint().port());
-        server_ = spawn({PEERKIT_BENCH_NATS_SERVER, "--addr", "127.0.0.1", "--port", port, "--log", folder + "/log",
-                         "--tls", "--tlscert", certificate, "--tlskey", key});
+        server_ = spawn({server, "--addr", "127.0.0.1", "--port", port, "--log", folder + "/log", "--tls", "--tlscert",
+                         certificate, "--tlskey", key});
 
         for (std::size_t i = 0; i <= subscribers; ++i) connections_.push_back(connect(port, certificate));
         for (std::size_t i = 1; i <= subscribers; ++i) {

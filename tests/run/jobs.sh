@@ -34,7 +34,8 @@ job_threads() { # the layers that run threads, with the thread sanitizer
 }
 
 job_style() { # formatting, linters, the rules of the layers, and the manual's links and examples
-    install_basics git clang-format-19 clang-tidy-19 doxygen python3-venv python3-jsonschema python3-yaml libbenchmark-dev
+    install_basics git clang-format-19 clang-tidy-19 doxygen python3-venv python3-jsonschema python3-yaml libbenchmark-dev \
+        libnats-dev
     configure test-gcc
     run_tests lint manual
     local tool
