@@ -42,7 +42,7 @@ PEERKIT_DECL std::vector<node_id> confirmations::holders_in_turn() {
         found.push_back(holder);
         if (asked_[holder].token != about.token) asked_[holder] = {about.token};
     }
-    std::ranges::rotate(found, std::ranges::upper_bound(found, group_.node().id()));
+    std::rotate(found.begin(), std::ranges::upper_bound(found, group_.node().id()), found.end());
     return found;
 }
 
