@@ -45,8 +45,10 @@ void play(tests::lone_host& node, machine& with, byte_reader steps) {
 
 void play(tests::lone_host& node, map_machine& with, byte_reader steps) {
     with.begin();
-    with.on_tick();
-    node.pass(std::chrono::seconds{5});
+    for (int i = 0; i < 5; ++i) { // until it has announced itself
+        with.on_tick();
+        node.pass(std::chrono::seconds{1});
+    }
     play(node, static_cast<machine&>(with), steps);
     if (with.held().size() > most_bytes) __builtin_trap();
 }
