@@ -5,6 +5,9 @@
 #include <doctest/doctest.h>
 
 #include <cstddef>
+#include <fstream>
+#include <iterator>
+#include <string>
 
 using namespace peerkit::data::detail;
 
@@ -29,4 +32,15 @@ TEST_CASE("the copy of a frame at another place is not a frame") {
     peerkit::byte_sink sink;
     append_frame(sink, 7, 100, peerkit::as_bytes("changes"));
     CHECK_FALSE(frame_at(sink.bytes(), 7, 0));
+}
+
+TEST_CASE("the header and all frames of a file of format 1 are read") {
+    std::ifstream stored{PEERKIT_TEST_DATA "/maps/format-1/flags.map", std::ios::binary};
+    std::string const text{std::istreambuf_iterator<char>{stored}, {}};
+    peerkit::byte_view const file = peerkit::as_bytes(text);
+    auto const header = map_file_header::read(file);
+    REQUIRE(header);
+    std::size_t end = map_file_header::size;
+    while (auto const changes = frame_at(file, header->salt, end)) end += frame_head + changes->size();
+    CHECK(end == file.size());
 }
