@@ -20,7 +20,7 @@ namespace {
 using simdjson::dom::element;
 
 /// Longer than a node tries.
-constexpr std::chrono::seconds patience{15};
+constexpr std::chrono::seconds timeout{15};
 
 std::string path_of(data_request const& what) { return "/maps/" + escaped(what.map) + "/" + escaped(what.key); }
 
@@ -51,7 +51,7 @@ std::string text_or_base64(element const& line, std::string const& name) {
 } // namespace
 
 int publish(data_request const& what) {
-    change(what.api, "POST", "/topics/" + escaped(what.key), what.value, patience);
+    change(what.api, "POST", "/topics/" + escaped(what.key), what.value, timeout);
     return exit_ok;
 }
 
@@ -64,7 +64,7 @@ int subscribe(data_request const& what) {
 }
 
 int print_value(data_request const& what) {
-    std::string const value = change(what.api, "GET", path_of(what), {}, patience);
+    std::string const value = change(what.api, "GET", path_of(what), {}, timeout);
     if (process::prints_to_terminal()) {
         put_line(on_one_line(value));
         return exit_ok;
@@ -76,12 +76,12 @@ int print_value(data_request const& what) {
 }
 
 int set_value(data_request const& what) {
-    change(what.api, "PUT", with_parameters(what), what.value, patience);
+    change(what.api, "PUT", with_parameters(what), what.value, timeout);
     return exit_ok;
 }
 
 int erase_value(data_request const& what) {
-    change(what.api, "DELETE", with_parameters(what), {}, patience);
+    change(what.api, "DELETE", with_parameters(what), {}, timeout);
     return exit_ok;
 }
 

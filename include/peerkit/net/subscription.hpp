@@ -13,6 +13,12 @@ namespace net {
 
 /// Destroy it to end the calls of its handler, on the executor or thread on which they are made. It may outlive what
 /// has made it.
+/// @par Example
+/// @code
+/// auto sessions = net::or_throw(net::replicated_map::open(node, "sessions"));
+/// net::subscription watcher = sessions.watch("user/", [](net::map_change const& change) { log(change.key); });
+/// watcher.reset();
+/// @endcode
 class [[nodiscard]] subscription {
 public:
     /// Makes one without a handler.

@@ -32,7 +32,8 @@ namespace data::detail {
     return hash.value();
 }
 
-/// The greatest (stamp, writer) of a key wins. docs/internals/data.md has all rules, and why they lose nothing.
+/// The greatest (stamp, writer) of a key wins. docs/internals/topics_and_maps.md has all rules, and why they lose
+/// nothing.
 class replica {
 public:
     /// What the replicas of one map share.
