@@ -54,7 +54,7 @@ public:
     [[nodiscard]] seen_writes const& theirs() const noexcept { return theirs_; }
     [[nodiscard]] standing their_standing() const noexcept { return their_standing_; }
     /// Whether the other holder has far more records than this one.
-    [[nodiscard]] bool is_catching_up() const noexcept { return their_count_ > own_.records().summary().count + far; }
+    [[nodiscard]] bool is_catching_up() const noexcept { return their_count_ > own_.records().summary().count + many; }
 
     /// Answers the questions of another holder.
     /// @{
@@ -63,7 +63,7 @@ public:
     /// @}
 
 private:
-    static constexpr std::uint64_t far = 1'000;
+    static constexpr std::uint64_t many = 1'000;
     static constexpr std::size_t few = 32;
     static constexpr std::size_t most_listed = 256;
     static constexpr std::size_t most_groups = 1'024;

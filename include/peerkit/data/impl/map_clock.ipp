@@ -36,14 +36,14 @@ PEERKIT_DECL void map_clock::forget(node_id const& holder) {
 
 PEERKIT_DECL map_clock::outcome map_clock::vote(std::uint64_t wall) const {
     if (samples_.empty()) return {};
-    constexpr std::int64_t near = tolerance / std::chrono::microseconds{1};
+    constexpr std::int64_t leeway = tolerance / std::chrono::microseconds{1};
     std::array<std::int64_t, most_samples + 1> room{};
     std::span const ahead{room.data(), samples_.size() + 1}; // the last one is this node's own
     std::uint64_t const own = wall - steady();
     for (std::size_t i = 0; i < samples_.size(); ++i)
         ahead[i] = static_cast<std::int64_t>(samples_[i].ahead_of_steady - own);
     auto const has_majority = [&](std::int64_t one) {
-        auto const is_near = [&](std::int64_t other) { return other >= one - near && other <= one + near; };
+        auto const is_near = [&](std::int64_t other) { return other >= one - leeway && other <= one + leeway; };
         return 2 * static_cast<std::size_t>(std::ranges::count_if(ahead, is_near)) > ahead.size();
     };
     if (has_majority(0)) return {};
