@@ -4,6 +4,7 @@
 #define PEERKIT_TESTS_SIM_RANDOM_ENTRIES_HPP
 
 #include <peerkit/sim/plan.hpp>
+#include <peerkit/sim/scenarios.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -34,6 +35,11 @@ public:
             world_.at(plan.join_within + peerkit::uniform(dice_, plan.faults - plan.join_within),
                       [this, at = static_cast<node_index>(draw(plan.nodes))] { change_some(at); });
         }
+        // Only then does an earlier run have higher versions. Few plans have such a restart.
+        if (draw(3) != 0) return;
+        world_.at(plan.faults - std::chrono::seconds{5}, [this, at = static_cast<node_index>(draw(plan.nodes))] {
+            peerkit::sim::crash_for(world_, at, std::chrono::seconds{1}, peerkit::sim::memory::lost_and_clock_wrong);
+        });
     }
 
     /// The history with the nodes that run now, and the one that the plan crashes in the end.
