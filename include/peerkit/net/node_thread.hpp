@@ -50,6 +50,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -321,24 +322,39 @@ private:
             typename waiting<F>::promise done;
             auto answer = done.get_future();
             asio::post(loop, [&] { waiting<F>::begin(f, *node, std::move(done)); });
-            return answer.get();
+            try {
+                return answer.get();
+            } catch (...) {
+                wait_for_turn();
+                throw;
+            }
+        }
+        /// After this the node's thread has let go of an exception that it has passed on. ThreadSanitizer does not see
+        /// how the standard library counts the owners of an exception, and reports a race if two threads share one.
+        void wait_for_turn() {
+            std::promise<void> reached;
+            auto const turn = reached.get_future();
+            asio::post(loop, [reached = std::move(reached)]() mutable { reached.set_value(); });
+            turn.wait();
         }
         /// Turns the exception that is being handled into a notice about `name`.
         void note_exception(std::string name) {
-            asio::post(loop, [this, name = std::move(name), thrown = std::current_exception()] {
-                static_cast<node_base&>(*node).contain(name, [&] { std::rethrow_exception(thrown); });
+            asio::post(loop, [this, name = std::move(name), why = detail::caught_exception()] {
+                static_cast<node_base&>(*node).contain(name, [&] { throw std::runtime_error{why}; });
             });
         }
 
         void run() {
             for (;;) {
+                std::exception_ptr thrown;
                 try {
                     if (!ends_at) loop.run();
                     loop.restart();
                     if (ends_at) return void(loop.run_until(*ends_at));
                 } catch (...) {
-                    inbox->push([thrown = std::current_exception()] { std::rethrow_exception(thrown); });
+                    thrown = std::current_exception();
                 }
+                if (thrown) inbox->push([thrown = std::move(thrown)] { std::rethrow_exception(thrown); });
             }
         }
         /// Begins to collect events and members.
