@@ -8,6 +8,7 @@
 #include <peerkit/detail/config.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <iterator>
 #include <map>
 #include <string>
@@ -16,7 +17,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-/// Sorted blocks of pointers, which take a quarter of the memory of a `std::set`.
+/// Sorted blocks of pointers, which take half the memory of a `std::set`. Beside each pointer stand the first bytes in
+/// which the keys of its block differ, so that a search seldom reads a record.
 class key_index {
 public:
     /// Puts `made` in the place of `before`, which has the same key. Either may be null.
@@ -25,9 +27,10 @@ public:
     /// Calls `visit(record)` for each key from `first` on, until that returns false.
     template <typename Visit>
     void for_each(record_key first, Visit&& visit) const {
-        for (auto at = std::prev(blocks_.upper_bound(first)); at != blocks_.end(); ++at) {
-            for (std::size_t i = place_in(at->second, first); i < at->second.size(); ++i) {
-                if (!visit(at->second[i]->view())) return;
+        auto const begin = std::prev(blocks_.upper_bound(first));
+        for (auto at = begin; at != blocks_.end(); ++at) {
+            for (std::size_t i = at == begin ? place_in(at->second, first) : 0; i < at->second.slots.size(); ++i) {
+                if (!visit(at->second.slots[i].held->view())) return;
             }
         }
     }
@@ -35,7 +38,14 @@ public:
 private:
     static constexpr std::size_t most_in_block = 64;
 
-    using block = std::vector<stored_record const*>;
+    struct slot {
+        std::uint64_t head;
+        stored_record const* held;
+    };
+    struct block {
+        std::size_t shared; ///< so many bytes are the same in all keys between its bound and the next one
+        std::vector<slot> slots;
+    };
     /// No key of a block is below its bound.
     struct bound {
         std::string text{};
@@ -48,9 +58,17 @@ private:
         bool operator()(record_key left, record_key right) const noexcept { return left < right; }
     };
 
-    [[nodiscard]] PEERKIT_DECL static std::size_t place_in(block const& records, record_key key) noexcept;
+    using blocks = std::map<bound, block, in_order>;
 
-    std::map<bound, block, in_order> blocks_{{bound{}, block{}}}; ///< the first one always stays
+    /// Of two keys of a block, the lesser never has the greater head.
+    [[nodiscard]] PEERKIT_DECL static std::uint64_t head_of(record_key key, std::size_t shared) noexcept;
+    [[nodiscard]] PEERKIT_DECL static std::size_t shared_by(record_key left, record_key right) noexcept;
+    [[nodiscard]] PEERKIT_DECL static std::size_t place_in(block const& records, record_key key) noexcept;
+    PEERKIT_DECL void divide(blocks::iterator full);
+    /// Call it when the next bound has changed.
+    PEERKIT_DECL void renew_heads(blocks::iterator of);
+
+    blocks blocks_{{bound{}, block{}}}; ///< the first one always stays
 };
 
 } // namespace data::detail

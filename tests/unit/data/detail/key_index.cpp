@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <utility>
@@ -27,6 +28,32 @@ TEST_CASE("an index that grows and shrinks lists keys as a plain map does") {
         std::vector<std::string> expected, found;
         for (auto at = plain.lower_bound(key); at != plain.end(); ++at) expected.push_back(at->first);
         index.for_each({key}, [&](record const& one) { return !found.emplace_back(one.key.text).empty(); });
+        REQUIRE(found == expected);
+    }
+}
+
+TEST_CASE("keys that share long beginnings, and counters, keep their order while blocks come and go") {
+    peerkit::seeded_rng dice{2};
+    key_index index;
+    std::map<std::pair<bool, std::string>, stored_record::pointer> plain;
+    for (int step = 1; step <= 30'000; ++step) {
+        bool const is_counter = dice() % 4 == 0;
+        std::string key(dice() % 3 * 10, '\0');
+        for (std::uint64_t left = dice() % 6; left != 0; --left) key += "\0a\xff"[dice() % 3];
+        bool const grows = step / 5'000 % 2 == 0;
+        auto made = grows ? stored_record::copy_of({{key, is_counter}}) : nullptr;
+        index.replace(plain[{is_counter, key}].get(), made.get());
+        plain[{is_counter, key}] = std::move(made);
+        if (!grows) plain.erase({is_counter, key});
+        if (step % 250 != 0) continue;
+
+        std::vector<std::pair<bool, std::string>> expected;
+        for (auto at = plain.lower_bound({is_counter, key}); at != plain.end(); ++at) expected.push_back(at->first);
+        std::vector<std::pair<bool, std::string>> found;
+        index.for_each({key, is_counter}, [&](record const& one) {
+            found.emplace_back(one.key.is_counter, one.key.text);
+            return true;
+        });
         REQUIRE(found == expected);
     }
 }
