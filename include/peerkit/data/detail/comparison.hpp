@@ -97,6 +97,7 @@ private:
 
     PEERKIT_DECL static void write_range(byte_sink& to, hash_range range);
     [[nodiscard]] PEERKIT_DECL static hash_range read_range(byte_reader& from) noexcept;
+    PEERKIT_DECL static void write_sums(record_tree const& held, hash_range range, byte_sink& to);
     /// Returns false if the answer is full.
     [[nodiscard]] PEERKIT_DECL static bool answer_with_records(record_tree const& held, hash_range range, byte_view ids,
                                                                byte_sink& to);

@@ -41,6 +41,8 @@ PEERKIT_DECL void comparison::open(std::uint64_t first_writer) {
     byte_sink question = group::question(request_kind::open_comparison, token_);
     question.varint(partition_);
     question.u64(group_.node().wall_clock());
+    range_summary const own = own_.records().summary();
+    question.u64(own.count > few ? own.sum : 0);
     question.varint(first_writer);
     for (std::uint64_t const sum : own_sums_) question.u64(sum);
     ask(std::move(question), [this, first_writer](byte_view answer) { on_opened(answer, first_writer); });
@@ -50,6 +52,7 @@ PEERKIT_DECL void comparison::answer_opening(group& members, holdings& all, grou
     byte_reader& in = request.body;
     replica const* const held = all.find(static_cast<std::size_t>(read_varint(in)));
     std::uint64_t const their_clock = in.u64();
+    std::uint64_t const their_sum = in.u64();
     std::uint64_t const first_writer = read_varint(in);
     std::size_t const groups = in.remaining() / 8;
     if (!in || groups == 0 || groups > most_groups) return members.refuse(request.id, data_error::malformed);
@@ -79,6 +82,7 @@ PEERKIT_DECL void comparison::answer_opening(group& members, holdings& all, grou
     made.varint(next != seen.all().end() ? next->first : 0);
     made.raw(differing);
     seen_writes::write(rows, made);
+    if (held != nullptr && their_sum != 0 && their_sum != total.sum) write_sums(held->records(), {}, made);
     members.node().respond(request.id, made.take());
 }
 
@@ -102,7 +106,8 @@ PEERKIT_DECL void comparison::on_opened(byte_view answer, std::uint64_t first_wr
         if (next_writer != 0 && writer >= next_writer) break;
         if (bit_at(differing, static_cast<std::size_t>(writer % own_sums_.size()))) theirs_.erase(writer);
     }
-    bool const is_true = theirs_.read(in) && in.remaining() == 0 && theirs_.of(own_.writer()) <= own_.written();
+    bool const is_readable = theirs_.read(in) && (in.remaining() == 0 || in.remaining() == 16 * sizeof sum);
+    bool const is_true = is_readable && theirs_.of(own_.writer()) <= own_.written();
     if (!is_true) return end(fail(data_error::malformed));
     holdings_.clock().note(with_, their_clock);
     own_.raise_floor(floor);
@@ -110,7 +115,8 @@ PEERKIT_DECL void comparison::on_opened(byte_view answer, std::uint64_t first_wr
 
     range_summary const own = own_.records().summary();
     if (their_standing_.is_catching_up && their_count_ < own.count) return end(fail(data_error::busy));
-    if (sum != own.sum && (their_count_ != 0 || !theirs_.all().empty())) add_range({});
+    bool const differs = sum != own.sum && (their_count_ != 0 || !theirs_.all().empty());
+    if (differs && !read_sums({}, in)) add_range({});
     go_on();
 }
 
@@ -172,10 +178,14 @@ PEERKIT_DECL void comparison::answer_ranges(group& members, holdings const& all,
         bool const is_valid =
             in && range.first <= range.last && (form == 0 ? range.has_parts() : form <= 2 * most_listed);
         if (!is_valid) return members.refuse(request.id, data_error::malformed);
-        for (std::size_t i = 0; form == 0 && i < 16; ++i) made.u64(held->records().summary(range.part(i)).sum);
+        if (form == 0) write_sums(held->records(), range, made);
         if (form != 0 && !answer_with_records(held->records(), range, ids, made)) break;
     }
     members.node().respond(request.id, made.take());
+}
+
+PEERKIT_DECL void comparison::write_sums(record_tree const& held, hash_range range, byte_sink& to) {
+    for (std::size_t i = 0; i < 16; ++i) to.u64(held.summary(range.part(i)).sum);
 }
 
 PEERKIT_DECL bool comparison::answer_with_records(record_tree const& held, hash_range range, byte_view ids,
@@ -219,10 +229,11 @@ PEERKIT_DECL void comparison::on_ranges(std::vector<range_question> asked, byte_
 }
 
 PEERKIT_DECL bool comparison::read_sums(hash_range of, byte_reader& in) {
+    if (in.remaining() < 16 * sizeof(std::uint64_t)) return false;
     for (std::size_t i = 0; i < 16; ++i) {
         if (in.u64() != own_.records().summary(of.part(i)).sum) add_range(of.part(i));
     }
-    return static_cast<bool>(in);
+    return true;
 }
 
 PEERKIT_DECL bool comparison::read_records(range_question const& asked, byte_reader& in, bool is_first) {
