@@ -58,22 +58,32 @@ set(peerkit_core_headers
     peerkit/crypto/signed_record.hpp
     peerkit/crypto/signing.hpp
     peerkit/crypto/stream_keys.hpp
+    peerkit/data/detail/attempts.hpp
+    peerkit/data/detail/bundles.hpp
     peerkit/data/detail/comparison.hpp
     peerkit/data/detail/confirmations.hpp
+    peerkit/data/detail/counter.hpp
+    peerkit/data/detail/counter_totals.hpp
     peerkit/data/detail/group.hpp
     peerkit/data/detail/handover.hpp
     peerkit/data/detail/holdings.hpp
     peerkit/data/detail/host.hpp
     peerkit/data/detail/key_index.hpp
+    peerkit/data/detail/key_page.hpp
+    peerkit/data/detail/list_client.hpp
+    peerkit/data/detail/list_server.hpp
     peerkit/data/detail/map_clock.hpp
     peerkit/data/detail/map_file.hpp
     peerkit/data/detail/map_loader.hpp
     peerkit/data/detail/map_log.hpp
     peerkit/data/detail/map_machine.hpp
+    peerkit/data/detail/open_calls.hpp
     peerkit/data/detail/partition_client.hpp
     peerkit/data/detail/partition_server.hpp
     peerkit/data/detail/partitioned_machine.hpp
     peerkit/data/detail/placement.hpp
+    peerkit/data/detail/prefix_handlers.hpp
+    peerkit/data/detail/presence.hpp
     peerkit/data/detail/publisher.hpp
     peerkit/data/detail/record.hpp
     peerkit/data/detail/record_tree.hpp
@@ -86,6 +96,8 @@ set(peerkit_core_headers
     peerkit/data/detail/topic_batch.hpp
     peerkit/data/detail/topic_log.hpp
     peerkit/data/detail/topic_machine.hpp
+    peerkit/data/detail/watch_client.hpp
+    peerkit/data/detail/watch_server.hpp
     peerkit/data/error.hpp
     peerkit/data/map.hpp
     peerkit/data/topic.hpp
@@ -231,7 +243,6 @@ set(peerkit_core_headers
     peerkit/membership/round_trip.hpp
     peerkit/membership/shared_records.hpp
     peerkit/membership/suspicion.hpp
-    peerkit/net/detail/services/prefix_handlers.hpp
     peerkit/net/subscription.hpp
     peerkit/node/candidate_book.hpp
     peerkit/node/candidate_gate.hpp
@@ -457,6 +468,7 @@ set(peerkit_net_headers
     peerkit/net/detail/services/data_link.hpp
     peerkit/net/detail/services/map_writer.hpp
     peerkit/net/detail/services/on_node_thread.hpp
+    peerkit/net/detail/services/polled_changes.hpp
     peerkit/net/detail/services/topic_handlers.hpp
     peerkit/net/discovery_driver.hpp
     peerkit/net/dns_server.hpp
@@ -475,6 +487,7 @@ set(peerkit_net_headers
     peerkit/net/key_owners.hpp
     peerkit/net/listen_options.hpp
     peerkit/net/local_link.hpp
+    peerkit/net/map_change.hpp
     peerkit/net/mdns.hpp
     peerkit/net/mdns_local_link.hpp
     peerkit/net/mdns_sockets.hpp

@@ -362,7 +362,7 @@ command_line all_commands() {
     add(all, {"get", "Data", "Print a value of a map; exit status 1 if there is none"}, add_reading, print_value);
     add(all, {"set", "Data", "Give a key of a map a value"}, add_writing, set_value);
     add(all, {"erase", "Data", "Erase a key of a map"}, add_erasure, erase_value);
-    add(all, {"watch", "Data", "Print the changes of a replicated map as they happen"}, add_watch, watch_map);
+    add(all, {"watch", "Data", "Print the changes of a map as they happen"}, add_watch, watch_map);
     return all;
 }
 

@@ -75,6 +75,11 @@ class ThreeHolders(DataCase):
         line = self.follow("watch", "flags", "--format", "json", node=2, ask=lambda: self.call("set", "flags", "theme", "dark"))
         self.assertEqual(json.loads(line), {"key": "theme", "value": "dark"})
 
+    def test_a_watcher_of_a_partitioned_map_prints_a_key_that_was_there_before(self):
+        self.call("set", "sessions", "ann", "token")
+        line = self.follow("watch", "sessions", "--format", "json", node=2, ask=lambda: None)
+        self.assertEqual(json.loads(line), {"key": "ann", "value": "token"})
+
     def test_a_confirmed_write_can_be_read_at_each_holder_until_it_is_erased(self):
         for name, confirm in (("flags", ["--confirm", "2"]), ("sessions", [])):
             self.call("set", name, "a key/with ?&%", '{"role":"root"}', *confirm)
@@ -88,10 +93,11 @@ class ThreeHolders(DataCase):
         self.assertEqual(json.loads(self.request("GET", "/maps/flags", node=2)[1])["values"][0]["key_base64"], "/w==")
 
     def test_a_list_goes_on_after_its_last_key(self):
-        for key in ("a/1", "a/2", "a/3", "b"):
-            self.call("set", "flags", key, "v")
-        page = json.loads(self.request("GET", "/maps/flags?prefix=a/&after=a/1&limit=1")[1])
-        self.assertEqual(page, {"values": [{"key": "a/2", "value": "v"}]})
+        for name in ("flags", "sessions"):
+            for key in ("a/1", "a/2", "a/3", "b"):
+                self.call("set", name, key, "v")
+            page = json.loads(self.request("GET", f"/maps/{name}?prefix=a/&after=a/1&limit=1")[1])
+            self.assertEqual(page, {"values": [{"key": "a/2", "value": "v"}]})
 
     def test_a_value_ends_with_its_time_to_live(self):
         self.call("set", "sessions", "k", "v", "--ttl", "1")
@@ -153,7 +159,7 @@ class OneHolder(DataCase):
         self.settle(0)
         for method, path, body, status, reason in (
             ("GET", "/maps/other/k", None, 404, "it has flags, sessions"),
-            ("GET", "/maps/sessions", None, 400, "cannot be listed"),
+            ("GET", "/maps/sessions?prefix=" + "k" * 1025, None, 400, "1024"),
             ("PUT", "/maps/flags", b"", 400, "name a key"),
             ("PUT", "/maps/flags/k?ttl=soon", b"", 400, "ttl"),
             ("PUT", "/maps/sessions/k?confirm=1", b"", 400, "confirm"),

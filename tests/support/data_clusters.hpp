@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -137,6 +138,7 @@ struct replicated_cluster : data_cluster<replicated_run> {
 
 struct partitioned_cluster : data_cluster<partitioned_run> {
     using value = peerkit::result<std::optional<std::string>>;
+    using pairs = peerkit::data::detail::list_client::values;
     using division_of = std::function<peerkit::data::partition_options(node_index)>;
 
     partitioned_cluster(std::size_t size, division_of const& division, peerkit::data::map_options const& options = {},
@@ -166,6 +168,34 @@ struct partitioned_cluster : data_cluster<partitioned_run> {
     [[nodiscard]] std::size_t count_of(node_index at, std::size_t count, std::optional<std::string> const& wanted) {
         return static_cast<std::size_t>(std::ranges::count(get(at, count), value{wanted}));
     }
+    /// Adds the amount so many times, all at the same time. Returns how many calls have succeeded.
+    std::size_t add(node_index at, std::size_t times, std::int64_t amount, peerkit::duration time_to_live = {}) {
+        auto const done = for_keys(at, times, [&](auto& map, std::string const&, auto end) {
+            map.add("hits", amount, time_to_live, 10s, end);
+        });
+        return static_cast<std::size_t>(std::ranges::count_if(done, [](value const& one) { return one.has_value(); }));
+    }
+    [[nodiscard]] peerkit::result<std::int64_t> hits(node_index at) {
+        return result_of<std::int64_t>(at, [](auto& map, auto done) { map.count("hits", 10s, done); });
+    }
+    [[nodiscard]] peerkit::result<pairs> list(node_index at, std::string const& prefix, std::string const& first = "",
+                                              std::size_t most = 1'000'000) {
+        return result_of<pairs>(at, [&](auto& map, auto done) { map.list({prefix, first, most}, 10s, done); });
+    }
+    std::uint64_t watch(node_index at, std::string_view prefix) {
+        std::uint64_t number = 0;
+        REQUIRE(runs.call(at, [&](partitioned_run& run) { number = run.watch(prefix); }));
+        return number;
+    }
+    /// Waits until a watcher has exactly so many keys, all with that value.
+    [[nodiscard]] bool watches(node_index at, std::size_t count, std::string const& wanted,
+                               peerkit::duration limit = 1min) {
+        auto const is_wanted = [&](auto const& one) { return one.second == wanted; };
+        return eventually(
+            [&] { return runs[at].watched.size() == count && std::ranges::all_of(runs[at].watched, is_wanted); },
+            limit);
+    }
+
     /// Waits until nothing moves any more, and returns how many copies of keys there are.
     [[nodiscard]] std::size_t copies_at_rest() {
         world.run_for(8s);
@@ -179,6 +209,15 @@ struct partitioned_cluster : data_cluster<partitioned_run> {
     }
 
 private:
+    template <typename T, typename Call>
+    peerkit::result<T> result_of(node_index at, Call const& call) {
+        std::optional<peerkit::result<T>> got;
+        REQUIRE(runs.call(at, [&](partitioned_run& run) {
+            call(*run.map, [&](peerkit::result<T> outcome) { got = std::move(outcome); });
+        }));
+        REQUIRE(eventually([&] { return got.has_value(); }));
+        return *got;
+    }
     template <typename Call>
     std::vector<value> for_keys(node_index at, std::size_t count, Call const& call) {
         std::vector<value> results(count);

@@ -92,12 +92,21 @@ struct partitioned_key {
     std::set<std::optional<std::string>> at_owners{}; ///< after the faults
     bool is_elsewhere = false;
     bool succeeded_too_early = false;
+    std::set<std::optional<std::string>> listed{}, watched{}; ///< after the faults, by all holders
+};
+
+/// A value `with_writer` that one run has set in a partitioned map, after the faults.
+struct partitioned_lease {
+    bool has_succeeded = false, run_lasts = false, is_listed = false;
 };
 
 struct partitioned_history {
     std::vector<partitioned_key> keys;
     std::vector<timed_call> calls;
     bool clocks_leap = false;
+    std::vector<partitioned_lease> leases{};
+    std::set<std::int64_t> counts{};          ///< of one counter, as the holders read it after the faults
+    std::int64_t added = 0, acknowledged = 0; ///< all amounts are positive
 };
 
 namespace promises {
@@ -172,6 +181,21 @@ inline constexpr about_data<partitioned_history, partitioned_key> partitioned[]{
          return key.at_owners.size() <= 1 && (all.clocks_leap || std::ranges::includes(key.possible, key.at_owners));
      }},
     {"in the end only its owners hold a key", [](auto const&, auto const& key) { return !key.is_elsewhere; }},
+    {"a list has the values of the owners", [](auto const&, auto const& key) { return key.listed == key.at_owners; }},
+    {"a watcher of a partitioned map learns the values of the owners",
+     [](auto const&, auto const& key) { return key.watched == key.at_owners; }},
+    {"a value of a partitioned map lives as long as its writer",
+     [](auto const& all, auto const&) {
+         return std::ranges::all_of(all.leases, [](partitioned_lease const& one) {
+             return one.run_lasts ? one.is_listed || !one.has_succeeded : !one.is_listed;
+         });
+     }},
+    {"a counter of a partitioned map has each acknowledged amount once",
+     [](auto const& all, auto const&) {
+         return std::ranges::all_of(all.counts, [&](std::int64_t sum) {
+             return sum <= all.added && (sum >= all.acknowledged || all.clocks_leap);
+         });
+     }},
 };
 
 inline constexpr std::string_view data_calls_end = "a call of topics or a map ends by its time";

@@ -78,6 +78,8 @@ struct replicated_run {
 };
 
 struct partitioned_run {
+    using texts = std::map<std::string, std::string>;
+
     explicit partitioned_run(simulated_host& on, peerkit::data::partition_options const& division = {},
                              peerkit::data::map_options const& options = {}, memory_disk* disk = nullptr)
         : map{std::make_shared<peerkit::data::detail::partitioned_machine>(on, options, division)} {
@@ -91,7 +93,21 @@ struct partitioned_run {
         return partition != nullptr ? partition->find({key}) : std::nullopt;
     }
 
+    /// Keeps `watched` up to date. Returns the number of the watcher.
+    std::uint64_t watch(std::string_view prefix) {
+        auto const note = [this](std::string_view key, std::optional<std::string> const& value) {
+            ++reports;
+            if (value)
+                watched[std::string{key}] = *value;
+            else
+                watched.erase(std::string{key});
+        };
+        return map->watchers().add(prefix, note).value();
+    }
+
     std::shared_ptr<peerkit::data::detail::partitioned_machine> map;
+    texts watched;
+    std::size_t reports = 0;
 };
 
 } // namespace tests

@@ -34,6 +34,7 @@ enum class data_error : std::uint16_t {
     busy,                   ///< The member is still working on an earlier batch or comparison.
     batch_missing,          ///< The member did not get a batch from the subscriber that was to pass it on.
     write_is_late,          ///< A write has spent too long in the network; position is the clock of its owner.
+    too_many_watchers,      ///< A partitioned map has as many watchers as its limit, which is the position.
 };
 
 } // namespace data
@@ -65,6 +66,7 @@ struct domain_of<data::data_error> {
         {busy, "the member is still working on an earlier batch or comparison"},
         {batch_missing, "a subscriber has not passed on a batch"},
         {write_is_late, "the write has spent too long in the network"},
+        {too_many_watchers, "the map has too many watchers; watch a shorter prefix instead", limit},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -12,6 +12,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -69,8 +70,16 @@ struct partition_options {
 struct value_options {
     /// The value is erased after this time. Zero means never.
     duration time_to_live{};
-    /// The value exists only while this node is a live holder, in this run. Only for replicated maps.
+    /// The value exists only while this node is a live holder, in this run.
     bool with_writer = false;
+};
+
+/// Which of the keys with a prefix a partitioned map lists.
+struct list_options {
+    /// So many at most.
+    std::size_t most = std::numeric_limits<std::size_t>::max();
+    /// Only greater keys. For the next page, pass the last key.
+    std::optional<std::string> after{};
 };
 
 /// The state of a map on one node.

@@ -11,12 +11,16 @@
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/async_call.hpp>
+#include <peerkit/net/map_change.hpp>
 #include <peerkit/net/node_base.hpp>
+#include <peerkit/net/subscription.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/use_awaitable.hpp>
 
 #include <concepts>
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -45,6 +49,11 @@ namespace net {
 /// @endcode
 class partitioned_map {
 public:
+    /// Keys and their values.
+    using values = std::vector<std::pair<std::string, std::string>>;
+    /// The type of the function of a watcher.
+    using change_handler = std::function<void(map_change const&)>;
+
     /// Makes this node a holder, before or after its start. With a directory, this blocks while it reads its part.
     /// @par Errors
     /// those of `replicated_map::open`
@@ -90,6 +99,63 @@ public:
         return write(key, std::nullopt, {}, std::forward<Token>(token));
     }
 
+    /// Adds to a counter, and waits as `set` does. What holders add at the same time all counts. Counters and values
+    /// have separate names. A call that has failed may count until this node next adds to that counter, and not after
+    /// that. So it can be repeated.
+    /// @param counter its name
+    /// @param amount may be negative
+    /// @param time_to_live all that this run has added to the counter expires after it. Zero means never.
+    /// @param token of the signature `void(result<void>)`
+    /// @par Errors
+    /// those of `set`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto add(std::string_view counter, std::int64_t amount, duration time_to_live, Token&& token = {}) {
+        auto begin = [state = state_, counter = std::string{counter}, amount, time_to_live](
+                         completer<void> const& done) { begin_adding(*state, counter, amount, time_to_live, done); };
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+    /// Does the same for a sum that never expires.
+    template <typename Token = asio::use_awaitable_t<>>
+        requires(!std::convertible_to<Token, duration>)
+    auto add(std::string_view counter, std::int64_t amount, Token&& token = {}) {
+        return add(counter, amount, duration{}, std::forward<Token>(token));
+    }
+    /// Reads the sum of a counter, which wraps around at 64 bits; 0 if there is no such counter. Takes a completion
+    /// token of the signature `void(result<std::int64_t>)`.
+    /// @par Errors
+    /// those of `get`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto count(std::string_view counter, Token&& token = {}) {
+        auto begin = [state = state_, counter = std::string{counter}](completer<std::int64_t> const& done) {
+            begin_counting(*state, counter, done);
+        };
+        return async_call<std::int64_t>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+
+    /// Asks all owners for the keys with a prefix and their values, in the order of their bytes. It is no snapshot:
+    /// each value is read as by `get`. While partitions move, it waits for them. `partition_options::timeout` begins
+    /// anew whenever keys have arrived. Takes a completion token of the signature `void(result<values>)`.
+    /// @par Errors
+    /// those of `get`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto list(std::string_view prefix, data::list_options options, Token&& token = {}) {
+        auto begin = [state = state_, prefix = std::string{prefix}, options = std::move(options)](
+                         completer<values> const& done) { begin_listing(*state, prefix, options, done); };
+        return async_call<values>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+    /// Does the same for all keys with the prefix.
+    template <typename Token = asio::use_awaitable_t<>>
+        requires(!std::convertible_to<Token, data::list_options>)
+    auto list(std::string_view prefix, Token&& token = {}) {
+        return list(prefix, data::list_options{}, std::forward<Token>(token));
+    }
+    /// Calls a function for each key with a prefix that has a value, and then whenever such a key gets another value
+    /// or loses it, as long as the returned object exists. Of changes in quick succession it may get only the last.
+    /// While partitions move, their changes wait. Counters are not watched. If it throws, a notice has the reason.
+    /// @par Errors
+    /// `data_error::key_too_long`, `too_many_watchers`; `net_error::stopped`
+    [[nodiscard]] PEERKIT_DECL result<subscription> watch(std::string_view prefix, change_handler on_change);
+
     /// Gives up this node's share for good, and waits until the new owners have it. The node can still use the map.
     /// Call it before `node_base::leave` if that may need more than `tunables::leave_patience`. Takes a completion
     /// token of the signature `void(result<void>)`.
@@ -123,6 +189,11 @@ private:
                                            completer<std::optional<std::string>> const& done);
     PEERKIT_DECL static void begin_writing(state& on, std::string_view key, std::optional<std::string> const& value,
                                            data::value_options const& options, completer<void> const& done);
+    PEERKIT_DECL static void begin_adding(state& on, std::string_view counter, std::int64_t amount,
+                                          duration time_to_live, completer<void> const& done);
+    PEERKIT_DECL static void begin_counting(state& on, std::string_view counter, completer<std::int64_t> const& done);
+    PEERKIT_DECL static void begin_listing(state& on, std::string const& prefix, data::list_options const& options,
+                                           completer<values> const& done);
     PEERKIT_DECL static void begin_handing_over(state& on, duration timeout, completer<void> const& done);
 
     std::shared_ptr<state> state_;

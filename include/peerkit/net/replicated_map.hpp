@@ -10,6 +10,7 @@
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/async_call.hpp>
+#include <peerkit/net/map_change.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/subscription.hpp>
 
@@ -29,13 +30,6 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
-
-/// What a watcher of a map gets: the present state of a key that has changed.
-struct map_change {
-    std::string key{};
-    std::optional<std::string> value{};  ///< none if the key has no value any more, or is the name of a counter
-    std::optional<std::int64_t> count{}; ///< the sum, if the key is the name of a counter
-};
 
 /// The members that open a map with the same name are its holders. Reads come from this node's copy, and a write
 /// reaches the others within milliseconds. Holders that were apart agree again when they meet.

@@ -8,9 +8,11 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/detail/services/on_node_thread.hpp>
+#include <peerkit/net/detail/services/polled_changes.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,10 +24,12 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 /// A `partitioned_map` that lives on the thread of a `basic_node_thread`. `net::thread_partitioned_map` is the one for
-/// `net::node_thread`. Destroy it before the node.
+/// `net::node_thread`. Destroy it before the node. `poll` calls its watchers, with the latest value of each key that
+/// has changed since the last `poll`.
 ///
 /// @par Thread safety
-/// All functions may be called on any thread, and block until they have their result.
+/// All functions may be called on any thread, and block until they have their result. Neither this object nor a
+/// subscription may be destroyed while another thread is in `poll`.
 /// @par Example
 /// @code
 /// auto cache = net::or_throw(net::thread_partitioned_map::open(own_thread, "cache"));
@@ -51,6 +55,19 @@ public:
     }
     [[nodiscard]] result<void> erase(std::string_view key) {
         return map_->call([&](partitioned_map& m) { return m.erase(key); });
+    }
+    [[nodiscard]] result<void> add(std::string_view counter, std::int64_t amount, duration time_to_live = {}) {
+        return map_->call([&](partitioned_map& m) { return m.add(counter, amount, time_to_live); });
+    }
+    [[nodiscard]] result<std::int64_t> count(std::string_view counter) const {
+        return map_->call([&](partitioned_map& m) { return m.count(counter); });
+    }
+    [[nodiscard]] result<partitioned_map::values> list(std::string_view prefix,
+                                                       data::list_options const& options = {}) const {
+        return map_->call([&](partitioned_map& m) { return m.list(prefix, options); });
+    }
+    [[nodiscard]] result<subscription> watch(std::string_view prefix, partitioned_map::change_handler on_change) {
+        return detail::polled_changes<Node, partitioned_map>::watch(map_, prefix, std::move(on_change));
     }
     [[nodiscard]] result<void> hand_over(duration timeout) {
         return map_->call([&](partitioned_map& m) { return m.hand_over(timeout); });

@@ -6,19 +6,16 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
-#include <peerkit/core/explain.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/detail/services/on_node_thread.hpp>
+#include <peerkit/net/detail/services/polled_changes.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <limits>
-#include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -72,12 +69,7 @@ public:
         return map_->call([&](replicated_map& m) { return m.list(prefix, most, after); });
     }
     subscription watch(std::string_view prefix, replicated_map::change_handler on_change) {
-        auto const made = std::make_shared<watcher>(map_, std::move(on_change), prefix);
-        auto const note = [made, to_poll = map_->to_poll()](map_change const& change) {
-            if (made->note(change)) to_poll([made] { made->report(); });
-        };
-        return remote::wrap(map_, map_->call([&](replicated_map& m) { return m.watch(prefix, note); }),
-                            [made] { made->end(); });
+        return *detail::polled_changes<Node, replicated_map>::watch(map_, prefix, std::move(on_change));
     }
     [[nodiscard]] result<void> confirm(std::size_t holders, duration timeout) {
         return map_->call([&](replicated_map& m) { return m.confirm(holders, timeout); });
@@ -92,43 +84,6 @@ public:
 
 private:
     using remote = detail::on_node_thread<Node, replicated_map>;
-
-    /// The changes that wait for `poll`.
-    class watcher {
-    public:
-        watcher(std::shared_ptr<remote> const& of, replicated_map::change_handler handler, std::string_view prefix)
-            : map_{of}, handler_{std::move(handler)},
-              on_exception_{of->exception_reporter("the watcher of the prefix " + in_quotes(prefix))} {}
-
-        /// On the node's thread. Returns true for the first change since the last report.
-        bool note(map_change const& change) {
-            std::lock_guard const locked{mutex_};
-            bool const is_first = changes_.empty();
-            changes_[{change.key, change.count.has_value()}] = change;
-            return is_first;
-        }
-        void report() {
-            std::unique_lock locked{mutex_};
-            auto const changes = std::exchange(changes_, {});
-            locked.unlock();
-            for (auto const& [key, change] : changes) {
-                try {
-                    if (!has_ended_ && !map_.expired()) handler_(change);
-                } catch (...) {
-                    on_exception_();
-                }
-            }
-        }
-        void end() noexcept { has_ended_ = true; }
-
-    private:
-        std::weak_ptr<remote> map_;
-        replicated_map::change_handler handler_;
-        std::function<void()> on_exception_;
-        bool has_ended_ = false;
-        std::mutex mutex_;
-        std::map<std::pair<std::string, bool>, map_change> changes_;
-    };
 
     explicit basic_thread_replicated_map(std::shared_ptr<remote> made) noexcept : map_{std::move(made)} {}
 

@@ -1,11 +1,16 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the state machines of topics and maps, and their files.
+#include <peerkit/data/impl/bundles.ipp>
 #include <peerkit/data/impl/comparison.ipp>
 #include <peerkit/data/impl/confirmations.ipp>
+#include <peerkit/data/impl/counter_totals.ipp>
 #include <peerkit/data/impl/group.ipp>
 #include <peerkit/data/impl/handover.ipp>
 #include <peerkit/data/impl/holdings.ipp>
 #include <peerkit/data/impl/key_index.ipp>
+#include <peerkit/data/impl/key_page.ipp>
+#include <peerkit/data/impl/list_client.ipp>
+#include <peerkit/data/impl/list_server.ipp>
 #include <peerkit/data/impl/map_clock.ipp>
 #include <peerkit/data/impl/map_file.ipp>
 #include <peerkit/data/impl/map_loader.ipp>
@@ -14,6 +19,7 @@
 #include <peerkit/data/impl/partition_server.ipp>
 #include <peerkit/data/impl/partitioned_machine.ipp>
 #include <peerkit/data/impl/placement.ipp>
+#include <peerkit/data/impl/presence.ipp>
 #include <peerkit/data/impl/publisher.ipp>
 #include <peerkit/data/impl/record.ipp>
 #include <peerkit/data/impl/record_tree.ipp>
@@ -25,4 +31,6 @@
 #include <peerkit/data/impl/topic_batch.ipp>
 #include <peerkit/data/impl/topic_log.ipp>
 #include <peerkit/data/impl/topic_machine.ipp>
+#include <peerkit/data/impl/watch_client.ipp>
+#include <peerkit/data/impl/watch_server.ipp>
 #include <peerkit/store/impl/map_files.ipp>

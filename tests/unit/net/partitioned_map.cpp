@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <stdexcept>
 #include <string>
 
 #include "unit/net/nodes.hpp"
@@ -81,5 +82,47 @@ TEST_CASE("options of a partitioned map that cannot work are refused") {
     three_holders s{1};
     CHECK(partitioned_map::open(s.a, "other", {.copies = 2, .confirmations = 3}).error().field() == "confirmations");
     CHECK(partitioned_map::open(s.a, "other", {.weight = 101}).error().field() == "weight");
-    CHECK(result_of(s.loop, s.of_a.set("k", "v", {.with_writer = true})).error().field() == "with_writer");
+}
+
+TEST_CASE("a partitioned map lists the keys with a prefix, page by page") {
+    three_holders s{2};
+    s.fill();
+    CHECK(result_of(s.loop, s.of_a.list("")).value().size() == keys);
+    partitioned_map::values const second_page{{"2551", "v"}, {"2552", "v"}};
+    CHECK(result_of(s.loop, s.of_b.list("255", {.most = 2, .after = "2550"})).value() == second_page);
+}
+
+TEST_CASE("a counter of a partitioned map has what all holders have added") {
+    three_holders s{2};
+    REQUIRE(result_of(s.loop, s.of_a.add("hits", 5)));
+    REQUIRE(result_of(s.loop, s.of_b.add("hits", -2, 1h)));
+    CHECK(result_of(s.loop, s.of_c.count("hits")).value() == 3);
+}
+
+TEST_CASE("a watcher of a partitioned map gets no call after it has ended itself") {
+    three_holders s{2};
+    s.fill();
+    int calls = 0;
+    peerkit::net::subscription first;
+    first = s.of_a
+                .watch("",
+                       [&](auto const&) {
+                           ++calls;
+                           first.reset();
+                       })
+                .value();
+    std::size_t reported = 0;
+    auto const second = s.of_a.watch("", [&](auto const&) { ++reported; }).value();
+    REQUIRE(eventually(s.loop, [&] { return reported == keys; }));
+    CHECK(calls == 1);
+}
+
+TEST_CASE("an exception of a watcher of a partitioned map becomes a notice") {
+    three_holders s{2};
+    bool noticed = false;
+    s.a.on_notice(
+        [&](peerkit::discovery::notice const& what) { noticed = noticed || what.text.ends_with("failed: no number"); });
+    auto const watcher = s.of_a.watch("", [](auto const&) { throw std::runtime_error{"no number"}; }).value();
+    REQUIRE(result_of(s.loop, s.of_b.set("limit", "ten")));
+    CHECK(eventually(s.loop, [&] { return noticed; }));
 }

@@ -42,6 +42,9 @@ enum class request_kind : std::uint8_t {
     copy_record,
     look_up_record,
     list_partitions,
+    list_keys,
+    take_changes,
+    wake_watcher,
 };
 
 /// A member takes part by entries. They name its run, so that those of an earlier run do not count, and a token that
@@ -100,7 +103,10 @@ public:
                                                            byte_view payload);
     /// Returns the head of an answer, for `host::respond`.
     [[nodiscard]] PEERKIT_DECL static byte_sink answer(std::size_t room = 15);
-    PEERKIT_DECL void refuse(gossip::request_id id, error const& why);
+    [[nodiscard]] PEERKIT_DECL static byte_sink refusal(error const& why);
+    void refuse(gossip::request_id id, error const& why) { node_.respond(id, refusal(why).take()); }
+    /// Returns the body of an answer, or the reason of a refusal.
+    [[nodiscard]] PEERKIT_DECL static result<byte_view> read_answer(byte_view answer) noexcept;
 
     /// Returns a random number that is not 0 and begins with the hour, so that older ones are smaller.
     [[nodiscard]] PEERKIT_DECL static std::uint64_t new_token(host& node);

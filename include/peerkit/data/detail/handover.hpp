@@ -40,6 +40,10 @@ public:
 
     /// Whether this node has all writes of a partition that it owns.
     [[nodiscard]] bool is_complete(std::size_t partition) const noexcept { return partitions_[partition].is_complete; }
+    /// Whether this node has that view, and all writes of the partitions whose first owner it is.
+    [[nodiscard]] PEERKIT_DECL bool can_list(std::uint64_t view) const noexcept;
+    /// Fetches a partition before the others, because a call needs all of it.
+    PEERKIT_DECL void hurry(std::size_t partition);
     /// Whether all holders have answered in this round.
     [[nodiscard]] bool knows_sources() const noexcept { return round_ != 0 && unlisted_ == 0; }
     /// The holders that may have writes which this node lacks. Only if it `knows_sources`.

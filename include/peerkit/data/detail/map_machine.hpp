@@ -7,6 +7,7 @@
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/holdings.hpp>
 #include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/presence.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -46,6 +47,7 @@ protected:
     host& node_;
     group group_;
     holdings held_;
+    presence presence_{group_, held_};
 };
 
 } // namespace data::detail

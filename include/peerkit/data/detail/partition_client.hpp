@@ -6,8 +6,10 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/data/detail/bundles.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/map_machine.hpp>
+#include <peerkit/data/detail/open_calls.hpp>
 #include <peerkit/data/detail/placement.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/node/detail/send_queue.hpp>
@@ -18,12 +20,16 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
+
+/// The flags of a write.
+namespace write_flags {
+inline constexpr unsigned erases = 1, allows_fewer = 2, counter = 4, leased = 8;
+} // namespace write_flags
 
 /// A call is sent again only after its request has ended, and owners refuse a write that comes late.
 ///
@@ -33,16 +39,16 @@ class partition_client {
 public:
     using value_handler = std::function<void(result<std::optional<std::string>>)>;
 
-    partition_client(group& members, placement const& owners, bool allows_fewer) noexcept
-        : group_{members}, placement_{owners}, allows_fewer_{allows_fewer} {}
+    partition_client(group& members, bundles& together, placement const& owners, bool allows_fewer) noexcept
+        : group_{members}, bundles_{together}, placement_{owners}, allows_fewer_{allows_fewer} {}
 
-    PEERKIT_DECL void read(std::string_view key, duration timeout, value_handler done, map_machine::interest is_wanted);
+    /// @param key for a counter its name. The value is then its sum, as `number_text`.
+    PEERKIT_DECL void read(record_key key, duration timeout, value_handler done, map_machine::interest is_wanted);
     /// Without a value it erases the key. `done` gets no value.
-    PEERKIT_DECL void write(std::string_view key, std::optional<byte_view> value, duration time_to_live,
+    PEERKIT_DECL void write(record_key key, std::optional<byte_view> value, value_options const& options,
                             duration timeout, value_handler done, map_machine::interest is_wanted);
-    /// Returns a function that counts the writes so far that have not ended.
-    [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog() const;
-
+    /// Returns a function that counts the writes of values so far that have not ended.
+    [[nodiscard]] std::function<std::size_t()> backlog() const { return open_writes_.backlog(); }
     PEERKIT_DECL void on_tick();
     void stop() {
         waiting_.clear();
@@ -61,7 +67,7 @@ private:
         value_handler done;
         map_machine::interest is_wanted;
         bytes body{};
-        std::uint64_t number = 0; ///< of a write
+        std::uint64_t number = 0; ///< in `open_writes_`
         unsigned attempts = 0;
         error why = data_error::not_ready; ///< of the latest attempt
     };
@@ -71,20 +77,21 @@ private:
     /// Null if the key has no owner.
     [[nodiscard]] PEERKIT_DECL placement::holder const* owner_for(call const& what) const noexcept;
     /// @param has_waited it does not wait behind those that have come after it
-    PEERKIT_DECL void send(call_pointer const& what, bool has_waited = false);
+    PEERKIT_DECL void send(call_pointer const& what, time_point now, bool has_waited = false);
     PEERKIT_DECL void on_answer(call_pointer const& to, result<byte_view> const& outcome);
     PEERKIT_DECL void try_later(call_pointer const& what);
     PEERKIT_DECL void end(call& what, result<std::optional<std::string>> outcome);
 
     group& group_;
+    bundles& bundles_;
     placement const& placement_;
     bool allows_fewer_;
     call_queue queue_{most_queued};
     std::size_t under_way_ = 0;
     std::map<short_id, std::uint64_t> ahead_; ///< each owner's clock when a write arrives, less ours when it leaves
     std::multimap<time_point, call_pointer> waiting_; ///< for their next attempt
-    std::set<std::uint64_t> open_writes_;
-    std::uint64_t writes_ = 0;
+    open_calls open_writes_;
+    byte_sink encoded_;
 };
 
 } // namespace data::detail

@@ -7,10 +7,12 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/bundles.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/handover.hpp>
 #include <peerkit/data/detail/holdings.hpp>
 #include <peerkit/data/detail/placement.hpp>
+#include <peerkit/data/detail/presence.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 
@@ -32,16 +34,15 @@ namespace data::detail {
 /// partition, it first asks the holders that may have a newer record of the key.
 class partition_server {
 public:
-    partition_server(group& members, holdings& all, placement const& owners, handover const& moving) noexcept
-        : group_{members}, held_{all}, placement_{owners}, handover_{moving} {}
+    partition_server(group& members, bundles& together, holdings& all, presence const& values, placement const& owners,
+                     handover& moving) noexcept
+        : group_{members}, bundles_{together}, held_{all}, presence_{values}, placement_{owners}, handover_{moving} {}
 
     /// Whether this node has all writes of a partition that have succeeded.
     [[nodiscard]] PEERKIT_DECL bool can_read(std::size_t partition) const noexcept;
-    [[nodiscard]] PEERKIT_DECL std::optional<std::string_view> read(std::size_t partition, std::string_view key) const;
 
-    PEERKIT_DECL void on_read(group::request& request);
-    PEERKIT_DECL void on_write(group::request& request);
-    PEERKIT_DECL void on_copy(group::request& request);
+    /// Answers a bundle of reads, writes or copies.
+    PEERKIT_DECL void on_calls(group::request& request);
     PEERKIT_DECL void on_look_up(group::request& request);
     PEERKIT_DECL void on_stored();
 
@@ -51,43 +52,52 @@ private:
     /// has gone on. It would then replace later writes. So it says at which time of this clock it expects to arrive.
     static constexpr duration most_lateness = std::chrono::seconds{1};
 
+    using ticket = bundles::ticket;
     struct write_order {
-        std::string_view key;
+        record_key key;
         std::optional<std::string_view> value;
-        duration time_to_live;
+        value_options options;
         bool allows_fewer;
     };
     /// A write that waits for the disk and for other owners.
     struct open_write {
-        gossip::request_id id;
+        ticket call;
         std::size_t needed; ///< further confirmations; 0 once it is answered
         std::size_t may_fail;
     };
     /// The answers of the holders that may have a newer record of a key.
     struct look_up {
-        gossip::request_id id;
+        ticket call;
         std::string key;
+        bool is_counter;
         std::uint64_t round;
         std::size_t left;
         std::function<void()> then;
         std::vector<bytes> answers{};
     };
 
-    [[nodiscard]] bool is_first(std::size_t partition) const noexcept {
-        return placement_.rank(partition, group_.node().id()) == 0;
-    }
-    /// Calls `then` when this node has the newest record of the key. Otherwise it refuses the request.
-    PEERKIT_DECL void fetch_key(gossip::request_id id, std::string_view key, std::function<void()> then);
+    PEERKIT_DECL void on_read(ticket const& call, byte_reader in);
+    PEERKIT_DECL void on_write(ticket const& call, byte_reader in, time_point now);
+    PEERKIT_DECL void on_copy(ticket const& call, node_id const& from, byte_reader in);
+    /// Calls `then` when this node has the newest record of the key. Otherwise it refuses the call.
+    PEERKIT_DECL void fetch_key(ticket const& call, record_key key, std::function<void()> then);
     [[nodiscard]] PEERKIT_DECL result<void> merge(look_up const& found);
-    PEERKIT_DECL void answer_read(gossip::request_id id, std::size_t partition, std::string_view key);
-    PEERKIT_DECL void write(gossip::request_id id, std::size_t partition, write_order const& order);
+    PEERKIT_DECL void answer_read(ticket const& call, std::optional<std::string_view> value);
+    PEERKIT_DECL void write(ticket const& call, std::size_t partition, write_order const& order, time_point now);
     PEERKIT_DECL void on_confirmed(open_write& write, result<byte_view> const& outcome);
-    PEERKIT_DECL void when_stored(std::function<void()> then);
+    template <typename Then>
+    void when_stored(Then then) {
+        if (held_.is_stored(held_.logged())) return then();
+        unstored_.emplace_back(held_.logged(), std::move(then));
+    }
 
     group& group_;
+    bundles& bundles_;
     holdings& held_;
+    presence const& presence_;
     placement const& placement_;
-    handover const& handover_;
+    handover& handover_;
+    byte_sink encoded_;
     std::deque<std::pair<std::uint64_t, std::function<void()>>> unstored_;
 };
 

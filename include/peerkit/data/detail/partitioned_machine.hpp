@@ -7,16 +7,22 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/bundles.hpp>
+#include <peerkit/data/detail/counter_totals.hpp>
 #include <peerkit/data/detail/handover.hpp>
+#include <peerkit/data/detail/list_client.hpp>
 #include <peerkit/data/detail/map_machine.hpp>
 #include <peerkit/data/detail/partition_client.hpp>
 #include <peerkit/data/detail/partition_server.hpp>
 #include <peerkit/data/detail/placement.hpp>
+#include <peerkit/data/detail/watch_client.hpp>
+#include <peerkit/data/detail/watch_server.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -38,6 +44,14 @@ public:
     /// Without a value it erases the key.
     PEERKIT_DECL void set(std::string_view key, std::optional<byte_view> value, value_options const& options,
                           duration timeout, value_handler done, interest is_wanted = {});
+    /// `done` gets no value.
+    PEERKIT_DECL void add(std::string_view counter, std::int64_t amount, duration time_to_live, duration timeout,
+                          value_handler done, interest is_wanted = {});
+    PEERKIT_DECL void count(std::string_view counter, duration timeout, std::function<void(result<std::int64_t>)> done,
+                            interest is_wanted = {});
+    PEERKIT_DECL void list(list_client::range wanted, duration timeout, list_client::handler done,
+                           interest is_wanted = {});
+    [[nodiscard]] watch_client& watchers() noexcept { return watch_client_; }
     /// Gives up this node's share, and waits until the new owners have it.
     PEERKIT_DECL void hand_over(duration timeout, completion done);
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key);
@@ -63,8 +77,13 @@ private:
     holder_role role_;
     placement placement_;
     handover handover_;
+    bundles bundles_{group_};
     partition_server server_;
     partition_client client_;
+    counter_totals totals_;
+    list_client list_client_{group_, placement_};
+    watch_server watch_server_{group_, held_, presence_, placement_, handover_};
+    watch_client watch_client_;
     bool has_joined_ = false, members_changed_ = false, was_away_ = false;
     time_point last_input_ = never;
     std::multimap<time_point, completion> handing_over_;

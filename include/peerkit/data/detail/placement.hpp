@@ -9,6 +9,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rendezvous.hpp>
+#include <peerkit/data/detail/counter.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/record.hpp>
 #include <peerkit/data/detail/replica.hpp>
@@ -32,6 +33,8 @@ inline constexpr std::size_t partition_count = 1'024;
 [[nodiscard]] inline std::size_t partition_of(std::string_view key) noexcept {
     return static_cast<std::size_t>(hash_of({key}) % partition_count);
 }
+/// All records of a counter are in the partition of its name.
+[[nodiscard]] inline std::size_t partition_of_record(record_key key) { return partition_of(name_of(key)); }
 
 /// What a holder of a partitioned map announces.
 struct holder_role {
@@ -78,6 +81,12 @@ public:
 
     /// The first owner makes the writes.
     [[nodiscard]] std::vector<holder> const& owners(std::size_t partition) const noexcept { return owners_[partition]; }
+    /// The holders that are the first owner of a partition.
+    [[nodiscard]] std::vector<holder> const& first_owners() const noexcept { return first_owners_; }
+    /// Whether this node is the first owner.
+    [[nodiscard]] bool is_first(std::size_t partition) const noexcept {
+        return rank(partition, group_.node().id()) == 0;
+    }
     /// The place of a holder among the owners; none if it is not one.
     [[nodiscard]] PEERKIT_DECL std::optional<std::size_t> rank(std::size_t partition, node_id const& id) const noexcept;
     /// Whether this node owns the partition only in the place of a holder that may come back soon.
@@ -90,7 +99,7 @@ private:
     duration wait_for_return_;
     std::uint64_t view_ = 0;
     std::size_t copies_ = 1, confirmations_ = 1;
-    std::vector<holder> holders_;
+    std::vector<holder> holders_, first_owners_;
     std::map<node_id, time_point> awaited_until_; ///< holders that have failed since they were last in the view
     std::vector<std::vector<holder>> owners_{partition_count};
     std::vector<bool> stands_in_ = std::vector<bool>(partition_count);

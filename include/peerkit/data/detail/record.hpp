@@ -25,6 +25,7 @@ struct record_key {
     std::string_view text{};
     bool is_counter = false;
 
+    [[nodiscard]] PEERKIT_DECL bool is_valid() const noexcept;
     friend bool operator==(record_key const&, record_key const&) = default;
     friend auto operator<=>(record_key const& left, record_key const& right) noexcept {
         return std::tie(left.is_counter, left.text) <=> std::tie(right.is_counter, right.text);
@@ -36,6 +37,8 @@ struct record {
     /// A byte with which no record begins.
     static constexpr std::uint8_t end_mark = 0xff;
     static constexpr std::size_t most_overhead = 40;
+    /// In a partition an owner writes for other holders, so a leased value begins with the token of its holder.
+    static constexpr std::size_t lessee_size = 8;
 
     record_key key{};
     std::string_view value{};
@@ -55,6 +58,9 @@ struct record {
     [[nodiscard]] bool has_expired(std::uint64_t clock) const noexcept { return deadline != 0 && deadline <= clock; }
     /// The memory that it takes, with its share of the tables.
     [[nodiscard]] std::size_t cost() const noexcept { return key.text.size() + value.size() + 96; }
+
+    /// Whether its key, value and flags go together.
+    [[nodiscard]] PEERKIT_DECL bool is_valid() const noexcept;
 
     PEERKIT_DECL void write(byte_sink& to) const;
     /// Returns none for bytes that are not a record.

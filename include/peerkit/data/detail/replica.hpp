@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/crypto/detail/siphash.hpp>
+#include <peerkit/data/detail/counter.hpp>
 #include <peerkit/data/detail/key_index.hpp>
 #include <peerkit/data/detail/record.hpp>
 #include <peerkit/data/detail/record_tree.hpp>
@@ -13,13 +14,14 @@
 #include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -52,20 +54,19 @@ public:
     struct options {
         std::uint16_t partition = 0;
         std::uint64_t writer = 0;
-        bool is_ordered = false;
+        bool is_whole_map = false;
         std::size_t most_writers = 0;
     };
 
-    replica(owner& of, options const& chosen)
-        : owner_{of}, options_{chosen}, index_{chosen.is_ordered ? std::make_unique<key_index>() : nullptr} {}
+    replica(owner& of, options const& chosen) : owner_{of}, options_{chosen} {}
 
     [[nodiscard]] std::uint16_t partition() const noexcept { return options_.partition; }
     [[nodiscard]] std::uint64_t writer() const noexcept { return options_.writer; }
     /// How many writes this replica has made.
     [[nodiscard]] std::uint64_t written() const noexcept { return written_; }
     [[nodiscard]] record_tree const& records() const noexcept { return records_; }
-    /// All but erasures. Only if `options::is_ordered`.
-    [[nodiscard]] key_index const& index() const noexcept { return *index_; }
+    /// All but erasures.
+    [[nodiscard]] key_index const& index() const noexcept { return index_; }
     [[nodiscard]] seen_writes const& seen() const noexcept { return seen_; }
     /// No record that was dropped without a successor had a greater stamp. New ones must have one.
     [[nodiscard]] std::uint64_t floor() const noexcept { return floor_; }
@@ -73,8 +74,17 @@ public:
     [[nodiscard]] std::uint64_t fingerprint() const noexcept {
         return records_.summary().sum ^ word_hash::mixed(seen_.sum());
     }
-    /// The keys of leased values, by their writer.
+    /// The keys of leased values, by `lessee_of`.
     [[nodiscard]] std::map<std::uint64_t, std::set<std::string>> const& leases() const noexcept { return leases_; }
+    /// The token of the holder with which a leased value lives.
+    [[nodiscard]] std::uint64_t lessee_of(record const& held) const noexcept {
+        return options_.is_whole_map ? held.writer : number_in(held.value);
+    }
+    /// The value as the application has set it.
+    [[nodiscard]] std::string_view value_of(record const& held) const {
+        if (!held.is_leased || options_.is_whole_map) return held.value;
+        return held.value.substr(std::min(held.value.size(), record::lessee_size));
+    }
 
     [[nodiscard]] std::optional<record> find(record_key key) const noexcept {
         stored_record const* const found = records_.find(hash_of(key), key);
@@ -125,7 +135,7 @@ private:
     options options_;
     std::uint64_t written_ = 0, floor_ = 0;
     record_tree records_;
-    std::unique_ptr<key_index> index_;
+    key_index index_;
     seen_writes seen_;
     deadlines expiring_, erasures_;
     std::map<std::uint64_t, std::set<std::string>> leases_;

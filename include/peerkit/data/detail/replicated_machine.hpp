@@ -21,7 +21,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -43,10 +42,11 @@ public:
 
     /// The view is valid until the next input or write.
     [[nodiscard]] std::optional<std::string_view> get(std::string_view key) const {
-        auto const held = own_.find({key});
-        return held && is_visible(*held) ? std::optional{held->value} : std::nullopt;
+        return presence_.read(&own_, {key});
     }
-    [[nodiscard]] PEERKIT_DECL std::int64_t count(std::string_view counter) const;
+    [[nodiscard]] std::int64_t count(std::string_view counter) const {
+        return static_cast<std::int64_t>(presence_.count(&own_, counter));
+    }
     /// Calls `visit(key, value)` for the keys from `first` on that have the prefix, until it returns false.
     PEERKIT_DECL void for_each(std::string_view prefix, std::string_view first,
                                std::function<bool(std::string_view, std::string_view)> const& visit) const;
@@ -65,18 +65,10 @@ public:
 private:
     void on_stored() override { confirmations_.go_on(); }
 
-    [[nodiscard]] bool is_absent(record const& held) const {
-        return held.is_leased && !live_writers_.contains(held.writer);
-    }
-    [[nodiscard]] bool is_visible(record const& held) const {
-        return !held.is_erased && !is_absent(held) && (held.deadline == 0 || !held.has_expired(held_.clock().now()));
-    }
-    [[nodiscard]] PEERKIT_DECL static std::string counter_prefix(std::string_view counter);
     [[nodiscard]] PEERKIT_DECL result<void> write(record const& proposal);
     PEERKIT_DECL void on_batch(received_batch const& batch);
     PEERKIT_DECL void on_record_changed(record const* before, record const* now);
     PEERKIT_DECL void on_member_changed(node_id const& member);
-    PEERKIT_DECL void drop_old_leases();
 
     replica& own_;
     topic_counters counters_;
@@ -85,10 +77,6 @@ private:
     repair_schedule repair_;
     confirmations confirmations_;
     byte_sink encoded_;
-    std::map<node_id, std::uint64_t> writer_of_; ///< each live holder
-    std::multiset<std::uint64_t> live_writers_;
-    std::map<std::uint64_t, time_point> absent_since_; ///< of writers with leases
-    time_point next_lease_look_ = time_point::min();
     std::multimap<time_point, completion> awaiting_ready_;
 };
 

@@ -93,12 +93,7 @@ PEERKIT_DECL byte_sink group::question(request_kind kind, std::uint64_t token, s
 PEERKIT_DECL void group::ask(node_id const& to, byte_sink question, duration timeout, answer_handler then) {
     node_.request(to, question.take(), timeout, [then = std::move(then)](result<bytes> const& outcome) {
         if (!outcome) return then(fail(outcome.error()));
-        byte_reader in{*outcome};
-        std::uint8_t const status = in.u8();
-        if (in && status == 0) return then(in.bytes(in.remaining()));
-        std::uint64_t const position = read_varint(in);
-        bool const is_known = in && status <= static_cast<std::uint8_t>(data_error::write_is_late);
-        then(is_known ? fail(static_cast<data_error>(status), position) : fail(data_error::malformed));
+        then(read_answer(*outcome));
     });
 }
 
@@ -124,11 +119,20 @@ PEERKIT_DECL byte_sink group::answer(std::size_t room) {
     return made;
 }
 
-PEERKIT_DECL void group::refuse(gossip::request_id id, error const& why) {
+PEERKIT_DECL byte_sink group::refusal(error const& why) {
     byte_sink made;
     made.u8(static_cast<std::uint8_t>(why.value()));
     made.varint(why.position());
-    node_.respond(id, made.take());
+    return made;
+}
+
+PEERKIT_DECL result<byte_view> group::read_answer(byte_view answer) noexcept {
+    byte_reader in{answer};
+    std::uint8_t const status = in.u8();
+    if (in && status == 0) return in.bytes(in.remaining());
+    std::uint64_t const position = read_varint(in);
+    bool const is_known = in && status <= static_cast<std::uint8_t>(data_error::too_many_watchers);
+    return is_known ? fail(static_cast<data_error>(status), position) : fail(data_error::malformed);
 }
 
 PEERKIT_DECL std::uint64_t group::new_token(host& node) {

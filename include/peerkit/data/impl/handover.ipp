@@ -34,6 +34,20 @@ PEERKIT_DECL void handover::restart(bool was_away) {
     group_.node().wake_at(group_.node().now());
 }
 
+PEERKIT_DECL bool handover::can_list(std::uint64_t view) const noexcept {
+    if (round_ == 0 || view != placement_.view()) return false;
+    for (std::size_t i = 0; i < partition_count; ++i) {
+        if (!is_complete(i) && placement_.is_first(i)) return false;
+    }
+    return true;
+}
+
+PEERKIT_DECL void handover::hurry(std::size_t partition) {
+    bool const can_begin = to_compare_.contains(partition) && !running_.contains(partition) &&
+                           group_.node().now() >= partitions_[partition].not_before;
+    if (can_begin && running_.size() < 4 * most_comparisons) begin_comparison(partition);
+}
+
 PEERKIT_DECL std::size_t handover::incoming() const noexcept {
     std::size_t found = 0;
     for (std::size_t i = 0; i < partition_count; ++i) found += owns(i) && !is_complete(i) ? 1U : 0U;
@@ -170,9 +184,8 @@ PEERKIT_DECL void handover::mark_complete() {
 PEERKIT_DECL void handover::begin_comparisons() {
     time_point const now = group_.node().now();
     for (std::size_t const partition : to_compare_) {
-        if (running_.size() == most_comparisons) return;
-        bool const waits_for_return =
-            placement_.stands_in(partition) && placement_.rank(partition, group_.node().id()) != 0;
+        if (running_.size() >= most_comparisons) return;
+        bool const waits_for_return = placement_.stands_in(partition) && !placement_.is_first(partition);
         if (waits_for_return || running_.contains(partition)) continue;
         if (now >= partitions_[partition].not_before)
             begin_comparison(partition);

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DATA_IMPL_PARTITION_CLIENT_IPP
 #define PEERKIT_DATA_IMPL_PARTITION_CLIENT_IPP
 
+#include <peerkit/data/detail/attempts.hpp>
 #include <peerkit/data/detail/partition_client.hpp>
 #include <peerkit/gossip/error.hpp>
 
@@ -14,34 +15,37 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-PEERKIT_DECL void partition_client::read(std::string_view key, duration timeout, value_handler done,
+PEERKIT_DECL void partition_client::read(record_key key, duration timeout, value_handler done,
                                          map_machine::interest is_wanted) {
     byte_sink body;
-    body.reserve(key.size() + 2);
-    body.text(key);
-    send(std::make_shared<call>(call{request_kind::read_key, partition_of(key),
-                                     saturating_add(group_.node().now(), timeout), std::move(done),
-                                     std::move(is_wanted), body.take()}));
+    body.reserve(key.text.size() + 3);
+    body.u8(key.is_counter ? 1 : 0);
+    body.text(key.text);
+    time_point const now = group_.node().now();
+    send(std::make_shared<call>(call{request_kind::read_key, partition_of(key.text), saturating_add(now, timeout),
+                                     std::move(done), std::move(is_wanted), body.take()}),
+         now);
 }
 
-PEERKIT_DECL void partition_client::write(std::string_view key, std::optional<byte_view> value, duration time_to_live,
+PEERKIT_DECL void partition_client::write(record_key key, std::optional<byte_view> value, value_options const& options,
                                           duration timeout, value_handler done, map_machine::interest is_wanted) {
+    bool const is_leased = value && options.with_writer;
+    std::size_t const value_size = (value ? value->size() : 0) + (is_leased ? record::lessee_size : 0);
     byte_sink body;
-    body.reserve(key.size() + value.value_or(byte_view{}).size() + 16);
-    body.u8(static_cast<std::uint8_t>((value ? 0U : 1U) | (allows_fewer_ ? 2U : 0U)));
-    body.varint(static_cast<std::uint64_t>(time_to_live.count()));
-    body.text(key);
-    body.block(value.value_or(byte_view{}));
-    open_writes_.insert(open_writes_.end(), ++writes_);
-    send(std::make_shared<call>(call{request_kind::write_key, partition_of(key),
-                                     saturating_add(group_.node().now(), timeout), std::move(done),
-                                     std::move(is_wanted), body.take(), writes_}));
-}
-
-PEERKIT_DECL std::function<std::size_t()> partition_client::backlog() const {
-    return [this, last = writes_] {
-        return static_cast<std::size_t>(std::distance(open_writes_.begin(), open_writes_.upper_bound(last)));
-    };
+    body.reserve(key.text.size() + value_size + 16);
+    body.u8(
+        static_cast<std::uint8_t>((value ? 0 : write_flags::erases) | (allows_fewer_ ? write_flags::allows_fewer : 0) |
+                                  (key.is_counter ? write_flags::counter : 0) | (is_leased ? write_flags::leased : 0)));
+    body.varint(static_cast<std::uint64_t>(options.time_to_live.count()));
+    body.text(key.text);
+    body.varint(value_size);
+    if (is_leased) body.u64(group_.token());
+    if (value) body.raw(*value);
+    time_point const now = group_.node().now();
+    send(std::make_shared<call>(call{request_kind::write_key, partition_of_record(key), saturating_add(now, timeout),
+                                     std::move(done), std::move(is_wanted), body.take(),
+                                     key.is_counter ? 0 : open_writes_.begin()}),
+         now);
 }
 
 PEERKIT_DECL void partition_client::on_tick() {
@@ -52,7 +56,7 @@ PEERKIT_DECL void partition_client::on_tick() {
         if (now >= next->deadline || (next->is_wanted && !next->is_wanted()))
             end(*next, fail(next->why));
         else
-            send(next);
+            send(next, now);
     }
     while (auto const expired = queue_.expired(now)) {
         call_pointer const late = queue_.take(*expired);
@@ -69,7 +73,7 @@ PEERKIT_DECL placement::holder const* partition_client::owner_for(call const& wh
     return &owners[any_owner_will_do ? what.attempts % owners.size() : 0];
 }
 
-PEERKIT_DECL void partition_client::send(call_pointer const& what, bool has_waited) {
+PEERKIT_DECL void partition_client::send(call_pointer const& what, time_point now, bool has_waited) {
     placement::holder const* const to = owner_for(*what);
     if (to == nullptr || (has_waited && what->is_wanted && !what->is_wanted())) {
         if (group_.is_settled()) what->why = data_error::too_few_owners;
@@ -84,19 +88,28 @@ PEERKIT_DECL void partition_client::send(call_pointer const& what, bool has_wait
     }
     ++under_way_;
     queue_.on_begun(lane);
-    byte_sink question = group::question(what->kind, to->token, what->body.size() + 8);
+    encoded_.clear();
     std::uint64_t const sent_at = what->kind == request_kind::write_key ? group_.node().wall_clock() : 0;
-    if (what->kind == request_kind::write_key) question.u64(sent_at + ahead_[lane]);
-    question.raw(what->body);
-    group_.ask(to->id, std::move(question), what->deadline - group_.node().now(),
-               [this, what, lane, sent_at](result<byte_view> const& outcome) {
-                   --under_way_;
-                   queue_.on_ended(lane);
-                   if (!outcome && outcome.error() == data_error::write_is_late)
-                       ahead_[lane] = outcome.error().position() - sent_at;
-                   on_answer(what, outcome);
-                   while (auto const next = queue_.next(places - under_way_)) send(queue_.take(*next), true);
-               });
+    if (what->kind == request_kind::write_key) encoded_.u64(sent_at + ahead_[lane]);
+    encoded_.raw(what->body);
+
+    // A call that is made again goes alone, because its answer may have been too large for a bundle.
+    bool const goes_alone = what->attempts != 0 || under_way_ == 1;
+    if (goes_alone)
+        bundles_.send_all();
+    else
+        group_.node().wake_at(now); // the calls until then go together
+    bundles_.ask(*to, what->kind, encoded_.bytes(), what->deadline,
+                 [this, what, lane, sent_at](result<byte_view> const& outcome) {
+                     --under_way_;
+                     queue_.on_ended(lane);
+                     if (!outcome && outcome.error() == data_error::write_is_late)
+                         ahead_[lane] = outcome.error().position() - sent_at;
+                     on_answer(what, outcome);
+                     while (auto const next = queue_.next(places - under_way_))
+                         send(queue_.take(*next), group_.node().now(), true);
+                 });
+    if (goes_alone) bundles_.send_all();
 }
 
 PEERKIT_DECL void partition_client::on_answer(call_pointer const& to, result<byte_view> const& outcome) {
@@ -105,21 +118,24 @@ PEERKIT_DECL void partition_client::on_answer(call_pointer const& to, result<byt
     if (outcome && outcome->front() == std::byte{0}) return end(*to, std::nullopt);
     if (outcome) return end(*to, std::string{as_text(outcome->subspan(1))});
 
-    using enum data_error;
     error const& why = outcome.error();
-    if (why == map_full || why == disk_behind || why == not_allowed || why == malformed) return end(*to, fail(why));
+    if (is_final(why)) return end(*to, fail(why));
+    if (why == data_error::busy && to->attempts == 0) {
+        ++to->attempts;
+        return send(to, group_.node().now(), true);
+    }
     // The last attempt may have had too little time to say anything.
     if (to->attempts == 0 || group_.node().now() < to->deadline) to->why = why;
     try_later(to);
 }
 
 PEERKIT_DECL void partition_client::try_later(call_pointer const& what) {
-    time_point const at = group_.node().now() + std::chrono::milliseconds{5U << std::min(what->attempts++, 5U)};
+    time_point const at = group_.node().now() + pause_after(what->attempts++);
     group_.node().wake_at(waiting_.emplace(std::min(at, what->deadline), what)->first);
 }
 
 PEERKIT_DECL void partition_client::end(call& what, result<std::optional<std::string>> outcome) {
-    if (what.number != 0) open_writes_.erase(what.number);
+    if (what.number != 0) open_writes_.end(what.number);
     what.done(std::move(outcome));
 }
 

@@ -3,9 +3,11 @@
 #ifndef PEERKIT_DATA_IMPL_PARTITION_SERVER_IPP
 #define PEERKIT_DATA_IMPL_PARTITION_SERVER_IPP
 
+#include <peerkit/data/detail/partition_client.hpp>
 #include <peerkit/data/detail/partition_server.hpp>
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <set>
 #include <span>
@@ -14,66 +16,88 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 PEERKIT_DECL bool partition_server::can_read(std::size_t partition) const noexcept {
-    return handover_.is_complete(partition) && (placement_.all_confirm() || is_first(partition));
+    return handover_.is_complete(partition) && (placement_.all_confirm() || placement_.is_first(partition));
 }
 
-PEERKIT_DECL std::optional<std::string_view> partition_server::read(std::size_t partition, std::string_view key) const {
-    replica const* const held = held_.find(partition);
-    auto const found = held != nullptr ? held->find({key}) : std::nullopt;
-    if (!found || found->is_erased || (found->deadline != 0 && found->has_expired(held_.clock().now())))
-        return std::nullopt;
-    return found->value;
+PEERKIT_DECL void partition_server::on_calls(group::request& request) {
+    time_point const now = group_.node().now();
+    bundles_.open(request, [&](ticket const& call, byte_reader in) {
+        if (request.kind == request_kind::read_key) return on_read(call, in);
+        if (request.kind == request_kind::write_key) return on_write(call, in, now);
+        on_copy(call, request.from, in);
+    });
+    bundles_.send_all();
 }
 
-PEERKIT_DECL void partition_server::on_read(group::request& request) {
-    std::string_view const key = read_text(request.body);
-    if (!request.body) return group_.refuse(request.id, data_error::malformed);
+PEERKIT_DECL void partition_server::on_read(ticket const& call, byte_reader in) {
+    bool const is_counter = in.u8() != 0;
+    std::string_view const key = read_text(in);
+    if (!in || key.size() > most_key) return bundles_.refuse(call, data_error::malformed);
     std::size_t const partition = partition_of(key);
-    if (can_read(partition)) return answer_read(request.id, partition, key);
-    fetch_key(request.id, key,
-              [this, id = request.id, partition, key = std::string{key}] { answer_read(id, partition, key); });
+    if (can_read(partition)) {
+        replica const* const held = held_.find(partition);
+        if (is_counter) return answer_read(call, number_text(presence_.count(held, key)));
+        return answer_read(call, presence_.read(held, {key}));
+    }
+    if (is_counter) { // its records have unknown keys, so they cannot be fetched one by one
+        handover_.hurry(partition);
+        return bundles_.refuse(call, data_error::owners_changing);
+    }
+    fetch_key(call, {key}, [this, call, partition, key = std::string{key}] {
+        answer_read(call, presence_.read(held_.find(partition), {key}));
+    });
 }
 
-PEERKIT_DECL void partition_server::on_write(group::request& request) {
-    byte_reader& in = request.body;
+PEERKIT_DECL void partition_server::on_write(ticket const& call, byte_reader in, time_point now) {
     std::uint64_t const expected_at = in.u64();
     unsigned const flags = in.u8();
-    duration const time_to_live{static_cast<std::int64_t>(read_varint(in))};
-    std::string_view const key = read_text(in);
+    write_order order{};
+    order.options = {duration{static_cast<std::int64_t>(read_varint(in))}, (flags & write_flags::leased) != 0};
+    order.key = {read_text(in), (flags & write_flags::counter) != 0};
     std::string_view const value = read_text(in);
-    if (!in || !holdings::check(key, as_bytes(value), {time_to_live}))
-        return group_.refuse(request.id, data_error::malformed);
+    if ((flags & write_flags::erases) == 0) order.value = value;
+    order.allows_fewer = (flags & write_flags::allows_fewer) != 0;
+    record const shape{.key = order.key, .value = value, .is_leased = order.options.with_writer};
+    if (!in || !shape.is_valid() || order.options.time_to_live < duration::zero())
+        return bundles_.refuse(call, data_error::malformed);
+
     std::uint64_t const clock = group_.node().wall_clock();
     if (std::max(clock, expected_at) - std::min(clock, expected_at) > in_microseconds(most_lateness))
-        return group_.refuse(request.id, {data_error::write_is_late, clock});
-    std::size_t const partition = partition_of(key);
-    auto const write_it = [this, id = request.id, partition, flags, time_to_live](std::string_view of,
-                                                                                  std::string_view to) {
-        write(id, partition,
-              {of, (flags & 1U) != 0 ? std::nullopt : std::optional{to}, time_to_live, (flags & 2U) != 0});
-    };
-    if (is_first(partition) && handover_.is_complete(partition)) return write_it(key, value);
-    fetch_key(request.id, key,
-              [write_it, key = std::string{key}, value = std::string{value}] { write_it(key, value); });
+        return bundles_.refuse(call, {data_error::write_is_late, clock});
+    // The value would be hidden until this node has learnt of its holder.
+    if (shape.is_leased && !presence_.is_live(number_in(value)))
+        return bundles_.refuse(call, data_error::owners_changing);
+
+    std::size_t const partition = partition_of_record(order.key);
+    if (placement_.is_first(partition) && handover_.is_complete(partition)) return write(call, partition, order, now);
+    fetch_key(
+        call, order.key,
+        [this, call, partition, order, key = std::string{order.key.text}, own_value = std::string{value}]() mutable {
+            order.key.text = key;
+            if (order.value) order.value = own_value;
+            write(call, partition, order, group_.node().now());
+            bundles_.send_all();
+        });
 }
 
-PEERKIT_DECL void partition_server::on_copy(group::request& request) {
-    auto const other = record::read(request.body);
-    if (!other || other->key.is_counter || !held_.is_plausible(other->stamp))
-        return group_.refuse(request.id, data_error::malformed);
-    std::size_t const partition = partition_of(other->key.text);
-    if (placement_.rank(partition, request.from) != 0 || !placement_.rank(partition, group_.node().id()))
-        return group_.refuse(request.id, data_error::owners_changing);
+PEERKIT_DECL void partition_server::on_copy(ticket const& call, node_id const& from, byte_reader in) {
+    auto const other = record::read(in);
+    if (!other || !held_.is_plausible(other->stamp)) return bundles_.refuse(call, data_error::malformed);
+    std::size_t const partition = partition_of_record(other->key);
+    bool const is_expected = placement_.rank(partition, from) == 0 && placement_.rank(partition, group_.node().id());
+    if (!is_expected || presence_.is_hidden(held_.take(partition), *other))
+        return bundles_.refuse(call, data_error::owners_changing);
     if (auto const merged = held_.take(partition).merge_in_order(*other); !merged)
-        return group_.refuse(request.id, merged.error());
-    when_stored([this, id = request.id] { group_.node().respond(id, group::answer().take()); });
+        return bundles_.refuse(call, merged.error());
+    when_stored([this, call] { bundles_.answer(call); });
 }
 
 PEERKIT_DECL void partition_server::on_look_up(group::request& request) {
-    std::string_view const key = read_text(request.body);
-    if (!request.body) return group_.refuse(request.id, data_error::malformed);
-    replica const* const held = held_.find(partition_of(key));
-    auto const found = held != nullptr ? held->find({key}) : std::nullopt;
+    bool const is_counter = request.body.u8() != 0;
+    record_key const key{read_text(request.body), is_counter};
+    if (!request.body || !key.is_valid()) return group_.refuse(request.id, data_error::malformed);
+    replica const* const held = held_.find(partition_of_record(key));
+    auto const found = held != nullptr ? held->find(key) : std::nullopt;
     byte_sink made = group::answer();
     made.u8(found ? 1 : 0);
     if (found) found->write(made);
@@ -92,25 +116,27 @@ PEERKIT_DECL void partition_server::on_stored() {
         unstored_.front().second();
 }
 
-PEERKIT_DECL void partition_server::fetch_key(gossip::request_id id, std::string_view key, std::function<void()> then) {
-    std::size_t const partition = partition_of(key);
+PEERKIT_DECL void partition_server::fetch_key(ticket const& call, record_key key, std::function<void()> then) {
+    std::size_t const partition = partition_of_record(key);
     std::set<node_id> const& sources = handover_.sources(partition);
-    if (!is_first(partition) || !handover_.knows_sources() || sources.empty())
-        return group_.refuse(id, data_error::owners_changing);
-    auto const open =
-        std::make_shared<look_up>(look_up{id, std::string{key}, handover_.round(), sources.size(), std::move(then)});
+    if (!placement_.is_first(partition) || !handover_.knows_sources() || sources.empty())
+        return bundles_.refuse(call, data_error::owners_changing);
+
+    auto const open = std::make_shared<look_up>(
+        look_up{call, std::string{key.text}, key.is_counter, handover_.round(), sources.size(), std::move(then)});
     for (node_id const& source : sources) {
         byte_sink question = group::question(request_kind::look_up_record, group_.find(source)->token);
-        question.text(key);
+        question.u8(key.is_counter ? 1 : 0);
+        question.text(key.text);
         group_.ask(source, std::move(question), timeout, [this, open](result<byte_view> const& outcome) {
             if (open->left == 0) return;
             if (!outcome || open->round != handover_.round()) {
                 open->left = 0;
-                return group_.refuse(open->id, data_error::owners_changing);
+                return bundles_.refuse(open->call, data_error::owners_changing);
             }
             open->answers.emplace_back(outcome->begin(), outcome->end());
             if (--open->left != 0) return;
-            if (auto const merged = merge(*open); !merged) return group_.refuse(open->id, merged.error());
+            if (auto const merged = merge(*open); !merged) return bundles_.refuse(open->call, merged.error());
             open->then();
         });
     }
@@ -121,13 +147,13 @@ PEERKIT_DECL result<void> partition_server::merge(look_up const& found) {
         std::optional<record> held;
         seen_writes seen;
     };
+    record_key const key{found.key, found.is_counter};
     std::vector<answer> answers;
     for (bytes const& one : found.answers) {
         byte_reader in{one};
         bool const has_record = in.u8() != 0;
         answer& made = answers.emplace_back(answer{has_record ? record::read(in) : std::nullopt, {}});
-        bool const is_for_key =
-            made.held && made.held->key == record_key{found.key} && held_.is_plausible(made.held->stamp);
+        bool const is_for_key = made.held && made.held->key == key && held_.is_plausible(made.held->stamp);
         if (has_record != is_for_key || !made.seen.read(in)) return fail(data_error::malformed);
     }
     auto const was_replaced = [&](record const& which) {
@@ -135,8 +161,8 @@ PEERKIT_DECL result<void> partition_server::merge(look_up const& found) {
             return one.seen.covers(which) && (!one.held || one.held->id() != which.id());
         });
     };
-    replica& own = held_.take(partition_of(found.key));
-    if (auto const held = own.find({found.key}); held && was_replaced(*held)) own.drop({found.key});
+    replica& own = held_.take(partition_of_record(key));
+    if (auto const held = own.find(key); held && was_replaced(*held)) own.drop(key);
     for (answer const& one : answers) {
         if (!one.held || was_replaced(*one.held)) continue;
         if (auto const merged = own.merge(*one.held); !merged) return merged;
@@ -144,30 +170,29 @@ PEERKIT_DECL result<void> partition_server::merge(look_up const& found) {
     return {};
 }
 
-PEERKIT_DECL void partition_server::answer_read(gossip::request_id id, std::size_t partition, std::string_view key) {
-    auto const value = read(partition, key);
-    byte_sink made = group::answer(value.value_or("").size() + 1);
-    made.u8(value ? 1 : 0);
-    if (value) made.raw(as_bytes(*value));
-    group_.node().respond(id, made.take());
+PEERKIT_DECL void partition_server::answer_read(ticket const& call, std::optional<std::string_view> value) {
+    std::array const found{value ? std::byte{1} : std::byte{0}};
+    bundles_.answer(call, found, as_bytes(value.value_or("")));
 }
 
-PEERKIT_DECL void partition_server::write(gossip::request_id id, std::size_t partition, write_order const& order) {
+PEERKIT_DECL void partition_server::write(ticket const& call, std::size_t partition, write_order const& order,
+                                          time_point now) {
     std::vector<placement::holder> const& owners = placement_.owners(partition);
     if (owners.size() < placement_.confirmations() && !order.allows_fewer)
-        return group_.refuse(id, {data_error::too_few_owners, owners.size()});
-    if (held_.disk_error()) return group_.refuse(id, data_error::disk_behind);
-    record const proposal = held_.proposal({order.key}, order.value, {order.time_to_live});
+        return bundles_.refuse(call, {data_error::too_few_owners, owners.size()});
+    if (held_.disk_error()) return bundles_.refuse(call, data_error::disk_behind);
+
+    record const proposal = held_.proposal(order.key, order.value, order.options);
     auto const written = held_.take(partition).write(proposal, held_.clock().now());
-    if (!written) return group_.refuse(id, written.error());
+    if (!written) return bundles_.refuse(call, written.error());
 
     std::size_t const needed = std::min(placement_.confirmations(), owners.size());
-    auto const open = std::make_shared<open_write>(open_write{id, needed, owners.size() - needed});
+    auto const open = std::make_shared<open_write>(open_write{call, needed, owners.size() - needed});
+    encoded_.clear();
+    written->write(encoded_);
     for (placement::holder const& owner : std::span{owners}.subspan(1)) {
-        byte_sink question = group::question(request_kind::copy_record, owner.token, written->cost());
-        written->write(question);
-        group_.ask(owner.id, std::move(question), timeout,
-                   [this, open](result<byte_view> const& outcome) { on_confirmed(*open, outcome); });
+        bundles_.ask(owner, request_kind::copy_record, encoded_.bytes(), now + timeout,
+                     [this, open](result<byte_view> const& outcome) { on_confirmed(*open, outcome); });
     }
     when_stored([this, open] { on_confirmed(*open, byte_view{}); });
 }
@@ -175,17 +200,12 @@ PEERKIT_DECL void partition_server::write(gossip::request_id id, std::size_t par
 PEERKIT_DECL void partition_server::on_confirmed(open_write& write, result<byte_view> const& outcome) {
     if (write.needed == 0) return;
     if (outcome) {
-        if (--write.needed == 0) group_.node().respond(write.id, group::answer().take());
+        if (--write.needed == 0) bundles_.answer(write.call);
     } else if (write.may_fail-- == 0) {
         write.needed = 0;
         bool const has_no_room = outcome.error() == data_error::map_full || outcome.error() == data_error::disk_behind;
-        group_.refuse(write.id, has_no_room ? outcome.error() : error{data_error::owners_changing});
+        bundles_.refuse(write.call, has_no_room ? outcome.error() : error{data_error::owners_changing});
     }
-}
-
-PEERKIT_DECL void partition_server::when_stored(std::function<void()> then) {
-    if (held_.is_stored(held_.logged())) return then();
-    unstored_.emplace_back(held_.logged(), std::move(then));
 }
 
 } // namespace data::detail

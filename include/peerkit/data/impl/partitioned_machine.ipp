@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DATA_IMPL_PARTITIONED_MACHINE_IPP
 #define PEERKIT_DATA_IMPL_PARTITIONED_MACHINE_IPP
 
+#include <peerkit/data/detail/list_server.hpp>
 #include <peerkit/data/detail/partitioned_machine.hpp>
 
 #include <string>
@@ -16,17 +17,27 @@ PEERKIT_DECL partitioned_machine::partitioned_machine(host& node, map_options co
     : map_machine{node, options, partition_count},
       role_{division.copies, division.confirmations, division.weight, division.weight != 0, division.zone},
       placement_{group_, division.wait_for_return}, handover_{group_, held_, placement_},
-      server_{group_, held_, placement_, handover_}, client_{group_, placement_, division.allow_fewer} {}
+      server_{group_, bundles_, held_, presence_, placement_, handover_},
+      client_{group_, bundles_, placement_, division.allow_fewer}, totals_{group_, client_, options.max_bytes},
+      watch_client_{group_, placement_, options.max_bytes} {}
 
-PEERKIT_DECL void partitioned_machine::begin() { role_.may_hold = role_.may_hold || held_.size() != 0; }
+PEERKIT_DECL void partitioned_machine::begin() {
+    role_.may_hold = role_.may_hold || held_.size() != 0;
+    held_.on_change = [this](record const* before, record const* now) {
+        record_key const key = (now != nullptr ? now : before)->key;
+        if (!key.is_counter) watch_server_.on_changed(key.text);
+    };
+    presence_.on_change = [this](std::string_view key) { watch_server_.on_changed(key); };
+    for (auto const& [member, about] : group_.members()) presence_.on_member_changed(member);
+}
 
 PEERKIT_DECL void partitioned_machine::get(std::string_view key, duration timeout, value_handler done,
                                            interest is_wanted) {
     if (auto const checked = holdings::check(key, {}, {}); !checked) return done(fail(checked.error()));
     catch_up();
     std::size_t const partition = partition_of(key);
-    if (!server_.can_read(partition)) return client_.read(key, timeout, std::move(done), std::move(is_wanted));
-    auto const value = server_.read(partition, key);
+    if (!server_.can_read(partition)) return client_.read({key}, timeout, std::move(done), std::move(is_wanted));
+    auto const value = presence_.read(held_.find(partition), {key});
     done(value ? std::optional{std::string{*value}} : std::nullopt);
 }
 
@@ -35,9 +46,37 @@ PEERKIT_DECL void partitioned_machine::set(std::string_view key, std::optional<b
                                            interest is_wanted) {
     if (auto const checked = holdings::check(key, value.value_or(byte_view{}), options); !checked)
         return done(fail(checked.error()));
-    if (options.with_writer) return done(fail(data_error::bad_option, 0, "with_writer"));
     catch_up();
-    client_.write(key, value, options.time_to_live, timeout, std::move(done), std::move(is_wanted));
+    client_.write({key}, value, options, timeout, std::move(done), std::move(is_wanted));
+}
+
+PEERKIT_DECL void partitioned_machine::add(std::string_view counter, std::int64_t amount, duration time_to_live,
+                                           duration timeout, value_handler done, interest is_wanted) {
+    if (auto const checked = holdings::check(counter, {}, {time_to_live}); !checked) return done(fail(checked.error()));
+    catch_up();
+    totals_.add(counter, amount, time_to_live, timeout, std::move(done), std::move(is_wanted));
+}
+
+PEERKIT_DECL void partitioned_machine::count(std::string_view counter, duration timeout,
+                                             std::function<void(result<std::int64_t>)> done, interest is_wanted) {
+    if (auto const checked = holdings::check(counter, {}, {}); !checked) return done(fail(checked.error()));
+    catch_up();
+    std::size_t const partition = partition_of(counter);
+    if (server_.can_read(partition))
+        return done(static_cast<std::int64_t>(presence_.count(held_.find(partition), counter)));
+    auto as_number = [done = std::move(done)](result<std::optional<std::string>> const& sum) {
+        if (!sum) return done(fail(sum.error()));
+        done(static_cast<std::int64_t>(number_in(sum->value_or(""))));
+    };
+    client_.read({counter, true}, timeout, std::move(as_number), std::move(is_wanted));
+}
+
+PEERKIT_DECL void partitioned_machine::list(list_client::range wanted, duration timeout, list_client::handler done,
+                                            interest is_wanted) {
+    if (wanted.prefix.size() > most_key || wanted.first.size() > most_key + 1)
+        return done(fail(data_error::key_too_long, most_key));
+    catch_up();
+    list_client_.list(std::move(wanted), timeout, std::move(done), std::move(is_wanted));
 }
 
 PEERKIT_DECL void partitioned_machine::hand_over(duration timeout, completion done) {
@@ -54,7 +93,7 @@ PEERKIT_DECL std::vector<node_id> partitioned_machine::owners(std::string_view k
 }
 
 PEERKIT_DECL map_status partitioned_machine::status() const {
-    return {held_.values(),
+    return {held_.values() - presence_.hidden_values(),
             held_.size(),
             placement_.holders().size(),
             handover_.incoming() + handover_.outgoing(),
@@ -64,9 +103,9 @@ PEERKIT_DECL map_status partitioned_machine::status() const {
 
 PEERKIT_DECL std::function<std::size_t()> partitioned_machine::backlog(bool leaves) {
     if (leaves) give_up_share();
-    return [this, leaves, writes = client_.backlog()] {
+    return [this, leaves, writes = client_.backlog(), additions = totals_.backlog()] {
         bool const has_successor = !placement_.owners(0).empty();
-        return writes() + (leaves && has_successor ? handover_.outgoing() : 0);
+        return writes() + additions() + (leaves && has_successor ? handover_.outgoing() : 0);
     };
 }
 
@@ -75,9 +114,12 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
     if (!request) return;
     catch_up();
     switch (request->kind) {
-    case request_kind::read_key: return server_.on_read(*request);
-    case request_kind::write_key: return server_.on_write(*request);
-    case request_kind::copy_record: return server_.on_copy(*request);
+    case request_kind::read_key:
+    case request_kind::write_key:
+    case request_kind::copy_record: return server_.on_calls(*request);
+    case request_kind::list_keys: return answer_list(group_, held_, presence_, handover_, placement_, *request);
+    case request_kind::take_changes: return watch_server_.on_request(*request);
+    case request_kind::wake_watcher: return watch_client_.on_wake(*request);
     case request_kind::look_up_record: return server_.on_look_up(*request);
     case request_kind::list_partitions: return handover_.on_list_request(*request);
     case request_kind::open_comparison: return comparison::answer_opening(group_, held_, *request, {});
@@ -89,6 +131,7 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
 PEERKIT_DECL void partitioned_machine::on_event(gossip::event const& e) {
     if (group_.on_event(e)) {
         members_changed_ = true;
+        presence_.on_member_changed(e.subject);
         if (group_.find(e.subject) == nullptr) held_.clock().forget(e.subject);
     }
     was_away_ = was_away_ || e.kind == gossip::event_kind::self_refuted;
@@ -106,7 +149,13 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
     catch_up();
     held_.on_tick();
     handover_.on_tick();
+    presence_.on_tick();
     client_.on_tick();
+    bundles_.on_tick();
+    totals_.on_tick();
+    list_client_.on_tick();
+    watch_server_.on_tick();
+    watch_client_.on_tick();
     std::size_t const left = handing_over_.empty() ? 0 : handover_.outgoing();
     while (!handing_over_.empty() && (left == 0 || handing_over_.begin()->first <= now)) {
         result<void> const outcome = left == 0 ? result<void>{} : fail(data_error::not_handed_over, left);
@@ -117,7 +166,11 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
 
 PEERKIT_DECL void partitioned_machine::on_stop() {
     group_.erase_entries();
+    bundles_.stop();
     client_.stop();
+    totals_.stop();
+    list_client_.stop();
+    watch_client_.stop();
     handing_over_.clear();
 }
 
@@ -132,7 +185,10 @@ PEERKIT_DECL void partitioned_machine::catch_up() {
     if (!has_joined_) return;
     bool const was_away = std::exchange(was_away_, false) || (before != never && now - before > long_pause);
     bool const view_changed = std::exchange(members_changed_, false) && placement_.update();
-    if (was_away || view_changed) handover_.restart(was_away);
+    if (!was_away && !view_changed) return;
+    handover_.restart(was_away);
+    watch_server_.restart();
+    watch_client_.restart();
 }
 
 PEERKIT_DECL void partitioned_machine::give_up_share() {

@@ -86,6 +86,10 @@ PEERKIT_DECL bool placement::update() {
         std::vector<node_id> const usual = owners_among(with_awaited, partition);
         stands_in_[partition] = std::ranges::find(usual, group_.node().id()) == usual.end();
     }
+    first_owners_ = holders_;
+    std::erase_if(first_owners_, [this](holder const& one) {
+        return std::ranges::none_of(owners_, [&](auto const& all) { return !all.empty() && all.front() == one; });
+    });
     return has_changed;
 }
 

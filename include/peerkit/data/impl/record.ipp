@@ -14,6 +14,17 @@ namespace record_flags {
 inline constexpr unsigned erased = 1, leased = 2, counter = 4, deadline = 8, all = 15;
 } // namespace record_flags
 
+PEERKIT_DECL bool record_key::is_valid() const noexcept {
+    return is_counter ? text.size() >= 10 && text.size() <= most_key + 10 : text.size() <= most_key;
+}
+
+PEERKIT_DECL bool record::is_valid() const noexcept {
+    if (!key.is_valid()) return false;
+    if (is_erased) return value.empty() && deadline != 0 && !is_leased;
+    if (key.is_counter) return value.size() == 8;
+    return value.size() <= most_value + (is_leased ? lessee_size : 0);
+}
+
 PEERKIT_DECL void record::write(byte_sink& to) const {
     to.u8(static_cast<std::uint8_t>((is_erased ? record_flags::erased : 0) | (is_leased ? record_flags::leased : 0) |
                                     (key.is_counter ? record_flags::counter : 0) |
@@ -39,13 +50,8 @@ PEERKIT_DECL std::optional<record> record::read(byte_reader& from) noexcept {
     made.key = {read_text(from), (flags & record_flags::counter) != 0};
     made.value = read_text(from);
 
-    std::size_t const key_size = made.key.text.size();
-    bool const key_fits = made.key.is_counter ? key_size >= 10 && key_size <= most_key + 10 : key_size <= most_key;
-    bool const value_fits = made.is_erased        ? made.value.empty() && made.deadline != 0 && !made.is_leased
-                            : made.key.is_counter ? made.value.size() == 8
-                                                  : made.value.size() <= most_value;
     bool const in_range = made.number != 0 && std::max({made.number, made.stamp, made.deadline}) < most_number;
-    if (!from || flags > record_flags::all || !key_fits || !value_fits || !in_range) return std::nullopt;
+    if (!from || flags > record_flags::all || !made.is_valid() || !in_range) return std::nullopt;
     return made;
 }
 

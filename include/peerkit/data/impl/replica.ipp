@@ -116,10 +116,8 @@ PEERKIT_DECL result<void> replica::store_if_room(std::uint64_t hash, record cons
 
 PEERKIT_DECL void replica::store(std::uint64_t hash, stored_record const* before, record const* now) {
     stored_record::pointer made = now != nullptr ? stored_record::copy_of(*now) : nullptr;
-    if (index_) {
-        index_->replace(before != nullptr && !before->view().is_erased ? before : nullptr,
-                        now != nullptr && !now->is_erased ? made.get() : nullptr);
-    }
+    index_.replace(before != nullptr && !before->view().is_erased ? before : nullptr,
+                   now != nullptr && !now->is_erased ? made.get() : nullptr);
     stored_record::pointer const replaced = records_.replace(hash, before, std::move(made));
     record const old = replaced ? replaced->view() : record{};
     if (replaced) note(hash, old, false);
@@ -136,12 +134,12 @@ PEERKIT_DECL void replica::note(std::uint64_t hash, record const& held, bool is_
             list.erase(list.find({held.deadline, hash}));
     }
     if (!held.is_leased || held.key.is_counter) return;
-    std::set<std::string>& keys = leases_[held.writer];
+    std::set<std::string>& keys = leases_[lessee_of(held)];
     if (is_added)
         keys.emplace(held.key.text);
     else
         keys.erase(std::string{held.key.text});
-    if (keys.empty()) leases_.erase(held.writer);
+    if (keys.empty()) leases_.erase(lessee_of(held));
 }
 
 PEERKIT_DECL record replica::record_at(deadlines::value_type entry, bool is_erased) const {

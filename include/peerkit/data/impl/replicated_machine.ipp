@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DATA_IMPL_REPLICATED_MACHINE_IPP
 #define PEERKIT_DATA_IMPL_REPLICATED_MACHINE_IPP
 
+#include <peerkit/data/detail/counter.hpp>
 #include <peerkit/data/detail/replicated_machine.hpp>
 
 #include <algorithm>
@@ -23,6 +24,9 @@ PEERKIT_DECL replicated_machine::replicated_machine(host& node, map_options cons
 
 PEERKIT_DECL void replicated_machine::begin() {
     held_.on_change = [this](record const* before, record const* now) { on_record_changed(before, now); };
+    presence_.on_change = [this](std::string_view key) {
+        if (on_change) on_change(key, false);
+    };
     repair_.on_compared = [this] { confirmations_.go_on(); };
     repair_.on_lease_dropped = [this](record const& held) {
         stored_record::pointer const copy = stored_record::copy_of(held);
@@ -45,24 +49,10 @@ PEERKIT_DECL result<void> replicated_machine::erase(std::string_view key) {
 PEERKIT_DECL result<void> replicated_machine::add(std::string_view counter, std::int64_t amount,
                                                   duration time_to_live) {
     if (auto const checked = holdings::check(counter, {}, {time_to_live}); !checked) return checked;
-    std::array<std::byte, 8> number{};
-    store_big(number.data(), own_.writer());
-    std::string const key = counter_prefix(counter).append(as_text(number));
-    auto const held = own_.find({key, true});
-    std::uint64_t const before = held && is_visible(*held) ? byte_reader{as_bytes(held->value)}.u64() : 0;
-    store_big(number.data(), before + static_cast<std::uint64_t>(amount));
-    return write(held_.proposal({key, true}, as_text(number), {time_to_live}));
-}
-
-PEERKIT_DECL std::int64_t replicated_machine::count(std::string_view counter) const {
-    std::string const prefix = counter_prefix(counter);
-    std::uint64_t sum = 0;
-    own_.index().for_each({prefix, true}, [&](record const& one) {
-        if (!one.key.text.starts_with(prefix)) return false;
-        if (is_visible(one)) sum += byte_reader{as_bytes(one.value)}.u64();
-        return true;
-    });
-    return static_cast<std::int64_t>(sum);
+    std::string const key = counter_key(counter, own_.writer());
+    std::uint64_t const before = number_in(presence_.read(&own_, {key, true}).value_or(""));
+    std::string const total = number_text(before + static_cast<std::uint64_t>(amount));
+    return write(held_.proposal({key, true}, total, {time_to_live}));
 }
 
 PEERKIT_DECL void replicated_machine::for_each(
@@ -70,7 +60,8 @@ PEERKIT_DECL void replicated_machine::for_each(
     std::function<bool(std::string_view, std::string_view)> const& visit) const {
     own_.index().for_each({std::max(prefix, first)}, [&](record const& one) {
         if (one.key.is_counter || !one.key.text.starts_with(prefix)) return false;
-        return !is_visible(one) || visit(one.key.text, one.value);
+        auto const value = presence_.value_of(own_, one);
+        return !value || visit(one.key.text, *value);
     });
 }
 
@@ -86,10 +77,12 @@ PEERKIT_DECL void replicated_machine::wait_until_ready(duration timeout, complet
 }
 
 PEERKIT_DECL map_status replicated_machine::status() const {
-    std::size_t hidden = 0;
-    for (auto const& [writer, keys] : own_.leases()) hidden += live_writers_.contains(writer) ? 0 : keys.size();
-    return {held_.values() - hidden,     held_.size(),      writer_of_.size(), repair_.lag(),
-            repair_.standing().is_ready, held_.disk_error()};
+    return {.keys = held_.values() - presence_.hidden_values(),
+            .bytes = held_.size(),
+            .holders = presence_.live_holders(),
+            .lag = repair_.lag(),
+            .is_ready = repair_.standing().is_ready,
+            .disk = held_.disk_error()};
 }
 
 PEERKIT_DECL std::function<std::size_t()> replicated_machine::backlog(bool leaves) {
@@ -128,7 +121,7 @@ PEERKIT_DECL void replicated_machine::on_tick() {
     publisher_.on_tick();
     confirmations_.go_on();
     repair_.on_tick();
-    drop_old_leases();
+    presence_.on_tick();
     bool const is_ready = repair_.standing().is_ready;
     while (!awaiting_ready_.empty() && (is_ready || awaiting_ready_.begin()->first <= node_.now()))
         awaiting_ready_.extract(awaiting_ready_.begin())
@@ -140,12 +133,6 @@ PEERKIT_DECL void replicated_machine::on_stop() {
     group_.erase_entries();
     confirmations_.stop();
     awaiting_ready_.clear();
-}
-
-PEERKIT_DECL std::string replicated_machine::counter_prefix(std::string_view counter) {
-    std::array<std::byte, 2> size{};
-    store_big(size.data(), static_cast<std::uint16_t>(counter.size()));
-    return std::string{as_text(size)}.append(counter);
 }
 
 PEERKIT_DECL result<void> replicated_machine::write(record const& proposal) {
@@ -172,10 +159,12 @@ PEERKIT_DECL void replicated_machine::on_batch(received_batch const& batch) {
 }
 
 PEERKIT_DECL void replicated_machine::on_record_changed(record const* before, record const* now) {
-    auto const counts = [this](record const* one) { return one != nullptr && !one->is_erased && !is_absent(*one); };
+    auto const counts = [this](record const* one) {
+        return one != nullptr && !one->is_erased && !presence_.is_hidden(own_, *one);
+    };
     if (!on_change || (!counts(before) && !counts(now))) return;
     record_key const key = (now != nullptr ? now : before)->key;
-    on_change(key.is_counter ? key.text.substr(2, key.text.size() - 10) : key.text, key.is_counter);
+    on_change(name_of(key), key.is_counter);
 }
 
 PEERKIT_DECL void replicated_machine::on_member_changed(node_id const& member) {
@@ -186,37 +175,7 @@ PEERKIT_DECL void replicated_machine::on_member_changed(node_id const& member) {
         repair_.on_member_changed(member);
     }
 
-    auto const report_leases = [this](std::uint64_t writer) {
-        auto const found = own_.leases().find(writer);
-        if (!on_change || found == own_.leases().end()) return;
-        for (std::string const& key : found->second) on_change(key, false);
-    };
-    bool const is_live = about != nullptr && about->may_be_alive();
-    auto const known = writer_of_.find(member);
-    if (known != writer_of_.end()) {
-        if (is_live && known->second == about->token) return;
-        live_writers_.erase(live_writers_.find(known->second));
-        report_leases(writer_of_.extract(known).mapped());
-    }
-    if (!is_live) return;
-    live_writers_.insert(writer_of_[member] = about->token);
-    absent_since_.erase(about->token);
-    report_leases(about->token);
-}
-
-PEERKIT_DECL void replicated_machine::drop_old_leases() {
-    time_point const now = node_.now();
-    if (now < next_lease_look_) return;
-    next_lease_look_ = now + std::chrono::seconds{1};
-    std::erase_if(absent_since_, [this](auto const& one) { return !own_.leases().contains(one.first); });
-    constexpr std::size_t most_in_one_look = 1'000;
-    std::vector<std::string> old;
-    for (auto const& [writer, keys] : own_.leases()) {
-        if (live_writers_.contains(writer)) continue;
-        if (now - absent_since_.try_emplace(writer, now).first->second < held_.keep_erasures()) continue;
-        for (auto key = keys.begin(); key != keys.end() && old.size() < most_in_one_look; ++key) old.push_back(*key);
-    }
-    for (std::string const& key : old) own_.collect(*own_.find({key}));
+    presence_.on_member_changed(member);
 }
 
 } // namespace data::detail

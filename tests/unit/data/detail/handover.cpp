@@ -59,3 +59,21 @@ TEST_CASE("a holder keeps the partitions for which their new owner has no room")
     c.world.run_for(1min);
     CHECK(c.runs[0].map->status().keys == 200);
 }
+
+TEST_CASE("a holder that returns with its disk after a week brings back no erased key and no old value") {
+    tests::disks disks;
+    tests::partitioned_cluster c{4, [](tests::node_index) { return peerkit::data::partition_options{}; }, {}, &disks};
+    c.fill(0, 300, "old");
+    c.world.power_off(3);
+    c.world.run_for(2min);
+    c.fill(0, 300, "new");
+    c.fill(0, 100, std::nullopt);
+    for (tests::node_index i = 0; i < 3; ++i) c.runs.host(i).clock_error = 168h;
+    REQUIRE(c.eventually([&] { return c.all([](auto& run) { return !run.held("0") && !run.held("99"); }); }, 5min));
+
+    c.world.restart(3);
+    c.world.run_for(1ms);
+    c.runs.host(3).clock_error = 168h;
+    CHECK(c.copies_at_rest() == 400);
+    CHECK(c.count_of(3, 300, "new") == 200);
+}

@@ -23,3 +23,10 @@ TEST_CASE("a read without any owner ends by its time, with the reason") {
     CHECK(c.get(0, 1).at(0).error() == peerkit::data::data_error::too_few_owners);
     CHECK(c.world.elapsed() - began < 10'100ms);
 }
+
+TEST_CASE("values that do not fit into one answer together are all read") {
+    partitioned_cluster c{5};
+    std::string const value(peerkit::data::most_value, 'v');
+    c.fill(0, 100, value);
+    CHECK(c.count_of(1, 100, value) == 100);
+}

@@ -65,7 +65,8 @@ TEST_CASE("an owner refuses a write that has waited in the network") {
     map.set("k", peerkit::byte_view{}, {}, 10s, [](auto const&) {});
     host.wall += 2'000'000;
     map.on_request(host.self, {}, host.requests.at(0).payload);
-    CHECK(host.refusal() == data_error::write_is_late);
+    constexpr std::size_t status_of_first_call = 3;
+    CHECK(static_cast<data_error>(host.answers.at(0).at(status_of_first_call)) == data_error::write_is_late);
 }
 
 TEST_CASE("owners take the writes of a node whose clock is wrong") {

@@ -62,7 +62,7 @@ private:
     [[nodiscard]] PEERKIT_DECL bool may_read(api_call const& call, http_responder& to) const;
     PEERKIT_DECL void subscribe(api_call const& call, http_responder to);
     PEERKIT_DECL void read(api_call const& call, http_responder to);
-    PEERKIT_DECL void list_or_watch(replicated_map& map, api_call const& call, http_responder to);
+    PEERKIT_DECL void list_or_watch(attached_map map, api_call const& call, http_responder to);
     PEERKIT_DECL void write(api_call const& call, http_responder to) const;
 
     api_router& routes_;

@@ -37,6 +37,28 @@ namespace net::detail {
     return {200, "application/octet-stream", {{"X-Content-Type-Options", "nosniff"}}, **value};
 }
 
+[[nodiscard]] inline http_response list_response(result<partitioned_map::values> const& values) {
+    if (!values) return data_refusal(values.error());
+    json_writer out;
+    out.open('{').key("values").open('[');
+    for (auto const& [key, value] : *values) {
+        write_text_or_base64(out.open('{'), "key", key);
+        write_text_or_base64(out, "value", value);
+        out.close('}');
+    }
+    return api_document(200, std::move(out.close(']').close('}')).text());
+}
+
+[[nodiscard]] inline json_writer change_line(map_change const& change) {
+    json_writer out;
+    write_text_or_base64(out.open('{'), "key", change.key);
+    if (change.value) write_text_or_base64(out, "value", *change.value);
+    if (change.count) out.field("count", *change.count);
+    if (!change.value && !change.count) out.field("erased", true);
+    out.close('}');
+    return out;
+}
+
 PEERKIT_DECL void data_routes::attach(pubsub& topics, bool has_routes) {
     topics_ = &topics;
     if (!has_routes) return;
@@ -130,9 +152,7 @@ PEERKIT_DECL void data_routes::read(api_call const& call, http_responder to) {
     auto const found = may_read(call, to) ? find(call, to) : std::nullopt;
     if (!found) return;
     replicated_map* const replicated = found->map.replicated;
-    if (!found->key && replicated == nullptr)
-        return to(api_error(400, "a partitioned map cannot be listed or watched; name a key"));
-    if (!found->key) return list_or_watch(*replicated, call, std::move(to));
+    if (!found->key) return list_or_watch(found->map, call, std::move(to));
     if (auto const fault = parameter_reader{call.target}.finish()) return to(api_error(400, fault->why));
     if (replicated != nullptr && !replicated->status().is_ready) return to(data_refusal(data::data_error::not_ready));
     if (replicated != nullptr) return to(value_response(replicated->get(*found->key)));
@@ -140,7 +160,7 @@ PEERKIT_DECL void data_routes::read(api_call const& call, http_responder to) {
                                                  auto const& value) { (*answer)(value_response(value)); });
 }
 
-PEERKIT_DECL void data_routes::list_or_watch(replicated_map& map, api_call const& call, http_responder to) {
+PEERKIT_DECL void data_routes::list_or_watch(attached_map map, api_call const& call, http_responder to) {
     parameter_reader from{call.target};
     std::string_view const prefix = from.text("prefix").value_or("");
     bool const watches = from.flag("watch");
@@ -149,25 +169,21 @@ PEERKIT_DECL void data_routes::list_or_watch(replicated_map& map, api_call const
     if (auto const fault = from.finish()) return to(api_error(400, fault->why));
     if (watches) {
         return streams_.add(std::move(to), [&](data_streams::line_sink const& send) -> result<subscription> {
-            return map.watch(prefix, [send](map_change const& change) {
-                json_writer out;
-                write_text_or_base64(out.open('{'), "key", change.key);
-                if (change.value) write_text_or_base64(out, "value", *change.value);
-                if (change.count) out.field("count", *change.count);
-                if (!change.value && !change.count) out.field("erased", true);
-                send(std::move(out.close('}')));
-            });
+            auto const on_change = [send](map_change const& change) { send(change_line(change)); };
+            if (map.replicated != nullptr) return map.replicated->watch(prefix, on_change);
+            return map.partitioned->watch(prefix, on_change);
         });
     }
-    if (!map.status().is_ready) return to(data_refusal(data::data_error::not_ready));
-    json_writer out;
-    out.open('{').key("values").open('[');
-    for (auto const& [key, value] : map.list(prefix, static_cast<std::size_t>(most.value_or(100)), after)) {
-        write_text_or_base64(out.open('{'), "key", key);
-        write_text_or_base64(out, "value", value);
-        out.close('}');
+    data::list_options options{.most = static_cast<std::size_t>(most.value_or(100))};
+    if (map.replicated != nullptr) {
+        if (!map.status().is_ready) return to(data_refusal(data::data_error::not_ready));
+        return to(list_response(map.replicated->list(prefix, options.most, after)));
     }
-    to(api_document(200, std::move(out.close(']').close('}')).text()));
+    if (after) options.after = std::string{*after};
+    map.partitioned->list(prefix, std::move(options),
+                          [answer = std::make_shared<http_responder>(std::move(to))](auto const& values) {
+                              (*answer)(list_response(values));
+                          });
 }
 
 PEERKIT_DECL void data_routes::write(api_call const& call, http_responder to) const {

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_SERVICES_PARTITIONED_MAP_IPP
 #define PEERKIT_NET_IMPL_SERVICES_PARTITIONED_MAP_IPP
 
+#include <peerkit/core/explain.hpp>
 #include <peerkit/data/detail/partitioned_machine.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
 #include <peerkit/net/detail/services/map_writer.hpp>
@@ -15,6 +16,12 @@ struct partitioned_map::state {
     std::shared_ptr<detail::data_link> link;
     std::shared_ptr<data::detail::partitioned_machine> machine;
     duration timeout;
+
+    [[nodiscard]] static data::detail::partitioned_machine::value_handler without_value(completer<void> const& done) {
+        return [done](result<std::optional<std::string>> const& outcome) {
+            done(outcome ? result<void>{} : fail(outcome.error()));
+        };
+    }
 };
 
 PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& on, std::string_view name,
@@ -39,6 +46,26 @@ PEERKIT_DECL partitioned_map::~partitioned_map() {
     if (state_) state_->link->close();
 }
 
+PEERKIT_DECL result<subscription> partitioned_map::watch(std::string_view prefix, change_handler on_change) {
+    if (state_->link->is_closed()) return fail(net_error::stopped);
+    auto handler = std::make_shared<change_handler const>(std::move(on_change));
+    auto const note = [&link = *state_->link, weak = std::weak_ptr{handler}](std::string_view key,
+                                                                             std::optional<std::string> const& value) {
+        link.later([&link, weak, change = map_change{std::string{key}, value}] {
+            try {
+                if (auto const alive = weak.lock()) (*alive)(change);
+            } catch (...) {
+                link.report_exception("the handler of the key " + in_quotes(change.key));
+            }
+        });
+    };
+    auto const number = state_->machine->watchers().add(prefix, note);
+    if (!number) return fail(number.error());
+    return subscription{[weak = std::weak_ptr{state_}, number = *number, handler = std::move(handler)] {
+        if (auto const self = weak.lock()) self->machine->watchers().remove(number);
+    }};
+}
+
 PEERKIT_DECL std::vector<node_id> partitioned_map::owners(std::string_view key) const {
     return state_->machine->owners(key);
 }
@@ -54,10 +81,26 @@ PEERKIT_DECL void partitioned_map::begin_writing(state& on, std::string_view key
                                                  std::optional<std::string> const& value,
                                                  data::value_options const& options, completer<void> const& done) {
     auto const bytes = value ? std::optional{as_bytes(*value)} : std::nullopt;
-    auto const without_value = [done](result<std::optional<std::string>> const& outcome) {
-        done(outcome ? result<void>{} : fail(outcome.error()));
-    };
-    on.link->begin(done, [&] { on.machine->set(key, bytes, options, on.timeout, without_value, done.interest()); });
+    on.link->begin(
+        done, [&] { on.machine->set(key, bytes, options, on.timeout, state::without_value(done), done.interest()); });
+}
+
+PEERKIT_DECL void partitioned_map::begin_adding(state& on, std::string_view counter, std::int64_t amount,
+                                                duration time_to_live, completer<void> const& done) {
+    on.link->begin(done, [&] {
+        on.machine->add(counter, amount, time_to_live, on.timeout, state::without_value(done), done.interest());
+    });
+}
+
+PEERKIT_DECL void partitioned_map::begin_counting(state& on, std::string_view counter,
+                                                  completer<std::int64_t> const& done) {
+    on.link->begin(done, [&] { on.machine->count(counter, on.timeout, done, done.interest()); });
+}
+
+PEERKIT_DECL void partitioned_map::begin_listing(state& on, std::string const& prefix,
+                                                 data::list_options const& options, completer<values> const& done) {
+    std::string const first = options.after ? data::detail::key_after(*options.after) : std::string{};
+    on.link->begin(done, [&] { on.machine->list({prefix, first, options.most}, on.timeout, done, done.interest()); });
 }
 
 PEERKIT_DECL void partitioned_map::begin_handing_over(state& on, duration timeout, completer<void> const& done) {

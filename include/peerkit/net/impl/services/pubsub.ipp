@@ -3,9 +3,9 @@
 #ifndef PEERKIT_NET_IMPL_SERVICES_PUBSUB_IPP
 #define PEERKIT_NET_IMPL_SERVICES_PUBSUB_IPP
 
+#include <peerkit/data/detail/prefix_handlers.hpp>
 #include <peerkit/data/detail/topic_machine.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
-#include <peerkit/net/detail/services/prefix_handlers.hpp>
 #include <peerkit/net/detail/services/topic_handlers.hpp>
 #include <peerkit/net/pubsub.hpp>
 
@@ -35,7 +35,7 @@ public:
 
     std::shared_ptr<detail::data_link> link;
     std::shared_ptr<data::detail::topic_machine> machine;
-    detail::prefix_handlers<batch_handler> handlers;
+    data::detail::prefix_handlers<batch_handler> handlers;
 
 private:
     /// Confirms its batch when it is destroyed.

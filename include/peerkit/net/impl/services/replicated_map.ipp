@@ -3,10 +3,10 @@
 #ifndef PEERKIT_NET_IMPL_SERVICES_REPLICATED_MAP_IPP
 #define PEERKIT_NET_IMPL_SERVICES_REPLICATED_MAP_IPP
 
+#include <peerkit/data/detail/prefix_handlers.hpp>
 #include <peerkit/data/detail/replicated_machine.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
 #include <peerkit/net/detail/services/map_writer.hpp>
-#include <peerkit/net/detail/services/prefix_handlers.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
 #include <set>
@@ -23,7 +23,7 @@ public:
 
     std::shared_ptr<detail::data_link> link;
     std::shared_ptr<data::detail::replicated_machine> machine;
-    detail::prefix_handlers<change_handler> watchers;
+    data::detail::prefix_handlers<change_handler> watchers;
 
 private:
     void note(std::string_view key, bool is_counter) {

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Handlers of the application by prefix, which may come and go while they are called.
-#ifndef PEERKIT_NET_DETAIL_SERVICES_PREFIX_HANDLERS_HPP
-#define PEERKIT_NET_DETAIL_SERVICES_PREFIX_HANDLERS_HPP
+// Handlers by prefix, which may come and go while they are called.
+#ifndef PEERKIT_DATA_DETAIL_PREFIX_HANDLERS_HPP
+#define PEERKIT_DATA_DETAIL_PREFIX_HANDLERS_HPP
 
 #include <peerkit/detail/config.hpp>
 
@@ -15,7 +15,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net::detail {
+namespace data::detail {
 
 /// Any number of handlers for each prefix.
 template <typename Handler>
@@ -60,7 +60,7 @@ private:
     std::map<std::size_t, std::size_t> lengths_; ///< how many handlers have a prefix of each length
 };
 
-} // namespace net::detail
+} // namespace data::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -1,11 +1,11 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of handlers by prefix.
-#include <peerkit/net/detail/services/prefix_handlers.hpp>
+#include <peerkit/data/detail/prefix_handlers.hpp>
 
 #include <doctest/doctest.h>
 
 TEST_CASE("a text finds the handlers of all its prefixes, until they are removed") {
-    peerkit::net::detail::prefix_handlers<int> handlers;
+    peerkit::data::detail::prefix_handlers<int> handlers;
     handlers.add("", 1);
     auto const first = handlers.add("a/", 2);
     auto const second = handlers.add("a/", 3);
