@@ -6,9 +6,10 @@
 --part K N  only every Nth bug, beginning with the Kth
 text        only bugs whose name contains it
 
-BUILD_TREE is configured with the preset test-gcc. This builds the tests of the engine, the registry and the stores there,
-once. Then each bug is compiled into one object file, of which the linker takes the changed functions before those that were
-built. Only if no test notices the bug that way, every file that reads the changed header is compiled again."""
+BUILD_TREE is configured with the preset test-gcc. This builds the tests of the engine, of topics and maps, of the registry and
+of the stores there, once. Then each bug is compiled into one object file, of which the linker takes the changed functions
+before those that were built. Only if no test notices the bug that way, every file that reads the changed header is
+compiled again."""
 
 import argparse
 import concurrent.futures
@@ -27,16 +28,17 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "tests/lint"))
 import mutations  # noqa: E402
 
-MEMBERSHIP, GOSSIP, NODE, REGISTRY, STORE = (
-    f"tests/peerkit_unit_{layer}" for layer in ("membership", "gossip", "node", "registry", "store")
+MEMBERSHIP, GOSSIP, NODE, DATA, REGISTRY, STORE = (
+    f"tests/peerkit_unit_{layer}" for layer in ("membership", "gossip", "node", "data", "registry", "store")
 )
 TRUST = "tests/peerkit_trust"
-PROGRAMS = (MEMBERSHIP, GOSSIP, NODE, REGISTRY, STORE, TRUST)
+PROGRAMS = (MEMBERSHIP, GOSSIP, NODE, DATA, REGISTRY, STORE, TRUST)
 # The programs that may notice a bug in each layer, the most likely one first.
 NEAR = {
     "membership": (MEMBERSHIP, GOSSIP, NODE, TRUST),
     "gossip": (GOSSIP, NODE, TRUST),
     "node": (NODE, TRUST),
+    "data": (DATA,),
     "registry": (REGISTRY,),
     "store": (STORE,),
 }
