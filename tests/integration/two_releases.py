@@ -102,6 +102,25 @@ class TwoReleases(unittest.TestCase):
             rest = {n.id for n in self.nodes}
             self.until(lambda rest=rest: all(n.alive() == rest for n in self.nodes), "the killed node is found")
 
+    def test_a_node_of_the_first_release_stays_a_member_beside_topics_and_maps(self) -> None:
+        old, *holders = self.nodes
+        self.start(old, FIRST)
+        for node in holders:
+            node.command += ["--map", "flags,sessions=2"]
+            self.start(node, PROGRAM)
+        self.meet()
+
+        def call(node: Node, *words: str) -> str:
+            command = [PROGRAM, *words, "--api", f"127.0.0.1:{node.api}"]
+            return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=True).stdout
+
+        for name in ("flags", "sessions"):
+            call(holders[0], "set", name, "colour", "blue")
+        call(holders[0], "publish", "orders/eu", "3 apples")
+        self.spread(old, "beside maps")
+        self.assertEqual([call(holders[2], "get", name, "colour").strip() for name in ("flags", "sessions")], ["blue"] * 2)
+        self.meet()
+
 
 if __name__ == "__main__":
     if INSIDE not in os.environ and PROGRAM.exists() and not FIRST.exists():
