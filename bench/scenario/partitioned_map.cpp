@@ -1,6 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // What reads and writes of a partitioned map cost beside bare requests, and whether it loses values.
+#include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/partitioned_map.hpp>
+#include <peerkit/net/thread_partitioned_map.hpp>
 
 #include <asio/detached.hpp>
 #include <asio/post.hpp>
@@ -13,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -88,10 +91,16 @@ void measure_losses(std::size_t count) {
         return net::or_throw(net::partitioned_map::open(nodes[i], "bench", division));
     };
     for (std::size_t i = 0; i < 4; ++i) maps.emplace_back(open(i));
+    // This holder has a thread of its own, so that it can pause while the others go on.
+    auto apart = net::or_throw(net::node_thread::start(configured("apart", nodes[0].local().port)));
+    auto const of_apart = net::or_throw(net::thread_partitioned_map::open(apart, "bench", division));
+    auto const executor_apart = apart.call([](net::node& n) { return n.executor(); });
+
     std::vector<std::pair<char const*, std::function<void()>>> const faults{
         {"nothing", [] {}},
         {"a join",
          [&] { maps.emplace_back(net::or_throw(net::partitioned_map::open(nodes.add(), "bench", division))); }},
+        {"a pause", [&] { asio::post(executor_apart, [] { std::this_thread::sleep_for(8s); }); }},
         {"a leave", [&] { nodes[1].leave(asio::detached); }},
         {"a kill", [&] { nodes[2].stop(); }},
         {"a restart of a map",

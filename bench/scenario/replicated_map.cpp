@@ -14,6 +14,7 @@
 #include <deque>
 #include <filesystem>
 #include <functional>
+#include <limits>
 #include <malloc.h>
 #include <memory>
 #include <string>
@@ -32,6 +33,7 @@ using namespace live;
 using plain_map = std::unordered_map<std::string, std::string>;
 
 std::string const value(100, 'v');
+data::map_options const roomy{.max_bytes = std::numeric_limits<std::size_t>::max() / 4};
 
 [[nodiscard]] double allocated() {
     auto const used = ::mallinfo2();
@@ -91,7 +93,7 @@ void measure_one_large_map(std::vector<std::string> const& keys) {
     double const plain_bytes = allocated() - before;
 
     one_loop nodes{2};
-    auto map = net::or_throw(net::replicated_map::open(nodes[0], "bench"));
+    auto map = net::or_throw(net::replicated_map::open(nodes[0], "bench", roomy));
     before = allocated();
     fill(nodes, map, keys);
     report("map.memory.bytes_per_key", (allocated() - before) / static_cast<double>(keys.size()));
@@ -105,14 +107,15 @@ void measure_one_large_map(std::vector<std::string> const& keys) {
     require(::mkdtemp(folder.data()) != nullptr, "no temporary folder");
     double stall = 0;
     {
-        auto const joiner = net::or_throw(net::replicated_map::open(nodes[1], "bench"));
+        auto const joiner = net::or_throw(net::replicated_map::open(nodes[1], "bench", roomy));
         stall = nodes.longest_turn_until("a holder has joined", [&] { return joiner.status().keys == keys.size(); });
         report("map.join.cpu_s", measure::processor_seconds() - began);
         report("map.join.vs_limit", (measure::processor_seconds() - began) / limit);
         report("map.join.bytes", (bytes_received(nodes[1]) - received) / static_cast<double>(size));
     }
     {
-        auto stored = net::or_throw(net::replicated_map::open(nodes[1], "bench", {.directory = folder}));
+        auto stored = net::or_throw(
+            net::replicated_map::open(nodes[1], "bench", {.max_bytes = roomy.max_bytes, .directory = folder}));
         nodes.until("a holder with a disk has joined", [&] { return stored.status().keys == keys.size(); });
         auto const has_snapshot = [&] { return std::filesystem::exists(folder + "/bench.map-next"); };
         for (std::size_t i = 0; !has_snapshot(); ++i) {
@@ -128,7 +131,7 @@ void measure_one_large_map(std::vector<std::string> const& keys) {
 /// A holder that pushes nothing, and compares only when the benchmark says so.
 class comparing_holder final : public data::detail::map_machine {
 public:
-    explicit comparing_holder(data::detail::host& node) : map_machine{node, {}, 1} { group_.announce(0, {}); }
+    explicit comparing_holder(data::detail::host& node) : map_machine{node, roomy, 1} { group_.announce(0, {}); }
 
     [[nodiscard]] bool knows(node_id const& other) const { return group_.find(other) != nullptr; }
     [[nodiscard]] std::shared_ptr<data::detail::comparison> compare(node_id const& with, completion done) {
@@ -185,7 +188,8 @@ void measure_repair(std::vector<std::string> const& keys) {
 void measure_convergence(std::vector<std::string> const& keys) {
     one_loop nodes{5};
     std::deque<net::replicated_map> maps;
-    for (std::size_t i = 0; i < 5; ++i) maps.push_back(net::or_throw(net::replicated_map::open(nodes[i], "bench")));
+    for (std::size_t i = 0; i < 5; ++i)
+        maps.push_back(net::or_throw(net::replicated_map::open(nodes[i], "bench", roomy)));
     auto const all = [&](auto const& holds) {
         return std::ranges::all_of(maps, [&](auto const& map) { return holds(map.status()); });
     };
