@@ -100,6 +100,7 @@ private:
     };
 
     [[nodiscard]] PEERKIT_DECL result<void> make_room(std::size_t size) override;
+    [[nodiscard]] std::uint64_t erasure_deadline() const override { return age() + in_microseconds(keep_erasures_); }
     PEERKIT_DECL void on_changed(replica const& in, record const* before, record const* now) override;
     PEERKIT_DECL void on_seen(replica const& in, std::uint64_t writer, std::uint64_t number) override;
     PEERKIT_DECL void on_floor(replica const& in) override;
@@ -109,17 +110,22 @@ private:
     [[nodiscard]] bool trusts_clock() const {
         return clock_.is_agreed() && (clock_.knows_others() || node_.now() >= trusts_alone_at_);
     }
+    /// The microseconds of this object. Erasures age by them, so that no wrong clock can drop one early.
+    [[nodiscard]] std::uint64_t age() const { return in_microseconds(node_.now() - began_); }
+    /// Frees the erasures or the values that are due at `now`, by their clock.
+    PEERKIT_DECL void free_due(bool erasures, std::uint64_t now);
     PEERKIT_DECL void count(record const& held, bool is_added) noexcept;
     PEERKIT_DECL void go_on_with_snapshot();
 
     host& node_;
+    time_point began_ = node_.now();
     std::size_t max_bytes_;
     duration keep_erasures_;
     std::vector<std::unique_ptr<replica>> replicas_;
     map_clock clock_;
     std::size_t size_ = 0, values_ = 0, erasures_ = 0;
-    std::size_t turn_ = 0;            ///< the partition that is the next to give up an erasure
-    std::uint64_t next_deadline_ = 0; ///< no record has an earlier one; 0 if none has any
+    std::size_t turn_ = 0;                             ///< the partition that is the next to give up an erasure
+    std::uint64_t next_expiry_ = 0, next_erasure_ = 0; ///< no record has an earlier deadline; 0 if none has any
     time_point trusts_alone_at_ = time_point::min(), next_refusal_notice_ = time_point::min();
 
     std::optional<map_log> log_;

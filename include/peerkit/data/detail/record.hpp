@@ -45,7 +45,7 @@ struct record {
     std::uint64_t stamp = 0;  ///< microseconds since 1970, or one more than the record that it replaces
     std::uint64_t writer = 0; ///< new for each run
     std::uint64_t number = 0; ///< of the writer's writes, from 1
-    /// When a value expires, or an erasure may be dropped. 0: never.
+    /// When a value expires; 0 for never. For an erasure each replica sets its own, which it neither sends nor stores.
     std::uint64_t deadline = 0;
     bool is_erased = false;
     bool is_leased = false; ///< it lives as long as its writer

@@ -43,6 +43,8 @@ public:
     public:
         /// Whether the map may grow by so many bytes. To make room, this may call `drop_an_erasure`.
         [[nodiscard]] virtual result<void> make_room(std::size_t size) = 0;
+        /// Until when an erasure is kept that is stored now. Not 0.
+        [[nodiscard]] virtual std::uint64_t erasure_deadline() const = 0;
         /// Either record may be null.
         virtual void on_changed(replica const& in, record const* before, record const* now) = 0;
         virtual void on_seen(replica const& in, std::uint64_t writer, std::uint64_t number) = 0;
@@ -108,10 +110,13 @@ public:
     PEERKIT_DECL void raise_seen(std::uint64_t writer, std::uint64_t number);
     PEERKIT_DECL void raise_floor(std::uint64_t stamp);
 
-    /// When `expire` has something to do; 0 for never.
-    [[nodiscard]] PEERKIT_DECL std::uint64_t next_deadline() const noexcept;
-    /// Turns one expired value into an erasure, or drops one old erasure. Returns false if nothing is due.
-    PEERKIT_DECL bool expire(std::uint64_t clock, std::uint64_t keep_erasures);
+    /// The first deadline of an erasure or of a value; 0 if there is none.
+    [[nodiscard]] std::uint64_t next_deadline(bool of_erasure) const noexcept {
+        deadlines const& list = of_erasure ? erasures_ : expiring_;
+        return list.empty() ? 0 : list.begin()->first;
+    }
+    /// Drops that erasure, or turns that value into an erasure. An erasure that is not covered gets a new deadline.
+    PEERKIT_DECL void expire(bool erasure);
     /// Drops one of the oldest erasures before its time. Returns false if none of them may go.
     PEERKIT_DECL bool drop_an_erasure();
     /// Drops a record that all holders drop by themselves, such as an erasure. Does nothing unless it is covered,

@@ -52,7 +52,7 @@ PEERKIT_DECL void holdings::release(std::size_t partition) {
 
 PEERKIT_DECL record holdings::proposal(record_key key, std::optional<std::string_view> value,
                                        value_options const& options) const {
-    duration const lives = value ? options.time_to_live : keep_erasures_;
+    duration const lives = value ? options.time_to_live : duration::zero();
     return {.key = key,
             .value = value.value_or(std::string_view{}),
             .deadline = lives == duration::zero() ? 0 : clock_.now() + in_microseconds(lives),
@@ -74,21 +74,25 @@ PEERKIT_DECL void holdings::on_refused(error const& why) {
 
 PEERKIT_DECL void holdings::on_tick() {
     if (order_ && !is_writing_) node_.wake_at(repeat_at_);
-    if (next_deadline_ == 0) return;
-    std::uint64_t const now = clock_.now();
-    if (now >= next_deadline_ && trusts_clock()) {
+    if (next_expiry_ != 0) free_due(false, clock_.now());
+    if (next_erasure_ != 0) free_due(true, age());
+}
+
+PEERKIT_DECL void holdings::free_due(bool erasures, std::uint64_t now) {
+    std::uint64_t& next = erasures ? next_erasure_ : next_expiry_;
+    if (now >= next && (erasures || trusts_clock())) {
         std::size_t left = expiry_step;
-        std::uint64_t next = 0;
+        next = 0;
         for (auto const& held : replicas_) {
-            while (held && left != 0 && held->expire(now, in_microseconds(keep_erasures_))) --left;
-            std::uint64_t const own = held ? held->next_deadline() : 0;
+            std::uint64_t own = held ? held->next_deadline(erasures) : 0;
+            for (; own != 0 && own <= now && left != 0; own = held->next_deadline(erasures), --left)
+                held->expire(erasures);
             if (own != 0 && (next == 0 || own < next)) next = own;
         }
-        next_deadline_ = next;
         if (left == 0) return node_.wake_at(node_.now());
     }
     // The clock may leap, and many deadlines may be close together.
-    std::uint64_t const wait = next_deadline_ > now ? next_deadline_ - now : 1'000'000;
+    std::uint64_t const wait = next > now ? next - now : 1'000'000;
     node_.wake_at(node_.now() + std::chrono::microseconds{std::clamp<std::uint64_t>(wait, 10'000, 1'000'000)});
 }
 
@@ -149,8 +153,9 @@ PEERKIT_DECL void holdings::count(record const& held, bool is_added) noexcept {
 PEERKIT_DECL void holdings::on_changed(replica const& in, record const* before, record const* now) {
     if (before != nullptr) count(*before, false);
     if (now != nullptr) count(*now, true);
-    if (now != nullptr && now->deadline != 0 && (next_deadline_ == 0 || now->deadline < next_deadline_)) {
-        next_deadline_ = now->deadline;
+    std::uint64_t& next = now != nullptr && now->is_erased ? next_erasure_ : next_expiry_;
+    if (now != nullptr && now->deadline != 0 && (next == 0 || now->deadline < next)) {
+        next = now->deadline;
         node_.wake_at(node_.now());
     }
     if (log_ && now != nullptr) log_->store(in.partition(), *now);

@@ -20,19 +20,20 @@ PEERKIT_DECL bool record_key::is_valid() const noexcept {
 
 PEERKIT_DECL bool record::is_valid() const noexcept {
     if (!key.is_valid()) return false;
-    if (is_erased) return value.empty() && deadline != 0 && !is_leased;
+    if (is_erased) return value.empty() && !is_leased;
     if (key.is_counter) return value.size() == 8;
     return value.size() <= most_value + (is_leased ? lessee_size : 0);
 }
 
 PEERKIT_DECL void record::write(byte_sink& to) const {
+    bool const expires = deadline != 0 && !is_erased;
     to.u8(static_cast<std::uint8_t>((is_erased ? record_flags::erased : 0) | (is_leased ? record_flags::leased : 0) |
                                     (key.is_counter ? record_flags::counter : 0) |
-                                    (deadline != 0 ? record_flags::deadline : 0)));
+                                    (expires ? record_flags::deadline : 0)));
     to.u64(stamp);
     to.u64(writer);
     to.varint(number);
-    if (deadline != 0) to.u64(deadline);
+    if (expires) to.u64(deadline);
     to.text(key.text);
     to.text(value);
 }

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
@@ -71,23 +72,13 @@ PEERKIT_DECL void replica::raise_floor(std::uint64_t stamp) {
     owner_.on_floor(*this);
 }
 
-PEERKIT_DECL std::uint64_t replica::next_deadline() const noexcept {
-    if (expiring_.empty()) return erasures_.empty() ? 0 : erasures_.begin()->first;
-    return std::min(expiring_.begin()->first, erasures_.empty() ? ~std::uint64_t{0} : erasures_.begin()->first);
-}
-
-PEERKIT_DECL bool replica::expire(std::uint64_t clock, std::uint64_t keep_erasures) {
-    bool const has_value = !expiring_.empty() && expiring_.begin()->first <= clock;
-    if (!has_value && (erasures_.empty() || erasures_.begin()->first > clock)) return false;
-    record changed = has_value ? record_at(*expiring_.begin(), false) : record_at(*erasures_.begin(), true);
-    if (!has_value && collect(changed)) return true;
-    constexpr std::uint64_t minute = 60'000'000;
-    changed.deadline = has_value ? changed.deadline + keep_erasures : clock + minute;
+PEERKIT_DECL void replica::expire(bool erasure) {
+    record changed = record_at(*(erasure ? erasures_ : expiring_).begin(), erasure);
+    if (erasure && collect(changed)) return;
     changed.value = {};
     changed.is_erased = true;
     changed.is_leased = false;
     restore(changed.key, &changed);
-    return true;
 }
 
 PEERKIT_DECL bool replica::drop_an_erasure() {
@@ -115,6 +106,11 @@ PEERKIT_DECL result<void> replica::store_if_room(std::uint64_t hash, record cons
 }
 
 PEERKIT_DECL void replica::store(std::uint64_t hash, stored_record const* before, record const* now) {
+    record erasure;
+    if (now != nullptr && now->is_erased) {
+        erasure = *std::exchange(now, &erasure);
+        erasure.deadline = owner_.erasure_deadline();
+    }
     stored_record::pointer made = now != nullptr ? stored_record::copy_of(*now) : nullptr;
     index_.replace(before != nullptr && !before->view().is_erased ? before : nullptr,
                    now != nullptr && !now->is_erased ? made.get() : nullptr);

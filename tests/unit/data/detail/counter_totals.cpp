@@ -59,3 +59,14 @@ TEST_CASE("a call that waits behind the write of its counter has its own time") 
     c.world.run_for(10s);
     CHECK(took == std::vector<peerkit::duration>{1s, 5s, 8s});
 }
+
+TEST_CASE("an amount that comes right after a total has expired does not bring that back") {
+    partitioned_cluster c{3};
+    for (int round = 0; round < 5; ++round) {
+        REQUIRE(c.add(0, 1, 5, 1ms) == 1);
+        c.world.run_for(2ms);
+        REQUIRE(c.add(0, 1, 1, 5s) == 1);
+        CHECK(c.hits(1).value() == 1);
+        c.world.run_for(6s);
+    }
+}

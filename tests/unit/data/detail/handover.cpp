@@ -62,7 +62,8 @@ TEST_CASE("a holder keeps the partitions for which their new owner has no room")
 
 TEST_CASE("a holder that returns with its disk after a week brings back no erased key and no old value") {
     tests::disks disks;
-    tests::partitioned_cluster c{4, [](tests::node_index) { return peerkit::data::partition_options{}; }, {}, &disks};
+    tests::partitioned_cluster c{
+        4, [](tests::node_index) { return peerkit::data::partition_options{}; }, {.keep_erasures = 30s}, &disks};
     c.fill(0, 300, "old");
     c.world.power_off(3);
     c.world.run_for(2min);

@@ -87,3 +87,16 @@ TEST_CASE("a map whose disk fails refuses writes in the end, and loses none when
     disk.load(later.all);
     CHECK(later.all.values() == written);
 }
+
+TEST_CASE("an erasure is kept for its time, whatever the wall clocks say") {
+    small_map s;
+    replica& own = s.all.take(0);
+    REQUIRE(own.write(s.all.proposal({"k"}, std::nullopt, {}), s.host.wall));
+    s.host.wall += in_microseconds(8'760h);
+    s.host.pass(59min);
+    s.all.on_tick();
+    CHECK(own.find({"k"}));
+    s.host.pass(2min);
+    s.all.on_tick();
+    CHECK_FALSE(own.find({"k"}));
+}

@@ -64,7 +64,7 @@ TEST_CASE("a record that is covered does not come back") {
 TEST_CASE("an erasure stays while it is not covered") {
     lone_replica s;
     REQUIRE(s.own.merge({{"k"}, "", 1, 9, 5, 1, true}));
-    while (s.own.expire(100, 1)) {}
+    s.own.expire(true);
     CHECK(s.own.find({"k"}));
 }
 
