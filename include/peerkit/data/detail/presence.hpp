@@ -23,7 +23,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 /// A leased value is hidden while the holder that has set it is away. It is dropped when that holder has been away for
-/// as long as erasures are kept.
+/// as long as erasures are kept. A holder that has lost all others may be the one that is away, so it keeps the
+/// values of those that have failed.
 class presence {
 public:
     presence(group const& members, holdings& all) noexcept : group_{members}, held_{all} {}
@@ -74,7 +75,11 @@ private:
     holdings& held_;
     std::map<node_id, std::uint64_t> token_of_; ///< each live holder
     std::multiset<std::uint64_t> live_tokens_;
-    std::map<std::uint64_t, time_point> absent_since_; ///< of tokens with leases
+    struct absence {
+        time_point since;
+        bool has_failed = false; ///< the holder has neither left nor restarted
+    };
+    std::map<std::uint64_t, absence> absent_; ///< by tokens with leases
     time_point next_look_ = time_point::min();
 };
 

@@ -41,11 +41,12 @@ PEERKIT_DECL void presence::on_member_changed(node_id const& member) {
     if (known != token_of_.end()) {
         if (is_there && known->second == about->token) return;
         live_tokens_.erase(live_tokens_.find(known->second));
+        absent_[known->second] = {group_.node().now(), about != nullptr && about->token == known->second};
         report_leases(token_of_.extract(known).mapped());
     }
     if (!is_there) return;
     live_tokens_.insert(token_of_[member] = about->token);
-    absent_since_.erase(about->token);
+    absent_.erase(about->token);
     report_leases(about->token);
 }
 
@@ -54,13 +55,14 @@ PEERKIT_DECL void presence::on_tick() {
     if (now < next_look_) return;
     next_look_ = now + std::chrono::seconds{1};
 
-    auto const before = std::exchange(absent_since_, {});
+    auto const before = std::exchange(absent_, {});
     std::vector<std::pair<replica*, std::string>> old;
     for_each_lessee([&](replica& in, std::uint64_t token, auto const& keys) {
         if (is_live(token)) return;
         auto const known = before.find(token);
-        time_point const since = absent_since_[token] = known != before.end() ? known->second : now;
-        if (now - since < held_.keep_erasures()) return;
+        absence& away = absent_[token] = known != before.end() ? known->second : absence{now};
+        if (away.has_failed && live_holders() == 1) away.since = now;
+        if (now - away.since < held_.keep_erasures()) return;
         for (auto key = keys.begin(); key != keys.end() && old.size() < most_dropped_in_one_look; ++key)
             old.emplace_back(&in, *key);
     });

@@ -46,3 +46,12 @@ TEST_CASE("values of a partitioned map end with the run of their writer, and lat
     CHECK(c.list(1, "").value().empty());
     CHECK(c.eventually([&] { return c.all([](auto& run) { return run.map->status().bytes == 0; }); }, 3min));
 }
+
+TEST_CASE("an owner that was cut off for long drops no value of the writers that it has lost") {
+    present_user c;
+    c.world.net().partition({{1}});
+    c.world.run_for(4min);
+    c.world.net().heal();
+    c.world.run_for(2min);
+    CHECK(c.count_of(2, 50, "here") == 50);
+}
