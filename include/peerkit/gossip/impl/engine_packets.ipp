@@ -289,7 +289,12 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
     if (is_call) answer.contact_made = true;
     if (!direct) return;
     addresses_.prove(table_[at], from.source);
-    note_path(at, from.source);
+    member const& row = table_[at];
+    if (row.elsewhere || from.source != return_path(at)) return note_path(at, from.source);
+    // This does not show that the announced addresses fail: the member may only prefer another link. A probe tries
+    // both.
+    if (row.state == member_state::alive && probing_.can_doubt() && !probing_.doubts(row.key))
+        probing_.doubt(*this, at);
 }
 
 /// Notes where a member was heard that asks something. @returns which of its addresses that is

@@ -112,6 +112,22 @@ TEST_CASE("a member that answers only where it is heard is shown there, and gets
     CHECK(s.dials[0].to == left_out);
 }
 
+TEST_CASE("a member that asks from another address keeps the one that it announces, as long as that answers") {
+    stage s{quiet()};
+    puppet& with_two_links = s.add_member(1);
+    for (int i = 0; i < 10; ++i) {
+        s.forget();
+        s.deliver(with_two_links, [&](auto& packet) { packet.ping(77, with_two_links.incarnation); }, outside);
+        auto const* const proof_wanted = s.sent.at(0).find(message_type::ping);
+        REQUIRE(proof_wanted != nullptr);
+        std::uint64_t const nonce = proof_wanted->nonce;
+        s.deliver(with_two_links, [&](auto& packet) { packet.ack(nonce, with_two_links.incarnation); }, outside);
+        s.advance(1s);
+        REQUIRE(s.count(event_kind::unreachable_address) == 0);
+    }
+    CHECK(s->find(with_two_links.id())->endpoint() == with_two_links.where);
+}
+
 TEST_CASE("a member on this host is reached over loopback once the host has lost the address of both") {
     stage s{quiet()};
     puppet& neighbour = s.add_member(1);
