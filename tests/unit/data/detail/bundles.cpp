@@ -58,7 +58,7 @@ TEST_CASE("each call of a bundle gets its own answer, in whatever order they are
     CHECK(s.outcomes.at("second").error() == data_error::map_full);
 }
 
-TEST_CASE("a call whose answer has no room in its bundle is told so") {
+TEST_CASE("a call fails with busy if its answer does not fit into its bundle") {
     own_bundles s;
     s.ask("first");
     s.ask("second");
