@@ -8,8 +8,9 @@ use std::time::{Duration, Instant};
 
 const NODES: usize = 5;
 const KEYS: u64 = 100_000;
-/// The interval of chitchat's own tests. Its default configuration has one second.
-const GOSSIP_INTERVAL: Duration = Duration::from_millis(50);
+/// Half of chitchat's default. Each answer sorts all keys that the other node lacks, so at a quarter of the default the
+/// thread is never idle, and at an eighth the nodes fall behind and do not finish.
+const GOSSIP_INTERVAL: Duration = Duration::from_millis(500);
 
 fn free_address() -> SocketAddr {
     UdpSocket::bind("127.0.0.1:0").and_then(|socket| socket.local_addr()).expect("no free port")
