@@ -76,6 +76,8 @@ class PeerkitConan(ConanFile):
         self.cpp_info.bindirs = []
         self.cpp_info.libdirs = []
         # For other build systems; peerkitDependencies.cmake says the same.
+        if self.options.http:
+            self.cpp_info.defines.append("PEERKIT_HTTPS")
         if self.settings.os == "Windows":
-            self.cpp_info.defines = ["NOMINMAX", "_WIN32_WINNT=0x0A00"]
+            self.cpp_info.defines += ["NOMINMAX", "_WIN32_WINNT=0x0A00"]
             self.cpp_info.system_libs = ["ws2_32", "mswsock", "iphlpapi", "advapi32"]

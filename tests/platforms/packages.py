@@ -29,6 +29,7 @@ NAMES = {
     "musl": ("os=Linux arch=x86_64 compiler=clang compiler.version=22 compiler.libcxx=libc++", "x64-linux"),
 }
 DEPENDENCIES = {"tl-expected": "1.0.0", "libsodium": "1.0.18", "simdjson": "3.0.1", "asio": "1.22.1"}
+HEADER, CHANGE = "include/peerkit/net/node.hpp", "// a change after the first installation\n"
 
 
 class Packages:
@@ -50,6 +51,10 @@ class Packages:
     def copy(self, name):
         (shutil.copytree if (ROOT / name).is_dir() else shutil.copy)(ROOT / name, self.folder / name)
 
+    def change_header(self):
+        with (self.folder / HEADER).open("a") as header:
+            header.write(CHANGE)
+
     def run_consumer(self):
         (program,) = self.folder.rglob("consumer.exe" if self.platform == "windows" else "consumer")
         self.call(*EMULATORS[self.platform], program)
@@ -61,7 +66,7 @@ class Packages:
         self.assertIn("left out http: needs OpenSSL", printed)
         self.call("cmake", "--build", "--preset", self.platform, "--target", "example_hello")
 
-    def test_a_program_that_uses_the_conan_package_runs(self):
+    def test_a_program_that_uses_the_conan_package_runs_with_the_headers_of_the_checkout(self):
         # A copy, because test_package is built in place.
         for name in ("cmake", "include", "test_package", "CMakeLists.txt", "LICENSE", "conanfile.py"):
             self.copy(name)
@@ -71,25 +76,39 @@ class Packages:
         lines += ["[conf]", "tools.cmake.cmaketoolchain:generator=Ninja"]
         lines += [f"tools.cmake.cmaketoolchain:user_toolchain=['{self.folder}/dependencies.cmake', '{self.toolchain}']"]
         (self.folder / "profile").write_text("\n".join(lines))
-        for words in (["profile", "detect"], ["create", ".", "--no-remote", "--profile:host", "./profile"]):
-            self.call(os.environ["PEERKIT_CONAN"], *words, CONAN_HOME=self.folder / "home")
+        conan, create = os.environ["PEERKIT_CONAN"], ["create", ".", "--no-remote", "--profile:host", "./profile"]
+        self.call(conan, "profile", "detect", CONAN_HOME=self.folder / "home")
+        self.call(conan, *create, "--test-folder=", CONAN_HOME=self.folder / "home")
+        self.change_header()
+        made = json.loads(self.call(conan, *create, "--build=missing", "--format=json", CONAN_HOME=self.folder / "home"))
+        self.assertIn(CHANGE, pathlib.Path(made["graph"]["nodes"]["1"]["package_folder"], HEADER).read_text())
         self.run_consumer()
 
-    @unittest.skipUnless("VCPKG_ROOT" in os.environ, "VCPKG_ROOT is not set, and there is no micromamba to install vcpkg")
-    def test_a_program_that_uses_the_vcpkg_port_runs(self):
+    def install_port(self, into):
+        """Installs the copy of the checkout, with a binary cache."""
         for name, version in DEPENDENCIES.items():
             port = self.folder / "ports" / name
-            port.mkdir(parents=True)
+            port.mkdir(parents=True, exist_ok=True)
             (port / "vcpkg.json").write_text(json.dumps({"name": name, "version": version}))
             (port / "portfile.cmake").write_text("set(VCPKG_POLICY_EMPTY_PACKAGE enabled)\n")
-        triplet = NAMES[self.platform][1]
-        folders = [f"--x-{name}-root={self.folder / name}" for name in ("install", "buildtrees", "packages")]
-        printed = self.call(
-            "vcpkg", "install", f"peerkit:{triplet}", "--overlay-ports=ports", f"--overlay-ports={ROOT}/cmake/packaging/vcpkg/ports",
-            *folders, "--no-downloads", "--no-binarycaching", "--enforce-port-checks",
-            VCPKG_FORCE_SYSTEM_BINARIES=1, VCPKG_DISABLE_METRICS=1,
+        (self.folder / "cache").mkdir(exist_ok=True)
+        return self.call(
+            "vcpkg", "install", f"peerkit:{NAMES[self.platform][1]}", "--overlay-ports=ports",
+            "--overlay-ports=cmake/packaging/vcpkg/ports", f"--x-install-root={self.folder / into}",
+            *(f"--x-{name}-root={self.folder / name}" for name in ("buildtrees", "packages")),
+            "--no-downloads", "--enforce-port-checks",
+            VCPKG_FORCE_SYSTEM_BINARIES=1, VCPKG_DISABLE_METRICS=1, VCPKG_DEFAULT_BINARY_CACHE=self.folder / "cache",
         )
-        self.assertIn("find_package(peerkit CONFIG REQUIRED)", printed)
+
+    @unittest.skipUnless("VCPKG_ROOT" in os.environ, "VCPKG_ROOT is not set, and there is no micromamba to install vcpkg")
+    def test_a_program_that_uses_the_vcpkg_port_runs_with_the_headers_of_the_checkout(self):
+        for name in ("cmake", "include", "CMakeLists.txt", "LICENSE"):
+            self.copy(name)
+        self.install_port("earlier")
+        self.change_header()
+        self.assertIn("find_package(peerkit CONFIG REQUIRED)", self.install_port("install"))
+        triplet = NAMES[self.platform][1]
+        self.assertIn(CHANGE, (self.folder / "install" / triplet / HEADER).read_text())
         self.call(
             "cmake", "-S", ROOT / "test_package", "-B", "build", "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.dependencies}",
             "--toolchain", pathlib.Path(os.environ["VCPKG_ROOT"], "scripts/buildsystems/vcpkg.cmake"),

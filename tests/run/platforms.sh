@@ -92,6 +92,7 @@ build_for_platforms() {
 test_in_emulator() {
     local conan vcpkg
     build_for_platforms all "$1"
+    install_packages zip unzip # for the binary cache of vcpkg
     conan=$(from_pypi "$platforms" conan)
     if [ -z "${VCPKG_ROOT:-}" ] && vcpkg=$(from_conda "$platforms" vcpkg); then
         # With that environment in PATH, CMake would find its OpenSSL, which is for this machine.

@@ -1,16 +1,9 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Overlay port: installs the checkout it lies in, vcpkg install peerkit --overlay-ports=<checkout>/cmake/packaging/vcpkg/ports.
-#
-# PEERKIT_VCPKG_SOURCE in the environment names another source tree, for a copy of the port that lies elsewhere or a
-# release candidate. vcpkg hands it on only if VCPKG_KEEP_ENV_VARS names it too.
 
 set(VCPKG_BUILD_TYPE release) # nothing is compiled here
 
-if(DEFINED ENV{PEERKIT_VCPKG_SOURCE})
-    set(SOURCE_PATH "$ENV{PEERKIT_VCPKG_SOURCE}")
-else()
-    get_filename_component(SOURCE_PATH "${CMAKE_CURRENT_LIST_DIR}/../../../../.." ABSOLUTE)
-endif()
+include("${CMAKE_CURRENT_LIST_DIR}/source.cmake")
 if(NOT EXISTS "${SOURCE_PATH}/include/peerkit/detail/config.hpp")
     message(FATAL_ERROR "peerkit: ${SOURCE_PATH} is not a peerkit source tree; name one in PEERKIT_VCPKG_SOURCE "
         "(and list that variable in VCPKG_KEEP_ENV_VARS)")
