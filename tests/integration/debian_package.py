@@ -131,6 +131,12 @@ class Contents(Case):
         modes = {tuple(line.split()[:2]) for line in run("dpkg-deb", "--contents", PACKAGE).splitlines()}
         self.assertEqual(modes, {(mode, "root/root") for mode in ("drwxr-xr-x", "-rwxr-xr-x", "-rw-r--r--")})
 
+    def test_the_package_names_its_copyright_holder_and_has_a_changelog_of_its_version(self) -> None:
+        documents = FILES / "usr/share/doc/peerkit"
+        self.assertRegex((documents / "copyright").read_text(), r"^Copyright \w")
+        version = run("dpkg-parsechangelog", "--file", documents / "changelog.gz", "--show-field", "Version")
+        self.assertEqual(version, run("dpkg-deb", "--field", PACKAGE, "Version"))
+
     def test_the_unit_has_the_settings_of_the_example_with_the_path_of_the_package(self) -> None:
         def settings(text: str) -> list[str]:
             return [line for line in text.splitlines() if not line.startswith(("#", "Documentation="))]

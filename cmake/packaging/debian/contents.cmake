@@ -37,8 +37,23 @@ string(REPLACE "[Unit]\n" "[Unit]\nDocumentation=man:peerkit-node(1)\n" unit "${
 file(WRITE "${root}/usr/lib/systemd/system/peerkit-node.service" "${unit}")
 
 file(COPY "${packaging}/debian/node.conf" DESTINATION "${root}/etc/peerkit")
-file(MAKE_DIRECTORY "${root}/usr/share/doc/peerkit")
-file(COPY_FILE "${CPACK_PEERKIT_SOURCE_DIR}/LICENSE" "${root}/usr/share/doc/peerkit/copyright")
+
+# Debian's policy wants both files in every package (sections 12.5 and 12.7).
+set(documents "${root}/usr/share/doc/peerkit")
+file(READ "${CPACK_PEERKIT_SOURCE_DIR}/LICENSE" licence)
+file(WRITE "${documents}/copyright" "Copyright The peerkit authors\n\n${licence}")
+string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC) # SOURCE_DATE_EPOCH sets it
+set(packager "${CPACK_PACKAGE_CONTACT}")
+if(NOT packager MATCHES "<.*>")
+    string(APPEND packager " <>")
+endif()
+file(WRITE "${documents}/changelog" "peerkit (${CPACK_PACKAGE_VERSION}) unstable; urgency=medium
+
+  * Release ${CPACK_PACKAGE_VERSION}. The upgrade notes are in the source, in docs/reference/upgrade.md.
+
+ -- ${packager}  ${date}
+")
+execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND gzip -9 --no-name "${documents}/changelog")
 
 # The umask of the packager must not decide who can read the installed files.
 execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND chmod -R u=rwX,go=rX "${root}")
