@@ -249,6 +249,8 @@ set(peerkit_core_headers
     peerkit/node/detail/address_rule.hpp
     peerkit/node/detail/call_decider.hpp
     peerkit/node/detail/candidate_table.hpp
+    peerkit/node/detail/dns_addresses.hpp
+    peerkit/node/detail/dns_names.hpp
     peerkit/node/detail/flush.hpp
     peerkit/node/detail/host_name_queue.hpp
     peerkit/node/detail/recollection.hpp
@@ -256,6 +258,7 @@ set(peerkit_core_headers
     peerkit/node/detail/send_queue.hpp
     peerkit/node/detail/shared_values.hpp
     peerkit/node/discovery_schedule.hpp
+    peerkit/node/dns_member.hpp
     peerkit/node/dns_zone.hpp
     peerkit/node/fallback_order.hpp
     peerkit/node/key_rotation.hpp

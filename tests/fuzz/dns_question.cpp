@@ -16,6 +16,18 @@ void require(bool holds) {
     if (!holds) __builtin_trap();
 }
 
+/// The largest size that a question announces with EDNS; at least that of plain DNS.
+std::size_t allowed_size(byte_view question) {
+    std::size_t size = 512;
+    auto const read = wire::dns_message_view::parse(question);
+    if (!read) return size;
+    auto records = read->records();
+    for (wire::dns_record one; records.next(one);) {
+        if (one.type == wire::dns_type{41}) size = std::max<std::size_t>(size, one.class_bits);
+    }
+    return size;
+}
+
 node::dns_zone small_zone() {
     std::vector<node::dns_member> members;
     for (char const* const name : {"a", "A", "b.c", "d/e", "f..g", "node", "h", "i", "j", "k", "l", "m"}) {
@@ -44,7 +56,8 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
             auto const read = wire::dns_message_view::parse(answer);
             require(read && read->header().is_response());
             require(read->header().id == load_big<std::uint16_t>(question.data()));
-            require(answer.size() <= limit && (over == node::dns_transport::stream || answer.size() <= 1232));
+            require(answer.size() <= limit &&
+                    (over == node::dns_transport::stream || answer.size() <= allowed_size(question)));
             require(zone.answer(std::vector<std::byte>{answer.begin(), answer.end()}, over, room).empty());
         }
     }

@@ -6,14 +6,14 @@ if(NOT PEERKIT_BUILD_EXAMPLES)
 endif()
 
 # These have only a long form, because they build or fetch their servers, or take minutes.
-set(only_long compose_containers dns_forwarders prometheus_alerts registry_consul tailscale_real two_releases)
+set(only_long compose_containers dns_clients dns_forwarders prometheus_alerts registry_consul tailscale_real two_releases)
 # These have a long form as well.
 set(also_long cluster_examples cold_start debian_package key_rotation kubernetes node_page)
 
 # A test has a loopback of its own, so that no other takes its ports. Where the system does not allow that, one runs at a
 # time. So do these, which use this machine's address or fetch something.
-set(in_this_network integration.registry_abuse servers.compose_containers servers.dns_forwarders servers.kubernetes
-    consul.registry_consul servers.node_page servers.tailscale_real servers.two_releases)
+set(in_this_network integration.registry_abuse servers.compose_containers servers.dns_clients servers.dns_forwarders
+    servers.kubernetes consul.registry_consul servers.node_page servers.tailscale_real servers.two_releases)
 set(own_loopback sh "${CMAKE_CURRENT_SOURCE_DIR}/harness/own_loopback.sh")
 execute_process(COMMAND ${own_loopback} true RESULT_VARIABLE refused OUTPUT_QUIET ERROR_QUIET)
 
@@ -58,3 +58,7 @@ foreach(source IN LISTS sources)
     add_dependencies(tests_servers integration_${name})
     add_dependencies(tests_consul integration_${name})
 endforeach()
+
+peerkit_add_program(dns_instances COMPONENTS peerkit SOURCES harness/dns_instances.cpp)
+set_target_properties(dns_instances PROPERTIES EXCLUDE_FROM_ALL ON)
+add_dependencies(tests_servers dns_instances)

@@ -22,9 +22,14 @@ INSIDE = "PEERKIT_DNS_INSIDE"
 DNS_PORT = 8600  # as in the examples
 WEB = "web.service.peerkit"
 
-# $0 is the address of the name server. The empty /run hides the sockets of this machine's resolvers and caches.
+# $0 is the address of the name server. Only a machine with an IPv6 network gives IPv6 addresses.
+# The empty /run hides the sockets of this machine's resolvers and caches.
 MACHINE = """
 ip link set lo up
+ip link add ipv6 type veth peer name ipv6-peer
+ip address add 2001:db8::ffff/64 dev ipv6 nodad
+ip link set ipv6 up
+ip link set ipv6-peer up
 mount -t tmpfs tmpfs /run
 mkdir /run/upper /run/work
 mount -t overlay -o lowerdir=/etc,upperdir=/run/upper,workdir=/run/work overlay /etc
@@ -63,6 +68,8 @@ def srv(*numbers: int) -> "set[str]":
 class DnsCase(NodeCase):
     """Member N has the addresses v4(N) and v6(N), and the service web at port 8080 + N. Member 1 answers DNS questions."""
 
+    dns_port = DNS_PORT
+
     def setUp(self) -> None:
         super().setUp()
         self.logs: list[pathlib.Path] = []
@@ -79,7 +86,7 @@ class DnsCase(NodeCase):
         node.command += ["--api-bind", "127.0.0.1", "--advertise", f"127.0.1.{number},2001:db8::{number}"]
         node.command += ["--state-dir", self.scratch / f"state{number}", "--service", f"web={8080 + number}", *flags]
         if number == 1:
-            node.command += ["--dns-port", DNS_PORT, "--dns-ttl", 1]
+            node.command += ["--dns-port", self.dns_port, "--dns-ttl", 1]
         self.nodes.append(node)
         node.start()
         self.addCleanup(node.kill)
@@ -195,8 +202,15 @@ class DnsAnswers(DnsCase):
         question = f"web.service.{suffix} SRV"
         self.expect_records(f"+noedns {question}", {one.replace("peerkit", suffix) for one in srv(1, 2)})
         self.assertRegex(dig("+noedns", "+ignore", *question.split()), r"flags: qr aa tc\b")
-        self.assertRegex(dig("+ignore", *question.split()), r"flags: qr aa rd;.* ANSWER: 2,")
+        self.assertRegex(dig("+ignore", *question.split()), r"flags: qr aa rd ra;.* ANSWER: 2,")
         self.expect_empty(WEB, "REFUSED")
+
+    def test_a_node_that_listens_everywhere_answers_at_an_address_that_comes_later(self):
+        self.member(1, "--dns-bind", "0.0.0.0")
+        for address in ("192.0.2.9", "169.254.1.9"):
+            subprocess.run(["ip", "address", "add", f"{address}/24", "dev", "ipv6"], check=True)
+            self.addCleanup(subprocess.run, ["ip", "address", "del", f"{address}/24", "dev", "ipv6"], check=True)
+            self.expect_records("+time=1 +tries=1 ns.peerkit", {address}, server=address)
 
     def test_malformed_and_unfinished_questions_do_not_delay_other_clients(self):
         self.member(1)

@@ -5,16 +5,14 @@
 installed into dns_forwarders/ in PEERKIT_BUILD_DIR: systemd-resolved with apt-get, CoreDNS with micromamba or conda. It does
 not install them. Exits with 77 if something is missing, but with 1 where CI=true."""
 import os
-import pathlib
 import shutil
 import socket
-import subprocess
-import tempfile
 
 from dns_answers import EXAMPLES, INSIDE, WEB, DnsCase, dig, enter_machine, require, resolve, v4
 from harness import skipping
+from harness.fetching import BUILD, from_conda, from_debian, unpacked_command
 
-FETCHED = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve() / "dns_forwarders"
+FETCHED = BUILD / "dns_forwarders"
 RESOLVED = "lib/systemd/systemd-resolved"
 STUB = "127.0.0.53"  # where systemd-resolved listens
 UPSTREAM = "192.0.2.53"
@@ -35,11 +33,10 @@ exec "$@"
 """
 
 
-def find_resolved() -> "list[object] | None":
+def find_resolved() -> "list[str] | None":
     """The command that starts it."""
     if (FETCHED / "resolved").exists():
-        libraries = ":".join(map(str, (FETCHED / "resolved").glob("usr/lib/*/systemd")))
-        return ["env", f"LD_LIBRARY_PATH={libraries}", next((FETCHED / "resolved").glob(f"**/{RESOLVED}"))]
+        return unpacked_command(FETCHED / "resolved", RESOLVED)
     return [f"/{RESOLVED}"] if os.path.exists(f"/{RESOLVED}") else None
 
 
@@ -48,15 +45,11 @@ def find_coredns() -> "str | None":
 
 
 def fetch() -> None:
-    FETCHED.mkdir(parents=True, exist_ok=True)
     # Installing the package would replace /etc/resolv.conf. The program needs the library of exactly its version.
-    if not find_resolved() and shutil.which("apt-get"):
-        with tempfile.TemporaryDirectory(dir=FETCHED) as folder:
-            get = "apt-get download systemd-resolved libsystemd-shared; for one in *.deb; do dpkg-deb -x $one all; done"
-            subprocess.run(["sh", "-ec", f"{get}; mv all ../resolved"], cwd=folder)
-    if not find_coredns() and (conda := shutil.which("micromamba") or shutil.which("conda")):
-        subprocess.run([conda, "create", "--quiet", "--yes", "--prefix", FETCHED / "coredns", "--override-channels",
-                        "--channel", "conda-forge", "coredns"])  # fmt: skip
+    if not find_resolved():
+        from_debian(FETCHED / "resolved", "systemd-resolved", "libsystemd-shared")
+    if not find_coredns():
+        from_conda(FETCHED / "coredns", "coredns")
 
 
 class Forwarder(DnsCase):

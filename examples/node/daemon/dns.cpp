@@ -15,6 +15,7 @@ net::dns_server open_dns(asio::any_io_executor const& executor, run_settings con
     net::dns_options options{.address = settings.bind, .port = all.check_only ? std::uint16_t{0} : settings.port};
     options.zone.domain = settings.suffix;
     options.zone.time_to_live = settings.time_to_live;
+    options.zone.most_addresses = node::all_addresses;
     options.zone.order = settings.nearest_first ? node::dns_order::nearest : node::dns_order::shuffled;
     auto made = net::dns_server::listen(executor, std::move(options));
     if (made) return std::move(*made);
@@ -24,6 +25,11 @@ net::dns_server open_dns(asio::any_io_executor const& executor, run_settings con
     throw refusal{exit_failed, (of_address ? "--dns-bind: " : "--dns-port: ") +
                                    ip_endpoint{settings.bind, settings.port}.to_string() + ": " +
                                    made.error().message()};
+}
+
+void add_dns_troubles(net::dns_server const& server, std::vector<std::string>& to) {
+    for (auto const& [address, why] : server.missing_addresses())
+        to.push_back("--dns-bind: no answers at " + address.to_string() + ": " + why.message());
 }
 
 } // namespace node_program

@@ -9,10 +9,16 @@
 
 #include <asio/any_io_executor.hpp>
 
+#include <string>
+#include <vector>
+
 namespace node_program {
 
 /// Takes the port of --dns-port; with --check any free one. @throws refusal
 peerkit::net::dns_server open_dns(asio::any_io_executor const& executor, run_settings const& all);
+
+/// Adds a sentence for each address of this machine at which the server cannot listen.
+void add_dns_troubles(peerkit::net::dns_server const& server, std::vector<std::string>& to);
 
 } // namespace node_program
 

@@ -7,7 +7,9 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/convert.hpp>
+#include <peerkit/net/detail/io/interface_monitor.hpp>
 #include <peerkit/net/detail/io/port_pair.hpp>
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/interfaces.hpp>
@@ -17,6 +19,8 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/buffer.hpp>
+#include <asio/co_spawn.hpp>
+#include <asio/detached.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/ip/udp.hpp>
 #include <asio/read.hpp>
@@ -28,6 +32,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -40,15 +45,15 @@ namespace net {
 
 /// The settings of a `dns_server`.
 struct dns_options {
-    /// The address to listen on. None, 0.0.0.0 or `::`: each one that this machine has now, with 0.0.0.0 only those of
-    /// IPv4. Every client that reaches the server can list services and members.
+    /// The address to listen on. None, 0.0.0.0 or `::`: each one that this machine has or gets later, with 0.0.0.0
+    /// only those of IPv4. Every client that reaches the server can list services and members.
     ip_address address = ip_address::v4(127, 0, 0, 1);
     std::uint16_t port = 8600;              ///< for UDP and TCP; 0: any free port
     peerkit::node::dns_zone_options zone{}; ///< domain, time to live and order
     std::size_t connections = 64;           ///< over TCP at a time; a further one closes the one that was idle longest
     std::chrono::milliseconds idle{10'000}; ///< a connection closes if a question and its answer take longer
-    /// Datagrams a second to other machines that are larger than their question. Further clients have to ask over
-    /// TCP, so that forged sender addresses cannot turn the server into an amplifier.
+    /// Datagrams a second to other machines that are larger than their question; one counts once for each 1,232 bytes.
+    /// Further clients have to ask over TCP, so that forged sender addresses cannot turn the server into an amplifier.
     std::size_t large_answers = 1000;
 };
 
@@ -95,21 +100,26 @@ public:
 
     /// Returns the address and port that the server listens on. The port is the real one if 0 was configured.
     [[nodiscard]] ip_endpoint local() const noexcept { return {state_->options.address, state_->options.port}; }
+    /// Returns the addresses of this machine at which the server should listen but cannot, each with the reason. It
+    /// tries them again every two seconds.
+    [[nodiscard]] std::map<ip_address, error> const& missing_addresses() const noexcept { return state_->missing; }
+
     /// Answers questions from now on. Call it once. The node must stay at its place in memory until `stop`.
     void serve(node_base& of) {
         state_->node = &of;
         state_->events = of.add_event_handler([on = state_.get()](gossip::event const&) { on->changed = true; });
         state_->began = clock::now();
-        for (listener& one : state_->listeners) {
-            state_->receive(one);
-            state_->accept(one);
-        }
+        for (auto const& [address, one] : state_->listeners) state_->begin(one);
+        state_->follow_interfaces();
     }
+
     /// Closes all connections immediately and stops listening.
     void stop() noexcept {
         state_->node = nullptr;
         state_->events.reset();
-        for (listener& one : state_->listeners) one.ports.close();
+        state_->stopping->stop();
+        state_->retry.cancel();
+        for (auto const& [address, one] : state_->listeners) one->close();
         for (auto const& one : std::exchange(state_->connections, {})) one->close();
     }
 
@@ -123,6 +133,7 @@ private:
 
         asio::ip::tcp::socket socket;
         asio::steady_timer deadline;
+        peerkit::node::dns_client client{};
         std::array<std::byte, 2> length{};
         std::vector<std::byte> message; ///< the question, then the answer with its length
     };
@@ -131,41 +142,94 @@ private:
 
     /// The sockets at one address.
     struct listener {
+        [[nodiscard]] bool is_open() noexcept { return ports.datagrams().is_open(); }
+        void close() noexcept { ports.close(); }
+
         port_pair ports;
         asio::steady_timer pause;
         asio::ip::udp::endpoint sender{};
         std::array<std::byte, longest_question> question{};
     };
+    using listener_ptr = std::shared_ptr<listener>;
 
     struct state : std::enable_shared_from_this<state> {
         state(asio::any_io_executor on, dns_options chosen, peerkit::node::dns_zone made)
-            : executor{std::move(on)}, options{std::move(chosen)}, zone{std::move(made)} {}
+            : executor{std::move(on)}, options{std::move(chosen)}, zone{std::move(made)}, retry{executor} {}
 
-        /// One socket for all addresses would answer from the address that the system prefers, which clients ignore.
+        // ---- Addresses ----
+
         result<void> open() {
+            auto const listed = list_interfaces();
+            if (listed) take_interfaces(*listed);
             if (!options.address.is_unspecified()) return open_at(options.address);
-            auto const interfaces = list_interfaces();
-            if (!interfaces) return fail(interfaces.error());
-            std::set<ip_address> addresses;
-            for (interface_address const& one : *interfaces) {
-                bool const fits = options.address.family() != ip_family::v4 || one.address.family() == ip_family::v4;
-                if (fits && !one.address.is_link_local()) addresses.insert(one.address);
-            }
-            for (ip_address const& address : addresses) {
+            if (!listed) return fail(listed.error());
+            listen_everywhere();
+            for (auto const& [address, why] : missing) {
                 // An IPv6 address cannot be used until the system has found it unique.
-                auto const opened = open_at(address);
-                if (!opened && opened.error().system_code() != std::errc::address_not_available) return opened;
+                bool const comes_later = why.system_code() == std::errc::address_not_available;
+                if (!comes_later && !address.is_link_local()) return fail(why);
             }
             return listeners.empty() ? fail(net_error::no_address) : result<void>{};
         }
+
         result<void> open_at(ip_address const& address) {
             auto ports = port_pair::open(executor, {.address = address, .port = options.port});
             if (!ports) return fail(ports.error());
             options.port = ports->local().port;
             asio::error_code ignored;
             ports->datagrams().non_blocking(true, ignored);
-            listeners.push_back({std::move(*ports), asio::steady_timer{executor}});
+            auto const made = std::make_shared<listener>(listener{std::move(*ports), asio::steady_timer{executor}});
+            listeners.emplace(address, made);
+            if (node != nullptr) begin(made);
             return {};
+        }
+
+        void begin(listener_ptr const& at) {
+            receive(at);
+            accept(at);
+        }
+
+        void take_interfaces(std::vector<interface_address> const& all) {
+            interfaces = all;
+            zone.set_subnets(own_subnets(all));
+        }
+
+        /// One socket for all addresses would answer from the address that the system prefers, which clients ignore.
+        void listen_everywhere() {
+            std::set<ip_address> wanted;
+            for (interface_address const& one : interfaces) {
+                bool const is_v4 = one.address.family() == ip_family::v4;
+                if (is_v4 || (options.address.family() != ip_family::v4 && !one.address.is_link_local()))
+                    wanted.insert(one.address);
+            }
+            std::erase_if(listeners, [&](auto const& one) {
+                if (!wanted.contains(one.first)) one.second->close();
+                return !one.second->is_open();
+            });
+            missing.clear();
+            for (ip_address const& address : wanted) {
+                if (listeners.contains(address)) continue;
+                if (auto const opened = open_at(address); !opened) missing.emplace(address, opened.error());
+            }
+            retry_missing();
+        }
+
+        void retry_missing() {
+            if (missing.empty() || node == nullptr) return;
+            retry.expires_after(std::chrono::seconds{2});
+            retry.async_wait([self = shared_from_this()](asio::error_code ec) {
+                if (!ec && self->node != nullptr) self->listen_everywhere();
+            });
+        }
+
+        void follow_interfaces() {
+            retry_missing();
+            auto const on_change = [self = shared_from_this()](result<std::vector<interface_address>> const& now) {
+                if (!now || self->node == nullptr) return;
+                self->take_interfaces(*now);
+                if (self->options.address.is_unspecified()) self->listen_everywhere();
+            };
+            asio::co_spawn(executor, watch_interfaces(executor, stopping, interfaces, on_change), asio::detached);
         }
 
         /// Copies the members again if they may have changed. That costs much more than an answer, so it has a limit.
@@ -188,26 +252,29 @@ private:
 
         // ---- UDP ----
 
-        void receive(listener& at) {
-            auto const received = [self = shared_from_this(), &at](asio::error_code ec, std::size_t size) {
-                if (self->node == nullptr) return;
-                if (!ec) self->answer_datagram(at, size);
+        void receive(listener_ptr const& at) {
+            auto const received = [self = shared_from_this(), at](asio::error_code ec, std::size_t size) {
+                if (!at->is_open()) return;
+                if (!ec) self->answer_datagram(*at, size);
                 self->receive(at);
             };
-            at.ports.datagrams().async_receive_from(asio::buffer(at.question), at.sender, received);
+            at->ports.datagrams().async_receive_from(asio::buffer(at->question), at->sender, received);
         }
+
         void answer_datagram(listener& at, std::size_t size) {
+            constexpr std::size_t counted_size = 1232;
             if (auto const now = clock::now(); now - second >= std::chrono::seconds{1}) {
                 second = now;
                 large_sent = 0;
             }
-            bool const counts = !from_asio(at.sender).address.is_loopback();
+            peerkit::node::dns_client const client{from_asio(at.sender).address, at.ports.local().address};
+            bool const counts = !client.from.is_loopback();
             bool const limited = counts && large_sent >= options.large_answers;
             refresh();
             byte_view const made =
                 zone.answer(byte_view{at.question}.first(size), peerkit::node::dns_transport::datagram,
-                            byte_span{room}.first(limited ? size : room.size()));
-            if (counts && made.size() > size) ++large_sent;
+                            byte_span{room}.first(limited ? size : room.size()), client);
+            if (counts && made.size() > size) large_sent += (made.size() + counted_size - 1) / counted_size;
             asio::error_code ignored; // the client asks again
             if (!made.empty())
                 at.ports.datagrams().send_to(asio::buffer(made.data(), made.size()), at.sender, 0, ignored);
@@ -215,22 +282,23 @@ private:
 
         // ---- TCP ----
 
-        void accept(listener& at) {
-            auto const accepted = [self = shared_from_this(), &at](asio::error_code ec, asio::ip::tcp::socket socket) {
-                if (self->node == nullptr) return;
+        void accept(listener_ptr const& at) {
+            auto const accepted = [self = shared_from_this(), at](asio::error_code ec, asio::ip::tcp::socket socket) {
+                if (!at->is_open()) return;
                 if (!ec) {
-                    self->add(std::move(socket));
+                    self->add(std::move(socket), at->ports.local().address);
                     return self->accept(at);
                 }
                 // Without free descriptors the next attempt would fail immediately as well.
-                at.pause.expires_after(std::chrono::milliseconds{100});
-                at.pause.async_wait([self, &at](asio::error_code) {
-                    if (self->node != nullptr) self->accept(at);
+                at->pause.expires_after(std::chrono::milliseconds{100});
+                at->pause.async_wait([self, at](asio::error_code) {
+                    if (at->is_open()) self->accept(at);
                 });
             };
-            at.ports.listener().async_accept(accepted);
+            at->ports.listener().async_accept(accepted);
         }
-        void add(asio::ip::tcp::socket socket) {
+
+        void add(asio::ip::tcp::socket socket, ip_address const& called) {
             close_on_exec(socket.native_handle());
             asio::error_code ignored;
             socket.set_option(asio::ip::tcp::no_delay{true}, ignored);
@@ -239,7 +307,9 @@ private:
                     return a->deadline.expiry() < b->deadline.expiry();
                 }));
             }
-            read_length(connections.emplace_back(std::make_shared<connection>(std::move(socket))));
+            auto const made = std::make_shared<connection>(std::move(socket));
+            made->client = {from_asio(made->socket.remote_endpoint(ignored)).address, called};
+            read_length(connections.emplace_back(made));
         }
         void end(std::shared_ptr<connection> const& which) {
             // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): `which` may be an element of the list
@@ -269,7 +339,7 @@ private:
         }
         void write_answer(std::shared_ptr<connection> const& one) {
             refresh();
-            byte_view const made = zone.answer(one->message, peerkit::node::dns_transport::stream, room);
+            byte_view const made = zone.answer(one->message, peerkit::node::dns_transport::stream, room, one->client);
             if (made.empty()) return end(one);
             one->message.resize(2 + made.size());
             store_big(one->message.data(), static_cast<std::uint16_t>(made.size()));
@@ -280,7 +350,11 @@ private:
         asio::any_io_executor executor;
         dns_options options;
         peerkit::node::dns_zone zone;
-        std::vector<listener> listeners; ///< does not change after `open`
+        std::vector<interface_address> interfaces;
+        std::map<ip_address, listener_ptr> listeners;
+        std::map<ip_address, error> missing;
+        asio::steady_timer retry; ///< for those
+        std::shared_ptr<stop_state> stopping = std::make_shared<stop_state>();
         clock::time_point began{};
         node_base* node = nullptr; ///< null before `serve` and after `stop`
         event_listener events;

@@ -11,7 +11,9 @@
 #include <peerkit/discovery/impl/provider.ipp>
 #include <peerkit/discovery/impl/provider_schema.ipp>
 #include <peerkit/discovery/impl/provider_table.ipp>
+#include <peerkit/node/impl/dns_addresses.ipp>
 #include <peerkit/node/impl/dns_answers.ipp>
+#include <peerkit/node/impl/dns_names.ipp>
 #include <peerkit/registry/impl/admission.ipp>
 #include <peerkit/registry/impl/api_format.ipp>
 #include <peerkit/registry/impl/authority.ipp>

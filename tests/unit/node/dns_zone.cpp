@@ -59,7 +59,8 @@ struct question {
 struct reply {
     wire::dns_header header;
     std::size_t size = 0;
-    std::string name;          ///< in the question
+    std::string name; ///< in the question
+    std::string soa_name;
     texts answers, additional; ///< "10.0.0.1", "lab1.node.peerkit:8080"
     std::vector<std::uint16_t> priorities;
     std::optional<std::uint32_t> time_to_live, soa_time_to_live, edns_flags;
@@ -79,7 +80,7 @@ struct zone_with {
 
     reply send(byte_view message, dns_transport over = dns_transport::datagram, std::size_t room_size = 65535) {
         std::vector<std::byte> room(room_size);
-        auto const read = wire::dns_message_view::parse(zone.answer(message, over, room));
+        auto const read = wire::dns_message_view::parse(zone.answer(message, over, room, client));
         REQUIRE(read);
         reply made;
         made.header = read->header();
@@ -92,6 +93,8 @@ struct zone_with {
             if (one.type == dns_type{6}) made.soa_time_to_live = one.time_to_live;
             if (one.section == wire::dns_section::answer) made.time_to_live = one.time_to_live;
             if (one.address()) to.push_back(one.address().to_string());
+            if (one.type == dns_type{6}) made.soa_name = one.name.to_string();
+            if (auto const target = one.target(); target && !one.service()) to.push_back(target->to_string());
             if (auto const service = one.service()) {
                 to.push_back(service->target.to_string() + ":" + std::to_string(service->port));
                 made.priorities.push_back(service->priority);
@@ -103,6 +106,7 @@ struct zone_with {
     texts addresses(std::string name) { return ask({std::move(name)}).sorted(); }
 
     node::dns_zone zone;
+    node::dns_client client{};
 };
 
 } // namespace
@@ -116,7 +120,7 @@ TEST_CASE("a service has the addresses of the live members at which it is not cr
     members[5].about.services.clear();
     reply const got = zone_with{members}.ask({"web.service.peerkit"});
     CHECK(got.sorted() == texts{"10.0.0.1", "10.0.0.2"});
-    CHECK(got.header == wire::dns_header{0x1234, 0x8500});
+    CHECK(got.header == wire::dns_header{0x1234, 0x8580});
     CHECK(got.time_to_live == 5U);
 }
 
@@ -236,8 +240,8 @@ TEST_CASE("an SRV answer that does not fit a datagram is truncated, and whole on
     CHECK(plain.size <= 512);
     reply const large = zone.ask({"web.service.peerkit", dns_type::srv, 4096});
     CHECK(large.header.is_truncated());
-    CHECK(large.size > 1100);
-    CHECK(large.size <= 1232);
+    CHECK(large.size > 4000);
+    CHECK(large.size <= 4096);
     CHECK(large.edns_flags == 0U);
     reply const whole = zone.ask({"web.service.peerkit", dns_type::srv}, dns_transport::stream);
     CHECK_FALSE(whole.header.is_truncated());
@@ -262,6 +266,7 @@ TEST_CASE("the zone refuses other domains, transfers, other operations and later
     reply const later = zone.ask({"web.service.peerkit", dns_type::a, 1232, 1});
     CHECK(later.edns_flags == 1U << 24U);
     CHECK(later.answers.empty());
+    CHECK((later.header.flags & wire::dns_header::authoritative_bit) == 0);
 }
 
 TEST_CASE("a question that is cut off gets a format error; a fragment of a header and an answer get nothing") {
@@ -287,4 +292,60 @@ TEST_CASE("a zone is not made with options that cannot work") {
     CHECK(why({.domain = label + "." + label + "." + label}) == core_error::too_long);
     CHECK(why({.time_to_live = -1s}) == core_error::out_of_range);
     CHECK(why({.most_addresses = 0}) == core_error::out_of_range);
+}
+
+TEST_CASE("an answer has all instances that fit the size that the client allows") {
+    for (unsigned const count : {10U, 100U, 1000U}) {
+        zone_with zone{web_servers(count), {.most_addresses = node::all_addresses}};
+        for (dns_type const type : {dns_type::a, dns_type::srv}) {
+            reply const got = zone.ask({"web.service.peerkit", type, 65535});
+            CHECK(got.answers.size() == count);
+            CHECK_FALSE(got.header.is_truncated());
+        }
+    }
+}
+
+TEST_CASE("a truncated answer has the same instances each time, and at every node") {
+    auto members = web_servers(300);
+    zone_with one{members, {.most_addresses = node::all_addresses}};
+    std::reverse(members.begin(), members.end());
+    zone_with other{members, {.order = node::dns_order::nearest, .most_addresses = node::all_addresses}};
+    for (dns_type const type : {dns_type::a, dns_type::srv}) {
+        question const asked{"web.service.peerkit", type, 1232};
+        reply const first = one.ask(asked);
+        CHECK(first.header.is_truncated());
+        CHECK(first.size > 1232 - 40);
+        CHECK(one.ask(asked).sorted() == first.sorted());
+        CHECK(other.ask(asked).sorted() == first.sorted());
+    }
+}
+
+TEST_CASE("an SRV answer leaves out a member for which the client would get no address") {
+    auto members = web_servers(2);
+    members[0].address = ip_address::v4(127, 0, 0, 1);
+    zone_with zone{members};
+    zone.client.from = ip_address::v4(10, 0, 0, 99);
+    CHECK(zone.ask({"web.service.peerkit", dns_type::srv}).answers == texts{"lab2.node.peerkit:8080"});
+}
+
+TEST_CASE("the name server of the zone has the address that the client has asked") {
+    zone_with zone{web_servers(1)};
+    zone.client.called = ip_address::v4(10, 0, 0, 53);
+    reply const got = zone.ask({"peerkit", dns_type::ns});
+    CHECK(got.answers == texts{"ns.peerkit"});
+    CHECK(got.additional == texts{"10.0.0.53"});
+    CHECK(zone.addresses("ns.peerkit") == texts{"10.0.0.53"});
+}
+
+TEST_CASE("an empty answer names the subdomain of its question as the zone") {
+    zone_with zone{web_servers(1)};
+    CHECK(zone.ask({"web.service.peerkit", dns_type::aaaa}).soa_name == "service.peerkit");
+    CHECK(zone.ask({"other.node.peerkit"}).soa_name == "node.peerkit");
+    CHECK(zone.ask({"other.peerkit"}).soa_name == "peerkit");
+}
+
+TEST_CASE("a reverse question gets the name of a member, and is refused for any other address") {
+    zone_with zone{web_servers(2)};
+    CHECK(zone.ask({"2.0.0.10.in-addr.arpa", dns_type::ptr}).answers == texts{"lab2.node.peerkit"});
+    CHECK(zone.ask({"3.0.0.10.in-addr.arpa", dns_type::ptr}).header.code() == refused);
 }

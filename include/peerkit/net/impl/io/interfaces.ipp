@@ -56,7 +56,8 @@ PEERKIT_DECL std::vector<typed_address> choose_addresses(std::vector<interface_a
                                       : c == address_class::container_bridge ? 3
                                       : c == address_class::overlay          ? 1
                                                                              : 2;
-            by_rank[place * 2 + (a.family() == ip_family::v4 ? 0 : 1)].push_back({a, 0, kind_of(a)});
+            address_kind const kind = c == address_class::container_bridge ? address_kind::local : kind_of(a);
+            by_rank[place * 2 + (a.family() == ip_family::v4 ? 0 : 1)].push_back({a, 0, kind});
         }
     }
     std::vector<typed_address> chosen;

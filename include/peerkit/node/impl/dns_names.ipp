@@ -1,0 +1,163 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of node/detail/dns_names.hpp.
+#ifndef PEERKIT_NODE_IMPL_DNS_NAMES_IPP
+#define PEERKIT_NODE_IMPL_DNS_NAMES_IPP
+
+#include <peerkit/node/detail/dns_names.hpp>
+#include <peerkit/wire/dns_name.hpp>
+
+#include <string>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace node {
+
+namespace dns_words {
+
+[[nodiscard]] inline std::string joined(dns_labels parts) {
+    std::string text;
+    for (std::string_view const one : parts) text.append(text.empty() ? "" : ".").append(one);
+    return text;
+}
+
+[[nodiscard]] inline dns_labels without_last(dns_labels parts) noexcept { return parts.first(parts.size() - 1); }
+
+/// Resolvers ask for "org" before "db1.example.org", and give up if that does not exist (RFC 8020).
+[[nodiscard]] inline bool is_below(std::string_view name, std::string_view parent) noexcept {
+    if (name.size() <= parent.size()) return false;
+    std::size_t const dot = name.size() - parent.size() - 1;
+    return name[dot] == '.' && wire::same_label(name.substr(dot + 1), parent);
+}
+
+[[nodiscard]] inline bool is_protocol(std::string_view label) noexcept {
+    return wire::same_label(label, "_tcp") || wire::same_label(label, "_udp");
+}
+
+[[nodiscard]] inline bool is_subdomain(std::string_view label) noexcept {
+    return wire::same_label(label, "node") || wire::same_label(label, "service");
+}
+
+[[nodiscard]] inline bool has_label(dns_member const& m, std::string_view key, std::string_view value) noexcept {
+    return std::any_of(m.about.labels.begin(), m.about.labels.end(), [&](label const& one) {
+        return wire::same_label(one.key, key) && wire::same_label(one.value, value);
+    });
+}
+
+[[nodiscard]] inline bool has_role(dns_member const& m, std::string_view wanted) noexcept {
+    return std::any_of(m.about.roles.begin(), m.about.roles.end(),
+                       [&](std::string const& role) { return wire::same_label(role, wanted); });
+}
+
+/// @param conditions none, a role, or the value and the key of a label; roles and values may have dots
+[[nodiscard]] inline bool fits(dns_member const& m, dns_labels conditions) {
+    if (conditions.empty() || has_role(m, joined(conditions))) return true;
+    return conditions.size() > 1 && has_label(m, conditions.back(), joined(without_last(conditions)));
+}
+
+} // namespace dns_words
+
+PEERKIT_DECL dns_selection dns_names::select(dns_labels name) const {
+    std::size_t const all_labels = name.size();
+    std::string_view const zone = take_zone(name);
+    // `dc` is the parent of `ZONE.dc`.
+    if (!zone.empty() && !has_zone(zone)) return {.exists = all_labels == 1 && wire::same_label(zone, "dc")};
+    if (name.empty()) return {};
+
+    dns_selection found{.exists = false};
+    if (dns_words::is_subdomain(name.back())) {
+        dns_labels const front = dns_words::without_last(name);
+        bool const of_nodes = wire::same_label(name.back(), "node");
+        found = of_nodes ? nodes(front) : services(front);
+        if (!of_nodes && !front.empty() && (!found.exists || dns_words::is_protocol(front.back())))
+            found = services_by_underscores(front);
+        found.subdomain = all_labels - front.size();
+    } else {
+        found = services_by_underscores(name);
+    }
+    std::erase_if(found.instances, [&](dns_instance const& one) {
+        return !zone.empty() && !dns_words::has_label(*one.member, zone_label_, zone);
+    });
+    return found;
+}
+
+PEERKIT_DECL ip_address dns_names::reversed(dns_labels name) {
+    constexpr std::size_t v4_labels = 4 + 2, v6_labels = 32 + 2;
+    bool const is_v4 = name.size() == v4_labels;
+    if (!is_v4 && name.size() != v6_labels) return {};
+    if (!wire::same_label(dns_words::joined(name.last(2)), is_v4 ? "in-addr.arpa" : "ip6.arpa")) return {};
+    std::string text;
+    for (std::size_t i = name.size() - 2; i-- != 0;) {
+        if (!is_v4 && name[i].size() != 1) return {};
+        text.append(name[i]).append(i == 0 ? "" : is_v4 ? "." : i % 4 == 0 ? ":" : "");
+    }
+    return ip_address::parse(text).value_or(ip_address{});
+}
+
+PEERKIT_DECL std::string_view dns_names::take_zone(dns_labels& name) const {
+    if (name.size() >= 2 && wire::same_label(name.back(), "dc") && has_zone(name[name.size() - 2]))
+        name = dns_words::without_last(name);
+    if (name.empty()) return {};
+    std::string_view const last = name.back();
+    if (dns_words::is_subdomain(last) || dns_words::is_protocol(last)) return {};
+    if (last.starts_with('_') && !has_zone(last)) return {};
+    name = dns_words::without_last(name);
+    return last;
+}
+
+PEERKIT_DECL bool dns_names::has_zone(std::string_view zone) const {
+    return std::any_of(members_.begin(), members_.end(),
+                       [&](dns_member const& m) { return dns_words::has_label(m, zone_label_, zone); });
+}
+
+PEERKIT_DECL dns_selection dns_names::nodes(dns_labels name) const {
+    if (name.empty()) return {};
+    std::string const wanted = dns_words::joined(name);
+    constexpr std::size_t id_digits = 16;
+    dns_selection found{.exists = false};
+    for (dns_member const& m : members_) {
+        bool const named = wire::same_label(m.about.name, wanted) ||
+                           (wanted.size() == id_digits && wire::same_label(to_string(m.id.short_id()), wanted));
+        if (named || dns_words::is_below(m.about.name, wanted)) found.exists = true;
+        if (named) found.instances.push_back({&m, m.about.gossip_port});
+    }
+    return found;
+}
+
+PEERKIT_DECL dns_selection dns_names::services(dns_labels name) const {
+    if (name.empty()) return {};
+    // The name of a service may have dots itself, so the longest one is tried first.
+    bool is_parent = false;
+    for (std::size_t conditions = 0; conditions < name.size(); ++conditions) {
+        std::string const wanted = dns_words::joined(name.subspan(conditions));
+        dns_selection found{.exists = false};
+        for (dns_member const& m : members_) {
+            for (service const& s : m.about.services) {
+                is_parent = is_parent || (conditions == 0 && dns_words::is_below(s.name, wanted));
+                if (!wire::same_label(s.name, wanted)) continue;
+                found.exists = true;
+                if (s.health != service_health::critical && dns_words::fits(m, name.first(conditions)))
+                    found.instances.push_back({&m, s.port});
+            }
+        }
+        if (found.exists) return found;
+    }
+    return {.exists = is_parent};
+}
+
+PEERKIT_DECL dns_selection dns_names::services_by_underscores(dns_labels name) const {
+    std::string_view const last = name.back();
+    if (!last.starts_with('_')) return {.exists = false};
+    std::vector<std::string_view> front{name.begin(), name.end() - 1};
+    if (!front.empty() && front.back().starts_with('_')) front.back().remove_prefix(1);
+    dns_selection found = services(front);
+    if (dns_words::is_protocol(last)) return found;
+
+    auto const has_role = [last](dns_member const& m) { return dns_words::has_role(m, last.substr(1)); };
+    if (std::none_of(members_.begin(), members_.end(), has_role)) return {.exists = false};
+    std::erase_if(found.instances, [&](dns_instance const& one) { return !has_role(*one.member); });
+    return found;
+}
+
+} // namespace node
+PEERKIT_END_NAMESPACE
+
+#endif
