@@ -75,6 +75,12 @@ dns_replies scripted(dns_query const& query) {
         }
         return {reply.bytes()};
     }
+    if (starts("part") || starts("nopart")) { // TCP is silent or fails
+        if (query.tcp) return starts("part") ? dns_replies{} : dns_replies{dns_reply{query, 2}.bytes()};
+        dns_reply reply{query};
+        if (v4 && starts("part")) reply.address(name, "192.0.2.66");
+        return {v4 ? reply.truncated().bytes() : reply.bytes()};
+    }
     if (starts("wrongid")) {
         dns_bytes forged = good();
         forged[0] ^= std::byte{0x55};
@@ -277,6 +283,18 @@ TEST_CASE("a reply that was cut short is asked for again over TCP") {
     CHECK(got->addresses.size() == 200);
     CHECK(got->addresses.front() == ip_address::v4(10, 9, 0, 0));
     CHECK(ask_for.server.tcp_queries() == 2);
+}
+
+TEST_CASE("a truncated reply counts if its server does not answer over TCP") {
+    world ask_for;
+    CHECK(ask_for("part.pk.test").value().addresses == std::vector{ip_address::v4(192, 0, 2, 66)});
+}
+
+TEST_CASE("a failure of a name server has its reason") {
+    world ask_for;
+    CHECK(ask_for("fail.pk.test").error().field().starts_with("SERVFAIL; "));
+    CHECK(ask_for("refuse.pk.test").error().field().starts_with("REFUSED; "));
+    CHECK(ask_for("nopart.pk.test").error().field().starts_with("the answer is truncated; "));
 }
 
 TEST_CASE("replies with a wrong id or to another question are passed over") {

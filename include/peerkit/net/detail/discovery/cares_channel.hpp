@@ -42,16 +42,16 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// One channel of c-ares 1.18 or later, to one name server. Queries run beside each other, over UDP and, where a reply
-/// was cut short, again over TCP; never with search domains or a hosts file. A failure of the server is reported as it
-/// is. A silent server is asked five times, at growing intervals; an answer to any of these counts. The first one is
+/// One channel of c-ares 1.18 or later, to one name server. Queries run beside each other, over UDP or over TCP;
+/// never with search domains or a hosts file. A truncated reply and a failure of the server are passed on as they are.
+/// A silent server is asked five times, at growing intervals; an answer to any of these counts. The first one is
 /// `cares_options::server_timeout` before c-ares 1.32, later versions make it five times the server's usual latency.
 ///
 /// For `cares_group`, which asks several servers. Held by `std::shared_ptr`; used from `executor` only, and destroyed
 /// before its context. While a query is under way the context has work.
 class cares_channel : public std::enable_shared_from_this<cares_channel> {
 public:
-    /// Called once for each query, with the status of c-ares and, if this is ARES_SUCCESS, the reply, which lasts as
+    /// Called once for each query, with the status of c-ares and, if there is one, the reply, which lasts as
     /// long as the call. Possibly before `ask` returns. Must not throw, `cancel`, or destroy the channel; may `ask`
     /// again, unless the status is ARES_ECANCELLED or ARES_EDESTRUCTION.
     using done = std::function<void(int status, byte_view reply)>;
@@ -59,7 +59,8 @@ public:
     /// @par Errors `unavailable` (ENOMEM, EIO: c-ares does not start, or does not take the server)
     [[nodiscard]] PEERKIT_DECL static result<std::shared_ptr<cares_channel>> open(asio::any_io_executor const& executor,
                                                                                   cares_options const& options,
-                                                                                  detail::name_server const& server);
+                                                                                  detail::name_server const& server,
+                                                                                  bool over_tcp = false);
 
     /// Every query under way is answered with ARES_EDESTRUCTION.
     ~cares_channel() {
@@ -98,7 +99,7 @@ private:
         return {discovery::discovery_error::unavailable, code, "c-ares"};
     }
 
-    [[nodiscard]] PEERKIT_DECL int init(cares_options const& options, detail::name_server const& server);
+    [[nodiscard]] PEERKIT_DECL int init(cares_options const& options, detail::name_server const& server, bool over_tcp);
 #if ARES_VERSION < 0x011800
     static int on_new_socket(ares_socket_t socket, int, void* self) noexcept {
         return sys::bind_to_interface(socket, static_cast<cares_channel*>(self)->zone_) ? 0 : -1;
@@ -115,12 +116,13 @@ private:
         unsigned char* bytes = nullptr;
         std::size_t size = 0;
         if (status == ARES_SUCCESS) status = ::ares_dns_write(records, &bytes, &size);
+        if (status == ARES_ENODATA && records != nullptr) (void)::ares_dns_write(records, &bytes, &size);
         finish(argument, static_cast<int>(status), std::as_bytes(std::span{bytes, size}));
         ::ares_free_string(bytes);
     }
 #else
     static void on_reply(void* argument, int status, int, unsigned char* bytes, int size) {
-        bool const whole = status == ARES_SUCCESS && bytes != nullptr && size > 0;
+        bool const whole = (status == ARES_SUCCESS || status == ARES_ENODATA) && bytes != nullptr && size > 0;
         finish(argument, status, whole ? std::as_bytes(std::span{bytes, static_cast<std::size_t>(size)}) : byte_view{});
     }
 #endif

@@ -33,12 +33,17 @@ namespace net {
 /// `server_timeout`, or has failed, also to the next, and so on. The first answer counts, from whichever server and
 /// however late it comes. c-ares by itself drops the answer of a server as soon as it has asked another one.
 ///
+/// After a truncated answer, the question goes to the same server over TCP. If that fails or is silent for
+/// `server_timeout`, the truncated answer counts.
+///
 /// For `cares_resolver`. Held by `std::shared_ptr`, used like `cares_channel`.
 class cares_group : public std::enable_shared_from_this<cares_group> {
 public:
     /// Called as `cares_channel::done` is. When no server has answered, the status is the first server's failure, or
     /// ARES_ETIMEOUT if all were silent.
     using done = cares_channel::done;
+    /// The status after a truncated answer without records, if TCP fails.
+    static constexpr int needs_tcp = -1;
 
     /// @par Errors `bad_option` (servers), and those of `cares_channel::open`
     [[nodiscard]] PEERKIT_DECL static result<std::shared_ptr<cares_group>> open(asio::any_io_executor const& executor,
@@ -52,14 +57,19 @@ public:
     }
     /// Every question under way is answered with ARES_ECANCELLED, now, and no server is waited for any more.
     void cancel() {
-        for (auto const& one : channels_) {
-            if (one->under_way() != 0) one->cancel();
+        for (server const& one : servers_) {
+            if (one.udp->under_way() != 0) one.udp->cancel();
+            if (one.tcp->under_way() != 0) one.tcp->cancel();
         }
     }
     /// Questions without an answer.
     [[nodiscard]] std::size_t under_way() const noexcept { return under_way_; }
 
 private:
+    struct server {
+        std::shared_ptr<cares_channel> udp, tcp;
+    };
+
     struct question {
         question(asio::any_io_executor const& executor, std::string what, wire::dns_type of, done to)
             : name{std::move(what)}, type{of}, then{std::move(to)}, silence{executor} {}
@@ -69,6 +79,7 @@ private:
         asio::steady_timer silence;
         std::size_t asked = 0, open = 0; ///< servers; those that have not ended yet
         int failure = ARES_ETIMEOUT;     ///< of the first server that failed
+        std::vector<std::byte> part;     ///< a truncated answer with records; empty: none
     };
 
     cares_group(asio::any_io_executor const& executor, std::chrono::milliseconds timeout)
@@ -77,13 +88,17 @@ private:
     [[nodiscard]] PEERKIT_DECL static std::string text_of(std::string const& path);
 
     PEERKIT_DECL void ask_next(std::shared_ptr<question> const& of);
+    PEERKIT_DECL void ask_over_tcp(std::shared_ptr<question> const& of, std::size_t index, int status, byte_view part);
+    /// Uses the truncated answer, or else asks the next server, unless an answer comes in time.
+    PEERKIT_DECL void wait_for_answer(std::shared_ptr<question> const& of);
+    PEERKIT_DECL static void answer(cares_group* self, question& of, int status, byte_view reply);
     /// One server's part of a question is over. @param self null: the group is being destroyed
     PEERKIT_DECL static void on_end(std::shared_ptr<cares_group> const& self, std::shared_ptr<question> const& of,
                                     int status, byte_view reply);
 
     asio::any_io_executor executor_;
     std::chrono::milliseconds timeout_;
-    std::vector<std::shared_ptr<cares_channel>> channels_; ///< in the order in which they are asked
+    std::vector<server> servers_; ///< in the order in which they are asked
     std::size_t under_way_ = 0;
 };
 

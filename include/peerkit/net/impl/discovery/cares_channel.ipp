@@ -10,11 +10,12 @@ namespace net {
 
 PEERKIT_DECL result<std::shared_ptr<cares_channel>> cares_channel::open(asio::any_io_executor const& executor,
                                                                         cares_options const& options,
-                                                                        detail::name_server const& server) {
+                                                                        detail::name_server const& server,
+                                                                        bool over_tcp) {
     static int const library = ::ares_library_init(ARES_LIB_INIT_ALL);
     if (library != ARES_SUCCESS) return fail(discovery::discovery_error::unavailable, EIO, "c-ares");
     std::shared_ptr<cares_channel> made{new cares_channel{executor, server.zone}};
-    if (int const failed = made->init(options, server)) return fail(why_not_open(failed));
+    if (int const failed = made->init(options, server, over_tcp)) return fail(why_not_open(failed));
     return made;
 }
 
@@ -30,11 +31,12 @@ PEERKIT_DECL void cares_channel::ask(char const* name, wire::dns_type type, done
     arm();
 }
 
-PEERKIT_DECL int cares_channel::init(cares_options const& options, detail::name_server const& server) {
+PEERKIT_DECL int cares_channel::init(cares_options const& options, detail::name_server const& server, bool over_tcp) {
     ares_options given{};
     int mask = ARES_OPT_FLAGS | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES | ARES_OPT_EDNSPSZ | ARES_OPT_SOCK_STATE_CB |
                ARES_OPT_RESOLVCONF;
-    given.flags = ARES_FLAG_NOSEARCH | ARES_FLAG_NOALIASES | ARES_FLAG_EDNS | ARES_FLAG_NOCHECKRESP;
+    given.flags = ARES_FLAG_NOSEARCH | ARES_FLAG_NOALIASES | ARES_FLAG_EDNS | ARES_FLAG_NOCHECKRESP |
+                  (over_tcp ? ARES_FLAG_USEVC : ARES_FLAG_IGNTC);
     given.timeout =
         static_cast<int>(std::clamp<std::chrono::milliseconds::rep>(options.server_timeout.count(), 1, 3'600'000));
     given.tries = 5;      // doubled each time: 31 times the first timeout

@@ -175,7 +175,14 @@ struct cares_resolver::engine : std::enable_shared_from_this<engine> {
         case ARES_EBADNAME: return {unresolved, code, "name"};
         case ARES_EBADRESP: return {bad_reply, code, "name server's reply"};
         case ARES_ENOMEM: return {unavailable, ENOMEM, "lookup"};
-        default: return {server_failed, code, "name server"};
+        case ARES_ECONNREFUSED:
+            return {server_failed, code, "no name server listens there; check its address and port"};
+        case ARES_ESERVFAIL: return {server_failed, code, "SERVFAIL; read the log of the name server"};
+        case ARES_EREFUSED:
+            return {server_failed, code, "REFUSED; ask a name server that serves this machine and domain"};
+        case cares_group::needs_tcp:
+            return {server_failed, 0, "the answer is truncated; let TCP reach the port of the name server"};
+        default: return {server_failed, code, ::ares_strerror(status)};
         }
     }
 
