@@ -114,6 +114,7 @@ set(peerkit_core_headers
     peerkit/discovery/detail/peer_words.hpp
     peerkit/discovery/detail/peers_found.hpp
     peerkit/discovery/detail/peers_table.hpp
+    peerkit/discovery/detail/quoted_text.hpp
     peerkit/discovery/detail/rfc3339.hpp
     peerkit/discovery/detail/tailscale_excerpt.hpp
     peerkit/discovery/detail/tailscale_selection.hpp

@@ -9,6 +9,7 @@
 #include <peerkit/discovery/peer_entry.hpp>
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,6 +39,16 @@ public:
     void doubt(entry_place const& at, error const& why, std::string advice) {
         if (count_ < most_) made_.doubtful.push_back(told(at, why, std::move(advice)));
     }
+    /// The same for the entry that `add` got last.
+    void doubt_last(entry_place const& at, error const& why, std::string advice) {
+        if (count_ == 0 || count_ > most_) return;
+        made_.doubtful.push_back(told(at, why, std::move(advice)));
+        --made_.doubtful.back().index;
+    }
+
+    /// Returns the entries within the limit.
+    [[nodiscard]] std::span<peer_entry> entries() noexcept { return made_.entries; }
+
     void refuse(entry_place const& at, error const& why, std::string advice) {
         if (count_ < most_) made_.refused.push_back(told(at, why, std::move(advice)));
         ++count_;

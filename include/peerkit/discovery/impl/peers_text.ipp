@@ -8,6 +8,7 @@
 #include <peerkit/core/utf8.hpp>
 #include <peerkit/discovery/detail/peer_words.hpp>
 #include <peerkit/discovery/detail/peers_table.hpp>
+#include <peerkit/discovery/detail/quoted_text.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/peers_text.hpp>
 
@@ -23,27 +24,11 @@ PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 namespace detail {
 
-/// A value of YAML or JSON without its quotes. What has no matching quotes stays as it is.
-[[nodiscard]] inline std::string yaml_value(std::string_view text) {
-    while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-    if (text == "null" || text == "~") return {};
-    bool const in_double = text.size() > 1 && text.front() == '"' && text.back() == '"';
-    bool const in_single = text.size() > 1 && text.front() == '\'' && text.back() == '\'';
-    if (!in_double && !in_single) return std::string{text};
-    text = text.substr(1, text.size() - 2);
-    std::string value;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        bool const escapes = in_double ? text[i] == '\\' : text[i] == '\'';
-        if (escapes && i + 1 < text.size()) ++i;
-        value += text[i];
-    }
-    return value;
-}
-
 /// Reads a list that is no table. Linear in the text, whatever it holds.
 ///
 /// Comments, bullets and the marks of documents are passed over. A mapping (`host: db1`, `port: 9100`) is a peer,
-/// unless a list of peers is one of its values (`peers: [db1, db2]`). `peer_words` reads everything else.
+/// unless a list of peers is one of its values (`peers: [db1, db2]`). Its `labels` are then those of these peers, as in
+/// the target files of Prometheus. `peer_words` reads everything else.
 class peers_reader {
 public:
     peers_reader(std::string_view text, peers_text_options const& options)
@@ -56,6 +41,7 @@ public:
         at_ = byte_order_mark(text_);
         while (at_ < text_.size()) read_line();
         close_mapping();
+        close_group();
         return found_.take();
     }
 
@@ -66,13 +52,27 @@ private:
         std::string_view name;
         std::size_t behind; ///< offset behind the colon
     };
+    /// A label for all peers of a list.
+    struct shared_label {
+        label value;
+        entry_place place;
+    };
+
+    /// The value of a key `labels`, while it is read.
+    struct labels_value {
+        std::size_t column = 0; ///< of the key
+        std::size_t depth = 0;  ///< of its braces; 0: it has lines
+        bool follows_list = false;
+    };
+
     /// What was read of one mapping.
     struct mapping {
         std::vector<std::string> names{}, values{};
         entry_place place{};
-        std::size_t column = 0; ///< of its keys
-        bool in_list = false;   ///< it is an entry of a list, so lists in it are no lists of peers
-        bool is_outer = false;  ///< it has a list of peers, and is none itself if it names no host
+        std::size_t column = 0;             ///< of its keys
+        bool in_list = false;               ///< it is an entry of a list, so lists in it are no lists of peers
+        bool is_outer = false;              ///< it has a list of peers, and is none itself if it names no host
+        std::vector<shared_label> labels{}; ///< its values below the key `labels`
     };
     /// What stands below a key without a value.
     enum class below : std::uint8_t { nothing, lines, list };
@@ -130,7 +130,7 @@ private:
     [[nodiscard]] std::optional<key> key_at(std::size_t at) const noexcept {
         std::size_t const begin = at, end = line_end(at);
         if (text_[at] == '"' || text_[at] == '\'') {
-            std::size_t const close = text_.find(text_[at], at + 1);
+            std::size_t const close = closing_quote(text_.substr(0, end), at);
             if (close >= end) return std::nullopt;
             at = past_blanks(close + 1);
             if (at >= end || text_[at] != ':') return std::nullopt;
@@ -195,6 +195,7 @@ private:
     }
     void read_content(std::size_t column) {
         std::size_t const end = line_end();
+        if (labels_ && column <= labels_->column) labels_.reset();
         // A table with one column.
         if (at_ == first_ && heading_kind(text_.substr(at_, end - at_)) == host_heading::yes &&
             text_.find_first_not_of(" \t\r\n", end) != text_.npos)
@@ -207,25 +208,45 @@ private:
         read_words(line_end());
     }
     void read_words(std::size_t end) {
+        bool const in_list = open_.in_list || !flow_.empty();
         close_mapping();
+        std::string_view const rest = text_.substr(at_, end - at_);
+        std::size_t const close = in_list && rest.starts_with('"') ? closing_quote(rest, 0) : rest.npos;
+        if (close != rest.npos && rest.find('\\') < close) {
+            read_escaped_words(rest.substr(0, close + 1));
+            at_ += close + 1;
+        }
         words_.read(at_, end, line_);
         at_ = end;
+    }
+
+    /// Errors point at the whole text in quotes, because offsets differ without its escapes.
+    void read_escaped_words(std::string_view quoted) {
+        std::string const plain = yaml_value(quoted);
+        peers_found inner{plain.size()};
+        peer_words{plain, options_.default_port, inner}.read(0, plain.size(), line_);
+        parsed_peers all = inner.take().value_or(parsed_peers{});
+        for (peer_entry& one : all.entries) found_.add(std::move(one));
+        for (refused_entry& one : all.refused)
+            found_.refuse({at_, line_, quoted}, one.why.at(0, one.why.field().data()), std::move(one.advice));
     }
     void read_key(key const& one, std::size_t column) {
         bool const is_known = std::find(open_.names.begin(), open_.names.end(), one.name) != open_.names.end();
         if (column < open_.column || is_known) close_mapping();
         std::size_t const value = past_blanks(one.behind), end = line_end();
+        if (one.name == "labels" && !labels_)
+            labels_ = labels_value{column, 0, column == outer_column_ && !open_.in_list && open_.names.empty()};
         if (value == end || text_[value] == '#') return read_key_alone(one, column);
         if (text_[value] == '{') {
             at_ = value;
-            return read_flow(open_.names.empty() ? "" : "{");
+            return read_flow(open_.names.empty() && !labels_ ? "" : "{");
         }
+        if (labels_ && labels_->column == column) labels_.reset(); // its value is no mapping
         if (opens_list(value)) {
             bool const of_peers = has_peers(one.name);
             if (of_peers) {
-                open_.is_outer = true;
                 outer_column_ = column;
-                close_mapping();
+                open_group();
             } else {
                 add_value(one, {}, column);
             }
@@ -239,16 +260,19 @@ private:
     void read_key_alone(key const& one, std::size_t column) {
         below const next = what_follows(column);
         if (next == below::lines) return; // they are read as if they stood here
+        if (labels_ && labels_->column == column) {
+            bool const has_no_labels = std::exchange(labels_, std::nullopt)->follows_list && next == below::nothing;
+            if (has_no_labels) return;
+        }
         if (next == below::list) {
             if (!has_peers(one.name)) {
                 add_value(one, {}, column);
                 return skip_below(column);
             }
-            open_.is_outer = true;
             outer_column_ = column;
-            return close_mapping();
+            return open_group();
         }
-        if (!open_.names.empty()) return add_value(one, {}, column);
+        if (!open_.names.empty() || (labels_ && labels_->follows_list)) return add_value(one, {}, column);
         if (has_capital(one.name)) return; // "Our peers:"
         std::string_view const text = text_.substr(at_, line_end() - at_);
         found_.refuse({at_, line_, text}, {core_error::bad_port, one.name.size(), "port"},
@@ -262,6 +286,12 @@ private:
         return (!open_.in_list || heads_a_list(name)) && !peer_row{open_.names}.is_surely_peer();
     }
     void add_value(key const& one, std::string_view value, std::size_t column) {
+        if (labels_ && open_.labels.size() < most_keys) {
+            auto const offset = static_cast<std::size_t>(one.name.data() - text_.data());
+            shared_label made{{without_escapes(one.name), yaml_value(value)}, {offset, line_, one.name}};
+            if (labels_->follows_list) return share(made);
+            open_.labels.push_back(std::move(made));
+        }
         if (open_.names.empty()) {
             auto const begin = static_cast<std::size_t>(one.name.data() - text_.data());
             std::string_view const rest = text_.substr(begin);
@@ -272,7 +302,7 @@ private:
             open_.is_outer = flow_.empty() ? column == outer_column_ : flow_.back() == 'o';
         }
         if (open_.names.size() == most_keys) return;
-        open_.names.emplace_back(one.name);
+        open_.names.push_back(without_escapes(one.name));
         open_.values.push_back(yaml_value(value));
     }
     void close_mapping() {
@@ -287,6 +317,35 @@ private:
             peerkit::detail::is_number(port) ? peerkit::detail::as_in(one.names.front() + ":" + port) : std::string{};
         found_.refuse(one.place, {core_error::empty, 0, "host"},
                       advice.empty() ? "a peer needs its host: write host: and its name or address" : advice);
+    }
+
+    // ---- Lists of peers with the same labels ---------------------------------------------------------------------
+
+    /// The mapping that was begun has a list of peers, which follows.
+    void open_group() {
+        close_group();
+        group_labels_ = std::move(open_.labels);
+        open_.is_outer = true;
+        close_mapping();
+        group_begin_ = found_.entries().size();
+        shared_count_ = 0;
+    }
+
+    void close_group() {
+        for (shared_label const& one : std::exchange(group_labels_, {})) share(one);
+    }
+
+    /// A peer keeps its own label with the same key.
+    void share(shared_label const& one) {
+        if (++shared_count_ > most_keys) return;
+        std::optional<error> wrong;
+        if (auto const ok = check_name(one.value.key, limits::label_key, "label key"); !ok) wrong = ok.error();
+        for (peer_entry& peer : found_.entries().subspan(std::min(group_begin_, found_.entries().size()))) {
+            auto const ok = wrong ? result<void>{} : add_label(peer, one.value);
+            if (!ok && ok.error() != core_error::duplicate_key) wrong = ok.error();
+        }
+        if (wrong)
+            found_.doubt_last(one.place, wrong->at(0, "labels"), "this label is left out: " + peer_advice({}, *wrong));
     }
 
     // ---- Brackets and braces, over as many lines as they take -----------------------------------------------------
@@ -308,6 +367,7 @@ private:
                 at_ = line_end();
             } else if (c == ']' || c == '}') {
                 ++at_;
+                if (labels_ && labels_->depth == flow_.size()) labels_.reset();
                 flow_.pop_back();
                 if (c == '}' && (flow_.empty() || flow_.back() == '[')) close_mapping();
             } else if (c == '{' || opens_list(at_)) {
@@ -332,8 +392,9 @@ private:
             add_value({text_.substr(at_ - 1, 0), 0}, {}, open_.column);
         } else if (kind == '[') {
             flow_.back() = 'o';
-            open_.is_outer = true;
-            close_mapping();
+            open_group();
+        } else if (name == "labels" && !labels_) {
+            labels_ = labels_value{0, flow_.size() + 1, in == 'o'};
         }
         flow_ += kind;
     }
@@ -367,7 +428,7 @@ private:
         for (; at < line; ++at) {
             char const c = row[at];
             bool const quotes = (c == '"' || c == '\'') && (at == begin || row[at - 1] == '=');
-            std::size_t const close = quotes ? row.find(c, at + 1) : c == '[' ? row.find(']', at + 1) : row.npos;
+            std::size_t const close = quotes ? closing_quote(row, at) : c == '[' ? row.find(']', at + 1) : row.npos;
             if (close < line) {
                 at = close;
             } else if (c == ',' || c == ']' || c == '}' || (c == '#' && at != begin && row[at - 1] == ' ')) {
@@ -389,6 +450,10 @@ private:
     std::size_t outer_column_ = std::string_view::npos; ///< of the last mapping that had a list of peers
     std::string_view flow_key_;                         ///< whose value comes next
     std::string flow_; ///< what is open: '[', '{', 'o' for a mapping with a list of peers, '-' for what does not count
+    std::optional<labels_value> labels_;
+    std::size_t group_begin_ = 0;            ///< index of the first peer of the last list
+    std::vector<shared_label> group_labels_; ///< that stood in front of that list
+    std::size_t shared_count_ = 0;           ///< labels of that list
 };
 
 } // namespace detail

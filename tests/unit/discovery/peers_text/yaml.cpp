@@ -113,3 +113,21 @@ TEST_CASE("a no-break space that is not UTF-8 is refused with its entry") {
     REQUIRE(list->refused.size() == 2);
     CHECK(list->refused.front().advice == "the text is not UTF-8");
 }
+
+TEST_CASE("the escapes of JSON are read in keys, values and entries") {
+    CHECK(told(R"([{"h\u006fst": "db1", "site": "Z\u00fcrich", "note": "a\"]b"}])") ==
+          texts{"db1:9000 site=\"Z\u00fcrich\" note=\"a\\\"]b\""});
+    CHECK(told(R"(["db1 site=Z\u00fcrich", "db\u0032"])") == texts{"db1:9000 site=\"Z\u00fcrich\"", "db2:9000"});
+}
+
+TEST_CASE("the labels in a target file of Prometheus belong to the targets of their group") {
+    for (std::string_view const text : {
+             R"([{"targets": ["a", "b"], "labels": {"zone": "x"}}, {"targets": ["c"]}])",
+             R"([{"labels": {"zone": "x"}, "targets": ["a", "b"]}, {"labels": {}, "targets": ["c"]}])",
+             "- targets: [a, b]\n  labels:\n    zone: x\n- targets:\n  - c\n  labels:\n",
+             "- labels: {zone: x}\n  targets:\n    - a\n    - b\n- targets: [c]\n",
+         }) {
+        CAPTURE(text);
+        CHECK(told(text) == texts{"a:9000 zone=x", "b:9000 zone=x", "c:9000"});
+    }
+}
