@@ -39,7 +39,7 @@ enum class offline_peers : std::uint8_t {
 struct tailscale_filter {
     name_pattern names; ///< for the first label of the DNS name, or for the host name if there is none
     /// Only machines with this tag, such as "tag:peerkit", are candidates. Empty: all. This is the best way to select
-    /// the machines of a cluster.
+    /// the machines of a cluster. Of several tags with commas between them, a machine needs one.
     std::string required_tag{};
     std::uint16_t port = default_gossip_port; ///< gossip port of all candidates
     address_preference family = address_preference::v4_first;

@@ -622,3 +622,12 @@ TEST_CASE("options that cannot work are refused by name") {
 }
 
 } // namespace
+
+TEST_CASE("a machine needs one of several tags, which may be written without their prefix") {
+    tailscale_options options = only_text(
+        R"({"BackendState":"Running","Peer":{"a":{"TailscaleIPs":["100.64.0.2"],"Online":true,"Tags":["tag:db"]},)"
+        R"("b":{"TailscaleIPs":["100.64.0.3"],"Online":true,"Tags":["tag:web"]},)"
+        R"("c":{"TailscaleIPs":["100.64.0.4"],"Online":true,"Tags":["tag:mail"]}}})");
+    options.filter.required_tag = "db, tag:web";
+    CHECK(make(options).begin({}).answer().value().size() == 2);
+}

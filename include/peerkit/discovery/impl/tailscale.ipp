@@ -9,12 +9,28 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
+namespace detail {
+
+/// Returns "tag:db,tag:web" for "db, tag:web". Every tag of Tailscale begins so.
+[[nodiscard]] inline std::string with_tag_prefixes(std::string_view tags) {
+    std::string all;
+    for (std::size_t at = 0; (at = tags.find_first_not_of(", ", at)) != tags.npos;) {
+        std::string_view const one = tags.substr(at, tags.find_first_of(", ", at) - at);
+        all.append(all.empty() ? "" : ",").append(one.starts_with("tag:") ? "" : "tag:").append(one);
+        at += one.size();
+    }
+    return all.empty() ? std::string{tags} : all;
+}
+
+} // namespace detail
+
 PEERKIT_DECL result<tailscale> tailscale::make(tailscale_options options) {
     if (options.tries == 0) return fail(discovery_error::bad_option, 0, "tries");
     if (options.interval < duration::zero()) return fail(discovery_error::bad_option, 0, "interval");
     if (options.socket_timeout <= duration::zero()) return fail(discovery_error::bad_option, 0, "socket_timeout");
     if (options.command_timeout <= duration::zero()) return fail(discovery_error::bad_option, 0, "command_timeout");
     if (options.filter.port == 0) return fail(discovery_error::bad_option, 0, "port");
+    options.filter.required_tag = detail::with_tag_prefixes(options.filter.required_tag);
     tailscale made{std::move(options)};
     if (made.sources_.empty()) return fail(discovery_error::bad_option, 0, "sockets, commands, file or text");
     return made;

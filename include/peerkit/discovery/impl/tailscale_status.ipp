@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DISCOVERY_IMPL_TAILSCALE_STATUS_IPP
 #define PEERKIT_DISCOVERY_IMPL_TAILSCALE_STATUS_IPP
 
+#include <peerkit/core/name_list.hpp>
 #include <peerkit/discovery/tailscale_status.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -37,6 +38,7 @@ PEERKIT_DECL result<void> tailscale_status_parser::read(simdjson::padded_string_
     text_ = text.substr(mark);
     lacks_ = lacks;
     filter_ = &filter;
+    has_several_tags_ = filter.required_tag.find(',') != std::string::npos;
     out_ = &out;
     fault_.reset();
     read_document(simdjson::padded_string_view{text_.data(), text_.size(), document.capacity() - mark});
@@ -280,7 +282,8 @@ PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_node
 PEERKIT_DECL tailscale_status_parser::reading tailscale_status_parser::read_tags(value& v) noexcept {
     node_.tagged = node_.mullvad = false;
     return each_json_text(v, [this](std::string_view tag) {
-        node_.tagged = node_.tagged || tag == filter_->required_tag;
+        node_.tagged = node_.tagged ||
+                       (has_several_tags_ ? in_name_list(filter_->required_tag, tag) : tag == filter_->required_tag);
         node_.mullvad = node_.mullvad || tag == "tag:mullvad-exit-node";
     });
 }
