@@ -556,6 +556,7 @@ set(peerkit_dns_headers
 set(peerkit_http_headers
     peerkit/net/detail/http/http_client_connection.hpp
     peerkit/net/http_client.hpp
+    peerkit/net/impl/http/tls_stream.hpp
 )
 
 # Headers that include LZ4.

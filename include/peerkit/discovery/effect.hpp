@@ -198,7 +198,7 @@ struct http_request {
     std::string cert_file{}; ///< PEM file of a client certificate for https; empty: none
     std::string key_file{};  ///< PEM file with the key of the client certificate
     /// If not 0, the request completes after this many complete lines of the body, and the reply has only these. For
-    /// replies that never end, such as event streams.
+    /// replies that never end, such as event streams. If `max_bytes` is 0 as well, it completes with the head.
     std::size_t enough_lines = 0;
     [[nodiscard]] friend bool operator==(http_request const&, http_request const&) = default;
 };

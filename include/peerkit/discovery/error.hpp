@@ -59,6 +59,12 @@ enum class discovery_error : std::uint16_t {
     not_permitted,     ///< The source refuses the request: the credentials do not allow it.
     other_document,    ///< The document is well-formed but not the expected one; field: what it lacks.
     coroutine_threw,   ///< The coroutine of a `net::coroutine_strategy` threw an exception.
+
+    // TLS; field: the reason that OpenSSL gives.
+    certificate_missing, ///< The server wants a certificate of the client, which has none.
+    certificate_refused, ///< The server does not accept the certificate of the client.
+    not_tls,             ///< The server does not speak TLS at this port.
+    tls_failed,          ///< Client and server do not agree on TLS for another reason.
 };
 
 } // namespace discovery
@@ -108,6 +114,12 @@ struct domain_of<discovery::discovery_error> : detail::domain_functions<discover
         {not_permitted, "the source refuses access with this token or user"},
         {other_document, "the document is valid, but of another kind"},
         {coroutine_threw, "the coroutine of the strategy threw an exception"},
+        {certificate_missing, "the server wants a client certificate; set cert_file and key_file"},
+        {certificate_refused,
+         "the server refuses the client certificate; it needs a valid one from the server's authority"},
+        {not_tls, "the server does not speak TLS at this port; write http://, or the port for https"},
+        {tls_failed,
+         "the TLS connection has failed; the server needs TLS 1.2 or later, and a certificate for this name"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("discovery");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -42,7 +42,8 @@ struct http_client_options {
 /// @par Errors
 /// Of `discovery::discovery_error`: `timed_out` (position: the timeout in milliseconds); `unavailable` (position:
 /// errno, 0 if it is not known); `unresolved` and `server_failed` for the host's name; `too_large`; `bad_reply`;
-/// `bad_option`; `untrusted_server`; `unsupported`
+/// `bad_option`; `unsupported`; and with OpenSSL's reason as the field: `untrusted_server`, `certificate_missing`,
+/// `certificate_refused`, `not_tls`, `tls_failed`
 /// @par Lifetime
 /// Copies share connections. A client may be destroyed while requests run; they continue.
 class http_client {

@@ -27,6 +27,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -418,7 +419,9 @@ TEST_CASE("Whatever a server does instead of answering, the request ends as an e
     };
     constexpr std::string_view ok = "HTTP/1.1 200 OK\r\n";
     for (misbehaviour const& one : {
-             misbehaviour{"", discovery_error::unavailable, "receive"},
+             misbehaviour{"", discovery_error::unavailable,
+                          "the server has closed the connection; if it speaks TLS, write https://"},
+             misbehaviour{"\x15\x03\x03", discovery_error::bad_reply, "the server speaks TLS; write https://"},
              misbehaviour{"SSH-2.0-OpenSSH_9.2\r\n", discovery_error::bad_reply, "http head"},
              misbehaviour{"HTTP/1.1 200 OK\r\nContent-Le", discovery_error::bad_reply, "http head"},
              misbehaviour{"@Content-Length: 5\r\n\r\nabc", discovery_error::bad_reply, "http body"},
@@ -649,6 +652,14 @@ TEST_CASE("Requests beyond what may wait are refused at once") {
     CHECK(refused == 3);
 }
 
+TEST_CASE("a request for lines without room for a body completes with the head") {
+    raw_server const server{answering("HTTP/1.1 429 Slow Down\r\nContent-Length: 1000000\r\n\r\n")};
+    http_request asked = to(server.url(), "/");
+    asked.max_bytes = 0;
+    asked.enough_lines = 1;
+    CHECK(fixture{}.ask(asked).value().status == 429);
+}
+
 #ifdef PEERKIT_HTTPS
 namespace {
 
@@ -765,5 +776,78 @@ TEST_CASE("A certificate for another name is not trusted, whoever signed it") {
     http_request asked = to(server.url("https"), "/hello");
     asked.ca_file = scratch.file("authority.pem");
     CHECK(f.fails(asked) == discovery_error::untrusted_server);
+}
+
+TEST_CASE("the error for a certificate that is not trusted has the reason") {
+    auto const authority = certificates::make("peerkit test authority"), other = certificates::make("another one");
+    scratch_directory const scratch;
+    authority.write(scratch.file("authority.pem"));
+    auto const reason = [&](certificates::certified const& shown) {
+        https_server const server{shown};
+        http_request asked = to(server.url("https"), "/hello");
+        asked.ca_file = scratch.file("authority.pem");
+        return std::string{fixture{}.fails(asked).field()};
+    };
+    CHECK(reason(certificates::make("a", "IP:127.0.0.1", &authority, -60)).starts_with("certificate has expired; "));
+    CHECK(reason(certificates::make("a", "IP:192.0.2.1", &authority)).starts_with("IP address mismatch; "));
+    CHECK(reason(certificates::make("a", "IP:127.0.0.1")).starts_with("self-signed certificate; "));
+    CHECK(reason(certificates::make("a", "IP:127.0.0.1", &other)).starts_with("unable to get local issuer"));
+}
+
+TEST_CASE("the error for a client certificate says whether it is missing, refused or without its key") {
+    auto const authority = certificates::make("peerkit test authority");
+    auto const own = certificates::make("server", "IP:127.0.0.1", &authority);
+    auto const unknown = certificates::make("node", "DNS:node.test");
+    scratch_directory const scratch;
+    authority.write(scratch.file("authority.pem"));
+    unknown.write(scratch.file("node.pem"));
+    unknown.write_key(scratch.file("node.key"));
+    own.write_key(scratch.file("other.key"));
+    https_server const server{own, &authority};
+    fixture f;
+    http_request asked = to(server.url("https"), "/hello");
+    asked.ca_file = scratch.file("authority.pem");
+    CHECK(f.fails(asked) == discovery_error::certificate_missing);
+    asked.cert_file = scratch.file("node.pem");
+    asked.key_file = scratch.file("node.key");
+    CHECK(f.fails(asked) == discovery_error::certificate_refused);
+    asked.key_file = scratch.file("other.key");
+    CHECK(f.fails(asked).field() == "key_file: it is not the key of cert_file");
+}
+
+TEST_CASE("the error for https at a port of plain HTTP says so") {
+    raw_server const plain{[](int client) {
+        char first = 0;
+        if (::read(client, &first, 1) == 1) write_text(client, "HTTP/1.1 400 Bad Request\r\n\r\n");
+    }};
+    CHECK(fixture{}.fails(to("https://127.0.0.1:" + std::to_string(plain.port), "/")) == discovery_error::not_tls);
+}
+
+TEST_CASE("a file with the issuing authority is enough, without its root") {
+    auto const root = certificates::make("root");
+    auto const issuing = certificates::make("issuing", nullptr, &root);
+    scratch_directory const scratch;
+    issuing.write(scratch.file("issuing.pem"));
+    https_server const server{certificates::make("server", "IP:127.0.0.1", &issuing)};
+    http_request asked = to(server.url("https"), "/hello");
+    asked.ca_file = scratch.file("issuing.pem");
+    CHECK(fixture{}.ask(asked).has_value());
+}
+
+TEST_CASE("a client ends a TLS connection with close_notify") {
+    auto const own = certificates::make("server", "IP:127.0.0.1");
+    scratch_directory const scratch;
+    own.write(scratch.file("own.pem"));
+    std::promise<bool> notified;
+    raw_server const server{[&, settings = https_server::settings_of(own, nullptr)](int client) {
+        std::unique_ptr<SSL, void (*)(SSL*)> const tls{::SSL_new(settings.get()), &::SSL_free};
+        ::SSL_set_fd(tls.get(), client);
+        if (::SSL_accept(tls.get()) == 1) serve({client, tls.get()});
+        notified.set_value((::SSL_get_shutdown(tls.get()) & SSL_RECEIVED_SHUTDOWN) != 0);
+    }};
+    http_request asked = to(server.url("https"), "/hello");
+    asked.ca_file = scratch.file("own.pem");
+    REQUIRE(fixture{}.ask(asked).has_value());
+    CHECK(notified.get_future().get());
 }
 #endif

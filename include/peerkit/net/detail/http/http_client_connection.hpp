@@ -50,13 +50,16 @@ public:
     /// Connects. With https it checks that the server's certificate is valid for this host. `stop` ends the connecting;
     /// during the TLS handshake, `close` has to.
     /// @param names, trust must outlive the coroutine
-    /// @par Errors those of the resolver; `unavailable` (errno, 0 if there is none; field "connect" or "tls");
-    /// `untrusted_server`; `bad_option` for one of the files; `unsupported`
+    /// @par Errors those of the resolver; `unavailable` (errno); `untrusted_server`, `certificate_missing`,
+    /// `certificate_refused`, `not_tls`, `tls_failed`; `bad_option` for one of the files; `unsupported`
     [[nodiscard]] PEERKIT_DECL asio::awaitable<result<void>> open(std::shared_ptr<stop_state> stop, any_resolver& names,
                                                                   http_origin to, tls_files files,
                                                                   std::chrono::steady_clock::time_point until,
                                                                   tls_trust& trust);
     [[nodiscard]] PEERKIT_DECL asio::awaitable<http_exchange> exchange(std::string request, http_parser& parser);
+    /// Returns why an exchange has no answer: as `http_exchange::failure` does, or with the reason that TLS gives.
+    [[nodiscard]] PEERKIT_DECL error failure(http_exchange const& ended, std::size_t max_bytes);
+
     /// Returns false if the server has closed the connection meanwhile, or sent what no request asked for.
     [[nodiscard]] PEERKIT_DECL bool idle();
     PEERKIT_DECL void close() noexcept;

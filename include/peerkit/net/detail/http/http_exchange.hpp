@@ -79,6 +79,7 @@ struct http_exchange {
     result<void> read{};       ///< the error in the answer
     bool answered = false;     ///< the server sent something
     bool reusable = false;     ///< the connection can carry another exchange
+    bool is_tls = false;       ///< the answer begins like an alert of TLS
 
     /// The error for a strategy if there is no answer: `unavailable` (errno, 0 if there is none), `too_large`,
     /// `bad_reply` (position: offset in the answer).
@@ -110,7 +111,8 @@ template <typename Stream>
             break;
         }
         if (how.broken) break;
-        how.answered = true;
+        constexpr char tls_alert = 21;
+        if (!std::exchange(how.answered, true)) how.is_tls = block[0] == tls_alert;
         auto const used = parser.feed({block.data(), got});
         if (!used)
             how.read = fail(used.error());

@@ -59,7 +59,8 @@ public:
         return http_parser{true, limits, 0};
     }
     /// For a client.
-    /// @param enough_lines if not 0, the answer is complete after so many lines of its body, wherever that ends
+    /// @param enough_lines if not 0, the answer is complete after so many lines of its body, wherever that ends;
+    /// if `max_body` is 0 as well, after its head
     [[nodiscard]] static http_parser of_answer(std::size_t max_body, std::size_t enough_lines = 0) noexcept {
         return http_parser{false, {std::size_t{64} << 10U, 128, max_body}, enough_lines};
     }

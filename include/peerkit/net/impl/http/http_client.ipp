@@ -21,6 +21,7 @@ PEERKIT_HTTPS instead of CPPHTTPLIB_OPENSSL_SUPPORT")
 #include <peerkit/net/detail/io/file_read.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/http_client.hpp>
+#include <peerkit/net/impl/http/tls_stream.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/sys/socket.hpp>
 
@@ -28,13 +29,6 @@ PEERKIT_HTTPS instead of CPPHTTPLIB_OPENSSL_SUPPORT")
 #include <asio/error_code.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
-#ifdef PEERKIT_HTTPS
-#    include <asio/ssl/context.hpp>
-#    include <asio/ssl/stream.hpp>
-#    include <asio/ssl/verify_mode.hpp>
-#    include <openssl/ssl.h>
-#    include <openssl/x509v3.h>
-#endif
 
 #include <algorithm>
 #include <cerrno>
@@ -48,58 +42,6 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 // ---- One connection ------------------------------------------------------------------------------------------------
-
-#ifdef PEERKIT_HTTPS
-
-struct tls_stream : asio::ssl::stream<asio::ip::tcp::socket&> {
-    using stream::stream;
-};
-
-namespace detail {
-
-using tls_context = std::shared_ptr<asio::ssl::context>;
-
-/// The settings of a connection with these files.
-/// @par Errors `bad_option`, field "ca_file" or "cert_file"
-[[nodiscard]] PEERKIT_DECL result<tls_context> tls_context_for(tls_files const& files, tls_trust& trust) {
-    using asio::ssl::context;
-    using discovery::discovery_error;
-    auto const now = std::chrono::steady_clock::now();
-    bool const of_system = files == tls_files{};
-    if (of_system && now < trust.until) return std::static_pointer_cast<context>(trust.context);
-    auto const made = std::make_shared<context>(context::tls_client);
-    asio::error_code ec, ignored;
-    made->set_options(context::default_workarounds | context::no_tlsv1 | context::no_tlsv1_1, ignored);
-    // OpenSSL would ask the terminal.
-    made->set_password_callback([](std::size_t, context::password_purpose) { return std::string{}; }, ignored);
-    if (files.authorities.empty())
-        made->set_default_verify_paths(ignored);
-    else
-        made->load_verify_file(files.authorities, ec);
-    if (ec) return fail(discovery_error::bad_option, 0, "ca_file");
-    if (!files.certificate.empty() && !files.key.empty()) {
-        made->use_certificate_chain_file(files.certificate, ec);
-        if (!ec) made->use_private_key_file(files.key, context::pem, ec);
-        if (ec) return fail(discovery_error::bad_option, 0, "cert_file");
-    }
-    if (of_system) trust = {made, now + std::chrono::minutes{10}};
-    return made;
-}
-
-/// Names the host that the certificate has to be for.
-[[nodiscard]] PEERKIT_DECL bool expect_host(SSL* of, http_origin const& server) {
-    std::string host = server.host();
-    X509_VERIFY_PARAM* const wanted = ::SSL_get0_param(of);
-    if (!server.where.is_host_name()) return ::X509_VERIFY_PARAM_set1_ip_asc(wanted, host.c_str()) == 1;
-    if (host.ends_with('.')) host.pop_back();
-    ::X509_VERIFY_PARAM_set_hostflags(wanted, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-    return ::X509_VERIFY_PARAM_set1_host(wanted, host.c_str(), host.size()) == 1 &&
-           ::SSL_ctrl(of, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data()) == 1;
-}
-
-} // namespace detail
-
-#endif
 
 PEERKIT_DECL asio::awaitable<result<void>> http_client_connection::open(std::shared_ptr<stop_state> stop,
                                                                         any_resolver& names, http_origin to,
@@ -127,13 +69,9 @@ PEERKIT_DECL asio::awaitable<result<void>> http_client_connection::open(std::sha
     if (to.secure) {
         asio::error_code ec;
         tls_ = std::make_shared<tls_stream>(socket_, *context);
-        if (!detail::expect_host(tls_->native_handle(), to)) co_return fail(discovery_error::bad_option, 0, "http url");
-        tls_->set_verify_mode(asio::ssl::verify_peer, ec);
+        if (!tls_->expect_host(to)) co_return fail(discovery_error::bad_option, 0, "http url");
         co_await tls_->async_handshake(tls_stream::client, asio::redirect_error(asio::use_awaitable, ec));
-        if (ec && ::SSL_get_verify_result(tls_->native_handle()) != X509_V_OK)
-            co_return fail(discovery_error::untrusted_server, 0, "https");
-        bool const of_system = ec.category() == asio::error::get_system_category();
-        if (ec) co_return fail(discovery_error::unavailable, of_system ? system_code(ec) : 0, "tls");
+        if (ec) co_return fail(tls_->failure(ec));
     }
 #endif
     co_return result<void>{};
@@ -145,6 +83,15 @@ PEERKIT_DECL asio::awaitable<http_exchange> http_client_connection::exchange(std
     if (tls_) return exchange_http(std::shared_ptr<tls_stream>{self, tls_.get()}, std::move(request), parser);
 #endif
     return exchange_http(std::shared_ptr<asio::ip::tcp::socket>{self, &socket_}, std::move(request), parser);
+}
+
+PEERKIT_DECL error http_client_connection::failure(http_exchange const& ended, std::size_t max_bytes) {
+#ifdef PEERKIT_HTTPS
+    if (tls_ && !ended.answered) return tls_->failure(ended.broken);
+    if (tls_ && ended.broken && ended.broken.category() != asio::error::get_system_category())
+        return tls_stream::failure_in_answer(ended.broken);
+#endif
+    return ended.failure(max_bytes);
 }
 
 PEERKIT_DECL bool http_client_connection::idle() { return sys::peek(socket_.native_handle()) == sys::waiting::nothing; }
@@ -230,7 +177,7 @@ struct http_client::shared {
                 connection = nullptr;
                 continue;
             }
-            if (!parser.complete()) co_return fail(ended.failure(what.max_bytes));
+            if (!parser.complete()) co_return fail(connection->failure(ended, what.max_bytes));
             http_message got = parser.take();
             std::string_view const encoding = got.header("content-encoding");
             if (!encoding.empty() && !http_syntax::same_word(encoding, "identity"))

@@ -141,7 +141,10 @@ PEERKIT_DECL asio::awaitable<result<void>> connect_to(asio::ip::tcp::socket& soc
 PEERKIT_DECL error http_exchange::failure(std::size_t max_bytes) const noexcept {
     using enum discovery::discovery_error;
     bool const of_system = broken.category() == asio::error::get_system_category();
-    if (broken || !answered) return {unavailable, of_system ? system_code(broken) : 0, "receive"};
+    std::uint64_t const code = of_system ? system_code(broken) : 0;
+    if (is_tls) return {bad_reply, 0, "the server speaks TLS; write https://"};
+    if (!answered) return {unavailable, code, "the server has closed the connection; if it speaks TLS, write https://"};
+    if (broken) return {unavailable, code, "receive"};
     error const why = read ? error{bad_reply} : read.error();
     if (why == net_error::http_body_too_large) return {too_large, max_bytes, "http body"};
     return {bad_reply, why.position(), why.field().data()};

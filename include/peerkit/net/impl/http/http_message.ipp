@@ -50,8 +50,8 @@ PEERKIT_DECL http_message http_parser::take() {
 
 PEERKIT_DECL unsigned http_parser::status_of(error const& why) noexcept {
     if (why == net_error::http_body_too_large) return 413;
-    if (why == net_error::http_head_too_large) return 431;
-    if (why == net_error::http_unknown_encoding) return 411;
+    if (why == net_error::http_head_too_large) return why.field() == "URL" ? 414 : 431;
+    if (why == net_error::http_unknown_encoding) return 501;
     return 400;
 }
 
@@ -91,7 +91,8 @@ PEERKIT_DECL void http_parser::take_line(std::string_view& rest) {
     std::size_t const end = rest.find('\n');
     std::string_view line = rest.substr(0, end);
     std::size_t const taken = line.size() + (end != rest.npos ? 1 : 0);
-    if (taken > limits_.head - line_bytes_) return refuse(net_error::http_head_too_large, limits_.head, "head");
+    if (taken > limits_.head - line_bytes_)
+        return refuse(net_error::http_head_too_large, limits_.head, requests_ && at_ == where::start ? "URL" : "head");
     line_bytes_ += taken;
     consumed_ += taken;
     rest.remove_prefix(taken);
@@ -212,6 +213,11 @@ PEERKIT_DECL void http_parser::on_head_end(std::uint64_t begin) {
     }
     if (chunked_ && has_length_) return refuse(net_error::http_bad_length, begin, "content-length");
     if (!requests_ && (made_.status == 204 || made_.status == 304)) {
+        at_ = where::done;
+        return;
+    }
+    if (enough_lines_ != 0 && limits_.body == 0) { // the head is enough
+        made_.keep_alive = made_.keep_alive && has_length_ && left_ == 0;
         at_ = where::done;
         return;
     }

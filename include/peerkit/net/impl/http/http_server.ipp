@@ -33,12 +33,13 @@ PEERKIT_DECL ip_address source_of(ip_address const& address) noexcept {
     case 408: return "Request Timeout";
     case 409: return "Conflict";
     case 410: return "Gone";
-    case 411: return "Length Required";
     case 413: return "Content Too Large";
+    case 414: return "URI Too Long";
     case 415: return "Unsupported Media Type";
     case 429: return "Too Many Requests";
     case 431: return "Request Header Fields Too Large";
     case 500: return "Internal Server Error";
+    case 501: return "Not Implemented";
     case 502: return "Bad Gateway";
     case 503: return "Service Unavailable";
     case 504: return "Gateway Timeout";
@@ -228,6 +229,7 @@ private:
         ++server_->counted.requests;
         ++requests_;
         keep_alive_ = request.keep_alive;
+        confirms_keep_alive_ = !request.header("connection").empty();
         continued_ = false;
         without_body_ = request.method == "HEAD";
         state_ = state::answering;
@@ -281,7 +283,7 @@ private:
         std::string{}.swap(body_); // an assignment would keep the capacity
     }
     /// Status line and headers. @param length of the body; none: it ends with the connection
-    [[nodiscard]] static std::string head_of(http_response const& what, std::optional<std::size_t> length, bool more) {
+    [[nodiscard]] std::string head_of(http_response const& what, std::optional<std::size_t> length, bool more) const {
         std::string head = "HTTP/1.1 " + std::to_string(what.status) + " ";
         head += http_reason(what.status);
         auto const now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
@@ -291,7 +293,8 @@ private:
             if (length) head += "\r\nContent-Length: " + std::to_string(*length);
         }
         for (auto const& [name, value] : what.headers) head += "\r\n" + name + ": " + value;
-        return head += more ? "\r\n\r\n" : "\r\nConnection: close\r\n\r\n";
+        if (!more) return head += "\r\nConnection: close\r\n\r\n";
+        return head += confirms_keep_alive_ ? "\r\nConnection: keep-alive\r\n\r\n" : "\r\n\r\n";
     }
     [[nodiscard]] clock::time_point write_deadline(std::size_t bytes) const noexcept {
         return clock::now() + server_->options.write_time +
@@ -344,6 +347,7 @@ private:
     bool reading_on_ = false; ///< a read is under way
     bool refusing_ = false;
     bool keep_alive_ = false;
+    bool confirms_keep_alive_ = false; ///< a client of HTTP/1.0 otherwise waits for the end of the connection
     bool without_body_ = false;
     bool continued_ = false;
     bool gone_ = false;

@@ -144,8 +144,8 @@ TEST_CASE("what two readers could understand differently is refused") {
         check_refused(head + std::string{line} + "\r\n\r\n", net_error::http_bad_length, 400);
     for (std::string_view const line : {"transfer-encoding: x", "Transfer-Encoding: gzip, chunked",
                                         "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked"})
-        check_refused(head + std::string{line} + "\r\n\r\n", net_error::http_unknown_encoding, 411);
-    check_refused("POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n", net_error::http_unknown_encoding, 411);
+        check_refused(head + std::string{line} + "\r\n\r\n", net_error::http_unknown_encoding, 501);
+    check_refused("POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n", net_error::http_unknown_encoding, 501);
     for (std::string_view const line :
          {"no colon", ": nameless", "Sp ace: x", "A : b", "Host: y", " folded", "A: \x01"})
         check_refused(head + std::string{line} + "\r\n\r\n", net_error::http_bad_header, 400);
@@ -155,7 +155,7 @@ TEST_CASE("what two readers could understand differently is refused") {
 TEST_CASE("a head, a number of headers or a body beyond the limit is refused") {
     std::string const head = "POST / HTTP/1.1\r\nHost: x\r\n";
     check_refused(head + "A: " + std::string(200, 'a'), net_error::http_head_too_large, 431);
-    check_refused(std::string(300, 'G'), net_error::http_head_too_large, 431);
+    check_refused(std::string(300, 'G'), net_error::http_head_too_large, 414);
     check_refused(head + "A: 1\r\nB: 2\r\nC: 3\r\nD: 4\r\n\r\n", net_error::http_head_too_large, 431);
     check_refused(head + "Content-Length: 21\r\n\r\n", net_error::http_body_too_large, 413);
     outcome const fits = read(head + "Content-Length: 20\r\n\r\n" + std::string(20, 'b'));

@@ -137,7 +137,7 @@ TEST_CASE("what is no request is refused and counted, and the connection closed"
     http_bench b;
     for (auto const& [text, status] :
          {std::pair{"nonsense\r\n\r\n", "400 "}, std::pair{"GET / HTTP/1.1\r\n\r\n", "400 "},
-          std::pair{"POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: gzip\r\n\r\n", "411 "},
+          std::pair{"POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: gzip\r\n\r\n", "501 "},
           std::pair{"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 9999999\r\n\r\nmore on its way", "413 "}}) {
         http_client c{b};
         c.send(text);
@@ -283,4 +283,13 @@ TEST_CASE("a client that reads a stream too slowly is disconnected, and others a
     }
     CHECK_FALSE(b.streams[0].open());
     CHECK(b.streams[1].open());
+}
+
+TEST_CASE("a client of HTTP/1.0 that asks to keep its connection gets that confirmed") {
+    http_bench b;
+    http_client c{b};
+    c.send("GET /first HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n");
+    CHECK(c.sees("\r\nConnection: keep-alive\r\n"));
+    c.send("GET /second HTTP/1.0\r\n\r\n");
+    CHECK(c.sees("/second|"));
 }
