@@ -4,6 +4,7 @@
 #define PEERKIT_CORE_REQUEST_TARGET_HPP
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -19,6 +20,20 @@
 PEERKIT_BEGIN_NAMESPACE
 
 namespace detail {
+
+/// Appends a parameter value to a URL and escapes special characters.
+inline void append_escaped(std::string_view value, std::string& to) {
+    for (char const c : value) {
+        if (is_in_label(c) || c == '.' || c == '~') {
+            to += c;
+        } else {
+            auto const byte = static_cast<unsigned char>(c);
+            to += '%';
+            to += "0123456789ABCDEF"[byte >> 4U];
+            to += "0123456789ABCDEF"[byte & 15U];
+        }
+    }
+}
 
 /// @param plus what a plus sign stands for @param offset of the text in the target
 [[nodiscard]] inline result<std::string> unescape(std::string_view text, char plus, std::size_t offset) {
@@ -69,7 +84,9 @@ public:
         if (target.size() > max_size) return fail(core_error::too_long, target.size(), "URL");
         if (!target.starts_with('/')) return fail(core_error::bad_character, 0, "path");
         std::size_t const question = target.find('?');
-        auto path = detail::unescape(target.substr(0, question), '+', 0);
+        // A base address that ends with a slash gives "//health".
+        std::size_t const begin = std::min(target.find_first_not_of('/'), target.size()) - 1;
+        auto path = detail::unescape(target.substr(0, question).substr(begin), '+', begin);
         if (!path) return fail(path.error());
         made.path_ = std::move(*path);
         if (question == target.npos) return made;
@@ -95,6 +112,10 @@ public:
 
     /// Returns the path.
     [[nodiscard]] std::string_view path() const noexcept { return path_; }
+    /// Returns the path without slashes at its end, except for "/" itself.
+    [[nodiscard]] std::string_view bare_path() const noexcept {
+        return path().substr(0, std::max<std::size_t>(path_.find_last_not_of('/') + 1, 1));
+    }
     /// Returns all parameters in their order.
     [[nodiscard]] std::span<parameter const> parameters() const noexcept { return parameters_; }
     /// Returns the value of a parameter. None if it is missing, an empty text if it has no value.

@@ -99,7 +99,7 @@ public:
     [[nodiscard]] api_answer handle(api_request const& request, moment const& at, registry_outbox& out) {
         auto const target = request_target::parse(request.target);
         if (!target) return refuse_query({"target", explain("the query", request.target, target.error())}, at);
-        auto const route = find_route(target->path());
+        auto const route = find_route(target->bare_path());
         if (!route)
             return refuse_here(error{registry_error::not_found, 0, "path"}, at, "there is no such path; " + paths());
         route_ = *route;

@@ -3,7 +3,6 @@
 #ifndef PEERKIT_REGISTRY_HTTP_MESSAGE_HPP
 #define PEERKIT_REGISTRY_HTTP_MESSAGE_HPP
 
-#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/request_target.hpp>
@@ -53,18 +52,7 @@ struct api_response {
 using request_target = peerkit::request_target;
 
 /// Appends a parameter value to a URL and escapes special characters.
-inline void append_escaped(std::string_view value, std::string& to) {
-    for (char const c : value) {
-        if (peerkit::detail::is_in_label(c) || c == '.' || c == '~') {
-            to += c;
-        } else {
-            auto const byte = static_cast<unsigned char>(c);
-            to += '%';
-            to += "0123456789ABCDEF"[byte >> 4U];
-            to += "0123456789ABCDEF"[byte & 15U];
-        }
-    }
-}
+inline void append_escaped(std::string_view value, std::string& to) { peerkit::detail::append_escaped(value, to); }
 
 } // namespace registry
 PEERKIT_END_NAMESPACE

@@ -65,3 +65,9 @@ TEST_CASE("a target that can be read in two ways, or not at all, is refused with
     for (int i = 0; i < 17; ++i) many += "p" + std::to_string(i) + "=1&";
     CHECK(refused_at(many, core_error::too_long) == 17);
 }
+
+TEST_CASE("a bare path has no further slashes at its beginning and its end") {
+    CHECK(request_target::parse("//health/?a=b")->bare_path() == "/health");
+    CHECK(request_target::parse("//")->bare_path() == "/");
+    CHECK(request_target::parse("/maps/m/key/")->path() == "/maps/m/key/");
+}

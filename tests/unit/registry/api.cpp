@@ -267,7 +267,7 @@ TEST_CASE("what is no registration is refused with a code, counted, and changes 
 TEST_CASE("a route that is not there and a method it does not take are told apart") {
     desk d;
     CHECK(d.code(d.get("/"), 404) == "not_found");
-    CHECK(d.code(d.get("/api/nodes/"), 404) == "not_found");
+    CHECK(d.code(d.get("/api/nodes/x"), 404) == "not_found");
     CHECK(d.code(d.get("nodes"), 400) == "bad_query");
     auto const wrong = d.get("/api/register");
     CHECK(d.code(wrong, 405) == "method_not_allowed");

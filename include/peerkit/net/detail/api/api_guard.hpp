@@ -36,6 +36,11 @@ struct api_refusal {
 struct api_client {
     ip_address from;
     ip_address called; ///< the address of this machine that the client reached
+
+    /// A sidecar such as Istio's brings the requests of other machines from 127.0.0.6 to the address of the pod.
+    [[nodiscard]] bool is_on_loopback() const noexcept {
+        return from.is_loopback() && (!called || called.is_loopback()) && from != ip_address::v4(127, 0, 0, 6);
+    }
 };
 
 namespace detail {

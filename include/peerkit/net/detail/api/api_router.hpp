@@ -86,9 +86,11 @@ private:
         std::string path;
         handler answer;
         api_parameters takes = api_parameters::none;
-        [[nodiscard]] bool matches(std::string_view asked) const noexcept {
-            bool const below = path.size() > 1 && path.ends_with('/');
-            return below ? asked.size() > path.size() && asked.starts_with(path) : asked == path;
+        [[nodiscard]] bool has_below() const noexcept { return path.size() > 1 && path.ends_with('/'); }
+        /// A change to "/things/" probably lacks a name, so it must not reach "/things".
+        [[nodiscard]] bool matches(request_target const& asked, bool only_reads) const noexcept {
+            if (!has_below()) return (only_reads ? asked.bare_path() : asked.path()) == path;
+            return asked.path().size() > path.size() && asked.path().starts_with(path);
         }
     };
 

@@ -54,7 +54,7 @@ PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_change(http_request co
     if (shown == credentials::wrong) return wrong_token();
     // Some port forwarders of containers send all requests from the container's own address: that one does not
     // count.
-    if (!client.from.is_loopback() || is_proxied(request, client.from))
+    if (!client.is_on_loopback() || is_proxied(request, client.from))
         return api_refusal{403, "changes are accepted from this machine, at 127.0.0.1 or [::1], and from others with "
                                 "the token of this node"};
     // Browsers send the origin with every request that changes something. Other programs may use any name.
@@ -70,7 +70,7 @@ PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_reading(http_request c
     if (!detail::has_own_origin(request))
         return api_refusal{403, "a page of another site may not read entries, messages and log lines"};
     // A client that uses another address of its own machine comes from that address.
-    bool const local = client.from.is_loopback() || client.from == client.called;
+    bool const local = client.is_on_loopback() || client.from == client.called;
     if (!local || is_proxied(request, client.from)) {
         if (shown == credentials::wrong) return wrong_token();
         return api_refusal{403, "this node shows entries, messages and log lines to clients on its own machine, and to "

@@ -17,11 +17,14 @@ PEERKIT_DECL http_response api_document(unsigned status, std::string document) {
 
 PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& from, http_responder to) const {
     auto target = request_target::parse(request.target);
-    if (!target) return to(api_error(400, explain("the query", request.target, target.error())));
+    if (!target) {
+        unsigned const status = request.target.size() > request_target::max_size ? 414 : 400;
+        return to(api_error(status, explain("the query", request.target, target.error())));
+    }
     std::string_view const method = request.method == "HEAD" ? "GET" : std::string_view{request.method};
     std::string allowed;
     for (route const& r : routes_) {
-        if (!r.matches(target->path())) continue;
+        if (!r.matches(*target, method == "GET")) continue;
         if (r.method != method) {
             (allowed += allowed.empty() ? "" : ", ") += r.method == "GET" ? "GET, HEAD" : r.method;
             continue;
@@ -37,7 +40,7 @@ PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& fr
             if (auto const fault = parameter_reader{*target}.finish())
                 return to(api_error(400, fault->why + (method == "PUT" ? "; write the value into the body" : "")));
         }
-        std::string below{target->path().substr(std::min(r.path.size(), target->path().size()))};
+        std::string below{r.has_below() ? target->path().substr(r.path.size()) : std::string_view{}};
         return r.answer({std::move(request), std::move(*target), std::move(below), client}, std::move(to));
     }
     if (allowed.empty()) return to(not_found(target->path()));

@@ -131,3 +131,12 @@ TEST_CASE("another machine reads data of users with the token, or where all clie
     CHECK(hidden(host, "192.0.2.1", "192.0.2.7", open) == 0);
     CHECK(hidden({{"host", "evil.example"}}, "127.0.0.1", "127.0.0.1", open) == 0);
 }
+
+TEST_CASE("a request that a sidecar brings from another pod is not one of this machine") {
+    auto const sent = request({{"host", "10.7.0.1:8000"}});
+    for (auto const& from :
+         {client("127.0.0.6", "10.7.0.1"), client("127.0.0.6", "127.0.0.1"), client("127.0.0.1", "10.7.0.1")}) {
+        CHECK(api_guard{}.refuse_change(sent, from));
+        CHECK(api_guard{}.refuse_reading(sent, from));
+    }
+}

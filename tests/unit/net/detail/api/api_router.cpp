@@ -57,6 +57,11 @@ TEST_CASE("a route that ends with a slash stands for all that is below") {
     CHECK(has(r.ask("PUT /things/"), "HTTP/1.1 404 "));
 }
 
+TEST_CASE("a path that is read may have further slashes at its ends") {
+    routed r;
+    CHECK(has(r.ask("GET //things/"), "HTTP/1.1 200 "));
+}
+
 TEST_CASE("an unknown path is answered with those that there are, and an unknown method, too") {
     routed r;
     std::string const unknown = r.ask("GET /nothing");
