@@ -215,7 +215,8 @@ private:
     [[nodiscard]] std::optional<discovery::http_request> request_for(client_task task, server_address const& which) {
         auto made = protocol_.request(task, who(which));
         if (!made) return std::nullopt;
-        made->url = which.url();
+        made->url = which.origin();
+        made->target.insert(0, which.path);
         if (which.tls) {
             made->ca_file = options_.ca_file;
             made->cert_file = options_.cert_file;
@@ -233,7 +234,10 @@ private:
             error const why = discovery::why_not(got);
             return refused{why, {}, {}, why != discovery::discovery_error::too_large};
         }
+        std::string const moved_to = reply->status / 100 == 3 ? first_words(reply->header("location")) : "";
         client_answer meant = protocol_.answer(task, std::move(*reply), who(which));
+        if (auto* const no = std::get_if<refused>(&meant); no != nullptr && !moved_to.empty())
+            return refused{no->why, "it redirects to " + moved_to + "; name that server instead", {}, true};
         bool const lists = std::holds_alternative<listed>(meant) || std::holds_alternative<unchanged>(meant);
         bool const asks = std::holds_alternative<challenged>(meant);
         bool fits = true;

@@ -24,7 +24,7 @@ struct client_options {
     /// Nodes with the same domain find each other. Each address of `tnr.DOMAIN` is tried as a registry. Empty: no
     /// domain.
     std::string domain{};
-    std::vector<std::string> registries{}; ///< each "host", "host:port" or "https://host:port"
+    std::vector<std::string> registries{}; ///< each "host", "host:port" or "https://host:port/path"
     bool integrated = true;                ///< first tries a registry on this machine, at the usual port
     bool announced = true;                 ///< at last tries the registries that other members use
     std::string remembered{}; ///< registry that worked before the restart, which is tried first; empty: none

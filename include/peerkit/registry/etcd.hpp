@@ -107,6 +107,7 @@ private:
     std::uint64_t revision_ = 0; ///< 0: there was none
     std::uint64_t newest_ = 0;   ///< of the keys
     std::size_t count_ = 0;
+    bool is_missing_ = false; ///< it lacks the announcement of this node, so a renewal puts that again
 };
 
 static_assert(check_protocol<etcd>());

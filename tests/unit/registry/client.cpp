@@ -775,3 +775,27 @@ TEST_CASE("options that make no sense are refused by name") {
     CHECK(field({.time_to_live = 2s}) == "ttl");
     CHECK(field({.max_list = 0}) == "max_list");
 }
+
+TEST_CASE("the path of a registry stands in front of each request, and the node does not announce that registry") {
+    registry_life life;
+    plain_server server;
+    life.servers[first_url] = [&](discovery::http_request asked, time_point now) {
+        REQUIRE(asked.target.starts_with("/behind/gateway/"));
+        asked.target.erase(0, std::string_view{"/behind/gateway"}.size());
+        return server.shared()(asked, now);
+    };
+    client how = made(with({"http://10.0.0.1:8000/behind/gateway/"}));
+    life.run_once(how);
+    CHECK(how.state() == enrollment_state::registered);
+    CHECK(life.labels.empty());
+}
+
+TEST_CASE("a node says where a registry redirects to") {
+    registry_life life;
+    life.servers[first_url] = [](discovery::http_request const&, time_point) {
+        return reply{discovery::http_reply{.status = 308, .headers = {{"location", "https://10.0.0.1/list"}}}};
+    };
+    client how = made(with({"10.0.0.1"}));
+    life.run_once(how);
+    CHECK(to_string(life.last.notices.at(0)).find("it redirects to https://10.0.0.1/list") != std::string::npos);
+}

@@ -243,6 +243,19 @@ TEST_CASE("a lease that is gone is noticed by its missing time to live, and by t
     CHECK(server.leases.size() == 1);
 }
 
+TEST_CASE("a node puts its key again if that was deleted while its lease lives") {
+    etcd_model server;
+    registry_life life;
+    life.servers[url] = server.shared();
+    auto how = made();
+    life.run_once(how);
+    server.keys.clear();
+    ++server.revision;
+    life.live(how, time_point{20s}, 1h);
+    CHECK(server.keys.size() == 1);
+    CHECK(server.leases.size() == 1);
+}
+
 TEST_CASE("a newer announcement is put under the same lease") {
     etcd_model server;
     registry_life life;

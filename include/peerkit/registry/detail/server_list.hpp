@@ -33,8 +33,9 @@ struct server_address {
     endpoint where{};
     bool tls = false;
     server_source source = server_source::configured;
+    std::string path{}; ///< in front of each request's path, as behind a gateway: "/consul"
 
-    /// Reads "host" or "host:port", also with "http://" or "https://" before it and a '/' behind it.
+    /// Reads "host" or "host:port", also with "http://" or "https://" before it, and then with a path behind it.
     /// @param tls whether to use TLS if the text does not say it
     /// @param tls_port the default port with TLS; 0: `default_port`
     /// @par Errors
@@ -43,13 +44,15 @@ struct server_address {
                                                                    bool tls, server_source source,
                                                                    std::uint16_t tls_port = 0);
     /// Returns the address as in "https://[2001:db8::7]:8000".
-    [[nodiscard]] std::string url() const { return (tls ? "https://" : "http://") + where.to_string(); }
+    [[nodiscard]] std::string origin() const { return (tls ? "https://" : "http://") + where.to_string(); }
+    /// Returns the same with the path.
+    [[nodiscard]] std::string url() const { return origin() + path; }
     /// Returns the address as in "[2001:db8::7]:8000".
     [[nodiscard]] std::string text() const { return where.to_string(); }
 
     /// Returns whether both are the same registry, however it was found.
     [[nodiscard]] bool same(server_address const& other) const noexcept {
-        return tls == other.tls && where == other.where;
+        return tls == other.tls && where == other.where && path == other.path;
     }
 };
 

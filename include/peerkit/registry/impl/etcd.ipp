@@ -6,6 +6,8 @@
 #include <peerkit/registry/detail/json_reply.hpp>
 #include <peerkit/registry/etcd.hpp>
 
+#include <algorithm>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace registry {
 
@@ -16,6 +18,7 @@ PEERKIT_DECL etcd::~etcd() = default;
 
 PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task task, registrant const& who) {
     if (who.begins) renewed_token_ = granted_ = put_ = false;
+    if (task == client_task::renew && is_missing_) task = client_task::enroll;
     std::size_t const colon = who.token.find(':'); // tokens of etcd have none
     bool const in_token = options_.user.empty() && colon != who.token.npos;
     logs_in_ = in_token || !options_.user.empty();
@@ -74,12 +77,14 @@ PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task ta
 }
 
 PEERKIT_DECL client_answer etcd::answer(client_task task, discovery::http_reply const& reply, registrant const& who) {
+    if (task == client_task::renew && is_missing_) task = client_task::enroll;
     if (reply.status != 200) return refusal(task, reply);
     if (logs_in_ && token_.empty()) return take_token(reply.body);
     switch (task) {
     case client_task::enroll:
         if (lease_.empty()) return take_lease(reply.body);
         if (put_) return take_renewal(reply);
+        is_missing_ = false;
         if (granted_) return known{.time_to_live = life_};
         // A put does not renew the lease of its key, so an existing lease is renewed with it. Otherwise frequent
         // updates would delay the renewal until the lease expires.
@@ -259,6 +264,9 @@ PEERKIT_DECL client_answer etcd::take_range(std::string_view body, registrant co
         });
     });
     if (!sound || revision == 0) return refused{.elsewhere = true};
+    // A lease outlives its key if an operator deletes that.
+    auto const own = lease_.empty() ? std::nullopt : candidate_of(who.record);
+    is_missing_ = own && std::find(all.found.begin(), all.found.end(), *own) == all.found.end();
     bool const same = revision_ != 0 && prefix == listed_prefix_ && newest == newest_ && count == count_;
     revision_ = revision;
     newest_ = newest;

@@ -45,7 +45,7 @@ template <typename Protocol>
     using discovery::option_kind;
     constexpr std::uint64_t hour = 3'600'000;
     std::vector<discovery::provider_key> all{
-        {.name = "servers", .kind = option_kind::list, .help = "registries: host, host:port, https://host:port"},
+        {.name = "servers", .kind = option_kind::list, .help = "registries: host, host:port, https://host:port/path"},
         {.name = "domain", .help = "asks the registries at tnr.DOMAIN, for nodes of this domain"},
         {.name = "integrated",
          .kind = option_kind::flag,

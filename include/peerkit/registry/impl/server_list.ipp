@@ -12,6 +12,7 @@ namespace registry {
 
 PEERKIT_DECL result<server_address> server_address::parse(std::string_view text, std::uint16_t default_port, bool tls,
                                                           server_source source, std::uint16_t tls_port) {
+    bool const is_url = text.starts_with("http://") || text.starts_with("https://");
     if (text.starts_with("http://")) {
         tls = false;
         text.remove_prefix(7);
@@ -20,9 +21,13 @@ PEERKIT_DECL result<server_address> server_address::parse(std::string_view text,
         text.remove_prefix(8);
     }
     if (text.ends_with('/')) text.remove_suffix(1);
+    std::string_view const path = is_url ? text.substr(std::min(text.find('/'), text.size())) : std::string_view{};
+    auto const is_plain = [](char c) { return c > ' ' && c < '\x7f' && c != '?' && c != '#'; };
+    if (!std::all_of(path.begin(), path.end(), is_plain)) return fail(core_error::bad_character, 0, "path");
+    text.remove_suffix(path.size());
     auto const where = endpoint::parse(text, tls && tls_port != 0 ? tls_port : default_port);
     if (!where) return fail(where.error());
-    return server_address{*where, tls, source};
+    return server_address{*where, tls, source, std::string{path}};
 }
 
 PEERKIT_DECL void server_list::replace(server_source source, std::vector<server_address> with) {

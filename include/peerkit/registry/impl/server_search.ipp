@@ -83,6 +83,7 @@ PEERKIT_DECL void server_search::take_announced(std::vector<std::string> const& 
 }
 
 PEERKIT_DECL bool server_search::can_be_shared(server_address const& which) noexcept {
+    if (!which.path.empty()) return false; // announcements have no place for it
     return which.where.is_host_name() ? which.where.host_name() != "localhost"
                                       : discovery::is_remote(which.where.address());
 }

@@ -154,7 +154,9 @@ TEST_CASE("a registry is written with or without scheme and port") {
     CHECK(url("r.example.org:81", true) == "https://r.example.org:81");
     CHECK(url("http://").empty());
     CHECK(url("ftp://r.example.org").empty());
-    CHECK(url("http://a/b").empty());
+    CHECK(url("http://a/b/") == "http://a:8000/b");
+    CHECK(url("http://a/b?c").empty());
+    CHECK(url("a/b").empty());
     CHECK(url("http://a b").empty());
     CHECK(at(1).text() == "10.0.0.1:8000");
 }
