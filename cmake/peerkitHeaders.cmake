@@ -401,7 +401,9 @@ set(peerkit_crypto_headers
 
 # Headers whose functions use simdjson.
 set(peerkit_json_headers
+    peerkit/discovery/detail/endpoint_slices.hpp
     peerkit/discovery/detail/json_values.hpp
+    peerkit/discovery/kubernetes.hpp
     peerkit/discovery/make_strategy.hpp
     peerkit/discovery/tailscale.hpp
     peerkit/discovery/tailscale_status.hpp

@@ -1,6 +1,32 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Three nodes that find each other through a headless service. Make their network key first:
+# Three nodes that find each other through the API server. Make their network key first:
 #   kubectl create secret generic peerkit --from-literal=network.key="$(peerkit-node psk)"
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: peerkit
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: peerkit
+rules:
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: peerkit
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: peerkit
+subjects:
+  - kind: ServiceAccount
+    name: peerkit
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -8,8 +34,7 @@ metadata:
   labels:
     app: peerkit
 spec:
-  clusterIP: None # DNS lists the pods
-  publishNotReadyAddresses: true # nodes look for each other before they are ready
+  clusterIP: None # DNS lists the pods that are ready; nodes also find the others
   selector:
     app: peerkit
   ports:
@@ -41,6 +66,7 @@ spec:
       labels:
         app: peerkit
     spec:
+      serviceAccountName: peerkit
       enableServiceLinks: false # would set PEERKIT_PORT to an address
       terminationGracePeriodSeconds: 20 # for the leave message
       securityContext:
@@ -55,9 +81,15 @@ spec:
         - name: peerkit-node
           image: peerkit-node # as your registry calls it
           args:
-            - --strategy=dns_name names=peerkit absolute=no # the service above, in this namespace
+            - --strategy=kubernetes service=peerkit # the service above, in this namespace
             - --network-key-file=/keys/network.key
-            - --state-dir=/state
+            - --state-dir=/state/node # a node refuses the volume itself where all users may write to it, as on kind and k3s
+            - --api-proxies=$(POD_IP) # a sidecar may bring the requests of other pods from this address
+          env:
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
           ports:
             - name: gossip
               containerPort: 9000

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# What examples/kubernetes describes fits the schemas of Kubernetes, and nodes that start so find each other and pass the probes.
-"""Needs PEERKIT_EXAMPLES_DIR with peerkit-node, root, and PyYAML (Debian: python3-yaml); exits with 77 if something is missing,
-but with 1 where CI=true. With PEERKIT_FULL=1 it installs kubernetes-validate from PyPI into PEERKIT_BUILD_DIR/kubernetes."""
+# Nodes that start as examples/kubernetes describes find each other through the API server, and pass the probes.
+"""Needs PEERKIT_EXAMPLES_DIR with peerkit-node, root, openssl and PyYAML (Debian: python3-yaml); exits with 77 if something is
+missing, but with 1 where CI=true. With PEERKIT_FULL=1 the API server is a real one, from conda-forge; otherwise a script."""
+import http.client
+import http.server
+import json
 import os
 import pathlib
-import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -14,7 +17,9 @@ import unittest
 import urllib.error
 import urllib.request
 
-from harness import skipping
+from harness import kubernetes_api, skipping
+from harness.certificates import make_certificate, serve_https
+from harness.fetching import BUILD, from_conda
 
 try:
     import yaml
@@ -24,11 +29,14 @@ except ImportError:
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MANIFEST = ROOT / "examples/kubernetes/peerkit.yaml"
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")).resolve() / "peerkit-node"
-BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).resolve() / "kubernetes"
-VALIDATE = BUILD / "bin/kubernetes-validate"
+SERVERS = BUILD / "kubernetes_servers"
+ACCOUNT = pathlib.Path("/var/run/secrets/kubernetes.io/serviceaccount")
+FULL = os.environ.get("PEERKIT_FULL") == "1"
 INSIDE = "PEERKIT_TEST_INSIDE"
 PATIENCE = 60  # seconds, for the slowest of sanitizers
-PODS = ("127.0.0.11", "127.0.0.12", "127.0.0.13")
+PODS = ("192.0.2.11", "192.0.2.12", "192.0.2.13")
+MACHINE = f"""ip link set lo up; for pod in {" ".join(PODS)}; do ip address add $pod dev lo; done
+mount -t tmpfs -o mode=755 tmpfs /run; exec "$0" -B "$@\""""
 
 
 class Pods(unittest.TestCase):
@@ -39,29 +47,37 @@ class Pods(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.scratch = pathlib.Path(folder.name)
         self.scratch.chmod(0o755)
-        service, stateful = yaml.safe_load_all(MANIFEST.read_text())
-        self.assertEqual(service["metadata"]["name"], stateful["spec"]["serviceName"])
-        self.pod = stateful["spec"]["template"]["spec"]
+        (self.scratch / "log").touch()
+        self.objects = {one["kind"]: one for one in yaml.safe_load_all(MANIFEST.read_text())}
+        self.pod = self.objects["StatefulSet"]["spec"]["template"]["spec"]
         self.container = self.pod["containers"][0]
-        # DNS answers for the service with the addresses of its pods.
-        hosts = self.scratch / "hosts"
-        hosts.write_text("".join(f"{address} {service['metadata']['name']}\n" for address in PODS))
-        subprocess.run(["mount", "--bind", hosts, "/etc/hosts"], check=True)
-        self.addCleanup(subprocess.run, ["umount", "/etc/hosts"], check=True)
+
+    def give_account(self, port: int, certificate: pathlib.Path, token: str) -> None:
+        self.variables = {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(port)}
+        ACCOUNT.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(certificate, ACCOUNT / "ca.crt")
+        (ACCOUNT / "namespace").write_text("lab")
+        (ACCOUNT / "token").write_text(token)
+
+    def until(self, condition) -> None:
+        deadline = time.monotonic() + PATIENCE
+        while not condition():
+            self.assertLess(time.monotonic(), deadline, (self.scratch / "log").read_text())
+            time.sleep(0.1)
 
     def mount(self, address: str) -> "dict[str, pathlib.Path]":
-        """Folders as the kubelet makes them: they belong to root and to the group `fsGroup`. Files that are there already are
-        opened to the group, unless the policy forbids it."""
+        """Folders as the kubelet makes them: they belong to root and to the group `fsGroup`, and on k3s all users may write
+        to them. Files that are there already are opened to the group, unless the policy forbids it."""
         group = self.pod["securityContext"]["fsGroup"]
         made = {}
         for volume in self.container["volumeMounts"]:
             folder = made[volume["mountPath"]] = self.scratch / address / volume["name"]
             folder.mkdir(parents=True, exist_ok=True)
             if self.pod["securityContext"].get("fsGroupChangePolicy") != "OnRootMismatch":
-                for file in folder.iterdir():
+                for file in folder.rglob("*"):
                     file.chmod(file.stat().st_mode | 0o660)
             os.chown(folder, 0, group)
-            folder.chmod(0o2770)
+            folder.chmod(0o2777 if volume["name"] == "state" else 0o2770)
         secret = made["/keys"] / "network.key"
         secret.write_text("0123456789abcdef" * 4)
         os.chown(secret, 0, group)
@@ -70,13 +86,13 @@ class Pods(unittest.TestCase):
 
     def start(self, address: str) -> subprocess.Popen:
         context = self.pod["securityContext"]
-        words = self.container["args"]
+        words = [word.replace("$(POD_IP)", address) for word in self.container["args"]]
         for path, folder in self.mount(address).items():
             words = [word.replace(f"={path}", f"={folder}") for word in words]
         user = ["setpriv", f"--reuid={context['runAsUser']}", f"--regid={context['runAsGroup']}", "--clear-groups"]
         clean = {name: value for name, value in os.environ.items() if not name.startswith(("PEERKIT_", "TS_"))}
         with (self.scratch / "log").open("a") as log:
-            node = subprocess.Popen([*user, PROGRAM, *words, "--bind", address, "--name", address], env=clean,
+            node = subprocess.Popen([*user, PROGRAM, *words, "--bind", address, "--name", address], env=clean | self.variables,
                                     cwd=self.scratch, stdout=log, stderr=log)  # fmt: skip
         self.addCleanup(node.wait)
         self.addCleanup(node.kill)
@@ -93,23 +109,9 @@ class Pods(unittest.TestCase):
             return str(why)
 
     def until_healthy(self, *pods: str) -> None:
-        deadline = time.monotonic() + PATIENCE
-        while not all(f'"alive":{len(pods)},' in self.probe(address, "livenessProbe") for address in pods):
-            self.assertLess(time.monotonic(), deadline, (self.scratch / "log").read_text())
-            time.sleep(0.1)
+        self.until(lambda: all(f'"alive":{len(pods)},' in self.probe(address, "livenessProbe") for address in pods))
 
-    def test_a_pod_that_is_replaced_leaves_in_time_and_keeps_its_identity_to_itself(self):
-        former = self.start(PODS[0])
-        self.until_healthy(PODS[0])
-        identity = self.scratch / PODS[0] / "state/identity.key"
-        before = identity.read_text()
-        former.terminate()
-        self.assertEqual(former.wait(timeout=self.pod["terminationGracePeriodSeconds"]), 0)
-        self.start(PODS[0])
-        self.until_healthy(PODS[0])
-        self.assertEqual((identity.read_text(), identity.stat().st_mode & 0o077), (before, 0))
-
-    def test_nodes_find_each_other_through_the_service_and_pass_the_probes(self):
+    def check_cold_start(self) -> None:
         for address in PODS:
             self.start(address)
         self.until_healthy(*PODS)
@@ -117,18 +119,86 @@ class Pods(unittest.TestCase):
             self.assertIn('"ready":true', self.probe(address, "readinessProbe"))
 
 
-if os.environ.get("PEERKIT_FULL") == "1":
+class Slices(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        endpoints = [{"addresses": [address], "conditions": {"ready": False}} for address in PODS]
+        body = json.dumps({"kind": "EndpointSliceList", "items": [{"endpoints": endpoints}]}).encode()
+        self.send_response(200 if self.headers["Authorization"] == "Bearer secret" else 401)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
 
-    class Schema(unittest.TestCase):
-        def test_the_manifest_fits_the_schemas_of_kubernetes(self):
-            done = subprocess.run([VALIDATE, "--strict", MANIFEST], capture_output=True, text=True, timeout=PATIENCE)
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+    def log_message(self, *_):
+        pass
 
 
-def install_validate() -> None:
-    pinned = re.search(r"^kubernetes-validate==.*", (ROOT / "tests/requirements.txt").read_text(), re.M)
-    subprocess.run([sys.executable, "-m", "venv", BUILD], check=True)
-    subprocess.run([BUILD / "bin/pip", "install", "--quiet", "--disable-pip-version-check", pinned[0]], check=True)
+class WithScriptedServer(Pods):
+    def setUp(self):
+        super().setUp()
+        files = make_certificate(self.scratch)
+        self.give_account(serve_https(self, Slices, files).server_address[1], files[0], "secret")
+
+    def test_nodes_find_each_other_and_pass_the_probes(self):
+        self.check_cold_start()
+
+    def test_a_pod_that_is_replaced_leaves_in_time_and_keeps_its_identity_to_itself(self):
+        former = self.start(PODS[0])
+        self.until_healthy(PODS[0])
+        identity = self.scratch / PODS[0] / "state/node/identity.key"
+        before = identity.read_text()
+        former.terminate()
+        self.assertEqual(former.wait(timeout=self.pod["terminationGracePeriodSeconds"]), 0)
+        self.start(PODS[0])
+        self.until_healthy(PODS[0])
+        self.assertEqual((identity.read_text(), identity.stat().st_mode & 0o077), (before, 0))
+
+    def test_a_request_that_a_sidecar_brings_changes_nothing_and_reads_no_entries(self):
+        self.start(PODS[0])
+        self.until_healthy(PODS[0])
+        for source in ("127.0.0.6", PODS[0]):  # as Istio and Linkerd connect
+            for method, path in (("PUT", "/labels/zone"), ("GET", "/entries")):
+                sidecar = http.client.HTTPConnection(PODS[0], 8000, timeout=10, source_address=(source, 0))
+                self.addCleanup(sidecar.close)
+                sidecar.request(method, path)
+                self.assertEqual(sidecar.getresponse().status, 403)
+
+
+class WithRealServer(Pods):
+    """The server validates the manifest, and its controllers make the pods and their slices."""
+
+    def setUp(self):
+        super().setUp()
+        self.api = kubernetes_api.ControlPlane(self, SERVERS / "bin", self.scratch)
+        self.api.start_server()
+        self.until(self.api.is_ready)
+        restricted = {"pod-security.kubernetes.io/enforce": "restricted"}
+        self.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "lab", "labels": restricted}})
+
+    def apply(self, *kinds: str) -> None:
+        for kind in kinds:
+            self.api.create("lab", self.objects[kind])
+        account = f"/api/v1/namespaces/lab/serviceaccounts/{self.pod['serviceAccountName']}"
+        token = self.api.call("POST", f"{account}/token", {"spec": {}})["status"]["token"]
+        self.give_account(kubernetes_api.PORT, self.api.certificate, token)
+
+    def test_nodes_that_are_not_ready_find_each_other_from_a_cold_start(self):
+        self.apply(*self.objects)
+        self.api.start_controllers()
+        pods = "/api/v1/namespaces/lab/pods"
+        self.until(lambda: len(self.api.call("GET", pods)["items"]) == len(PODS))
+        self.api.call("POST", "/api/v1/nodes", {"metadata": {"name": "machine"}})
+        for number, address in enumerate(PODS):
+            name = f"peerkit-{number}"
+            self.api.call("POST", f"{pods}/{name}/binding", {"metadata": {"name": name}, "target": {"name": "machine"}})
+            status = {"phase": "Running", "podIP": address, "podIPs": [{"ip": address}]}
+            self.api.call("PATCH", f"{pods}/{name}/status", {"status": status})
+        self.check_cold_start()
+
+    def test_a_node_without_the_role_says_what_to_bind(self):
+        self.apply("ServiceAccount", "Service")
+        self.start(PODS[0])
+        self.until(lambda: "cannot list resource" in (self.scratch / "log").read_text())
+        self.assertIn("bind a Role", (self.scratch / "log").read_text())
 
 
 def missing() -> "str | None":
@@ -145,9 +215,10 @@ if __name__ == "__main__":
     if why := missing():
         skipping.skip(why)
     if INSIDE not in os.environ:
-        if os.environ.get("PEERKIT_FULL") == "1" and not VALIDATE.exists():
-            install_validate()
+        if FULL:
+            from_conda(SERVERS, "kubernetes-server", "etcd")
+            if not SERVERS.exists():
+                skipping.skip("there is no micromamba to download the servers of Kubernetes")
         os.environ[INSIDE] = "1"
-        ready = 'ip link set lo up && exec "$0" -B "$@"'
-        os.execvp("unshare", ["unshare", "--net", "--mount", "sh", "-c", ready, sys.executable, *sys.argv])
-    skipping.main(verbosity=2)
+        os.execvp("unshare", ["unshare", "--net", "--mount", "sh", "-ec", MACHINE, sys.executable, *sys.argv])
+    skipping.main(defaultTest="WithRealServer" if FULL else "WithScriptedServer", verbosity=2)

@@ -1,5 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Compiles the bodies of what reads JSON.
+#include <peerkit/discovery/impl/endpoint_slices.ipp>
+#include <peerkit/discovery/impl/kubernetes.ipp>
 #include <peerkit/discovery/impl/make_strategy.ipp>
 #include <peerkit/discovery/impl/tailscale.ipp>
 #include <peerkit/discovery/impl/tailscale_status.ipp>

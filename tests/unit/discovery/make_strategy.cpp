@@ -74,7 +74,7 @@ TEST_CASE("all providers are there, each with a few words on itself and its keys
         CHECK((one.make != nullptr) != (one.schema.is_list || one.schema.unsupported != nullptr));
     }
     CHECK(names == std::set<std::string>{"none", "first_of", "all_of", "static", "file", "environment", "command",
-                                         "tailscale", "dns_pattern", "dns_name", "dns_service", "mdns"});
+                                         "tailscale", "dns_pattern", "dns_name", "dns_service", "mdns", "kubernetes"});
 }
 
 TEST_CASE("static: peers with labels, the context's port, this node left out") {
@@ -333,3 +333,11 @@ TEST_CASE("a long composition is made in one go") {
 }
 
 } // namespace
+
+TEST_CASE("a provider that a program adds as kubernetes replaces that of peerkit") {
+    auto providers = discovery::standard_providers();
+    discovery::provider own = *providers.find("environment");
+    own.schema.name = "kubernetes";
+    REQUIRE(providers.add(std::move(own)));
+    CHECK(providers.make("kubernetes variable=PODS", {}).value().name() == "environment");
+}

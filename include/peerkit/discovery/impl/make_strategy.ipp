@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DISCOVERY_IMPL_MAKE_STRATEGY_IPP
 #define PEERKIT_DISCOVERY_IMPL_MAKE_STRATEGY_IPP
 
+#include <peerkit/discovery/kubernetes.hpp>
 #include <peerkit/discovery/make_strategy.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -126,7 +127,7 @@ template <typename S>
         {.name = "tailscale",
          .help = "machines of the local tailnet",
          .keys = {{.name = "prefix", .help = "how the names of the machines begin, or a pattern with * and ?"},
-                  {.name = "tag", .help = "only machines with this tag"},
+                  {.name = "tag", .help = "only machines with this tag, or with one of several"},
                   port_key,
                   choice_key("family", "which addresses, and in which order (default: v4_first)",
                              "v4_first|v6_first|v4|v6"),
@@ -272,6 +273,30 @@ template <typename S>
             }};
 }
 
+[[nodiscard]] inline provider kubernetes_provider() {
+    return {
+        {.name = "kubernetes",
+         .help = "pods of a service, from the API server",
+         .keys = {{.name = "service", .help = "its name alone, in small letters, digits and '-'", .required = true},
+                  {.name = "namespace", .help = "its namespace (default: that of this pod)"},
+                  {.name = "port_name",
+                   .help = "name of the service's port for nodes (default: gossip, unless port is set)"},
+                  port_key,
+                  {.name = "server", .help = "the API server, as https://host:port (default: that of this pod)"},
+                  {.name = "account", .help = "directory with token, ca.crt and namespace (default: that of this pod)"},
+                  time_key("request_timeout", "time limit for an answer (default: 5s)", 3'600'000)}},
+        [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
+            kubernetes_options made{.service = options.text("service"), .name_space = options.text("namespace")};
+            made.port_name = options.text("port_name", options.has("port") ? "" : made.port_name);
+            made.port = options.port("port", context.port);
+            made.server = options.text("server");
+            made.account = options.text("account", made.account);
+            made.request_timeout = options.duration_of("request_timeout", made.request_timeout);
+            made.self = context.self;
+            return made_or(kubernetes::make(std::move(made)), options);
+        }};
+}
+
 [[nodiscard]] inline provider mdns_provider() {
     return {{.name = "mdns",
              .help = "nodes on the local link",
@@ -292,9 +317,10 @@ template <typename S>
 
 PEERKIT_DECL provider_table standard_providers() {
     provider_table all;
-    for (provider (*const make)() : {detail::static_provider, detail::file_provider, detail::environment_provider,
-                                     detail::command_provider, detail::tailscale_provider, detail::dns_pattern_provider,
-                                     detail::dns_name_provider, detail::dns_service_provider, detail::mdns_provider}) {
+    for (provider (*const make)() :
+         {detail::static_provider, detail::file_provider, detail::environment_provider, detail::command_provider,
+          detail::tailscale_provider, detail::dns_pattern_provider, detail::dns_name_provider,
+          detail::dns_service_provider, detail::mdns_provider, detail::kubernetes_provider}) {
         static_cast<void>(all.add(make()));
     }
     return all;

@@ -20,7 +20,9 @@ PEERKIT_DECL provider_table::provider_table() {
 
 PEERKIT_DECL result<void> provider_table::add(provider one) {
     provider_schema const& schema = one.schema;
-    if (find(schema.name) != nullptr) return fail(core_error::duplicate_key, 0, schema.name);
+    // Programs from before release 0.2.0 may add a strategy with this name themselves.
+    auto const is_replaceable = [](provider const& p) { return std::string_view{p.schema.name} == "kubernetes"; };
+    if (find(schema.name) != nullptr && !is_replaceable(one)) return fail(core_error::duplicate_key, 0, schema.name);
     if (schema.is_list || (!one.make && schema.unsupported == nullptr)) {
         return fail(discovery_error::bad_option, 0, schema.name);
     }
@@ -29,6 +31,7 @@ PEERKIT_DECL result<void> provider_table::add(provider one) {
             return fail(core_error::duplicate_key, 0, key.name);
         }
     }
+    if (is_replaceable(one)) std::erase_if(providers_, is_replaceable);
     providers_.push_back(std::move(one));
     return {};
 }
@@ -127,6 +130,8 @@ PEERKIT_DECL std::string provider_table::advise(provider_text const& strategy, e
             return peerkit::explain(one.key, one.value, option_advice(*key, one.value));
         if (one.key == "where")
             return peerkit::explain(one.key, one.value, std::string{why.sentence()} + "; " + label_filter_words);
+        if (key != nullptr && why == discovery_error::bad_option && why.field() == one.key)
+            return peerkit::explain(one.key, one.value, std::string{why.sentence()} + "; it takes: " + key->help);
         if (why != discovery_error::bad_entry && why != discovery_error::too_large) continue;
         auto const list = parse_peers(one.value);
         if (!list) return one.key + ": " + explain_peers(list.error());
