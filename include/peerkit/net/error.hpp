@@ -63,6 +63,8 @@ enum class net_error : std::uint16_t {
     not_joined,     ///< The node does not know its members yet.
     not_delivered,  ///< Members have not confirmed all that the node has accepted; position is how many items are left.
     values_unkept,  ///< No member has room for values of a shared map; position is their number.
+
+    no_report, ///< A `ttl_check` got no report in time; position is its time to live in milliseconds.
 };
 
 } // namespace net
@@ -111,6 +113,7 @@ struct domain_of<net::net_error> : detail::domain_functions<net::net_error> {
         {not_joined, "the node has not joined yet, and does not know its members"},
         {not_delivered, "members have not confirmed all that this node has accepted", count},
         {values_unkept, "no member has room for values of a shared map whose writer has gone", count},
+        {no_report, "the service has not reported its health", milliseconds},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("net");
     static constexpr error_domain const& get() noexcept { return domain; }

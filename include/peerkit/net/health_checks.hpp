@@ -41,7 +41,7 @@ inline constexpr std::string_view health_reason_prefix = "peerkit/health/";
 
 /// Returns why a service of a member is not passing, such as "status 500", as printable text. Empty if it passes, or if
 /// the member announces no reason (`check_options::announce_reason`). A service whose health is `unknown` has a reason
-/// if its first checks have failed.
+/// if it has a check that has not passed yet.
 /// @par Example
 /// @code
 /// for (net::member_info const& m : node.members()) {
@@ -49,19 +49,22 @@ inline constexpr std::string_view health_reason_prefix = "peerkit/health/";
 /// }
 /// @endcode
 [[nodiscard]] PEERKIT_DECL std::string health_reason(node_base const& by, node_id const& member, service const& of);
-/// Returns whether clients should use a service: its member is alive or suspected, and it is neither critical nor has
-/// it failed all checks so far. Services without a check are usable.
+/// Returns whether clients should use a service: its member is alive or suspected, and it is neither critical nor
+/// waits for its first check to pass. Services without a check are usable.
 [[nodiscard]] PEERKIT_DECL bool is_usable(node_base const& by, member_info const& member, service const& of);
 
 /// Checks services of a node periodically and announces their health. Other members see it in the node's description,
 /// and can choose members whose service passes (`gossip::member_query::passing`).
+///
+/// From `add` until its first check passes, a service is not usable (`is_usable`). Give it the health `critical` in the
+/// node's configuration, so that it gets no traffic before `add` either.
 ///
 /// The first check of a service begins within moments after `add`. Checks of one service never overlap. Call all
 /// functions on the node's executor. The node must outlive this object and stay at its place in memory. When the node
 /// stops, the checks end.
 /// @par Example
 /// @code
-/// config.self.services = {{.name = "sql", .port = 5432}}; // before the node is made
+/// config.self.services = {{.name = "sql", .port = 5432, .health = service_health::critical}};
 /// // ...
 /// net::health_checks checks{node};
 /// checks.on_change([](net::health_change const& c) { log(c.service, to_string(c.now.health)); });
@@ -88,8 +91,28 @@ public:
     /// @par Errors
     /// those of `net::check`; `core_error::not_found` if the node has no such service; `core_error::duplicate_key` if
     /// it is checked already; `net_error::not_started`, `net_error::stopped`
+    /// @{
     [[nodiscard]] PEERKIT_DECL result<void> add(std::string_view service, service_check what,
                                                 check_options const& how = {});
+    [[nodiscard]] PEERKIT_DECL result<void> add(std::string_view service, https_check what, any_http_client client,
+                                                check_options const& how = {});
+    [[nodiscard]] PEERKIT_DECL result<void> add(std::string_view service, ttl_check what);
+    /// @}
+
+    /// Sets the health of a service that has a `ttl_check`, for the time to live. Calls the function of `on_change`
+    /// before it returns; an exception of that function reaches the caller.
+    /// @param reason why the service is not passing, up to 100 bytes; all members see it
+    /// @par Example
+    /// @code
+    /// net::health_checks checks{node};
+    /// auto ok = checks.add("job", net::ttl_check{30s});
+    /// ok = checks.report("job", service_health::passing); // after each piece of work
+    /// @endcode
+    /// @par Errors
+    /// `core_error::not_found` if the service has no such check; `core_error::out_of_range` for the health `unknown`;
+    /// those of `check_text`; those of announcing the health
+    [[nodiscard]] PEERKIT_DECL result<void> report(std::string_view service, service_health health,
+                                                   std::string_view reason = {});
     /// Ends the checks of a service. The node continues to announce the latest result.
     /// @par Errors
     /// `core_error::not_found`
@@ -102,6 +125,9 @@ private:
     struct shared; ///< by this object and its coroutines
     struct running;
 
+    [[nodiscard]] PEERKIT_DECL result<void> begin(running wanted);
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> await_reports(std::shared_ptr<shared> self,
+                                                                          std::shared_ptr<running> one);
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> follow(std::shared_ptr<shared> self,
                                                                    std::shared_ptr<running> one);
 

@@ -6,6 +6,7 @@
 #include <peerkit/core/address_class.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/ip_address.hpp>
+#include <peerkit/core/request_target.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -83,6 +84,9 @@ public:
     /// The type of a function that answers a route. For a route whose path ends with '/', `below` is the rest of the
     /// requested path, decoded.
     using route = std::function<api_answer(std::string_view below, std::string_view body)>;
+    /// The same for a route that takes parameters.
+    using route_with_parameters =
+        std::function<api_answer(std::string_view below, std::string_view body, request_target const& target)>;
 
     /// Listens on the first free port. No request is answered before `serve`.
     /// @par Errors
@@ -116,6 +120,9 @@ public:
     /// });
     /// @endcode
     PEERKIT_DECL void add(std::string_view method, std::string_view path, route answer);
+    /// Adds a route that takes the parameters with these names. The API refuses a request that has another one.
+    PEERKIT_DECL void add(std::string_view method, std::string_view path, std::vector<std::string> parameters,
+                          route_with_parameters answer);
     /// Serves topics at `/topics`, or a map at `/maps/NAME`, and adds it to `/metrics` and `/health`. Clients that may
     /// read messages may subscribe and read values. What you attach must stay at its place in memory until `stop`.
     /// @{

@@ -6,6 +6,7 @@
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/any_http_client.hpp>
 #include <peerkit/net/any_resolver.hpp>
 #include <peerkit/net/cancellation.hpp>
 
@@ -29,7 +30,7 @@ struct tcp_check {
 /// A check that sends a GET request. The service is passing if the status is from 200 to 299, has a warning at 429 (too
 /// many requests), and is critical otherwise. Redirects are not followed.
 struct http_check {
-    std::string url{}; ///< "http://127.0.0.1:8080/health"; https is not supported: use a command such as curl
+    std::string url{}; ///< "http://127.0.0.1:8080/health"; for https there is `https_check`
 };
 /// A check that runs a program. The service is passing if the program exits with 0, has a warning at 1, and is critical
 /// otherwise. Programs for Consul and Nagios work here.
@@ -43,6 +44,20 @@ struct pid_file_check {
 };
 /// Any of the checks above.
 using service_check = std::variant<tcp_check, http_check, command_check, pid_file_check>;
+
+/// A check like `http_check`, over TLS. The certificate must be for the host of the URL. It needs an HTTP client, such
+/// as `http_client` of the component `http`.
+struct https_check {
+    std::string url{};     ///< "https://localhost:8443/health"
+    std::string ca_file{}; ///< PEM file with the server's authority or its own certificate; empty: those of the system
+    std::string cert_file{}; ///< PEM file of a client certificate; empty: none
+    std::string key_file{};  ///< PEM file with the key of the client certificate
+};
+
+/// A check that the application feeds with `health_checks::report`. The service is critical if no report comes in time.
+struct ttl_check {
+    std::chrono::milliseconds time_to_live{30'000}; ///< of a report; 10 ms to 1 day
+};
 
 /// How often a service is checked, and how many results change its health.
 struct check_options {
@@ -63,13 +78,17 @@ struct check_options {
 /// @par Errors
 /// those of `endpoint::parse`; `core_error::bad_port` for a TCP check without a port; `net_error::bad_check_url`;
 /// `core_error::empty` for a missing program or path; `net_error::bad_check_options` (the field names the option)
+/// @{
 [[nodiscard]] PEERKIT_DECL result<void> check(service_check const& what, check_options const& how = {});
+[[nodiscard]] PEERKIT_DECL result<void> check(https_check const& what, check_options const& how = {});
+[[nodiscard]] PEERKIT_DECL result<void> check(ttl_check const& what);
+/// @}
 
 /// The result of one check.
 struct check_result {
     service_health health = service_health::unknown;
     std::optional<error> why{}; ///< why the service is not passing
-    std::string text{};         ///< the first line that a command printed
+    std::string text{};         ///< the first line that a command printed, or the reason in a report
 };
 
 /// Carries out a check once. Ends after the timeout at the latest, and at once when `stop` is called.
@@ -78,6 +97,12 @@ struct check_result {
                                                                    std::shared_ptr<stop_state> stop, service_check what,
                                                                    std::chrono::milliseconds timeout,
                                                                    any_resolver& names);
+
+/// Carries out a check over https once, in the same way.
+/// @param client must outlive the coroutine
+[[nodiscard]] PEERKIT_DECL asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, https_check what,
+                                                                   std::chrono::milliseconds timeout,
+                                                                   any_http_client& client);
 
 } // namespace net
 PEERKIT_END_NAMESPACE

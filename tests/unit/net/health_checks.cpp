@@ -62,6 +62,9 @@ struct checked_node {
     [[nodiscard]] service_health health(std::string_view service = "sql") const {
         return of.self().find_service(service)->health;
     }
+    [[nodiscard]] std::string reason() const {
+        return peerkit::net::health_reason(of, of.id(), *of.self().find_service("sql"));
+    }
     bool becomes(service_health what) {
         return eventually(loop, [&] { return health() == what; });
     }
@@ -201,7 +204,7 @@ TEST_CASE("a check announces why a service fails if it is asked to, until the se
     CHECK(s.of.entries(s.of.id()).empty());
 }
 
-TEST_CASE("a service that has failed its first check is not usable, and one without a check is") {
+TEST_CASE("a service is not usable before and after a first check that fails, and one without a check is") {
     checked_node s;
     health_checks checks{s.of};
     auto const usable = [&](std::string_view name) {
@@ -209,7 +212,52 @@ TEST_CASE("a service that has failed its first check is not usable, and one with
     };
     s.exit_with(2);
     REQUIRE(checks.add("sql", s.command(), {.failures = 1000, .announce_reason = true}));
-    CHECK(eventually(s.loop, [&] { return !usable("sql"); }));
+    CHECK_FALSE(usable("sql"));
+    REQUIRE(eventually(s.loop, [&] { return s.reason() == "exit status 2"; }));
+    CHECK_FALSE(usable("sql"));
     CHECK(s.health() == service_health::unknown);
     CHECK(usable("web"));
+}
+
+TEST_CASE("a service whose check is removed before its first result does not wait for one") {
+    checked_node s;
+    health_checks checks{s.of};
+    REQUIRE(checks.add("sql", s.hanging()));
+    CHECK(s.reason() == "no check has passed yet");
+    REQUIRE(checks.remove("sql"));
+    CHECK(s.reason().empty());
+}
+
+TEST_CASE("a report sets the health of a service immediately") {
+    checked_node s;
+    health_checks checks{s.of};
+    REQUIRE(checks.add("sql", peerkit::net::ttl_check{1h}));
+    REQUIRE(checks.report("sql", service_health::warning, "disk at 91 %"));
+    CHECK(s.health() == service_health::warning);
+    CHECK(s.reason() == "disk at 91 %");
+    REQUIRE(checks.report("sql", service_health::passing));
+    CHECK(s.health() == service_health::passing);
+    CHECK(s.reason().empty());
+}
+
+TEST_CASE("a service is critical when its last report is older than the time to live") {
+    checked_node s;
+    health_checks checks{s.of};
+    REQUIRE(checks.add("sql", peerkit::net::ttl_check{200ms}));
+    (void)eventually(s.loop, [] { return false; }, 100ms);
+    auto const reported = steady::now();
+    REQUIRE(checks.report("sql", service_health::passing));
+    REQUIRE(s.becomes(service_health::critical));
+    CHECK(steady::now() - reported >= 200ms);
+    CHECK(s.reason() == "no report in time");
+}
+
+TEST_CASE("only a service with a time to live takes reports") {
+    checked_node s;
+    health_checks checks{s.of};
+    REQUIRE(checks.add("web", s.command()));
+    CHECK(checks.report("web", service_health::passing).error() == core_error::not_found);
+    CHECK(checks.add("sql", peerkit::net::ttl_check{0s}).error() == net_error::bad_check_options);
+    REQUIRE(checks.add("sql", peerkit::net::ttl_check{1h}));
+    CHECK(checks.report("sql", service_health::unknown).error() == core_error::out_of_range);
 }

@@ -413,6 +413,18 @@ PEERKIT_DECL void node_api::add(std::string_view method, std::string_view path, 
     });
 }
 
+PEERKIT_DECL void node_api::add(std::string_view method, std::string_view path, std::vector<std::string> parameters,
+                                route_with_parameters answer) {
+    auto checked = [parameters = std::move(parameters), answer = std::move(answer)](api_call const& call) {
+        parameter_reader from{call.target};
+        for (std::string const& name : parameters) (void)from.text(name.c_str());
+        if (auto const fault = from.finish()) return api_error(400, fault->why);
+        api_answer made = answer(call.below, call.request.body, call.target);
+        return api_document(made.status, std::move(made.document));
+    };
+    state_->on(method, path, std::move(checked), api_parameters::own);
+}
+
 PEERKIT_DECL void node_api::attach(pubsub& topics) { state_->held.attach(topics, !state_->only_metrics); }
 PEERKIT_DECL void node_api::attach(std::string_view name, replicated_map& map) {
     state_->held.attach(name, {.replicated = &map}, !state_->only_metrics);

@@ -18,6 +18,7 @@
 #include <map>
 #include <system_error>
 #include <utility>
+#include <variant>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -30,9 +31,13 @@ inline std::string reason_text(error const& why) {
     if (why == discovery_error::http_refused) return "status " + std::to_string(why.position());
     if (why == discovery_error::command_failed) return "exit status " + std::to_string(why.position());
     if (why == discovery_error::timed_out) return "no answer in time";
-    std::error_code const of_system = why.system_code();
-    return of_system ? of_system.message() : std::string{why.sentence()};
+    if (why == net_error::no_report) return "no report in time";
+    if (std::error_code const of_system = why.system_code()) return of_system.message();
+    bool const field_says_more = why == discovery_error::untrusted_server || why == discovery_error::unavailable;
+    return std::string{field_says_more && !why.field().empty() ? why.field() : why.sentence()};
 }
+
+inline constexpr std::string_view not_passed_yet = "no check has passed yet";
 
 } // namespace detail
 
@@ -51,9 +56,11 @@ PEERKIT_DECL bool is_usable(node_base const& by, member_info const& member, serv
 /// One service that is checked.
 struct health_checks::running {
     std::string service;
-    service_check what;
+    std::variant<service_check, https_check, ttl_check> what;
     check_options how;
-    detail::check_schedule schedule;
+    any_http_client client{};
+    detail::check_schedule schedule{how, {}};
+    time_point expires{}; ///< of the last report
     std::shared_ptr<stop_state> stop = std::make_shared<stop_state>();
 };
 
@@ -66,22 +73,52 @@ struct health_checks::shared {
     void stop_all() {
         for (auto const& [service, one] : std::exchange(all, {})) one->stop->stop();
     }
+    /// Ends a check. A service without a check waits for none.
+    void end(running const& one) const {
+        one.stop->stop();
+        if (reason_of(one) == detail::not_passed_yet) set_reason(one, {});
+    }
+
     /// The host may have replaced the description since the last check.
     [[nodiscard]] result<void> announce(running const& one) const {
         service const* const now = node.self().find_service(one.service);
         bool const same = now != nullptr && now->health == one.schedule.health();
         return same ? result<void>{} : node.set_service_health(one.service, one.schedule.health());
     }
+    [[nodiscard]] std::string reason_of(running const& one) const {
+        auto const held = node.get(node.id(), health_reason_key(one.service));
+        return held ? std::string{as_text(*held)} : std::string{};
+    }
+
     /// A reason that does not fit into the node's entries is left out; the health is announced all the same.
-    void announce_reason(running const& one, check_result const& found) const {
+    void set_reason(running const& one, std::string_view reason) const {
+        if (reason == reason_of(one)) return;
         std::string const key = health_reason_key(one.service);
-        auto const held = node.get(node.id(), key);
-        if (one.schedule.health() == service_health::passing) {
-            if (held) (void)node.erase(key);
+        (void)(reason.empty() ? node.erase(key) : node.put(key, as_bytes(reason)));
+    }
+
+    void announce_reason(running const& one, check_result const& found) const {
+        service_health const health = one.schedule.health();
+        if (!one.how.announce_reason) {
+            if (health != service_health::unknown && reason_of(one) == detail::not_passed_yet) set_reason(one, {});
+        } else if (health == service_health::passing) {
+            set_reason(one, {});
         } else if (found.why) {
-            std::string const reason = detail::reason_text(*found.why);
-            if (!held || as_text(*held) != reason) (void)node.put(key, as_bytes(reason));
+            set_reason(one, detail::reason_text(*found.why));
+        } else if (std::holds_alternative<ttl_check>(one.what)) {
+            set_reason(one, found.text);
         }
+    }
+
+    /// Announces what a check has found. The handler may destroy the `health_checks`, so the caller owns both objects.
+    result<void> take(running& one, check_result found) const {
+        health_change change{one.service, one.schedule.health(), std::move(found)};
+        bool const changed = one.schedule.end(change.now.health, system_steady_clock{}.now());
+        announce_reason(one, change.now);
+        if (one.schedule.health() != service_health::unknown) change.announced = announce(one);
+        // A handler of the node may have stopped the checks.
+        if (auto const kept = tell; changed && kept && !one.stop->stopped()) (*kept)(change);
+        return change.announced;
     }
 };
 
@@ -96,21 +133,61 @@ PEERKIT_DECL void health_checks::on_change(handler tell) {
 }
 
 PEERKIT_DECL result<void> health_checks::add(std::string_view service, service_check what, check_options const& how) {
+    return begin({std::string{service}, std::move(what), how});
+}
+
+PEERKIT_DECL result<void> health_checks::add(std::string_view service, https_check what, any_http_client client,
+                                             check_options const& how) {
+    if (!client) return fail(core_error::empty, 0, "HTTP client");
+    return begin({std::string{service}, std::move(what), how, std::move(client)});
+}
+
+PEERKIT_DECL result<void> health_checks::add(std::string_view service, ttl_check what) {
+    return begin({std::string{service}, what, {.failures = 1, .announce_reason = true}});
+}
+
+PEERKIT_DECL result<void> health_checks::begin(running wanted) {
     constexpr std::chrono::milliseconds apart{100};
     if (auto const ready = shared_->node.check_running(); !ready) return ready;
-    if (auto const valid = check(what, how); !valid) return valid;
-    if (shared_->node.self().find_service(service) == nullptr) return fail(core_error::not_found, 0, "service name");
-    if (shared_->all.contains(service)) return fail(core_error::duplicate_key, 0, "service name");
-    time_point const first = system_steady_clock{}.now() + apart * shared_->all.size();
-    auto const one = std::make_shared<running>(
-        running{std::string{service}, std::move(what), how, detail::check_schedule{how, first}});
-    shared_->all.emplace(service, one);
-    asio::co_spawn(shared_->node.executor(), follow(shared_, one), [on = shared_](std::exception_ptr e) {
-        if (!e) return;
-        on->stop_all();
-        std::rethrow_exception(e);
-    });
+    auto const* const reported = std::get_if<ttl_check>(&wanted.what);
+    auto const* const https = std::get_if<https_check>(&wanted.what);
+    auto const valid = reported != nullptr ? check(*reported)
+                       : https != nullptr  ? check(*https, wanted.how)
+                                           : check(std::get<service_check>(wanted.what), wanted.how);
+    if (!valid) return valid;
+    service const* const offered = shared_->node.self().find_service(wanted.service);
+    if (offered == nullptr) return fail(core_error::not_found, 0, "service name");
+    if (shared_->all.contains(wanted.service)) return fail(core_error::duplicate_key, 0, "service name");
+
+    bool const has_passed = offered->health == service_health::passing || offered->health == service_health::warning;
+    bool const takes_reports = reported != nullptr;
+    time_point const now = system_steady_clock{}.now();
+    wanted.schedule = {wanted.how, now + apart * shared_->all.size()};
+    if (takes_reports) wanted.expires = now + reported->time_to_live;
+    auto const one = std::make_shared<running>(std::move(wanted));
+    shared_->all.emplace(one->service, one);
+    asio::co_spawn(shared_->node.executor(), takes_reports ? await_reports(shared_, one) : follow(shared_, one),
+                   [on = shared_](std::exception_ptr e) {
+                       if (!e) return;
+                       on->stop_all();
+                       std::rethrow_exception(e);
+                   });
+    if (!has_passed) shared_->set_reason(*one, detail::not_passed_yet);
     return {};
+}
+
+PEERKIT_DECL result<void> health_checks::report(std::string_view service, service_health health,
+                                                std::string_view reason) {
+    constexpr std::size_t longest_reason = 100;
+    auto const self = shared_;
+    auto const found = self->all.find(service);
+    if (found == self->all.end() || !std::holds_alternative<ttl_check>(found->second->what))
+        return fail(core_error::not_found, 0, "service with a ttl_check");
+    if (health == service_health::unknown) return fail(core_error::out_of_range, 0, "health");
+    if (auto const ok = check_text(reason, longest_reason, "reason"); !ok) return ok;
+    auto const one = found->second;
+    one->expires = system_steady_clock{}.now() + std::get<ttl_check>(one->what).time_to_live;
+    return self->take(*one, {health, {}, std::string{reason}});
 }
 
 PEERKIT_DECL result<void> health_checks::remove(std::string_view service) {
@@ -118,31 +195,43 @@ PEERKIT_DECL result<void> health_checks::remove(std::string_view service) {
     if (found == shared_->all.end()) return fail(core_error::not_found, 0, "service name");
     auto const one = found->second;
     shared_->all.erase(found);
-    one->stop->stop();
+    shared_->end(*one);
     return {};
 }
 
-PEERKIT_DECL void health_checks::stop() { shared_->stop_all(); }
+PEERKIT_DECL void health_checks::stop() {
+    for (auto const& [service, one] : std::exchange(shared_->all, {})) shared_->end(*one);
+}
+
+PEERKIT_DECL asio::awaitable<void> health_checks::await_reports(std::shared_ptr<shared> self,
+                                                                std::shared_ptr<running> one) {
+    asio::any_io_executor const executor = self->node.executor();
+    std::chrono::milliseconds const time_to_live = std::get<ttl_check>(one->what).time_to_live;
+    for (;;) {
+        co_await pause_until(executor, one->stop, to_steady(one->expires));
+        if (one->stop->stopped()) co_return;
+        time_point const now = system_steady_clock{}.now();
+        if (now < one->expires) continue;
+        one->expires = now + time_to_live;
+        error const why{net_error::no_report, static_cast<std::uint64_t>(time_to_live.count())};
+        (void)self->take(*one, {service_health::critical, why, {}}); // the handler gets the result
+    }
+}
 
 PEERKIT_DECL asio::awaitable<void> health_checks::follow(std::shared_ptr<shared> self, std::shared_ptr<running> one) {
-    system_steady_clock const clock;
     asio::any_io_executor const executor = self->node.executor();
     for (;;) {
         co_await pause_until(executor, one->stop, to_steady(one->schedule.due()));
         if (one->stop->stopped()) co_return;
-        one->schedule.begin(clock.now());
-        health_change change;
-        change.now = co_await run_check(executor, one->stop, one->what, one->how.timeout, self->names);
+        one->schedule.begin(system_steady_clock{}.now());
+        check_result found;
+        if (auto const* const https = std::get_if<https_check>(&one->what))
+            found = co_await run_check(one->stop, *https, one->how.timeout, one->client);
+        else
+            found = co_await run_check(executor, one->stop, std::get<service_check>(one->what), one->how.timeout,
+                                       self->names);
         if (one->stop->stopped()) co_return;
-        change.before = one->schedule.health();
-        bool const changed = one->schedule.end(change.now.health, clock.now());
-        if (one->how.announce_reason) self->announce_reason(*one, change.now);
-        if (one->schedule.health() != service_health::unknown) change.announced = self->announce(*one);
-        // A handler of the node may have stopped the checks.
-        if (!changed || !self->tell || one->stop->stopped()) continue;
-        change.service = one->service;
-        auto const tell = self->tell;
-        (*tell)(change);
+        (void)self->take(*one, std::move(found)); // the handler gets the result
     }
 }
 

@@ -44,19 +44,25 @@ struct checked_server {
     return checked_server{*where};
 }
 
-[[nodiscard]] PEERKIT_DECL result<checked_server> server_of(http_check const& what) {
-    constexpr std::string_view scheme = "http://";
-    std::string_view const url = what.url;
+/// The GET request for a URL that begins with `scheme`.
+[[nodiscard]] inline result<discovery::http_request> request_for(std::string_view url, std::string_view scheme) {
+    if (!url.starts_with(scheme)) return fail(net_error::bad_check_url, 0, "http url");
     std::size_t const path = url.find('/', scheme.size());
-    auto const origin = http_origin::parse(url.substr(0, path));
-    if (!origin) return fail(net_error::bad_check_url, origin.error().position(), "http url");
-    if (origin->secure) return fail(net_error::bad_check_url, 0, "http url");
-    discovery::http_request asked;
+    discovery::http_request asked{.url = std::string{url.substr(0, path)}};
+    if (auto const origin = http_origin::parse(asked.url); !origin)
+        return fail(net_error::bad_check_url, origin.error().position(), "http url");
     asked.target = path == url.npos ? "/" : url.substr(path);
     if (auto const valid = check_http_request(asked); !valid)
         return fail(net_error::bad_check_url, path + valid.error().position(), "http url");
-    std::string_view const host = url.substr(scheme.size(), path == url.npos ? path : path - scheme.size());
-    return checked_server{origin->where, http_request_text(asked, host, false)};
+    return asked;
+}
+
+[[nodiscard]] PEERKIT_DECL result<checked_server> server_of(http_check const& what) {
+    constexpr std::string_view scheme = "http://";
+    auto const asked = request_for(what.url, scheme);
+    if (!asked) return fail(asked.error());
+    return checked_server{http_origin::parse(asked->url)->where,
+                          http_request_text(*asked, std::string_view{asked->url}.substr(scheme.size()), false)};
 }
 
 /// The HTTP status that the server answers with; 0 if connecting was enough.
@@ -80,6 +86,27 @@ struct checked_server {
 
 [[nodiscard]] PEERKIT_DECL check_result critical(error const& why) { return {service_health::critical, why, {}}; }
 
+[[nodiscard]] inline check_result by_status(unsigned status) {
+    if (status >= 200 && status < 300) return {service_health::passing, {}, {}};
+    check_result refused = critical({discovery::discovery_error::http_refused, status, "server"});
+    if (status == 429) refused.health = service_health::warning;
+    return refused;
+}
+
+[[nodiscard]] inline result<void> check_time(std::chrono::milliseconds time, char const* name) {
+    if (time >= std::chrono::milliseconds{10} && time <= std::chrono::hours{24}) return {};
+    return fail(net_error::bad_check_options, 0, name);
+}
+
+[[nodiscard]] inline result<void> check_timing(check_options const& how) {
+    auto const is_count = [](unsigned one) { return one >= 1 && one <= 1000; };
+    if (auto const ok = check_time(how.every, "every"); !ok) return ok;
+    if (auto const ok = check_time(how.timeout, "timeout"); !ok) return ok;
+    if (!is_count(how.failures)) return fail(net_error::bad_check_options, 0, "failures");
+    if (!is_count(how.successes)) return fail(net_error::bad_check_options, 0, "successes");
+    return {};
+}
+
 [[nodiscard]] PEERKIT_DECL asio::awaitable<check_result> look_at_server(asio::any_io_executor executor,
                                                                         std::shared_ptr<stop_state> stop,
                                                                         result<checked_server> server,
@@ -95,10 +122,7 @@ struct checked_server {
         co_return critical({discovery::discovery_error::timed_out, allowed, "server"});
     }
     if (!status) co_return critical(status.error());
-    if (*status == 0 || (*status >= 200 && *status < 300)) co_return check_result{service_health::passing, {}, {}};
-    check_result refused = critical({discovery::discovery_error::http_refused, *status, "server"});
-    if (*status == 429) refused.health = service_health::warning;
-    co_return refused;
+    co_return *status == 0 ? check_result{service_health::passing, {}, {}} : by_status(*status);
 }
 
 /// The first line of a text, fit for a log.
@@ -152,14 +176,7 @@ struct checked_server {
 } // namespace detail
 
 PEERKIT_DECL result<void> check(service_check const& what, check_options const& how) {
-    using std::chrono::milliseconds;
-    auto const valid_time = [](milliseconds one) { return one >= milliseconds{10} && one <= std::chrono::hours{24}; };
-    auto const valid_count = [](unsigned one) { return one >= 1 && one <= 1000; };
-    if (!valid_time(how.every)) return fail(net_error::bad_check_options, 0, "every");
-    if (!valid_time(how.timeout)) return fail(net_error::bad_check_options, 0, "timeout");
-    if (!valid_count(how.failures)) return fail(net_error::bad_check_options, 0, "failures");
-    if (!valid_count(how.successes)) return fail(net_error::bad_check_options, 0, "successes");
-
+    if (auto const ok = detail::check_timing(how); !ok) return ok;
     auto const of_server = [](auto const& one) -> result<void> {
         auto const server = detail::server_of(one);
         if (!server) return fail(server.error());
@@ -173,6 +190,29 @@ PEERKIT_DECL result<void> check(service_check const& what, check_options const& 
     auto const* const file = std::get_if<pid_file_check>(&what);
     if (file != nullptr && file->path.empty()) return fail(core_error::empty, 0, "pid file");
     return {};
+}
+
+PEERKIT_DECL result<void> check(https_check const& what, check_options const& how) {
+    if (auto const asked = detail::request_for(what.url, "https://"); !asked) return fail(asked.error());
+    if (what.cert_file.empty() != what.key_file.empty())
+        return fail(core_error::empty, 0, what.key_file.empty() ? "key_file" : "cert_file");
+    return detail::check_timing(how);
+}
+
+PEERKIT_DECL result<void> check(ttl_check const& what) { return detail::check_time(what.time_to_live, "time_to_live"); }
+
+PEERKIT_DECL asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, https_check what,
+                                                     std::chrono::milliseconds timeout, any_http_client& client) {
+    auto asked = detail::request_for(what.url, "https://");
+    if (!asked) co_return detail::critical(asked.error());
+    asked->timeout = timeout;
+    asked->ca_file = std::move(what.ca_file);
+    asked->cert_file = std::move(what.cert_file);
+    asked->key_file = std::move(what.key_file);
+    asked->max_bytes = 0; // the status counts, not the body
+    asked->enough_lines = 1;
+    auto const reply = co_await client.request(std::move(stop), std::move(*asked));
+    co_return reply ? detail::by_status(reply->status) : detail::critical(reply.error());
 }
 
 PEERKIT_DECL asio::awaitable<check_result> run_check(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
