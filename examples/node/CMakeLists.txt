@@ -18,6 +18,7 @@ endif()
 # commands.cpp names are not in it, so that the tests can replace them.
 peerkit_add_program_library(peerkit_node_settings
     commands.cpp
+    common/check_values.cpp
     common/settings.cpp
     common/values.cpp
     compose/compose_file.cpp

@@ -4,6 +4,7 @@
 
 #include "foreign_words.hpp"
 
+#include <node/commands/announce.hpp>
 #include <node/commands/change.hpp>
 #include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
@@ -181,8 +182,11 @@ void add_labels(reader& all, change_request& to) {
     add_api_and_token(all, to.api);
 }
 
-void add_new_services(reader& all, change_request& to) {
+void add_new_services(reader& all, service_request& to) {
     all.list("service", to.texts, list_of::services, "NAME[=PORT[=INFO]]", "As --service of a node").is_needed = true;
+    all.free_text("--check", to.check, "CHECK",
+                  "As CHECK of --check-service, but no command; none: no check (default: the service's present one)");
+    all.yes_no("--keep", to.keeps, "Keep it across reloads and restarts, in the --state-dir of the node");
     add_api_and_token(all, to.api);
 }
 
@@ -196,7 +200,18 @@ void add_maintenance(reader& all, maintenance_request& to) {
         all.choice("state", to.begins, {{"on", true}, {"off", false}}, "Begin or end it");
     state.is_needed = true;
     state.standard = "";
-    all.text("service", to.service, "SERVICE", "Only this service (default: all of the node)").standard = "";
+    all.text("service", to.service, "SERVICE",
+             "Only this service (default: all of the node, also those that come later)")
+        .standard = "";
+    all.text("--reason", to.reason, "TEXT", "What other operators see; up to 100 bytes");
+    all.yes_no("--keep", to.keeps, "Keep it across restarts, in the --state-dir of the node");
+    add_api_and_token(all, to.api);
+}
+
+void add_health(reader& all, health_request& to) {
+    all.text("service", to.service, "SERVICE", "A service whose check is ttl:TIME").is_needed = true;
+    all.choice("health", to.health, {{"passing", "passing"}, {"warning", "warning"}, {"critical", "critical"}},
+               "Its health");
     all.text("--reason", to.reason, "TEXT", "What other operators see; up to 100 bytes");
     add_api_and_token(all, to.api);
 }
@@ -313,12 +328,13 @@ command_line all_commands() {
     all.foreign_words = words_of_serf_and_consul();
     add(all, {"run", "", "Run a node (this is also what happens without a command)", notes_of_run}, add_run, run);
 
-    add(all, {"psk", "Keys", "Make a network key: print its 64 digits, or write a file that only its owner can read"},
+    add(all, {"psk", "Set up", "Make a network key: print its 64 digits, or write a file that only its owner can read"},
         add_network_key, make_network_key);
-    add(all, {"keygen", "Keys", "Make an identity file that only its owner can read; print the identity"}, add_identity,
-        make_identity);
-    add(all, {"rotate-key", "Keys", "Change the network key of all members while they run"}, add_rotation, rotate_key);
-    add(all, {"revoke", "Keys", "Give up an identity for good: one that was stolen, or that another one replaces"},
+    add(all, {"keygen", "Set up", "Make an identity file that only its owner can read; print the identity"},
+        add_identity, make_identity);
+    add(all, {"rotate-key", "Set up", "Change the network key of all members while they run"}, add_rotation,
+        rotate_key);
+    add(all, {"revoke", "Set up", "Give up an identity for good: one that was stolen, or that another one replaces"},
         add_revocation, revoke);
 
     add(all, {"status", "Watch", "Print the problems of a node and its cluster; exit status 0 if the node is well"},
@@ -345,14 +361,17 @@ command_line all_commands() {
 
     add(all, {"services", "Services", "List the services of all members, with their health"}, add_services,
         print_services);
-    add(all, {"set-service", "Services", "Add or change services of a node until it restarts or reloads"},
+    add(all,
+        {"set-service", "Services",
+         "Add or change services of a node until it restarts or reloads, or with --keep for good"},
         add_new_services, set_services);
     add(all, {"remove-service", "Services", "Remove services of a node until it restarts or reloads"}, add_old_services,
         remove_services);
     add(all, {"maintenance", "Services", "Make services of a node critical, so that clients use other members"},
         add_maintenance, maintain);
+    add(all, {"set-health", "Services", "Report the health of a service that checks itself"}, add_health, set_health);
     add(all,
-        {"compose", "Services",
+        {"compose", "Set up",
          "Write a Compose file, and settings and keys for each node of a network that one file describes: see "
          "docs/operate.md"},
         add_compose, make_network);

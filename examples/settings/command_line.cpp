@@ -283,7 +283,10 @@ void command_line::refuse_flag(std::string const& one, setting const* before) co
     for (command const& other : commands_) {
         if (other.settings.find(name) != nullptr) elsewhere.push_back(other.name);
     }
-    if (elsewhere.size() > 3) elsewhere = {elsewhere[0], elsewhere[1], "others"};
+    if (elsewhere.size() > 3) {
+        throw refusal{"there is no flag " + name + here + "; commands such as " +
+                      in_backquotes({elsewhere[0], elsewhere[1]}) + " have it. Write the command first"};
+    }
     if (!elsewhere.empty())
         throw refusal{"there is no flag " + name + here + "; " + in_backquotes(elsewhere) + " " +
                       (elsewhere.size() == 1 ? "has" : "have") + " it"};
@@ -307,8 +310,9 @@ void command_line::refuse_word(std::vector<word> const& all, std::size_t at) con
         throw refusal{what + " is not expected here; flags begin with --. Write " + usage(*chosen_)};
     // "--name 'db 1'"
     std::string const together = shown(before->text), flag = before->of == nullptr ? "" : before->of->flag() + " ";
+    std::string const form = flag.empty() ? ". The form is " + usage(*chosen_) : "";
     throw refusal{what + " is too much; put quotes around a value that has blanks: " + flag +
-                  together.substr(0, together.size() - 1) + " " + what.substr(1)};
+                  together.substr(0, together.size() - 1) + " " + what.substr(1) + form};
 }
 
 // ---- Help ----

@@ -2,6 +2,7 @@
 // Reading values from flags, variables and files.
 #include "reader.hpp"
 
+#include <peerkit/core/endpoint_hint.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/flag_text.hpp>
 #include <peerkit/core/utf8.hpp>
@@ -171,6 +172,9 @@ std::string doubt_about(setting const& s, std::string const& text, bool quoted) 
     bool const own_syntax = s.what == kind::free || s.items == list_of::texts || s.items == list_of::peers;
     if (!quoted && !own_syntax && has_separating_semicolon(text))
         return "the ';' is read as part of the value; a comma separates two values, and '#' begins a comment";
+    bool const takes_port = s.type.find("[:PORT]") != s.type.npos || s.type.starts_with("SERVER");
+    std::string_view const last = std::string_view{text}.substr(text.find('=') + 1);
+    if (std::string doubt = takes_port ? peerkit::detail::doubt_about_port(last) : ""; !doubt.empty()) return doubt;
     return s.doubt ? s.doubt(text) : std::string{};
 }
 

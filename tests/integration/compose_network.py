@@ -187,7 +187,7 @@ class Refusals(Case):
             ended,
             "network.json: nodes[0].services[0]: 'a=x': 'x' is not a port; write NAME=PORT\n",
             "nodes[0].checks[0]: 'a=tcp:127.0.0.1': names no port",
-            "nodes[0].checks[1]: 'a=ping:db1': write NAME=tcp:HOST:PORT",
+            "nodes[0].checks[1]: 'a=ping:db1': a check is tcp:HOST:PORT",
             "nodes[0].checks[2]: 'a=command:': names no program",
             "a quote is not closed",
         )

@@ -14,10 +14,6 @@ from replaced_nodes import BASE, PATIENCE, PROGRAM, main
 
 
 class Operating(NodeCase):
-    def call(self, *words, node=0):
-        command = [PROGRAM, *words, "--api", f"127.0.0.1:{self.nodes[node].api}"]
-        return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
-
     def visit(self, *words):
         """Runs a command that joins the cluster."""
         flags = ["--network-key-file", self.scratch / "net.psk", "--profile", "local", "--bind", "127.0.0.1"]

@@ -10,6 +10,7 @@ import subprocess
 import threading
 import urllib.request
 
+from harness.certificates import make_certificate, serve_https
 from harness.node_case import NodeCase
 from replaced_nodes import PATIENCE, PROGRAM, main
 
@@ -57,13 +58,25 @@ class ServiceChecks(NodeCase):
         with urllib.request.urlopen(f"http://127.0.0.1:{checked.api}/metrics", timeout=10) as got:
             self.assertRegex(got.read().decode(), r'peerkit_node_service_health\{.*service="web".*health="passing".*\} 1')
 
+    def test_a_check_by_https_passes_only_with_a_certificate_that_it_trusts(self):
+        files = make_certificate(self.scratch)
+        web = serve_https(self, Health, files)
+        web.status = 200
+        url = f"https://127.0.0.1:{web.server_address[1]}/health"
+        node = self.start(0, "--service", "known,unknown", "--check-service", f"known={url} ca_file={files[0]}",
+                          "--check-service", f"unknown={url}", "--check-interval", "1", "--check-failures", "1")  # fmt: skip
+        self.until(lambda: self.health_at(node, "n0") == {"known": "passing", "unknown": "critical"})
+        self.until(lambda: "self-signed certificate; to trust it" in self.call("services").stdout, "the reason is announced")
+        web.status = 500
+        self.until(lambda: self.health_at(node, "n0")["known"] == "critical")
+
     def test_every_kind_of_check_works_at_once(self):
         pid_file = self.scratch / "pid"
         pid_file.write_text(f"{os.getpid()}\n")
         checks = {
             "sql": f"tcp://127.0.0.1:{self.listen()}/",
             "job": "command:sh -c 'echo \"nearly full\"; exit 1'",
-            "db": f"pid:{pid_file}",
+            "db": f'pid:"{pid_file}"',
         }
         flags = [word for name, check in checks.items() for word in ("--service", name, "--check-service", f"{name}={check}")]
         node = self.start(0, *flags)
@@ -73,10 +86,12 @@ class ServiceChecks(NodeCase):
 
     def test_a_wrong_check_is_refused_with_what_is_accepted(self):
         for text, phrase in (
-            ("sql", "write NAME=tcp:HOST:PORT"),
-            ("sql=udp:127.0.0.1:1", "write NAME=tcp:HOST:PORT"),
+            ("sql", "write NAME=CHECK"),
+            ("sql=udp:127.0.0.1:1", "a check is tcp:HOST:PORT"),
             ("sql=tcp:127.0.0.1", "names no port; write HOST:PORT"),
-            ("sql=https://127.0.0.1/", "takes a URL such as http://127.0.0.1:8080/health"),
+            ("sql=https://", "takes a URL such as http://127.0.0.1:8080/health"),
+            ("sql=https://127.0.0.1/ insecure", "write only ca_file=FILE"),
+            ("sql=ttl:", "as in ttl:30s"),
             ("sql=command:/no/such/program", "'/no/such/program' cannot be run: No such file or directory"),
             ("sql=pid:", "the text is empty (pid file)"),
             ("web=tcp:127.0.0.1:1", "announces no service 'web'; add --service web=PORT"),

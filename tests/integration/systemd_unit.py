@@ -161,9 +161,9 @@ class Unit(unittest.TestCase):
         while len(found) < len(CHECKS):
             self.assertLess(time.monotonic(), deadline, found)
             time.sleep(0.1)
-            with urllib.request.urlopen("http://127.0.0.1:8000/members", timeout=10) as answer:
-                services = json.load(answer)["members"][0]["services"]
-            found = {one["name"]: one["health"] for one in services if one.get("health", "unknown") != "unknown"}
+            with urllib.request.urlopen("http://127.0.0.1:8000/services", timeout=10) as answer:
+                services = json.load(answer)["services"]
+            found = {one["name"]: one["health"] for one in services if one.get("reason") != "no check has passed yet"}
         self.assertEqual(found, dict.fromkeys(CHECKS, "passing"))
 
     def test_the_node_replaces_its_key_records_and_finishes_its_programs(self):

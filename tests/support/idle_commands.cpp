@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The commands of peerkit-node for tests that read their settings: none does anything.
+#include <node/commands/announce.hpp>
 #include <node/commands/change.hpp>
 #include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
@@ -27,7 +28,8 @@ int print_round_trips(trip_request const&) { return 0; }
 int print_keys(api_target const&) { return 0; }
 int check_reachability(api_target const&) { return 0; }
 int set_labels(change_request const&) { return 0; }
-int set_services(change_request const&) { return 0; }
+int set_health(health_request const&) { return 0; }
+int set_services(service_request const&) { return 0; }
 int remove_services(change_request const&) { return 0; }
 int maintain(maintenance_request const&) { return 0; }
 int join(change_request const&) { return 0; }

@@ -42,6 +42,16 @@ std::vector<std::string> texts_in(element const& object, std::string_view key) {
     return all;
 }
 
+std::vector<peerkit::label> labels_in(element const& member) {
+    std::vector<peerkit::label> all;
+    simdjson::dom::object labels;
+    if (member["labels"].get(labels) != simdjson::SUCCESS) return all;
+    for (auto const [key, value] : labels) {
+        if (std::string_view is; value.get(is) == simdjson::SUCCESS) all.push_back({std::string{key}, std::string{is}});
+    }
+    return all;
+}
+
 node_answer::node_answer(std::string const& api, api_reply reply) : reply_{std::move(reply)} {
     if (parser_.parse(reply_.document).get(root_) != simdjson::SUCCESS)
         throw refusal{exit_failed, api + " does not answer as a node does"};

@@ -5,6 +5,8 @@
 
 #include "api_client.hpp"
 
+#include <peerkit/core/description.hpp>
+
 #include <simdjson.h>
 
 #include <cstddef>
@@ -33,6 +35,9 @@ inline std::uint64_t number_of(simdjson::dom::element const& object, std::string
 std::vector<simdjson::dom::element> list_in(simdjson::dom::element const& object, std::string_view key);
 /// The same for a list of texts.
 std::vector<std::string> texts_in(simdjson::dom::element const& object, std::string_view key);
+
+/// The labels of a member.
+std::vector<peerkit::label> labels_in(simdjson::dom::element const& member);
 
 /// What a node answers to a request.
 class node_answer {

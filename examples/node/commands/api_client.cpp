@@ -6,6 +6,7 @@
 
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
+#include <peerkit/core/request_target.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/http/http_exchange.hpp>
@@ -55,15 +56,25 @@ public:
                        });
         loop.run();
         if (got) return std::move(*got);
-        throw refusal{exit_failed,
-                      got.error() == peerkit::net::net_error::dial_failed
-                          ? "No node answers at " + there_.to_string() +
-                                "; start one with `peerkit-node --network-key-file FILE`, or name "
-                                "another with --api"
-                          : there_.to_string() + " does not answer as a node does: " + got.error().message()};
+        throw refusal{exit_failed, explain(got.error())};
     }
 
 private:
+    [[nodiscard]] std::string explain(peerkit::error const& why) const {
+        using enum peerkit::discovery::discovery_error;
+        std::string const where = there_.to_string();
+        bool const is_unknown = why == unresolved || why == server_failed;
+        if (!is_unknown && why != peerkit::net::net_error::dial_failed) {
+            if (there_.port() == peerkit::default_gossip_port)
+                return where + " is the usual port for other nodes; write the port of the API, usually 8000";
+            return where + " does not answer as a node does: " + why.message() + "; write the --api-port of the node";
+        }
+        std::string const advice = there_.is_host_name() ? ". To choose a member by its name, write --name" : "";
+        if (is_unknown) return "The API at " + where + " cannot be asked, because this host is not known" + advice;
+        return "No node answers at " + where +
+               "; start one with `peerkit-node --network-key-file FILE`, or name another with --api" + advice;
+    }
+
     static peerkit::endpoint parse(std::string const& api) {
         auto const there = peerkit::endpoint::parse(api, peerkit::default_api_port);
         if (!there) refuse("API '" + api + "'", there.error());
@@ -99,12 +110,7 @@ http_request make_request(std::string const& method, std::string const& path, ap
     using enum peerkit::discovery::http_method;
     http_request request;
     request.method = method == "PUT" ? put : method == "POST" ? post : method == "DELETE" ? remove : get;
-    request.target = path;
-    char before = '?';
-    for (auto const& [name, value] : parameters) {
-        (((request.target += before) += name) += '=') += escaped(value);
-        before = '&';
-    }
+    request.target = with_parameters(path, parameters);
     return request;
 }
 
@@ -138,17 +144,18 @@ std::string reason_in(std::string const& document) {
 }
 
 std::string escaped(std::string_view text) {
-    constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.~";
-    constexpr std::string_view digits = "0123456789ABCDEF";
     std::string made;
-    for (char const c : text) {
-        auto const byte = static_cast<unsigned char>(c);
-        if (plain.find(c) != plain.npos)
-            made += c;
-        else
-            ((made += '%') += digits[byte >> 4U]) += digits[byte & 15U];
-    }
+    peerkit::detail::append_escaped(text, made);
     return made;
+}
+
+std::string with_parameters(std::string path, api_parameters const& parameters) {
+    char before = '?';
+    for (auto const& [name, value] : parameters) {
+        (((path += before) += name) += '=') += escaped(value);
+        before = '&';
+    }
+    return path;
 }
 
 api_reply ask(std::string const& api, std::string const& path, api_parameters const& parameters) {

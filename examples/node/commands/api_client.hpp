@@ -33,6 +33,8 @@ using api_parameters = std::vector<std::pair<std::string_view, std::string>>;
 
 /// "zone%20a": as a part of a URL.
 std::string escaped(std::string_view text);
+/// "/path?name=value&other=2"
+std::string with_parameters(std::string path, api_parameters const& parameters);
 
 /// GET `path` with these parameters. @throws refusal if that is no address, or does not answer
 api_reply ask(std::string const& api, std::string const& path, api_parameters const& parameters = {});

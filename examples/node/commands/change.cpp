@@ -3,6 +3,7 @@
 #include "change.hpp"
 
 #include "answers.hpp"
+#include "lists.hpp"
 #include "printing.hpp"
 
 #include <node/common/exit_codes.hpp>
@@ -75,43 +76,6 @@ std::string flags_text(std::vector<std::string> names) {
 
 } // namespace
 
-int set_labels(change_request const& what) {
-    for (std::string const& text : what.texts) {
-        std::size_t const equals = text.find('=');
-        std::string const path = "/labels/" + escaped(std::string_view{text}.substr(0, equals));
-        if (equals == text.npos)
-            change(what.api, "DELETE", path);
-        else
-            change(what.api, "PUT", path, text.substr(equals + 1));
-    }
-    return exit_ok;
-}
-
-int set_services(change_request const& what) {
-    for (std::string const& text : what.texts) {
-        std::size_t const equals = std::min(text.find('='), text.size());
-        change(what.api, "PUT", "/services/" + escaped(text.substr(0, equals)),
-               text.substr(std::min(equals + 1, text.size())));
-    }
-    return exit_ok;
-}
-
-int remove_services(change_request const& what) {
-    for (std::string const& name : what.texts) change(what.api, "DELETE", "/services/" + escaped(name));
-    return exit_ok;
-}
-
-int maintain(maintenance_request const& what) {
-    if (!what.begins && !what.reason.empty()) refuse("--reason: belongs to `maintenance on`");
-    std::string const path = "/maintenance/" + escaped(what.service);
-    node_answer const done{what.api.where,
-                           api_reply{200, change(what.api, what.begins ? "PUT" : "DELETE", path, what.reason)}};
-    std::string const names = program_settings::joined(texts_in(done.root(), "services"), ", ", " and ");
-    put_line(what.begins ? "In maintenance, until `peerkit-node maintenance off` or a restart: " + names
-                         : "Not in maintenance any more: " + names);
-    return exit_ok;
-}
-
 int join(change_request const& what) {
     std::vector<std::string> peers;
     for (std::string const& peer : what.texts) {
@@ -127,7 +91,11 @@ int join(change_request const& what) {
         outcomes.clear();
         for (std::string const& peer : peers) outcomes.push_back(outcome_of(peer, health));
     } while (!std::all_of(outcomes.begin(), outcomes.end(), has_joined) && std::chrono::steady_clock::now() < until);
-    for (join_outcome const& one : outcomes) put_line(one.line);
+    for (std::size_t i = 0; i < peers.size(); ++i) {
+        bool const is_api = !outcomes[i].joined && peers[i].ends_with(":" + std::to_string(peerkit::default_api_port));
+        put_line(outcomes[i].line +
+                 (is_api ? "; 8000 is the usual port of the API: write the --port of that node" : ""));
+    }
     if (std::any_of(outcomes.begin(), outcomes.end(), has_joined)) return exit_ok;
     throw refusal{exit_failed, "no peer was joined in 5 seconds; the node keeps trying"};
 }
@@ -135,6 +103,7 @@ int join(change_request const& what) {
 int send_event(event_request const& what) {
     std::string const reason = reason_in(change(what.api, "POST", "/events/" + escaped(what.topic), what.payload));
     if (!reason.empty()) std::fprintf(stderr, "peerkit-node: sent to the other members; %s\n", reason.c_str());
+    confirm("The event " + what.topic + " is sent.");
     return exit_ok;
 }
 
@@ -156,6 +125,7 @@ int query_members(query_request const& what) {
                      on_one_line(error.empty() ? text_of(one, "answer") + text_of(one, "answer_base64") : error));
     });
     if (!what.json) put_line((all.self_answered() ? "this node and " : "") + all.text() + " have answered");
+    if (!all.any()) explain_empty_choice({.api = what.api, .filter = what.filter, .name = what.name});
     return all.any() ? exit_ok : exit_failed;
 }
 
@@ -176,6 +146,7 @@ int force_leave(member_choice const& which) {
 
 int leave(api_target const& node) {
     change(node, "POST", "/leave");
+    put_line("The node at " + node.where + " leaves and stops.");
     return exit_ok;
 }
 
@@ -185,6 +156,10 @@ int reload(api_target const& node) {
     put_line("The node has read its settings again.");
     if (!applied.empty()) put_line("In effect now: " + flags_text(applied));
     if (!waiting.empty()) put_line("In effect after a restart: " + flags_text(waiting));
+    if (auto const undone = texts_in(answer.root(), "undone"); !undone.empty())
+        put_line("Undone: what commands had changed about " + program_settings::joined(undone, ", ", " and "));
+    for (std::string const& warning : texts_in(answer.root(), "warnings"))
+        std::fprintf(stderr, "warning: %s\n", peerkit::printable(warning).c_str());
     return exit_ok;
 }
 

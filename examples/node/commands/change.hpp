@@ -17,25 +17,9 @@ struct change_request {
     api_target api{};
     std::vector<std::string> texts{};
 };
-/// Sets and removes labels: "KEY=VALUE" and "KEY".
-int set_labels(change_request const& what);
 /// Has a node contact these peers. Host names are looked up on this machine. Prints the outcome for each.
 /// @returns `exit_failed` if none of them has answered within five seconds
 int join(change_request const& what);
-
-/// Adds or changes services: "NAME", "NAME=PORT" or "NAME=PORT=INFO".
-int set_services(change_request const& what);
-/// Removes services, with their checks.
-int remove_services(change_request const& what);
-
-struct maintenance_request {
-    api_target api{};
-    bool begins = true;
-    std::string service{"*"}; ///< a name or a pattern
-    std::string reason{};
-};
-/// Begins or ends the maintenance of services, and prints which ones these are.
-int maintain(maintenance_request const& what);
 
 struct event_request {
     api_target api{};

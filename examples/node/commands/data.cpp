@@ -24,11 +24,11 @@ constexpr std::chrono::seconds timeout{15};
 
 std::string path_of(data_request const& what) { return "/maps/" + escaped(what.map) + "/" + escaped(what.key); }
 
-std::string with_parameters(data_request const& what) {
-    std::string parameters;
-    if (what.time_to_live.count() != 0) parameters += "&ttl=" + std::to_string(what.time_to_live.count());
-    if (what.confirmations != 0) parameters += "&confirm=" + std::to_string(what.confirmations);
-    return path_of(what) + (parameters.empty() ? "" : "?" + parameters.substr(1));
+std::string target_of(data_request const& what) {
+    api_parameters parameters;
+    if (what.time_to_live.count() != 0) parameters.emplace_back("ttl", std::to_string(what.time_to_live.count()));
+    if (what.confirmations != 0) parameters.emplace_back("confirm", std::to_string(what.confirmations));
+    return with_parameters(path_of(what), parameters);
 }
 
 std::string text_or_base64(element const& line, std::string const& name) {
@@ -52,6 +52,7 @@ std::string text_or_base64(element const& line, std::string const& name) {
 
 int publish(data_request const& what) {
     change(what.api, "POST", "/topics/" + escaped(what.key), what.value, timeout);
+    confirm("The message is published.");
     return exit_ok;
 }
 
@@ -76,12 +77,14 @@ int print_value(data_request const& what) {
 }
 
 int set_value(data_request const& what) {
-    change(what.api, "PUT", with_parameters(what), what.value, timeout);
+    change(what.api, "PUT", target_of(what), what.value, timeout);
+    confirm("The key " + what.key + " of " + what.map + " is set.");
     return exit_ok;
 }
 
 int erase_value(data_request const& what) {
-    change(what.api, "DELETE", with_parameters(what), {}, timeout);
+    change(what.api, "DELETE", target_of(what), {}, timeout);
+    confirm("The key " + what.key + " of " + what.map + " is erased.");
     return exit_ok;
 }
 

@@ -9,6 +9,7 @@
 
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/explain.hpp>
+#include <peerkit/core/name_list.hpp>
 
 #include <settings/command_line.hpp>
 #include <settings/text.hpp>
@@ -16,6 +17,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdio>
+#include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -28,15 +31,11 @@ using simdjson::dom::element;
 /// "zone=a,rack=\"1,2\"": values with blanks, commas or quotes stand in quotes.
 std::string labels_of(element const& member) {
     std::string text;
-    simdjson::dom::object labels;
-    if (member["labels"].get(labels) != simdjson::SUCCESS) return text;
-    for (auto const [key, value] : labels) {
-        std::string_view is;
-        if (value.get(is) != simdjson::SUCCESS) continue;
+    for (auto const& [key, is] : labels_in(member)) {
         if (!text.empty()) text += ',';
         (text += key) += '=';
         bool const quoted = is.find_first_of(", \"") != is.npos;
-        text += quoted ? '"' + std::string{is} + '"' : std::string{is};
+        text += quoted ? '"' + is + '"' : is;
     }
     return text;
 }
@@ -78,6 +77,17 @@ std::string not_shown(member_request which) {
                          : "Not shown: " + program_settings::joined(parts, ", ", ", ") + ". --departed lists them.";
 }
 
+/// The keys that a filter needs a member to have.
+std::vector<std::string> keys_of_filter(std::string_view filter) {
+    std::vector<std::string> keys;
+    for (std::size_t at = 0, end = 0; at < filter.size() && filter.find_first_of("\"'") >= at; at = end + 1) {
+        end = std::min(filter.find(',', at), filter.size());
+        std::string_view const condition = filter.substr(at, end - at), key = condition.substr(0, condition.find('='));
+        if (key.find('!') == key.npos) keys.emplace_back(program_settings::trimmed(key));
+    }
+    return keys;
+}
+
 /// "192.0.2.7:8080", or the address alone.
 std::string address_of(element const& service) {
     auto const address = peerkit::ip_address::parse(text_of(service, "address"));
@@ -87,8 +97,36 @@ std::string address_of(element const& service) {
 
 } // namespace
 
+void explain_empty_choice(member_request const& which) {
+    std::map<std::string, std::set<std::string>> known; // by the kind of name
+    node_answer const all{which.api.where, "/members", {{"departed", "yes"}}};
+    for (element const& one : all.list("members")) {
+        known["name"].insert(text_of(one, "name"));
+        for (std::string const& role : texts_in(one, "roles")) known["role"].insert(role);
+        for (element const& service : list_in(one, "services")) known["service"].insert(text_of(service, "name"));
+        for (peerkit::label const& label : labels_in(one)) known["label"].insert(label.key);
+    }
+    auto const explain = [&](std::string const& kind, std::string const& wanted, std::string const& advice) {
+        std::vector<std::string> const names{known[kind].begin(), known[kind].end()};
+        auto const fits = [&](std::string const& name) { return peerkit::in_name_list(wanted, name); };
+        if (wanted.empty() || std::any_of(names.begin(), names.end(), fits)) return;
+        auto const meant = program_settings::nearest(wanted, names);
+        std::string const line = "No member has the " + kind + " " + program_settings::shown(wanted) + advice +
+                                 (meant.empty() ? "" : "; the nearest is " + program_settings::joined(meant));
+        std::fprintf(stderr, "%s.\n", peerkit::printable(line).c_str());
+    };
+    explain("name", which.name, "");
+    explain("role", which.role, "");
+    explain("service", which.service, "");
+    for (std::string const& key : keys_of_filter(which.filter)) {
+        bool const has_flag = key == "role" || key == "name" || key == "service" || key == "state";
+        explain("label", key, has_flag ? "; --filter reads only labels, so try --" + key : "");
+    }
+}
+
 int print_members(member_request const& which) {
     node_answer const said{which.api.where, "/members", parameters_of(which)};
+    if (said.list("members").empty()) explain_empty_choice(which);
     if (which.json) return program_settings::print(peerkit::printable(said.document(), "\n"));
     std::vector<std::vector<std::string>> rows{{"NAME", "ID", "STATE", "ADDRESS", "ROUND TRIP", "LABELS"}};
     for (element const& one : said.list("members")) {
@@ -111,6 +149,7 @@ int print_members(member_request const& which) {
 
 int print_services(member_request const& which) {
     node_answer const said{which.api.where, "/services", parameters_of(which)};
+    if (said.list("services").empty()) explain_empty_choice(which);
     if (which.json) return program_settings::print(peerkit::printable(said.document(), "\n"));
     std::vector<std::vector<std::string>> rows{{"SERVICE", "MEMBER", "ADDRESS", "HEALTH", "FOR", "REASON"}};
     for (element const& one : said.list("services")) {

@@ -22,6 +22,9 @@ struct member_request {
     bool departed = false; ///< dead members and those that left as well
     bool json = false;     ///< as the API answers, not as a table
 };
+/// For a choice without members: prints on standard error which of its names no member has.
+void explain_empty_choice(member_request const& which);
+
 /// Prints the members that a node knows. A last line, on standard error, counts the departed ones that it leaves out.
 int print_members(member_request const& which);
 /// Prints the services of members, those with problems first.

@@ -2,6 +2,8 @@
 // Aligns columns, and removes characters that a terminal obeys.
 #include "printing.hpp"
 
+#include <process/system.hpp>
+
 #include <peerkit/core/explain.hpp>
 
 #include <algorithm>
@@ -14,6 +16,10 @@ namespace node_program {
 void put_line(std::string const& line) {
     std::puts(peerkit::printable(line).c_str());
     std::fflush(stdout);
+}
+
+void confirm(std::string const& line) {
+    if (process::prints_to_terminal()) put_line(line);
 }
 
 void print_table(std::vector<std::vector<std::string>> rows) {

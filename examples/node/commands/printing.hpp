@@ -12,6 +12,8 @@ namespace node_program {
 
 /// Prints a line at once, without characters that a terminal obeys.
 void put_line(std::string const& line);
+/// Tells a person what a command has done. Prints nothing into a pipe, because scripts call these commands in loops.
+void confirm(std::string const& line);
 /// Prints columns as wide as their longest text. The texts may be those of other members.
 void print_table(std::vector<std::vector<std::string>> rows);
 /// "12.3 ms", or "-".

@@ -78,7 +78,12 @@ int print_round_trips(trip_request const& which) {
         }
     }
     std::string const wanted = to.empty() ? from : to;
-    if (!wanted.empty()) members = {find_member(members, wanted)};
+    if (!wanted.empty()) {
+        members = {find_member(members, wanted)};
+        if (std::string const& state = members.front().state; state == "dead" || state == "left")
+            throw refusal{exit_failed,
+                          wanted + (state == "dead" ? " is dead" : " has left") + ", so it has no round trip"};
+    }
     if (wanted.empty()) std::erase_if(members, [](known_member const& m) { return m.self || m.state != "alive"; });
     std::sort(members.begin(), members.end(), [](known_member const& a, known_member const& b) {
         return a.round_trip_us.value_or(UINT64_MAX) < b.round_trip_us.value_or(UINT64_MAX);

@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // What has to fit together in the settings of a node. Each refusal names the flag, variable or line that is wrong.
 #include "settings.hpp"
+#include "values.hpp"
 
 #include "find_peers.hpp"
 #include "keys.hpp"
@@ -19,11 +20,14 @@
 #include <process/system.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
 #include <filesystem>
+#include <set>
 #include <system_error>
+#include <variant>
 
 namespace node_program {
 namespace {
@@ -71,16 +75,66 @@ void check_description(run_settings& s, reader const& given) {
     if (!has_name) self.name.clear();
 }
 
+void doubt_program(run_settings& s, program_settings::value const& given, std::vector<std::string> const& argv) {
+    if (std::string const doubt = doubt_about_program(argv); !doubt.empty())
+        s.warnings.push_back(given.named() + ": " + doubt);
+}
+
+void check_programs(run_settings& s, reader const& given) {
+    for (std::size_t i = 0; i < s.checks.services.size(); ++i) {
+        auto const* const command =
+            std::get_if<net::command_check>(std::get_if<net::service_check>(&s.checks.services[i].how));
+        if (command != nullptr) doubt_program(s, given.find("--check-service")->values[i], command->argv);
+    }
+    for (std::size_t i = 0; i < s.events.programs.size(); ++i)
+        doubt_program(s, given.find("--on-event")->values[i], s.events.programs[i].argv);
+    std::set<std::string> topics;
+    for (std::size_t i = 0; i < s.events.queries.size(); ++i) {
+        program_settings::value const& one = given.find("--on-query")->values[i];
+        doubt_program(s, one, s.events.queries[i].argv);
+        if (!topics.insert(s.events.queries[i].topic).second)
+            refuse(one.named() + ": this topic has a program already, and a query gets one answer; leave one out");
+    }
+}
+
+/// Finds without a socket what the node would find when it starts, so that --check finds it, too.
+void check_ports(run_settings& s, reader const& given) {
+    struct listener {
+        char const* flag;
+        std::uint16_t port;
+        ip_address address;
+        bool moves; ///< to the next port, if one of those before it has this one
+    };
+    std::array const in_their_order{
+        listener{"--registry-port", s.registry.role ? s.registry.port : std::uint16_t{0}, s.bind, true},
+        listener{"--dns-port", s.dns.port, s.dns.bind, false},
+        listener{"--metrics-port", s.metrics_port, s.bind, false},
+        listener{"--api-port", s.api_port, s.api_bind ? s.api_bind : s.bind, true},
+        listener{"--port", s.port, s.bind, false}};
+    for (listener const& later : in_their_order) {
+        if (later.port == 0 || given.find(later.flag) == nullptr) continue;
+        for (listener const* first = in_their_order.data(); first != &later; ++first) {
+            bool const overlap =
+                first->address.is_unspecified() || later.address.is_unspecified() || first->address == later.address;
+            if (first->port != later.port || !overlap || given.find(first->flag) == nullptr) continue;
+            std::string const both = given.where(first->flag) + " and " + given.where(later.flag) + " are both " +
+                                     std::to_string(later.port);
+            if (later.moves && s.check_only) s.warnings.push_back(both + ", so the API takes the next free port");
+            if (!later.moves) throw refusal{exit_failed, both + "; give each a port of its own"};
+        }
+    }
+}
+
 void check_services(run_settings const& s, reader const& given) {
     auto const& all = s.checks.services;
     for (auto one = all.begin(); one != all.end(); ++one) {
-        std::string const& service = one->first;
+        std::string const& service = one->service;
         auto const named = [&] {
             return given.find("--check-service")->values[static_cast<std::size_t>(one - all.begin())].named();
         };
         if (s.self.find_service(service) == nullptr)
             refuse(named() + ": this node announces no service '" + service + "'; add --service " + service + "=PORT");
-        if (std::any_of(all.begin(), one, [&](auto const& other) { return other.first == service; }))
+        if (std::any_of(all.begin(), one, [&](auto const& other) { return other.service == service; }))
             refuse(named() + ": the service '" + service + "' has a check already; a command can check several things");
     }
 }
@@ -183,6 +237,8 @@ void check(run_settings& s, reader const& given) {
         s.api_token = program_settings::read_secret(s.api_token_file, given.where("--api-token-file"));
     check_description(s, given);
     check_services(s, given);
+    check_programs(s, given);
+    check_ports(s, given);
     check_maps(s, given);
     check_dns(s, given);
     s.discovery.strategy = describe_strategy(s, given);

@@ -101,9 +101,12 @@ void check_effects(run_settings const& s, std::vector<std::string> const& modes,
     auto const named = find([&](source_flag const& one) { return one.option == field; });
     if (why == discovery::discovery_error::missing_option && named != d.sources.end() && named->value.empty())
         refuse(where + ": needs " + named->flag);
+    if (why == discovery::discovery_error::missing_option && named == d.sources.end())
+        refuse(where + ": needs more; write --strategy '" + part.name + " " + std::string{field} + "=...' instead");
     for (program_settings::value const& server : given.find("--registry")->values) {
         std::string_view const text = server.text;
-        std::string_view const host = text.substr(text.find("://") == text.npos ? 0 : text.find("://") + 3);
+        std::string_view host = text.substr(text.find("://") == text.npos ? 0 : text.find("://") + 3);
+        if (host.size() != text.size()) host = host.substr(0, host.find('/'));
         if (auto const there = endpoint::parse(host); !there && field == "servers")
             refuse(server.named() + ": " + advice_for(host, there.error()));
     }

@@ -55,7 +55,7 @@ void add_registries(reader& all, run_settings& s) {
     all.domain("--domain", source(s, "--domain", "domain", modes),
                "Mode registry: each address of tnr.DOMAIN is a registry; one on this machine is asked first");
     all.list("--registry", source(s, "--registry", "servers", modes), list_of::words, "SERVER,...",
-             "Mode registry: registries as host, host:port or https://host:port");
+             "Mode registry: registries as host, host:port or https://host:port/path");
     all.choice("--registry-protocol", s.discovery.registry_protocol,
                {{"registry", "registry"}, {"etcd", "etcd"}, {"consul", "consul"}},
                "Protocol of the registries, with its usual port: peerkit's own (8000), etcd's (2379), Consul's (8500)");
@@ -96,7 +96,8 @@ void add_discovery(reader& all, run_settings& s) {
     all.list("--dns-server", s.discovery.name_servers, list_of::words, "HOST[:PORT],...",
              "Name servers to ask in place of the system's resolver")
         .reloads = false;
-    all.text("--tag", source(s, "--tag", "tag", {"tailscale"}), "TAG", "Mode tailscale: only machines with this tag")
+    all.text("--tag", source(s, "--tag", "tag", {"tailscale"}), "TAG",
+             "Mode tailscale: only machines with this tag, or with one of several")
         .variable = "PEERKIT_TAILSCALE_TAG";
     all.list("--tailscale-socket", source(s, "--tailscale-socket", "sockets", {"tailscale"}), list_of::paths,
              "PATH,...",
@@ -161,7 +162,8 @@ void add_this_node(reader& all, run_settings& s) {
     all.reloads(true);
     all.list("--check-service", s.checks.services, list_of::texts, "NAME=CHECK",
              "Check a service of --service and announce its health. CHECK is tcp:HOST:PORT, http://HOST:PORT/PATH, "
-             "command:PROGRAM ARGUMENT... (exit status 0: passing, 1: warning, others: critical) or pid:FILE",
+             "https://HOST:PORT/PATH [ca_file=FILE], command:PROGRAM ARGUMENT... (exit status 0: passing, 1: warning, "
+             "others: critical), pid:FILE, or ttl:TIME for a program that reports with `set-health`",
              read_service_check);
     all.time("--check-interval", s.checks.interval, "Time between two checks of a service", 1, 86400);
     all.time("--check-timeout", s.checks.timeout, "A check that takes longer has failed", 1, 86400);

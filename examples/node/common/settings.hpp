@@ -31,6 +31,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace node_program {
@@ -74,9 +75,18 @@ struct registry_settings {
     std::uint16_t port = 0; ///< 0: the usual one, or that of the last run
 };
 
+/// The check of one service.
+struct check_setting {
+    using kind = std::variant<peerkit::net::service_check, peerkit::net::https_check, peerkit::net::ttl_check>;
+
+    std::string service{};
+    std::string text{}; ///< as the user wrote it
+    kind how{};
+};
+
 /// Which services the node checks, and how.
 struct check_settings {
-    std::vector<std::pair<std::string, peerkit::net::service_check>> services{};
+    std::vector<check_setting> services{};
     std::chrono::seconds interval{30};
     std::chrono::seconds timeout{5};
     std::uint32_t failures = 3; ///< in a row

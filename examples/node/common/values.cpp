@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Labels, services, checks, ids and programs, as people write them.
+// Labels, services, ids and programs, as people write them.
 #include "values.hpp"
 
 #include <peerkit/core/command_words.hpp>
@@ -38,7 +38,40 @@ std::pair<std::string, std::string> split(std::string const& text) {
 
 // ---- Programs ----
 
-/// The program and its arguments. Blanks separate them, outside of quotes. No shell reads them.
+/// The '=' behind a list of events. One in a command stands behind a blank, a slash or a quote.
+std::size_t end_of_events(std::string_view text) {
+    std::size_t const at = text.find('=');
+    if (at == text.npos) return at;
+    std::string_view const list = trimmed(text.substr(0, at));
+    bool const command = list.find_first_of("/\"'") != list.npos ||
+                         (list.find(' ') != list.npos && list.find_first_of(",;") == list.npos);
+    return command ? text.npos : at;
+}
+
+std::vector<std::string> event_names() {
+    std::vector<std::string> all;
+    for (std::size_t i = 0; i < gossip::event_kind_count; ++i)
+        all.emplace_back(gossip::to_string(static_cast<gossip::event_kind>(i)));
+    return all;
+}
+
+} // namespace
+
+label read_label(value const& v) {
+    if (v.text.find('=') == v.text.npos)
+        refuse(v.named() + ": is not KEY=VALUE; a value that holds a comma or blank is written KEY=\"a b\"");
+    auto [key, text] = split(v.text);
+    return {std::move(key), std::move(text)};
+}
+
+service read_service(value const& v) {
+    auto [name, rest] = split(v.text);
+    auto [number, info] = split(rest);
+    auto const port = parse_port(number.empty() ? "0" : number);
+    if (!port) refuse(v.named() + ": " + program_settings::guarded(number) + " is not a port; write NAME=PORT");
+    return {std::move(name), *port, std::move(info)};
+}
+
 std::vector<std::string> read_program(std::string_view text, std::string const& named) {
     auto words = command_words(text);
     if (!words) refuse(named + ": a quote is not closed; within double quotes, write \\\" and \\\\ for \" and \\");
@@ -59,65 +92,23 @@ std::vector<std::string> read_program(std::string_view text, std::string const& 
            "; write a path or a name in PATH, and put the program and its arguments into one pair of quotes");
 }
 
-/// The '=' behind a list of events. One in a command stands behind a blank, a slash or a quote.
-std::size_t end_of_events(std::string_view text) {
-    std::size_t const at = text.find('=');
-    if (at == text.npos) return at;
-    std::string_view const list = trimmed(text.substr(0, at));
-    bool const command = list.find_first_of("/\"'") != list.npos ||
-                         (list.find(' ') != list.npos && list.find_first_of(",;") == list.npos);
-    return command ? text.npos : at;
-}
-
-std::vector<std::string> event_names() {
-    std::vector<std::string> all;
-    for (std::size_t i = 0; i < gossip::event_kind_count; ++i)
-        all.emplace_back(gossip::to_string(static_cast<gossip::event_kind>(i)));
-    return all;
-}
-
-net::service_check read_check(std::string const& text, std::string const& named) {
-    std::string const kind = program_settings::lower(text.substr(0, text.find(':')));
-    std::string rest{trimmed(std::string_view{text}.substr(std::min(kind.size() + 1, text.size())))};
-    if (kind == "tcp") { // also tcp://HOST:PORT/
-        if (rest.starts_with("//")) rest.erase(0, 2);
-        if (rest.ends_with('/')) rest.pop_back();
-        return net::tcp_check{std::move(rest)};
-    }
-    if (kind == "http" || kind == "https") return net::http_check{text};
-    if (kind == "command") return net::command_check{read_program(rest, named)};
-    if (kind == "pid") return net::pid_file_check{program_settings::at_home(rest)};
-    refuse(named + ": write NAME=tcp:HOST:PORT, NAME=http://HOST:PORT/PATH, NAME=command:PROGRAM or NAME=pid:FILE");
-}
-
-} // namespace
-
-label read_label(value const& v) {
-    if (v.text.find('=') == v.text.npos)
-        refuse(v.named() + ": is not KEY=VALUE; a value that holds a comma or blank is written KEY=\"a b\"");
-    auto [key, text] = split(v.text);
-    return {std::move(key), std::move(text)};
-}
-
-service read_service(value const& v) {
-    auto [name, rest] = split(v.text);
-    auto [number, info] = split(rest);
-    auto const port = parse_port(number.empty() ? "0" : number);
-    if (!port) refuse(v.named() + ": " + program_settings::guarded(number) + " is not a port; write NAME=PORT");
-    return {std::move(name), *port, std::move(info)};
-}
-
-std::pair<std::string, net::service_check> read_service_check(value const& v) {
-    auto const [name, text] = split(v.text);
-    std::string const named = v.named();
-    net::service_check const how =
-        read_check(name.empty() ? "" : program_settings::unquoted(trimmed(text), named), named);
-    if (auto const valid = net::check(how); !valid) {
-        auto const* const tcp = std::get_if<net::tcp_check>(&how);
-        bool const has_port = tcp == nullptr || !endpoint::parse(tcp->to, 0);
-        refuse(named + ": " + (has_port ? valid.error().message() : "names no port; write HOST:PORT"));
-    }
-    return {std::string{trimmed(name)}, how};
+std::string doubt_about_program(std::vector<std::string> const& argv) {
+    auto const has = [&](std::string_view word) { return std::find(argv.begin(), argv.end(), word) != argv.end(); };
+    auto const is_for_shell = [&](std::string_view word) {
+        if (word.find(' ') != word.npos) return false; // it was in quotes
+        if (word.ends_with(';')) return !has("-exec");
+        for (std::string_view const start : {"|", "&", ">", "<", "1>", "2>", "`", "$(", "${"}) {
+            if (word.starts_with(start)) return true;
+        }
+        return word.size() > 1 && word[0] == '$' && word[1] >= 'A' && word[1] <= 'Z';
+    };
+    auto const script = std::find(argv.begin(), argv.end(), "-c");
+    auto const found = std::find_if(argv.begin(), argv.end(), [&](std::string const& word) {
+        return is_for_shell(word) && (script == argv.end() || &word != &*script + 1);
+    });
+    if (found == argv.end()) return {};
+    return "no shell reads this command, so " + program_settings::shown(*found) + " is an argument of " +
+           program_settings::shown(argv.front()) + "; for a line of the shell, write sh -c 'LINE'";
 }
 
 ip_prefix read_subnet(value const& v) { return program_settings::read_subnet(v, "; write a network as 10.0.0.0/8"); }

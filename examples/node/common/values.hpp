@@ -5,9 +5,11 @@
 
 #include "settings.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace node_program {
 
@@ -18,7 +20,11 @@ peerkit::label read_label(program_settings::value const& v);
 /// "sql", "sql=5432" or "sql=5432=INFO"
 peerkit::service read_service(program_settings::value const& v);
 /// "sql=tcp:127.0.0.1:5432": the service, and how it is checked
-std::pair<std::string, peerkit::net::service_check> read_service_check(program_settings::value const& v);
+check_setting read_service_check(program_settings::value const& v);
+/// The check that a command gives a service, such as "ttl:30s". None for "none" and for an empty text.
+std::optional<check_setting> read_added_check(std::string const& service, std::string const& text);
+/// The program and its arguments. Blanks separate them, outside of quotes. No shell reads them.
+std::vector<std::string> read_program(std::string_view text, std::string const& named);
 /// "10.0.0.0/8"
 peerkit::ip_prefix read_subnet(program_settings::value const& v);
 /// An address, with or without a port, where others reach this node
@@ -34,6 +40,9 @@ event_program read_event_program(program_settings::value const& v);
 query_program read_query_program(program_settings::value const& v);
 /// "flags" or "sessions=3"
 held_map read_map(program_settings::value const& v);
+
+/// A warning for a command with words that only a shell understands, such as "|" or "$HOME"; otherwise empty.
+std::string doubt_about_program(std::vector<std::string> const& argv);
 
 /// A warning for a filter that is valid but probably matches no member, such as "zone=a rack=3"; otherwise empty.
 std::string doubt_about_filter(std::string_view filter);

@@ -54,7 +54,9 @@ std::string checked_service_in_file(std::string const& text) {
     constexpr std::string_view command = "command:";
     std::size_t const equals = text.find('=');
     std::string const check = equals == text.npos ? "" : unquoted(trimmed(text.substr(equals + 1)), "");
-    if (!lower(check).starts_with(command)) return read_service_check({text, ""}).first;
+    if (lower(check).starts_with("https:")) // its files are in the container
+        return read_service_check({text.substr(0, equals + 1) + check.substr(0, check.find(' ')), ""}).service;
+    if (!lower(check).starts_with(command)) return read_service_check({text, ""}).service;
     // The reader of the flag would look for the program on this machine, but the program is in the image.
     auto const words = peerkit::command_words(check.substr(command.size()));
     if (!words) refuse(shown(text) + ": a quote is not closed");

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <utility>
 
 namespace node_program {
@@ -24,6 +25,7 @@ settings_again::settings_again(std::vector<std::string> const& words) {
     program_settings::reader& run = all.add({.name = "run"}).settings;
     add_run(run, settings);
     all.read(words);
+    settings.warnings = run.warnings;
     settings.running = true;
     check(settings, run);
     given = &run;
@@ -34,27 +36,35 @@ peerkit::description changed_description(peerkit::description const& now, peerki
     made.roles = settings.roles;
     made.capabilities = settings.capabilities;
     made.labels = settings.labels;
-    made.services = settings.services;
-    for (peerkit::service& s : made.services) {
-        auto const had = std::find_if(now.services.begin(), now.services.end(),
-                                      [&](peerkit::service const& one) { return one.name == s.name; });
-        if (had != now.services.end()) s.health = had->health;
-    }
     return made;
+}
+
+std::vector<std::string> undone_labels(peerkit::description const& now, peerkit::description const& old_settings,
+                                       peerkit::description const& new_settings) {
+    std::set<std::string> all;
+    for (peerkit::description const* const source : {&now, &old_settings}) {
+        for (peerkit::label const& one : source->labels) {
+            auto const value = now.label_value(one.key);
+            if (value != old_settings.label_value(one.key) && value != new_settings.label_value(one.key))
+                all.insert("the label " + one.key);
+        }
+    }
+    return {all.begin(), all.end()};
 }
 
 std::string changed_settings::json() const {
     peerkit::json_writer out;
-    out.open('{').field("status", "ok").key("applied").open('[');
-    for (std::string const& name : applied) out.value(name);
-    out.close(']').key("need_restart").open('[');
-    for (std::string const& name : need_restart) out.value(name);
-    return std::move(out.close(']').close('}')).text();
-}
-
-bool changed_settings::has(std::string_view prefix) const {
-    return std::any_of(applied.begin(), applied.end(),
-                       [&](std::string const& name) { return name.starts_with(prefix); });
+    auto const add = [&](char const* key, std::vector<std::string> const& texts) {
+        out.key(key).open('[');
+        for (std::string const& text : texts) out.value(text);
+        out.close(']');
+    };
+    out.open('{').field("status", "ok");
+    add("applied", applied);
+    add("need_restart", need_restart);
+    add("undone", undone);
+    add("warnings", warnings);
+    return std::move(out.close('}')).text();
 }
 
 settings_in_use::settings_in_use(program_settings::reader const& given) {

@@ -27,19 +27,22 @@ struct settings_again {
     settings_again& operator=(settings_again const&) = delete;
 };
 
-/// What a node announces with new settings: their roles, capabilities, labels and services. Services that it had keep
-/// their health.
+/// What a node announces with the roles, capabilities and labels of new settings.
 peerkit::description changed_description(peerkit::description const& now, peerkit::description const& settings);
 
-/// Names of the settings that a reload has found changed.
+/// Returns "the label zone" for each label that a command has changed, and that new settings change again.
+std::vector<std::string> undone_labels(peerkit::description const& now, peerkit::description const& old_settings,
+                                       peerkit::description const& new_settings);
+
+/// What a reload has found.
 struct changed_settings {
-    std::vector<std::string> applied{};
-    std::vector<std::string> need_restart{};
+    std::vector<std::string> applied{};      ///< names of settings
+    std::vector<std::string> need_restart{}; ///< the same
+    std::vector<std::string> undone{};       ///< what commands had changed, such as "the service web"
+    std::vector<std::string> warnings{};     ///< that are new
 
     /// The answer to `POST /reload`.
     [[nodiscard]] std::string json() const;
-    /// Whether one of `applied` begins so.
-    [[nodiscard]] bool has(std::string_view prefix) const;
 };
 
 /// The values that a running node uses, to compare with those that it reads again.

@@ -8,10 +8,10 @@
 #include "held_data.hpp"
 #include "hosted_registry.hpp"
 #include "memory.hpp"
+#include "own_services.hpp"
 #include "query_programs.hpp"
 #include "reload.hpp"
 #include "replaceable_strategy.hpp"
-#include "service_checks.hpp"
 #include "service_routes.hpp"
 
 #include <node/common/find_peers.hpp>
@@ -36,6 +36,7 @@
 #include <process/service_manager.hpp>
 #include <settings/command_line.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstdint>
@@ -60,7 +61,11 @@ public:
         : settings_{settings}, given_{given}, in_use_{given},
           reporter_{settings.format, settings.level, settings.detail},
           handlers_{loop_.get_executor(), settings.events, reporter_},
-          queries_{loop_.get_executor(), settings.events, reporter_}, node_{make()} {}
+          queries_{loop_.get_executor(), settings.events, reporter_}, services_{std::in_place, settings, reporter_},
+          node_{make()} {}
+    program(program const&) = delete;
+    program& operator=(program const&) = delete;
+    ~program() { services_.reset(); } // its checks use the node
 
     /// @returns the exit code @throws refusal
     int run() {
@@ -87,8 +92,8 @@ public:
             bool const of_system = ok.error().domain() == "store" || ok.error().system_code();
             throw refusal{of_system ? exit_failed : exit_bad_usage, "the node does not start: " + ok.error().message()};
         }
-        checks_.emplace(node_, reporter_).replace(settings_.checks);
-        if (api_) add_service_routes(*api_, node_, *checks_);
+        services_->start(node_);
+        if (api_) add_service_routes(*api_, node_, *services_);
         manager_.notify("READY=1");
         schedule_members();
         count();
@@ -104,7 +109,8 @@ private:
         peerkit::net::node_config config = make_config(loop_.get_executor(), settings_);
         config.store = make_store(settings_);
         config.discovery = replaceable_strategy{std::move(config.discovery), next_strategy_};
-        config.self = std::move(settings_.self);
+        config.self = settings_.self;
+        config.self.services = services_->at_start();
         config.self.api_port = open_ports(config.self);
         if (recorder_) config.recorder = &*recorder_;
         auto made = make_node(loop_.get_executor(), std::move(config), settings_.open_network);
@@ -203,6 +209,7 @@ private:
         health.network = settings_.network;
         health.open = settings_.open_network;
         complete(health, node_, warnings_);
+        if (dns_) add_dns_troubles(*dns_, health.troubles);
         for (std::string& trouble : reporter_.troubles()) health.troubles.push_back(std::move(trouble));
     }
     void serve_metrics() {
@@ -248,16 +255,26 @@ private:
             run_settings& fresh = now.settings;
             if (registry_) look_first_at(registry_->where(), fresh.discovery.strategy);
             auto strategy = make_strategy(fresh);
-            if (auto const ok = node_.update(changed_description(node_.self(), fresh.self)); !ok)
-                throw refusal{exit_bad_usage, ok.error().message()};
+            std::vector<std::string> undone = undone_labels(node_.self(), settings_.self, fresh.self);
+            for (std::string const& name : services_->reload(fresh, changed_description(node_.self(), fresh.self)))
+                undone.push_back("the service " + name);
+            settings_.self.labels = fresh.self.labels;
             *next_strategy_ = std::move(strategy);
             (void)node_.look_for_peers();
             reporter_.set_level(fresh.level);
             if (api_) api_->set_token(fresh.api_token);
             node_.set_key_operators(fresh.key_operators);
-            changed_settings const changed = in_use_.update(*now.given);
-            if (changed.has("check-")) checks_->replace(fresh.checks);
-            checks_->follow_services();
+            changed_settings changed = in_use_.update(*now.given);
+            changed.undone = std::move(undone);
+            for (std::string const& warning : fresh.warnings) {
+                if (std::find(settings_.warnings.begin(), settings_.warnings.end(), warning) ==
+                    settings_.warnings.end())
+                    changed.warnings.push_back(warning);
+            }
+            settings_.warnings = fresh.warnings;
+            for (std::string const& warning : changed.warnings) reporter_.log(log_level::warning, warning);
+            for (std::string const& what : changed.undone)
+                reporter_.log(log_level::warning, "the reload has undone what a command had changed about " + what);
             for (std::string const& name : changed.need_restart)
                 reporter_.log(log_level::warning, "--" + name + " has changed: restart this node to use it");
             reporter_.log(log_level::info, "read the settings again");
@@ -372,8 +389,8 @@ private:
     std::optional<peerkit::net::dns_server> dns_;
     event_handlers handlers_;
     query_programs queries_;
+    std::optional<own_services> services_;
     peerkit::net::node_base node_;
-    std::optional<service_checks> checks_;
     std::optional<held_data> data_;
 };
 

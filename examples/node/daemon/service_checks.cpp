@@ -3,19 +3,17 @@
 #include "service_checks.hpp"
 
 #include <peerkit/core/explain.hpp>
+#include <peerkit/net/http_client.hpp>
 
 #include <algorithm>
-#include <cstddef>
-#include <string>
 #include <utility>
+#include <variant>
 
 namespace node_program {
 
 using namespace peerkit;
 
 namespace {
-
-constexpr std::size_t longest_note = 100;
 
 /// "service sql is critical, was passing: ..."
 std::string describe(net::health_change const& change) {
@@ -24,6 +22,12 @@ std::string describe(net::health_change const& change) {
     if (change.now.why) line.append(": ").append(change.now.why->message());
     if (!change.now.text.empty()) line.append(": ").append(in_quotes(change.now.text));
     return line;
+}
+
+bool has(check_settings const& all, check_setting const& wanted) {
+    return std::any_of(all.services.begin(), all.services.end(), [&](check_setting const& one) {
+        return one.service == wanted.service && one.text == wanted.text;
+    });
 }
 
 } // namespace
@@ -36,74 +40,29 @@ service_checks::service_checks(net::node_base& of, reporter const& log) : node_{
             log.log(log_level::error, "the health of the service " + change.service +
                                           " cannot be announced: " + change.announced.error().message());
     });
-    // Other members give back the entries of an earlier run. Such a reason would keep a service out of use.
-    node_.on_entry(net::health_reason_prefix, [this](net::entry_change const& change) {
-        std::string const service{change.key.substr(net::health_reason_prefix.size())};
-        if (change.owner == node_.id() && !change.erased && !running_.contains(service) &&
-            !maintained_.contains(service))
-            (void)node_.erase(net::health_reason_key(service));
-    });
 }
 
-void service_checks::replace(check_settings const& settings) {
-    settings_ = settings;
-    for (std::string const& service : std::exchange(running_, {})) {
-        (void)checks_.remove(service);
-        if (!has_check(service)) forget_health(service);
+void service_checks::run_only(check_settings wanted) {
+    bool const same_timing = wanted.interval == running_.interval && wanted.timeout == running_.timeout &&
+                             wanted.failures == running_.failures;
+    for (check_setting const& one : running_.services) {
+        if (!same_timing || !has(wanted, one)) (void)checks_.remove(one.service);
     }
-    follow_services();
-}
-
-void service_checks::follow_services() {
-    auto const is_gone = [this](std::string const& service) {
-        if (node_.self().find_service(service) != nullptr) return false;
-        (void)checks_.remove(service);
-        forget_health(service);
-        return true;
-    };
-    std::erase_if(running_, is_gone);
-    std::erase_if(maintained_, is_gone);
-    net::check_options const how{.every = settings_.interval,
-                                 .timeout = settings_.timeout,
-                                 .failures = settings_.failures,
-                                 .announce_reason = true};
-    for (auto const& [service, what] : settings_.services) {
-        if (running_.contains(service) || maintained_.contains(service) ||
-            node_.self().find_service(service) == nullptr)
-            continue;
-        if (auto const ok = checks_.add(service, what, how))
-            running_.insert(service);
-        else
-            log_.log(log_level::error, "the service " + service + " is not checked: " + ok.error().message());
+    for (check_setting const& one : wanted.services) {
+        if (same_timing && has(running_, one)) continue;
+        if (auto const ok = begin(one, wanted); !ok)
+            log_.log(log_level::error, "the service " + one.service + " is not checked: " + ok.error().message());
     }
+    running_ = std::move(wanted);
 }
 
-result<void> service_checks::begin_maintenance(std::string const& service, std::string_view note) {
-    if (auto const ok = check_text(note, longest_note, "reason"); !ok) return ok;
-    if (auto const ok = node_.set_service_health(service, service_health::critical); !ok) return ok;
-    if (running_.erase(service) != 0) (void)checks_.remove(service);
-    maintained_.insert(service);
-    log_.log(log_level::info, "service " + service + " is in maintenance");
-    return node_.put(net::health_reason_key(service),
-                     note.empty() ? "maintenance" : "maintenance: " + std::string{note});
-}
-
-void service_checks::end_maintenance(std::string const& service) {
-    if (maintained_.erase(service) == 0) return;
-    log_.log(log_level::info, "the maintenance of the service " + service + " has ended");
-    if (!has_check(service)) forget_health(service);
-    follow_services();
-}
-
-bool service_checks::has_check(std::string const& service) const {
-    return std::any_of(settings_.services.begin(), settings_.services.end(),
-                       [&](auto const& one) { return one.first == service; });
-}
-
-/// Neither the service nor its reason has to exist.
-void service_checks::forget_health(std::string const& service) {
-    (void)node_.set_service_health(service, service_health::unknown);
-    (void)node_.erase(net::health_reason_key(service));
+result<void> service_checks::begin(check_setting const& one, check_settings const& timing) {
+    net::check_options const how{
+        .every = timing.interval, .timeout = timing.timeout, .failures = timing.failures, .announce_reason = true};
+    if (auto const* const reported = std::get_if<net::ttl_check>(&one.how)) return checks_.add(one.service, *reported);
+    if (auto const* const https = std::get_if<net::https_check>(&one.how))
+        return checks_.add(one.service, *https, net::http_client{node_.executor()}, how);
+    return checks_.add(one.service, std::get<net::service_check>(one.how), how);
 }
 
 } // namespace node_program

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Decides the health of a node's services: by the checks that flags name, or by maintenance.
+// Runs the checks of a node's services, and logs their results.
 #ifndef PEERKIT_NODE_SERVICE_CHECKS_HPP
 #define PEERKIT_NODE_SERVICE_CHECKS_HPP
 
@@ -9,38 +9,31 @@
 #include <peerkit/net/health_checks.hpp>
 #include <peerkit/net/node_base.hpp>
 
-#include <set>
 #include <string>
 #include <string_view>
 
 namespace node_program {
 
-/// Runs the checks of a node, and logs each change of health.
 class service_checks {
 public:
     /// The node has to be started. Both have to outlive this.
     service_checks(peerkit::net::node_base& of, reporter const& log);
 
-    /// Runs these checks in place of those before. A service keeps its health until its new check has a result; one
-    /// that has no check any more becomes unknown.
-    void replace(check_settings const& settings);
-    /// Call it after services were added to the node or removed from it.
-    void follow_services();
+    /// Runs these checks, and ends all others. One that has not changed goes on.
+    void run_only(check_settings wanted);
 
-    /// Makes a service of the node critical, and stops its check. @param note for other operators; may be empty
-    [[nodiscard]] peerkit::result<void> begin_maintenance(std::string const& service, std::string_view note);
-    /// A service with a check stays critical until the check passes.
-    void end_maintenance(std::string const& service);
+    [[nodiscard]] peerkit::result<void> report(std::string_view service, peerkit::service_health health,
+                                               std::string_view reason) {
+        return checks_.report(service, health, reason);
+    }
 
 private:
-    [[nodiscard]] bool has_check(std::string const& service) const;
-    void forget_health(std::string const& service);
+    [[nodiscard]] peerkit::result<void> begin(check_setting const& one, check_settings const& timing);
 
     peerkit::net::node_base& node_;
     reporter const& log_;
     peerkit::net::health_checks checks_;
-    check_settings settings_;
-    std::set<std::string> running_, maintained_; ///< names of services
+    check_settings running_;
 };
 
 } // namespace node_program

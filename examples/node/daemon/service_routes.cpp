@@ -1,88 +1,169 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Adds, removes and maintains services for clients of the API.
+// Adds, removes and maintains services for clients of the API, and takes reports of their health.
 #include "service_routes.hpp"
 
+#include <node/common/exit_codes.hpp>
 #include <node/common/values.hpp>
 
-#include <peerkit/core/description_edit.hpp>
 #include <peerkit/core/explain.hpp>
+#include <peerkit/core/flag_text.hpp>
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/name_list.hpp>
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 namespace node_program {
-namespace {
 
 using namespace peerkit;
 
-/// `echo` and editors end a body with a line end.
-std::string_view without_line_end(std::string_view body) {
-    while (body.ends_with('\n') || body.ends_with('\r')) body.remove_suffix(1);
-    return body;
+namespace {
+
+constexpr std::size_t longest_reason = 100;
+
+struct service_call {
+    std::string name; ///< or a pattern
+    std::string_view body;
+    request_target const& target;
+
+    [[nodiscard]] bool asks_to_keep() const {
+        auto const text = target.find("keep");
+        auto const is_on = text && !text->empty() ? parse_flag(*text) : std::optional{text.has_value()};
+        if (!is_on) refuse("keep: " + in_quotes(*text) + ": write yes or no");
+        return *is_on;
+    }
+};
+
+net::api_answer not_offered(std::string_view pattern) {
+    return {404, net::error_json("this node has no service" + (pattern == "*" ? "" : " " + in_quotes(pattern)))};
 }
 
-/// Calls `change` for each service of the node that fits a name or pattern, and answers with their names.
-template <typename Change>
-net::api_answer change_services(net::node_base const& of, std::string_view pattern, Change change) {
-    std::vector<std::string> names;
-    for (service const& one : of.self().services) {
-        if (in_name_list(pattern, one.name)) names.push_back(one.name);
-    }
-    if (names.empty())
-        return {404, net::error_json("this node has no service" + (pattern == "*" ? "" : " " + in_quotes(pattern)))};
+net::api_answer changed(std::vector<std::string> const& names, bool is_kept = false) {
     json_writer out;
     out.open('{').field("status", "ok").key("services").open('[');
-    for (std::string const& name : names) {
-        if (result<void> const done = change(name); !done) return {400, net::error_json(done.error().message())};
-        out.value(name);
-    }
-    return {200, std::move(out.close(']').close('}')).text()};
+    for (std::string const& name : names) out.value(name);
+    out.close(']');
+    if (is_kept) out.field("kept", true);
+    return {200, std::move(out.close('}')).text()};
 }
 
-/// A service that exists keeps its health.
-result<void> set_service(net::node_base& of, service wanted) {
-    if (service const* const had = of.self().find_service(wanted.name)) wanted.health = had->health;
-    return of.edit([&](description& self) { return upsert_service(self, wanted); });
-}
+class service_routes {
+public:
+    service_routes(net::node_base const& of, own_services& services) noexcept : node_{of}, services_{services} {}
+
+    /// A service that exists keeps its health, its check, and whether it is kept.
+    [[nodiscard]] net::api_answer set(service_call const& call) const {
+        if (auto const ok = check_name(call.name, limits::service_name, "service name"); !ok)
+            refuse(in_quotes(call.name) + ": " + ok.error().message());
+        bool is_kept = call.asks_to_keep();
+        services_.change([&](service_changes& all) {
+            added_service& one = all.added[call.name];
+            one.is = read_service({call.name + "=" + std::string{call.body}, "the service"});
+            if (auto const check = call.target.find("check")) one.check = *check;
+            (void)read_added_check(call.name, one.check);
+            one.is_kept = is_kept = is_kept || one.is_kept;
+            all.removed.erase(call.name);
+        });
+        return changed({call.name}, is_kept);
+    }
+
+    [[nodiscard]] net::api_answer remove(service_call const& call) const {
+        std::vector<std::string> const names = matching(call.name);
+        if (names.empty()) return not_offered(call.name);
+        services_.change([&](service_changes& all) {
+            for (std::string const& name : names) {
+                all.added.erase(name);
+                all.maintained.erase(name);
+                all.removed.insert(name);
+            }
+        });
+        return changed(names);
+    }
+
+    /// A maintenance that is kept stays so.
+    [[nodiscard]] net::api_answer begin_maintenance(service_call const& call) const {
+        std::vector<std::string> const names = matching(call.name);
+        if (names.empty() && call.name != "*") return not_offered(call.name);
+        if (auto const ok = check_text(call.body, longest_reason, "reason"); !ok) refuse(ok.error().message());
+        bool const keeps = call.asks_to_keep();
+        bool are_kept = true;
+        auto const begin = [&](maintenance& one) {
+            one = {std::string{call.body}, keeps || one.is_kept};
+            are_kept = are_kept && one.is_kept;
+        };
+        services_.change([&](service_changes& all) {
+            if (call.name != "*") {
+                for (std::string const& name : names) begin(all.maintained[name]);
+                return;
+            }
+            begin(all.of_node ? *all.of_node : all.of_node.emplace());
+            all.exempt.clear();
+            std::erase_if(all.maintained, [](auto const& one) { return !one.second.is_kept; });
+        });
+        return changed(names, are_kept);
+    }
+
+    [[nodiscard]] net::api_answer end_maintenance(service_call const& call) const {
+        std::vector<std::string> const names = matching(call.name);
+        if (names.empty() && call.name != "*") return not_offered(call.name);
+        services_.change([&](service_changes& all) {
+            if (call.name == "*") all = {.added = all.added, .removed = all.removed};
+            for (std::string const& name : names) {
+                all.maintained.erase(name);
+                if (all.of_node) all.exempt.insert(name);
+            }
+        });
+        return changed(names);
+    }
+
+    /// The body is a health, and then perhaps a reason. An empty one means "passing".
+    [[nodiscard]] net::api_answer report(service_call const& call) const {
+        if (node_.self().find_service(call.name) == nullptr) return not_offered(call.name);
+        std::string_view const word = call.body.substr(0, call.body.find_first_of(" :"));
+        std::string_view const reason = call.body.substr(std::min(word.size() + 1, call.body.size()));
+        for (auto const health : {service_health::passing, service_health::warning, service_health::critical}) {
+            if (!call.body.empty() && program_settings::lower(word) != to_string(health)) continue;
+            services_.report(call.name, health, program_settings::trimmed(reason));
+            return changed({call.name});
+        }
+        refuse(in_quotes(word) + " is not a health; write passing, warning or critical, and then a reason");
+    }
+
+private:
+    [[nodiscard]] std::vector<std::string> matching(std::string_view pattern) const {
+        std::vector<std::string> names;
+        for (service const& one : node_.self().services) {
+            if (in_name_list(pattern, one.name)) names.push_back(one.name);
+        }
+        return names;
+    }
+
+    net::node_base const& node_;
+    own_services& services_;
+};
 
 } // namespace
 
-void add_service_routes(net::node_api& to, net::node_base& of, service_checks& checks) {
-    to.add("PUT", "/services/", [&](std::string_view name, std::string_view body) -> net::api_answer {
-        try {
-            if (auto const ok = check_name(name, limits::service_name, "service name"); !ok)
-                refuse(in_quotes(name), ok.error());
-            std::string const text = std::string{name}.append("=").append(without_line_end(body));
-            if (auto const ok = set_service(of, read_service({text, "the service"})); !ok)
-                refuse(in_quotes(name), ok.error());
-        } catch (refusal const& why) {
-            return {400, net::error_json(why.what())};
-        }
-        checks.follow_services();
-        return {200, R"({"status":"ok"})"};
-    });
-    to.add("DELETE", "/services/", [&](std::string_view pattern, std::string_view) {
-        return change_services(of, pattern, [&](std::string const& name) {
-            auto const done = of.edit([&](description& self) { return erase_service(self, name); });
-            checks.follow_services();
-            return done;
-        });
-    });
-    to.add("PUT", "/maintenance/", [&](std::string_view pattern, std::string_view body) {
-        return change_services(of, pattern, [&](std::string const& name) {
-            return checks.begin_maintenance(name, without_line_end(body));
-        });
-    });
-    to.add("DELETE", "/maintenance/", [&](std::string_view pattern, std::string_view) {
-        return change_services(of, pattern, [&](std::string const& name) {
-            checks.end_maintenance(name);
-            return result<void>{};
-        });
-    });
+void add_service_routes(net::node_api& to, net::node_base const& of, own_services& services) {
+    service_routes const routes{of, services};
+    auto const answer = [routes](auto function) {
+        return [routes, function](std::string_view name, std::string_view body, request_target const& target) {
+            while (body.ends_with('\n') || body.ends_with('\r')) body.remove_suffix(1); // of `echo` and editors
+            try {
+                return std::invoke(function, routes, service_call{std::string{name}, body, target});
+            } catch (refusal const& why) {
+                return net::api_answer{why.code == exit_bad_usage ? 400U : 500U, net::error_json(why.what())};
+            }
+        };
+    };
+    to.add("PUT", "/services/", {"check", "keep"}, answer(&service_routes::set));
+    to.add("DELETE", "/services/", {}, answer(&service_routes::remove));
+    to.add("PUT", "/maintenance/", {"keep"}, answer(&service_routes::begin_maintenance));
+    to.add("DELETE", "/maintenance/", {}, answer(&service_routes::end_maintenance));
+    to.add("PUT", "/checks/", {}, answer(&service_routes::report));
 }
 
 } // namespace node_program

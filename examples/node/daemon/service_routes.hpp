@@ -3,15 +3,16 @@
 #ifndef PEERKIT_NODE_SERVICE_ROUTES_HPP
 #define PEERKIT_NODE_SERVICE_ROUTES_HPP
 
-#include "service_checks.hpp"
+#include "own_services.hpp"
 
 #include <peerkit/net/node_api.hpp>
 #include <peerkit/net/node_base.hpp>
 
 namespace node_program {
 
-/// Adds `/services/NAME` and `/maintenance/NAME`. The node and its checks have to stay until the API stops.
-void add_service_routes(peerkit::net::node_api& to, peerkit::net::node_base& of, service_checks& checks);
+/// Adds `/services/NAME`, `/maintenance/NAME` and `/checks/NAME`. The node and its services have to stay until the API
+/// stops.
+void add_service_routes(peerkit::net::node_api& to, peerkit::net::node_base const& of, own_services& services);
 
 } // namespace node_program
 

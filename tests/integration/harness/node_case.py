@@ -31,6 +31,11 @@ class NodeCase(unittest.TestCase):
         self.until(lambda: node.alive() or self.assertIsNone(node.process.poll(), node.log.read_text()), "it runs")
         return node
 
+    def call(self, *words: str | pathlib.Path, node: int = 0) -> subprocess.CompletedProcess[str]:
+        """Runs a command that asks the API of a node."""
+        command = [PROGRAM, *words, "--api", f"127.0.0.1:{self.nodes[node].api}"]
+        return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
+
     def until(self, condition: Callable[[], object], what: str = "see the test") -> None:
         deadline = time.monotonic() + PATIENCE
         while not condition():

@@ -28,6 +28,13 @@ PEERKIT_DECL std::string with_brackets(std::string_view text) {
     return "[" + std::string{address} + "]:" + std::string{text.substr(colon + 1)};
 }
 
+PEERKIT_DECL std::string doubt_about_port(std::string_view text) {
+    std::string const other = with_brackets(text);
+    // Addresses that are made of a hardware address often end with four digits.
+    if (other.empty() || text.size() - text.rfind(':') != 5 || text.find("ff:fe") != std::string_view::npos) return {};
+    return "read as an address without a port: write " + other + " if the last number is the port";
+}
+
 [[nodiscard]] inline std::string hint_for_brackets(std::string_view text) {
     std::size_t const close = text.find(']');
     std::string_view const inside = text.substr(1, close == std::string_view::npos ? close : close - 1);

@@ -109,10 +109,7 @@ PEERKIT_DECL void peer_words::read_word() {
     entry_.there = *there;
     if (has_port(word)) return;
     last_ = {begin, at_};
-    std::string const other = peerkit::detail::with_brackets(word);
-    if (!other.empty() && word.size() - word.rfind(':') == 5 && word.find("ff:fe") == std::string_view::npos) {
-        doubt_ = "read as an address without a port: write " + other + " if the last number is the port";
-    }
+    doubt_ = peerkit::detail::doubt_about_port(word);
 }
 
 PEERKIT_DECL void peer_words::refuse_port(std::string_view port) {

@@ -1,0 +1,117 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Reads the checks of services, as people write them.
+#include "exit_codes.hpp"
+#include "values.hpp"
+
+#include <process/system.hpp>
+#include <settings/file.hpp>
+
+#include <peerkit/core/command_words.hpp>
+#include <peerkit/net/pem_file.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <variant>
+
+namespace node_program {
+
+namespace {
+
+using namespace peerkit;
+using program_settings::trimmed;
+
+/// "https://HOST/PATH ca_file=FILE cert_file=FILE key_file=FILE"
+net::https_check read_https_check(std::string const& text, std::string const& named) {
+    auto const words = command_words(text);
+    if (!words) refuse(named + ": a quote is not closed");
+    net::https_check made{.url = words->front()};
+    for (std::string const& word : std::span{*words}.subspan(1)) {
+        std::string const key = word.substr(0, word.find('='));
+        std::string* const file = key == "ca_file"     ? &made.ca_file
+                                  : key == "cert_file" ? &made.cert_file
+                                  : key == "key_file"  ? &made.key_file
+                                                       : nullptr;
+        if (file == nullptr || !file->empty() || key == word)
+            refuse(named + ": after the URL, write only ca_file=FILE, cert_file=FILE and key_file=FILE, each once");
+        *file = program_settings::at_home(word.substr(key.size() + 1));
+        if (auto const why = net::pem_fault(*file, key == "key_file" ? "PRIVATE KEY" : "CERTIFICATE"))
+            refuse(std::string{named}.append(": ").append(key).append(": ").append(*why));
+    }
+    if (made.cert_file.empty() != made.key_file.empty()) refuse(named + ": write both cert_file and key_file");
+    return made;
+}
+
+/// Reads the time as every flag does.
+net::ttl_check read_ttl_check(std::string const& text, std::string const& named) {
+    std::chrono::seconds time_to_live{};
+    program_settings::reader one;
+    one.time("ttl", time_to_live, "", 1, 86400);
+    if (!text.empty()) one.all().front().values.push_back({text, named + ": ttl"});
+    one.finish();
+    if (time_to_live.count() == 0) refuse(named + ": write how long a report holds, as in ttl:30s");
+    return {time_to_live};
+}
+
+check_setting::kind read_check(std::string const& text, std::string const& named) {
+    std::string const kind = program_settings::lower(text.substr(0, text.find(':')));
+    std::string rest{trimmed(std::string_view{text}.substr(std::min(kind.size() + 1, text.size())))};
+    if (kind == "tcp") { // also tcp://HOST:PORT/
+        if (rest.starts_with("//")) rest.erase(0, 2);
+        if (rest.ends_with('/')) rest.pop_back();
+        if (auto const there = endpoint::parse(rest, 0); there && there->port() == 0)
+            refuse(named + ": names no port; write HOST:PORT");
+        return net::tcp_check{std::move(rest)};
+    }
+    if (kind == "http") return net::http_check{kind + ":" + rest};
+    if (kind == "https") return read_https_check(kind + ":" + rest, named);
+    if (kind == "command") return net::command_check{read_program(rest, named)};
+    if (kind == "ttl") return read_ttl_check(rest, named);
+    if (kind == "pid") {
+        bool const is_quoted = program_settings::is_quoted(rest);
+        return net::pid_file_check{
+            program_settings::at_home(is_quoted ? program_settings::unquoted(rest, named) : rest)};
+    }
+    refuse(named +
+           ": a check is tcp:HOST:PORT, http://HOST:PORT/PATH (or https), command:PROGRAM, pid:FILE or ttl:TIME");
+}
+
+check_setting read_valid_check(std::string service, std::string text, std::string const& named) {
+    check_setting::kind how = read_check(text, named);
+    if (auto const valid = std::visit([](auto const& one) { return net::check(one); }, how); !valid)
+        refuse(named, valid.error());
+    return {std::move(service), std::move(text), std::move(how)};
+}
+
+std::vector<std::string> files_of(check_setting::kind const& how) {
+    if (auto const* const https = std::get_if<net::https_check>(&how))
+        return {https->ca_file, https->cert_file, https->key_file};
+    auto const* const pid = std::get_if<net::pid_file_check>(std::get_if<net::service_check>(&how));
+    return {pid == nullptr ? "" : pid->path};
+}
+
+} // namespace
+
+check_setting read_service_check(program_settings::value const& v) {
+    std::size_t const equals = v.text.find('=');
+    std::string_view const all = v.text, text = equals == all.npos || equals == 0 ? "" : all.substr(equals + 1);
+    std::string const named = v.named();
+    if (text.empty()) refuse(named + ": write NAME=CHECK, such as NAME=tcp:HOST:PORT");
+    return read_valid_check(std::string{trimmed(all.substr(0, equals))},
+                            program_settings::unquoted(trimmed(text), named), named);
+}
+
+std::optional<check_setting> read_added_check(std::string const& service, std::string const& text) {
+    if (text.empty() || text == "none") return std::nullopt;
+    std::string const named = "the check " + program_settings::shown(text);
+    if (program_settings::lower(text.substr(0, text.find(':'))) == "command")
+        refuse(named + ": only the settings of a node may name a program, or every user of its machine could run one "
+                       "as the node's user; use --check-service, or ttl:TIME with `peerkit-node set-health`");
+    check_setting made = read_valid_check(service, text, named);
+    for (std::string const& file : files_of(made.how)) {
+        if (!file.empty() && process::path_of(file).is_relative())
+            refuse(named + ": the node has another working directory; write the whole path of " + file);
+    }
+    return made;
+}
+
+} // namespace node_program

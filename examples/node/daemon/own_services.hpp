@@ -1,0 +1,73 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Decides which services a node announces, and which of them may get traffic.
+#ifndef PEERKIT_NODE_OWN_SERVICES_HPP
+#define PEERKIT_NODE_OWN_SERVICES_HPP
+
+#include "service_changes.hpp"
+#include "service_checks.hpp"
+
+#include <node/common/report.hpp>
+#include <node/common/settings.hpp>
+
+#include <peerkit/net/node_base.hpp>
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace node_program {
+
+/// Joins the services of the settings with what commands have changed. A service that is in maintenance, or whose check
+/// has not passed yet, is critical in the first announcement that has it.
+///
+/// Functions that throw `refusal` have changed nothing.
+class own_services {
+public:
+    /// Reads the changes that an earlier run has kept. @throws refusal
+    own_services(run_settings const& settings, reporter const& log);
+
+    /// Returns the services that the node begins with.
+    [[nodiscard]] std::vector<peerkit::service> at_start() const;
+    /// Begins the checks. The node has to be started, and has to outlive this.
+    void start(peerkit::net::node_base& of);
+
+    /// Announces `self` with the services of new settings. Ends the changes of services that are not kept.
+    /// @returns the names of these services @throws refusal
+    std::vector<std::string> reload(run_settings const& settings, peerkit::description self);
+
+    /// Lets `edit` work on a copy of the changes, then stores and announces them. @throws refusal
+    void change(std::function<void(service_changes&)> const& edit);
+
+    /// Takes the report of a program whose service has a check `ttl`. In maintenance it has no effect. @throws refusal
+    void report(std::string const& service, peerkit::service_health health, std::string_view reason);
+
+private:
+    /// Everything that the services follow from.
+    struct sources {
+        std::vector<peerkit::service> configured;
+        check_settings checks;
+        service_changes changes;
+
+        [[nodiscard]] std::optional<check_setting> check_of(std::string const& service) const;
+        /// @param announced has the present health of services
+        [[nodiscard]] std::vector<peerkit::service> services(peerkit::description const& announced) const;
+    };
+
+    void apply(sources next, peerkit::description self);
+    void log_maintenance(sources const& before) const;
+    /// Runs the right checks, and announces the reasons that no check announces.
+    void follow();
+    void announce_reason(std::string const& service);
+
+    reporter const& log_;
+    kept_services file_;
+    sources now_;
+    peerkit::net::node_base* node_ = nullptr;
+    std::optional<service_checks> checks_;
+};
+
+} // namespace node_program
+
+#endif

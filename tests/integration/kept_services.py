@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# Services and maintenance that commands set: when they get traffic, and what survives a reload and a restart.
+"""Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
+import json
+import pathlib
+import shutil
+import subprocess
+
+from harness.node_case import NodeCase
+from replaced_nodes import PATIENCE, PROGRAM, main
+
+FORMAT_1 = pathlib.Path(__file__).resolve().parents[1] / "data/services/format-1.json"
+
+
+class KeptServices(NodeCase):
+    def setUp(self):
+        super().setUp()
+        self.state = self.scratch / "state"
+        self.file = self.state / "services.json"
+
+    def done(self, *words, status=0):
+        ended = self.call(*words)
+        self.assertEqual(ended.returncode, status, ended.stderr)
+        return ended.stdout + ended.stderr
+
+    def services(self):
+        """The reason of each service that gets no traffic, and "usable" for the others."""
+        listed = json.loads(self.call("services", "--format", "json").stdout)["services"]
+        return {one["name"]: "usable" if one["usable"] else one["reason"] for one in listed}
+
+    def restart(self):
+        self.nodes[0].kill()
+        self.nodes[0].start()
+        self.until(self.nodes[0].alive, "it runs again")
+
+    def test_a_service_gets_no_traffic_before_its_first_check_has_ended(self):
+        self.start(0, "--service", "web=80", "--check-service", "web=command:sleep 60", "--check-timeout", "60")
+        self.assertEqual(self.services(), {"web": "no check has passed yet"})
+
+    def test_a_service_that_comes_during_maintenance_is_in_maintenance(self):
+        settings = self.scratch / "node.conf"
+        settings.write_text("")
+        self.start(0, "--config", settings)
+        self.done("maintenance", "on")
+        settings.write_text("service = sql=5432\n")
+        self.done("reload")
+        self.done("set-service", "web=80")
+        self.assertEqual(self.services(), {"sql": "maintenance", "web": "maintenance"})
+        self.done("maintenance", "off", "web")
+        self.assertEqual(self.services(), {"sql": "maintenance", "web": "usable"})
+
+    def test_a_program_reports_the_health_of_its_service_until_it_stops(self):
+        self.start(0)
+        self.done("set-service", "job", "--check", "ttl:1h")
+        self.assertEqual(self.services(), {"job": "no check has passed yet"})
+        self.done("set-health", "job", "critical", "--reason", "queue is full")
+        self.assertEqual(self.services(), {"job": "queue is full"})
+        self.done("set-health", "job")
+        self.assertEqual(self.services(), {"job": "usable"})
+        self.done("set-service", "job", "--check", "ttl:1s")
+        self.until(lambda: self.services() == {"job": "no report in time"})
+
+    def test_a_client_of_the_api_cannot_make_the_node_run_a_program(self):
+        self.start(0)
+        self.assertIn("only the settings of a node may name a program",
+                      self.done("set-service", "web=80", "--check", "Command:true", status=1))  # fmt: skip
+        self.assertEqual(self.services(), {})
+
+    def test_a_reload_names_what_it_undoes_and_leaves_what_is_kept(self):
+        self.start(0, "--state-dir", self.state)
+        self.done("set-service", "web=80")
+        self.done("set-service", "sql=5432", "--keep")
+        self.done("set-label", "zone=b")
+        self.assertIn("Undone: what commands had changed about the label zone and the service web", self.done("reload"))
+        self.assertEqual(self.services(), {"sql": "usable"})
+
+    def test_what_is_kept_survives_a_crash_until_a_command_ends_it(self):
+        self.start(0, "--state-dir", self.state)
+        self.done("set-service", "web=80")
+        self.done("set-service", "job", "--check", "ttl:1h", "--keep")
+        self.done("maintenance", "on", "--reason", 'new "disk"', "--keep")
+        self.restart()
+        self.assertEqual(self.services(), {"job": 'maintenance: new "disk"'})
+        self.done("maintenance", "off")
+        self.restart()
+        self.assertEqual(self.services(), {"job": "no check has passed yet"})
+        self.done("remove-service", "job")
+        self.assertFalse(self.file.exists())
+
+    def test_a_node_without_a_state_directory_refuses_to_keep_a_service(self):
+        self.start(0)
+        self.assertIn("no --state-dir", self.done("set-service", "web=80", "--keep", status=1))
+        self.assertEqual(self.services(), {})
+
+    def test_a_file_of_format_1_opens_whole(self):
+        self.state.mkdir(mode=0o700)
+        shutil.copy(FORMAT_1, self.file)
+        self.start(0, "--state-dir", self.state, "--service", "mail=25,sql=5432")
+        self.assertEqual(self.services(), {"job": "no check has passed yet", "mail": "maintenance: new disk",
+                                           "sql": "maintenance: migration", "web": "usable"})  # fmt: skip
+
+    def test_a_node_does_not_start_with_a_damaged_file_or_one_of_a_later_format(self):
+        self.state.mkdir(mode=0o700)
+        for text in (FORMAT_1.read_text()[:60], FORMAT_1.read_text().replace('"format":1', '"format":2'), ""):
+            self.file.write_text(text)
+            command = [PROGRAM, "--open-network", "--bind", "127.0.0.1", "--state-dir", self.state]
+            ended = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
+            self.assertEqual(ended.returncode, 1)
+            self.assertIn("services.json cannot be used", ended.stderr)
+            self.assertEqual(self.file.read_text(), text)
+
+
+if __name__ == "__main__":
+    main()
