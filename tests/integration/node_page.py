@@ -217,11 +217,13 @@ class ScriptedAnswers(PageCase):
 
     def test_the_sentence_names_each_kind_of_problem(self):
         dead, slow = {"state": "dead", "in_state_s": 130}, {"services": [service("db", 1, "warning")]}
+        planned = {"services": [service("db", 1, "critical", "maintenance: new disk")]}
         self.show(cluster(3))
         self.says(r"All is well: 3 members are alive and no service is critical\.")
         for members, health, sentence in (
             (cluster(3, lab02={"state": "suspect", "in_state_s": 70}), {}, "lab02 has been suspect for 1 min"),
             (cluster(3, lab02=slow), {}, "db on lab02 has been in a warning state for 10 min"),
+            (cluster(3, lab02=planned), {}, "db on lab02 has been in maintenance for 10 min"),
             (cluster(4, lab02={"state": "dead"}, lab03=dead), {}, "lab03 and lab02 have been dead for 2 min to 2 h"),
             (cluster(3, lab02=dead, lab03=dead), {}, "lab01 has reached no other member for 2 min"),
             (cluster(3), {"troubles": ["192.0.2.9:9000 uses another network key"]}, "lab01 reports 1 problem"),
@@ -305,7 +307,9 @@ class ScriptedAnswers(PageCase):
             self.api.event("entry-changed", "lab02", "peerkit/health/web", key="peerkit/health/web")
         self.api.event("entry-changed", "lab02", "colour", key="colour")
         self.api.event("updated", "lab02", changes=["web on lab02 is critical, was passing: status 500"])
+        self.api.event("updated", "lab03", changes=["label zone is b"])
         lines = (
+            ".* updated lab03: label zone is b",
             ".* updated web on lab02 is critical, was passing: status 500",
             ".* entry-changed lab02 colour",
             r".* discovery-failed no such name \(3 times since .*\)",
@@ -321,7 +325,7 @@ class ScriptedAnswers(PageCase):
         fields = {"name": text, "version": text, "labels": {text: text}, "services": [service(text, 1, "critical", text)]}
         self.show(cluster(1, lab01=fields), name=text, network="it's; ls", troubles=[text])
         self.api.event("updated", text, changes=[text])
-        self.sees("#log span, #members button", text, text)
+        self.sees("#log span, #members button", text, f"{text}: {text}")
         self.click("#members button")
         self.sees("#who", text)
         self.says(f"{text} on {text} has been critical .*")

@@ -67,7 +67,7 @@ code, pre { font: 12.5px/1.55 ui-monospace, 'DejaVu Sans Mono', monospace; }
 .alive, .passing { color: var(--alive); }
 .suspect, .warning { color: var(--suspect); }
 .dead, .critical { color: var(--dead); }
-.left { color: var(--left); }
+.left, .maintenance { color: var(--left); }
 .sent { color: var(--sent); }
 .received { color: var(--received); }
 .accent { color: var(--accent); }
@@ -133,7 +133,7 @@ body.lost { background: repeating-linear-gradient(135deg, var(--back) 0 12px, va
 }
 #filters button:hover { border-color: var(--edge); }
 #filters button[aria-pressed='true'] { border-color: var(--accent); box-shadow: inset 0 0 0 1px var(--accent); }
-#table { max-height: 440px; scroll-padding-top: 40px; }
+#table { max-height: none; }
 table { border-collapse: separate; border-spacing: 0; width: 100%; }
 th, td { text-align: left; padding: 5px 10px; border-bottom: 1px solid var(--line); white-space: nowrap; }
 tr > :first-child { padding-left: 16px; }
@@ -156,7 +156,7 @@ td.version { max-width: 28ch; overflow: hidden; text-overflow: ellipsis; }
 .service, .tag { display: inline-block; max-width: 46ch; overflow-wrap: anywhere; }
 .service:not(:last-child) { margin-right: 10px; }
 .service span { font-size: 13px; }
-.service .critical, .service .warning { font-weight: 600; }
+.service .critical, .service .warning, .service .maintenance { font-weight: 600; }
 .tag { background: var(--soft); border-radius: 5px; padding: 0 7px; margin: 1px 0; font-size: 12.5px; }
 
 .ring { flex: 1; position: relative; min-height: 380px; }
@@ -417,7 +417,9 @@ function take(health, services) {
       const health = m.state === 'dead' ? 'critical' : s.health, more = details.get(m.id + s.name);
       const known = m.state !== 'dead' && more?.health === health, reason = known ? more.reason : '';
       const since = known ? began(more.since_s, before?.services.find(b => b.name === s.name)?.since) : 0;
-      return { ...s, member: m, health, since, reason, usable: more?.usable ?? health !== 'critical' };
+      const usable = more?.usable ?? health !== 'critical', planned = /^maintenance(?:$|: (.*))/.exec(reason ?? '');
+      if (planned) return { ...s, member: m, health: 'maintenance', since, reason: planned[1] ?? '', usable };
+      return { ...s, member: m, health, since, reason, usable };
     });
   }
   health.started = began(health.uptime_s, node?.started);
@@ -551,7 +553,7 @@ function assess() {
   const [alive, suspect, dead] = states.map(s => inState(s)), clauses = [], details = [];
   const name = m => m.name, place = s => `${s.name} on ${s.member.name}`;
   const services = [...members.values()].flatMap(m => m.services);
-  const [critical, warning] = ['critical', 'warning'].map(health =>
+  const [critical, warning, maintained] = ['critical', 'warning', 'maintenance'].map(health =>
     services.filter(s => s.health === health && s.member.state !== 'dead'));
   const alone = ![...alive, ...suspect].some(m => !m.self);
   const failed = alone && node.troubles.length > 0 &&
@@ -570,6 +572,7 @@ function assess() {
   const severe = clauses.length > 0;
   if (suspect.length && clauses.length < 2) clauses.push(clause(suspect, name, 'more members', 'suspect'));
   if (warning.length && !severe) clauses.push(clause(warning, place, 'more services', 'in a warning state'));
+  if (maintained.length && !clauses.length) clauses.push(clause(maintained, place, 'more services', 'in maintenance'));
   const gone = [...groupBy(services, name)].filter(([, all]) => !all.some(s => s.usable)).map(([key]) => key);
   if (gone.length) details.push(`${listed(gone)} ${gone.length > 1 ? 'have' : 'has'} no usable instance.`);
   const explained = (severe ? critical : warning).filter(s => s.reason);
@@ -608,7 +611,8 @@ function showSummary() {
   const tinted = plainIcon.replaceAll('0d9488', { lost: '888888', bad: 'dc2626', warn: 'd97706' }[level] ?? '0d9488');
   if (icon.href !== tinted) icon.href = tinted;
   $('lone').hidden = !lone;
-  if (!lone) return;
+)page",
+R"page(  if (!lone) return;
   write($('command'), secondNode());
   $('key-file').hidden = node.open;
 }
@@ -619,8 +623,7 @@ function showAll() {
     $('cluster').hidden = false;
     showMembers();
     showMaps();
-)page",
-R"page(    showFound();
+    showFound();
     explain();
   }
   showSummary();
@@ -830,7 +833,8 @@ function noteEvent(what) {
   const { time, event: kind, name } = what;
   if (routine.includes(kind) || what.key?.startsWith('peerkit/health/')) return false;
   if (kind === 'updated') {
-    for (const text of what.changes ?? []) note({ time, kind, text });
+    const named = text => (text.includes(` on ${name} `) ? text : `${name}: ${text}`);
+    for (const text of what.changes ?? []) note({ time, kind, text: named(text) });
     return true;
   }
   if (kind === 'joined' || kind === 'isolated') {
@@ -947,15 +951,15 @@ let places = new Map(), wantedLabel = null;
 function groupLabel(all) {
   const usual = ['zone', 'region', 'datacenter', 'dc', 'site', 'rack'];
   const rank = key => (usual.includes(key) ? usual.indexOf(key) : usual.length);
-  const keys = [...groupBy(all.flatMap(m => Object.keys(m.labels)), key => key).keys()].filter(key => {
+)page",
+R"page(  const keys = [...groupBy(all.flatMap(m => Object.keys(m.labels)), key => key).keys()].filter(key => {
     const values = new Set(all.map(m => labelOf(m, key))).size;
     return values > 1 && values <= mostGroups;
   }).sort((a, b) => rank(a) - rank(b) || compare(a, b));
   fill($('group'), keys, () => [...keys.map(key => new Option(key, key)), new Option('nothing', '')]);
   $('grouping').hidden = !keys.length;
   const key = wantedLabel === '' || keys.includes(wantedLabel) ? wantedLabel : keys[0] ?? '';
-)page",
-R"page(  if ($('group').value !== key) $('group').value = key;
+  if ($('group').value !== key) $('group').value = key;
   return key;
 }
 const drawRing = soon(() => {

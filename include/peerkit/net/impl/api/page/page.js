@@ -97,7 +97,9 @@ function take(health, services) {
       const health = m.state === 'dead' ? 'critical' : s.health, more = details.get(m.id + s.name);
       const known = m.state !== 'dead' && more?.health === health, reason = known ? more.reason : '';
       const since = known ? began(more.since_s, before?.services.find(b => b.name === s.name)?.since) : 0;
-      return { ...s, member: m, health, since, reason, usable: more?.usable ?? health !== 'critical' };
+      const usable = more?.usable ?? health !== 'critical', planned = /^maintenance(?:$|: (.*))/.exec(reason ?? '');
+      if (planned) return { ...s, member: m, health: 'maintenance', since, reason: planned[1] ?? '', usable };
+      return { ...s, member: m, health, since, reason, usable };
     });
   }
   health.started = began(health.uptime_s, node?.started);
@@ -231,7 +233,7 @@ function assess() {
   const [alive, suspect, dead] = states.map(s => inState(s)), clauses = [], details = [];
   const name = m => m.name, place = s => `${s.name} on ${s.member.name}`;
   const services = [...members.values()].flatMap(m => m.services);
-  const [critical, warning] = ['critical', 'warning'].map(health =>
+  const [critical, warning, maintained] = ['critical', 'warning', 'maintenance'].map(health =>
     services.filter(s => s.health === health && s.member.state !== 'dead'));
   const alone = ![...alive, ...suspect].some(m => !m.self);
   const failed = alone && node.troubles.length > 0 &&
@@ -250,6 +252,7 @@ function assess() {
   const severe = clauses.length > 0;
   if (suspect.length && clauses.length < 2) clauses.push(clause(suspect, name, 'more members', 'suspect'));
   if (warning.length && !severe) clauses.push(clause(warning, place, 'more services', 'in a warning state'));
+  if (maintained.length && !clauses.length) clauses.push(clause(maintained, place, 'more services', 'in maintenance'));
   const gone = [...groupBy(services, name)].filter(([, all]) => !all.some(s => s.usable)).map(([key]) => key);
   if (gone.length) details.push(`${listed(gone)} ${gone.length > 1 ? 'have' : 'has'} no usable instance.`);
   const explained = (severe ? critical : warning).filter(s => s.reason);
@@ -509,7 +512,8 @@ function noteEvent(what) {
   const { time, event: kind, name } = what;
   if (routine.includes(kind) || what.key?.startsWith('peerkit/health/')) return false;
   if (kind === 'updated') {
-    for (const text of what.changes ?? []) note({ time, kind, text });
+    const named = text => (text.includes(` on ${name} `) ? text : `${name}: ${text}`);
+    for (const text of what.changes ?? []) note({ time, kind, text: named(text) });
     return true;
   }
   if (kind === 'joined' || kind === 'isolated') {
