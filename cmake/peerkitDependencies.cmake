@@ -334,6 +334,7 @@ function(peerkit_compile_bodies component include headers)
     target_link_libraries(${bodies} PUBLIC ${headers} ${requires})
     set_target_properties(${bodies} PROPERTIES
         POSITION_INDEPENDENT_CODE ON UNITY_BUILD OFF CXX_CLANG_TIDY "" CXX_CPPCHECK "" CXX_INCLUDE_WHAT_YOU_USE "" FOLDER peerkit
+        CXX_SCAN_FOR_MODULES OFF # it has none, and clang's scanner is in a package of its own
         OPTIMIZE_DEPENDENCIES ON) # make compiles the components at the same time, not one after the other
     # For g++. In code that may end up in a shared library it otherwise inlines nothing that could be replaced at run time,
     # and in files as large as these it would soon stop to inline at all. The other two save 10 to 20 % of its time: calls
@@ -343,10 +344,5 @@ function(peerkit_compile_bodies component include headers)
     target_compile_options(${bodies} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:${gnu_options}>")
     if(peerkit_IS_TOP_LEVEL)
         target_link_libraries(${bodies} PRIVATE "$<TARGET_NAME_IF_EXISTS:peerkit_development>")
-        # g++ takes what a source file includes for headers, where a coroutine's own lambdas would be wrong.
-        target_compile_options(${bodies} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>")
-    else()
-        # Warnings of the project are about its own code.
-        target_compile_options(${bodies} PRIVATE "$<$<CXX_COMPILER_ID:GNU,Clang,AppleClang>:-w>")
     endif()
 endfunction()

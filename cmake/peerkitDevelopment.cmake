@@ -4,6 +4,7 @@
 include_guard(GLOBAL)
 
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
 add_library(peerkit_development INTERFACE)
 target_compile_features(peerkit_development INTERFACE cxx_std_20)

@@ -15,6 +15,7 @@ declare -A side_by_side=() batches=()
 for file in "${files[@]}"; do
     case $file in
         include/* | tests/odr/headers_alone.cpp) side_by_side[library]+=" $file" ;;
+        examples/boost_asio/*.cpp) side_by_side[$file]=$file ;; # one source cannot have both kinds of Asio
         examples/*/*) side_by_side[$(cut -d / -f 1-2 <<<"$file")]+=" $file" ;;
         bench/support/* | tests/support/*) side_by_side[$(dirname "$file")]+=" $file" ;;
         tests/docs/context/* | tests/versions/*.cpp) side_by_side[$file]=$file ;;

@@ -277,6 +277,20 @@ def case_libraries_between(world):
     world.run(world.own / "program/program")
 
 
+def case_boost_asio(world):
+    """Two programs that use Boost.Asio and peerkit, as the example shows it, find each other."""
+    world.run(
+        "cmake", "-S", world.source / "examples/boost_asio", "-B", world.own, "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={world.prefix}",
+        f"-DCMAKE_CXX_COMPILER={world.cache['CMAKE_CXX_COMPILER']}", f"-DCMAKE_CXX_COMPILER_LAUNCHER={world.launcher}",
+    )
+    world.run("cmake", "--build", world.own)
+    (world.own / "network.key").write_text("0123456789abcdef" * 4)
+    (world.own / "network.key").chmod(0o600)
+    both = "timeout 60 ./with_boost 9001 127.0.0.1:9002 & timeout 60 ./with_boost 9002 127.0.0.1:9001; wait"
+    printed = world.run("sh", world.source / "tests/integration/harness/own_loopback.sh", "sh", "-c", both, where=world.own)
+    expect(printed, "node9001 is up", "node9002 is up")
+
+
 def case_core_alone(world):
     """COMPONENTS core asks for tl::expected and for nothing else."""
     world.consume(

@@ -35,7 +35,7 @@ job_threads() { # the layers that run threads, with the thread sanitizer
 
 job_style() { # formatting, linters, the rules of the layers, and the manual's links and examples
     install_basics git clang-format-19 clang-tidy-19 doxygen python3-venv python3-jsonschema python3-yaml libbenchmark-dev \
-        libnats-dev
+        libnats-dev libboost-dev
     configure test-gcc
     run_tests lint manual
     local tool
@@ -45,12 +45,12 @@ job_style() { # formatting, linters, the rules of the layers, and the manual's l
 }
 
 job_packages() { # the installed package, FetchContent, vcpkg, Conan and the tutorial
-    install_basics ccache git pkg-config make openssl python3-venv iproute2 util-linux procps curl
+    install_basics ccache git pkg-config make openssl python3-venv iproute2 util-linux procps curl libboost-dev
     configure test-gcc
     tests_per_core=1 build_and_test package tutorial
 }
 
-job_servers() { # real Tailscale, DNS forwarders and containers, and the long integration tests; needs Go
+job_servers() { # real Tailscale, Kubernetes, DNS clients and containers, and the long integration tests; needs Go
     install_for_integration mmdebstrap podman runc netavark aardvark-dns iptables zsh fish python3-venv
     install_packages libcli11-dev libcpp-httplib-dev # for peerkit-node of an earlier release
     configure test-gcc
@@ -102,10 +102,24 @@ job_newest() { # unit tests with the newest compiler and libraries, those of Deb
     fi
     install_packages mmdebstrap
     check "the newest releases" bash tests/newest.sh "$build_root/newest" env "CI=${CI:-}" bash -euc '
-        cmake --preset test-gcc -B /tmp/build -DCMAKE_CXX_SCAN_FOR_MODULES=OFF
+        cmake --preset test-gcc -B /tmp/build
         cmake --build /tmp/build -j "$1" --target tests_{all_headers,discovery,registry,store,net} -- -k 0
         ctest --test-dir /tmp/build -j "$1" -L "^(all_headers|discovery|registry|store|net)$" \
             --output-on-failure --no-tests=error' bash "$JOBS"
+}
+
+job_compilers() { # no warning from C++20 to C++26 and at each level of optimisation; also the newest g++, clang and CMake
+    local newest
+    install_basics libboost-dev
+    compile_without_warning g++ 20 -O1 -DASIO_NO_DEPRECATED
+    compile_without_warning g++ 23 -O3
+    compile_without_warning g++ 20 -Os
+    compile_without_warning g++ 20 -Og
+    newest=$(from_conda "$build_root/compilers" cmake gxx clangxx libboost-devel asio libsodium simdjson cpp-expected c-ares \
+        lz4-c openssl libsqlite) || skip_job "there is no micromamba to download the newest compilers"
+    export PATH=$newest/bin:$PATH CMAKE_PREFIX_PATH=$newest
+    compile_without_warning g++ 26 -O2 -DASIO_NO_DEPRECATED
+    compile_without_warning clang++ 26 -O2
 }
 
 job_asan() { # unit tests with the sanitizers of g++, which also find a use after scope
@@ -154,6 +168,14 @@ job_benchmarks() { # the benchmarks compile; bench/run.sh runs them
 
 job_demo() { # examples/demo.sh, with its own build
     check "the demonstration" bash examples/demo.sh
+}
+
+# compile_without_warning <compiler> <standard> <flags...>
+compile_without_warning() {
+    tree=$build_root/compilers/$1-$2$3
+    cmake -S tests/package/warnings -B "$tree" -G Ninja --log-level=WARNING -Werror=dev -Werror=deprecated \
+        "-DCMAKE_CXX_COMPILER=$1" "-DCMAKE_CXX_STANDARD=$2" "-DCMAKE_CXX_FLAGS=${*:3}"
+    check "$1 $("$1" -dumpversion), C++$2, ${*:3}" build all
 }
 
 notice_seeded_bugs() {

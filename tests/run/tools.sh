@@ -58,11 +58,11 @@ find_clang() {
     return 1
 }
 
-# from_conda <folder> <package>: installs a tool that Debian lacks from conda-forge, and prints its environment.
+# from_conda <folder> <package> <more packages...>: installs a tool that Debian lacks from conda-forge, and prints its environment.
 from_conda() {
     command -v micromamba >/dev/null || return
     if [ ! -x "$1/$2/bin/$2" ]; then
-        micromamba create --quiet --yes --prefix "$1/$2" --channel conda-forge "$2" >&2 || return
+        micromamba create --quiet --yes --prefix "$1/$2" --channel conda-forge "${@:2}" >&2 || return
     fi
     echo "$1/$2"
 }

@@ -31,6 +31,14 @@
         __pragma(warning(push)) __pragma(warning(disable : 4127 4324 4456 4457 4458 4459 4702 4996 5030))
 #    define PEERKIT_END_QUIET __pragma(warning(pop))
 #    define PEERKIT_NO_UNIQUE_ADDRESS [[msvc::no_unique_address]]
+#elif defined(__GNUC__) && !defined(__clang__)
+// At some levels of optimisation, g++ inlines Asio's `operator new` of a coroutine but not its `operator delete`, and
+// then takes them for a wrong pair. It also warns of the local types of a coroutine whose body is in an included file.
+#    define PEERKIT_BEGIN_QUIET                                                                      \
+        _Pragma("GCC diagnostic push") _Pragma("GCC diagnostic ignored \"-Wmismatched-new-delete\"") \
+            _Pragma("GCC diagnostic ignored \"-Wsubobject-linkage\"")
+#    define PEERKIT_END_QUIET _Pragma("GCC diagnostic pop")
+#    define PEERKIT_NO_UNIQUE_ADDRESS [[no_unique_address]]
 #else
 #    define PEERKIT_BEGIN_QUIET
 #    define PEERKIT_END_QUIET

@@ -33,6 +33,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace sys {
 
+/// Returns true if binding has failed because another socket has the port.
+[[nodiscard]] inline bool means_port_in_use(asio::error_code const& ec) noexcept {
+#if defined(_WIN32)
+    if (ec == asio::error::access_denied) return true; // the port is exclusive or reserved; none needs privileges
+#endif
+    return ec == asio::error::address_in_use;
+}
+
 /// Returns whether a read has failed because the other side has closed its end. Pipes of Windows have their own code.
 [[nodiscard]] inline bool is_end(asio::error_code const& ec) noexcept {
     return ec == asio::error::eof || ec == asio::error::broken_pipe;
@@ -118,7 +126,8 @@ template <typename Stream>
         owned_fd made{
             ::CreateFileW(name.c_str(), GENERIC_READ | GENERIC_WRITE, 0, nullptr, OPEN_EXISTING, flags, nullptr)};
         asio::error_code ec = failed(made ? 0 : ::GetLastError());
-        if (made && !to.assign(made.get(), ec)) (void)made.release();
+        if (made) to.assign(made.get(), ec);
+        if (!ec) (void)made.release();
         if (ec.value() != ERROR_PIPE_BUSY || tries == 20) co_return ec;
         pause.expires_after(std::chrono::milliseconds{10});
         co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, ec));

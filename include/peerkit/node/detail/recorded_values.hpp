@@ -151,15 +151,15 @@ private:
             to_.text(value);
         } else if constexpr (std::convertible_to<T const&, byte_view>) {
             to_.block(value);
-        } else if constexpr (requires { value.begin(); }) {
-            to_.varint(value.size());
-            for (auto const& one : value) write(one);
         } else if constexpr (requires { value.has_value(); }) {
             write(value.has_value());
             if (value)
                 write(*value);
             else if constexpr (requires { value.error(); })
                 write(value.error());
+        } else if constexpr (requires { value.begin(); }) { // since C++26 an optional is a range, too
+            to_.varint(value.size());
+            for (auto const& one : value) write(one);
         } else if constexpr (sizeof(T) == 1) {
             to_.u8(static_cast<std::uint8_t>(value));
         } else if constexpr (std::same_as<T, std::uint16_t>) {

@@ -97,7 +97,8 @@ public:
         asio::error_code ec;
         if (owned_fd handle = sys::watch_process(pid_); handle && !killed_) {
             sys::async_process<Executor> ended{executor};
-            if (!ended.assign(handle.get(), ec)) {
+            ended.assign(handle.get(), ec);
+            if (!ec) {
                 (void)handle.release();
                 detail::at_exit const waits{[&] { wake_ = nullptr; }};
                 wake_ = [&ended] {

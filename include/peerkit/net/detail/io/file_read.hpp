@@ -79,8 +79,9 @@ namespace detail {
     (void)file.state(about);
     owned_fd opened{file.release()};
     sys::async_pipe<> pipe{executor};
-    if (asio::error_code ec; pipe.assign(opened.get(), ec))
-        co_return fail(discovery_error::unavailable, system_code(ec), "pipe");
+    asio::error_code ec;
+    pipe.assign(opened.get(), ec);
+    if (ec) co_return fail(discovery_error::unavailable, system_code(ec), "pipe");
     (void)opened.release();
     stop_state::hook const ends{stop, [&pipe] { pipe.cancel(); }};
     std::string block(4096, '\0');

@@ -11,6 +11,7 @@
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/listen_options.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/sys/async.hpp>
 #include <peerkit/sys/socket.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -33,7 +34,7 @@ namespace net {
                                             bool dual) {
     asio::error_code ec;
     auto const failed = [&](net_error why) {
-        if (ec == asio::error::address_in_use) return fail(net_error::port_in_use, where.port(), "tcp");
+        if (sys::means_port_in_use(ec)) return fail(net_error::port_in_use, where.port(), "tcp");
         return fail(why, system_code(ec), "tcp");
     };
     socket.open(where.protocol(), ec);
@@ -138,7 +139,7 @@ private:
             udp.set_option(asio::socket_base::receive_buffer_size{options.receive_buffer}, granted);
         if (options.send_buffer > 0) udp.set_option(asio::socket_base::send_buffer_size{options.send_buffer}, granted);
         udp.bind(where, ec);
-        if (ec == asio::error::address_in_use) return fail(net_error::port_in_use, where.port(), "udp");
+        if (sys::means_port_in_use(ec)) return fail(net_error::port_in_use, where.port(), "udp");
         if (ec) return fail(net_error::bind_failed, system_code(ec), "udp");
         auto const bound = udp.local_endpoint(ec);
         if (!ec) udp.native_non_blocking(true, ec);
