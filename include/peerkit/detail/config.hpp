@@ -32,11 +32,11 @@
 #    define PEERKIT_END_QUIET __pragma(warning(pop))
 #    define PEERKIT_NO_UNIQUE_ADDRESS [[msvc::no_unique_address]]
 #elif defined(__GNUC__) && !defined(__clang__)
-// At some levels of optimisation, g++ inlines Asio's `operator new` of a coroutine but not its `operator delete`, and
-// then takes them for a wrong pair. It also warns of the local types of a coroutine whose body is in an included file.
+// False warnings of g++: at -O1 about the `operator new` of Asio's coroutines, from -O2 on about `"text" + std::string`
+// (bug 105329), and about the local types of a coroutine whose body is in an included file.
 #    define PEERKIT_BEGIN_QUIET                                                                      \
         _Pragma("GCC diagnostic push") _Pragma("GCC diagnostic ignored \"-Wmismatched-new-delete\"") \
-            _Pragma("GCC diagnostic ignored \"-Wsubobject-linkage\"")
+            _Pragma("GCC diagnostic ignored \"-Wrestrict\"") _Pragma("GCC diagnostic ignored \"-Wsubobject-linkage\"")
 #    define PEERKIT_END_QUIET _Pragma("GCC diagnostic pop")
 #    define PEERKIT_NO_UNIQUE_ADDRESS [[no_unique_address]]
 #else
