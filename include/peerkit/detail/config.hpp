@@ -33,10 +33,13 @@
 #    define PEERKIT_NO_UNIQUE_ADDRESS [[msvc::no_unique_address]]
 #elif defined(__GNUC__) && !defined(__clang__)
 // False warnings of g++: at -O1 about the `operator new` of Asio's coroutines, from -O2 on about `"text" + std::string`
-// (bug 105329), and about the local types of a coroutine whose body is in an included file.
+// (bug 105329) and about copies of `std::optional` and `std::variant`, and about the local types of a coroutine whose
+// body is in an included file.
 #    define PEERKIT_BEGIN_QUIET                                                                      \
         _Pragma("GCC diagnostic push") _Pragma("GCC diagnostic ignored \"-Wmismatched-new-delete\"") \
-            _Pragma("GCC diagnostic ignored \"-Wrestrict\"") _Pragma("GCC diagnostic ignored \"-Wsubobject-linkage\"")
+            _Pragma("GCC diagnostic ignored \"-Wrestrict\"")                                         \
+                _Pragma("GCC diagnostic ignored \"-Wmaybe-uninitialized\"")                          \
+                    _Pragma("GCC diagnostic ignored \"-Wsubobject-linkage\"")
 #    define PEERKIT_END_QUIET _Pragma("GCC diagnostic pop")
 #    define PEERKIT_NO_UNIQUE_ADDRESS [[no_unique_address]]
 #else
