@@ -328,13 +328,12 @@ command_line all_commands() {
     all.foreign_words = words_of_serf_and_consul();
     add(all, {"run", "", "Run a node (this is also what happens without a command)", notes_of_run}, add_run, run);
 
-    add(all, {"psk", "Set up", "Make a network key: print its 64 digits, or write a file that only its owner can read"},
+    add(all, {"psk", "Setup", "Make a network key: print its 64 digits, or write a file that only its owner can read"},
         add_network_key, make_network_key);
-    add(all, {"keygen", "Set up", "Make an identity file that only its owner can read; print the identity"},
+    add(all, {"keygen", "Setup", "Make an identity file that only its owner can read; print the identity"},
         add_identity, make_identity);
-    add(all, {"rotate-key", "Set up", "Change the network key of all members while they run"}, add_rotation,
-        rotate_key);
-    add(all, {"revoke", "Set up", "Give up an identity for good: one that was stolen, or that another one replaces"},
+    add(all, {"rotate-key", "Setup", "Change the network key of all members while they run"}, add_rotation, rotate_key);
+    add(all, {"revoke", "Setup", "Give up an identity for good: one that was stolen, or that another one replaces"},
         add_revocation, revoke);
 
     add(all, {"status", "Watch", "Print the problems of a node and its cluster; exit status 0 if the node is well"},
@@ -371,7 +370,7 @@ command_line all_commands() {
         add_maintenance, maintain);
     add(all, {"set-health", "Services", "Report the health of a service that checks itself"}, add_health, set_health);
     add(all,
-        {"compose", "Set up",
+        {"compose", "Setup",
          "Write a Compose file, and settings and keys for each node of a network that one file describes: see "
          "docs/operate.md"},
         add_compose, make_network);
