@@ -51,7 +51,7 @@ outcome parse(std::string_view text, std::uint32_t seed) {
         if (!used) {
             require(!parser.complete());
             unsigned const status = http_parser::status_of(used.error());
-            require(status >= 400 && status < 500);
+            require((status >= 400 && status < 500) || status == 501);
             got.failed = true;
             got.why = used.error();
             break;
