@@ -23,10 +23,8 @@ cluster::cluster(std::uint16_t port, std::string const& peers, std::function<voi
     state_ = std::make_unique<state>(state{net::or_throw(net::node_thread::start(std::move(config)))});
     state_->node.on_event([this, on_member = std::move(on_member)](peerkit::gossip::event const& e) {
         if (e.kind != peerkit::gossip::event_kind::member_up) return;
-        auto const members = state_->node.members();
-        for (net::member_info const& one : *members) {
-            if (one.id == e.subject) on_member(one.name);
-        }
+        auto const member = state_->node.call([&](net::node& node) { return node.find(e.subject); });
+        if (member) on_member(member->name);
     });
 }
 
