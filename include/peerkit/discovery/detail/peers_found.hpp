@@ -39,9 +39,9 @@ public:
     void doubt(entry_place const& at, error const& why, std::string advice) {
         if (count_ < most_) made_.doubtful.push_back(told(at, why, std::move(advice)));
     }
-    /// The same for the entry that `add` got last.
+    /// The same for the entry that `add` got last. A list never has more doubts than entries.
     void doubt_last(entry_place const& at, error const& why, std::string advice) {
-        if (count_ == 0 || count_ > most_) return;
+        if (made_.doubtful.size() >= made_.entries.size() || count_ > most_) return;
         made_.doubtful.push_back(told(at, why, std::move(advice)));
         --made_.doubtful.back().index;
     }

@@ -220,15 +220,16 @@ private:
         at_ = end;
     }
 
-    /// Errors point at the whole text in quotes, because offsets differ without its escapes.
+    /// Reports only the first error, at the whole text in quotes, because offsets differ without its escapes.
     void read_escaped_words(std::string_view quoted) {
         std::string const plain = yaml_value(quoted);
         peers_found inner{plain.size()};
         peer_words{plain, options_.default_port, inner}.read(0, plain.size(), line_);
         parsed_peers all = inner.take().value_or(parsed_peers{});
         for (peer_entry& one : all.entries) found_.add(std::move(one));
-        for (refused_entry& one : all.refused)
-            found_.refuse({at_, line_, quoted}, one.why.at(0, one.why.field().data()), std::move(one.advice));
+        if (all.refused.empty()) return;
+        refused_entry& first = all.refused.front();
+        found_.refuse({at_, line_, quoted}, first.why.at(0, first.why.field().data()), std::move(first.advice));
     }
     void read_key(key const& one, std::size_t column) {
         bool const is_known = std::find(open_.names.begin(), open_.names.end(), one.name) != open_.names.end();
