@@ -6,26 +6,33 @@
 #include <peerkit/data/detail/key_index.hpp>
 
 #include <algorithm>
-#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
+PEERKIT_DECL key_index::key_index() { groups_.emplace_back().blocks->insert(0, std::make_unique<block>()); }
+
+PEERKIT_DECL std::size_t key_index::group_of(record_key key) const noexcept {
+    auto const begins_before = [&](group const& one) { return !(key < static_cast<record_key>(one.lower)); };
+    return static_cast<std::size_t>(std::partition_point(groups_.begin(), groups_.end(), begins_before) -
+                                    groups_.begin()) -
+           1;
+}
+
 PEERKIT_DECL void key_index::replace(stored_record const* before, stored_record const* made) {
     if (before == nullptr && made == nullptr) return;
     record_key const key = (before != nullptr ? before : made)->key();
-    auto const found = std::prev(blocks_.upper_bound(key));
-    std::vector<slot>& slots = found->second.slots;
+    std::size_t const found = group_of(key), in_group = groups_[found].blocks->last_up_to(key);
+    block& records = *groups_[found].blocks->items[in_group];
     if (before == nullptr) {
-        auto const place = static_cast<std::ptrdiff_t>(place_in(found->second, key));
-        slots.insert(slots.begin() + place, {head_of(key, found->second.shared), made});
-        if (slots.size() == most_in_block) divide(found);
+        records.insert(records.place_of(key), made);
+        if (records.size == block::most) divide_block(found, in_group);
         return;
     }
-    auto const at = std::ranges::find(slots, before, &slot::held);
-    at->held = made;
-    if (made == nullptr) slots.erase(at);
-    if (slots.empty() && found != blocks_.begin()) renew_heads(std::prev(blocks_.erase(found)));
+    auto const at = static_cast<std::size_t>(std::ranges::find(records.items, before) - records.items.begin());
+    records.items[at] = made;
+    if (made == nullptr) records.erase(at);
+    if (records.size == 0) remove_block(found, in_group);
 }
 
 PEERKIT_DECL std::uint64_t key_index::head_of(record_key key, std::size_t shared) noexcept {
@@ -40,31 +47,43 @@ PEERKIT_DECL std::size_t key_index::shared_by(record_key left, record_key right)
     return static_cast<std::size_t>(std::ranges::mismatch(left.text, right.text).in1 - left.text.begin());
 }
 
-PEERKIT_DECL std::size_t key_index::place_in(block const& records, record_key key) noexcept {
-    std::uint64_t const head = head_of(key, records.shared);
-    auto const found = std::ranges::partition_point(
-        records.slots, [&](slot const& one) { return one.head != head ? one.head < head : one.held->key() < key; });
-    return static_cast<std::size_t>(found - records.slots.begin());
-}
-
-PEERKIT_DECL void key_index::divide(blocks::iterator full) {
-    std::vector<slot>& slots = full->second.slots;
-    auto const middle = slots.begin() + most_in_block / 2;
-    record_key const first = middle->held->key();
+PEERKIT_DECL void key_index::divide_block(std::size_t in, std::size_t full) {
+    auto& blocks = *groups_[in].blocks;
+    block& lower = *blocks.items[full];
+    auto upper = std::make_unique<block>();
+    record_key const first = lower.items[block::most / 2]->key();
     // A short bound needs no memory of its own.
-    std::size_t const telling = shared_by(std::prev(middle)->held->key(), first) + 1;
-    auto const second =
-        blocks_.emplace_hint(std::next(full), bound{std::string{first.text.substr(0, telling)}, first.is_counter},
-                             block{full->second.shared, {middle, slots.end()}});
-    slots.erase(middle, slots.end());
-    renew_heads(full);
-    renew_heads(second);
+    std::size_t const telling = shared_by(lower.items[(block::most / 2) - 1]->key(), first) + 1;
+    upper->lower = {std::string{first.text.substr(0, telling)}, first.is_counter};
+    lower.move_upper_half(*upper);
+    blocks.insert(full + 1, std::move(upper));
+    renew_heads(in, full);
+    renew_heads(in, full + 1);
+    if (blocks.size < block::most) return;
+    group second{blocks.items[block::most / 2]->lower};
+    blocks.move_upper_half(*second.blocks);
+    groups_.insert(groups_.begin() + static_cast<std::ptrdiff_t>(in) + 1, std::move(second));
+    renew_heads(in, 0);
+    renew_heads(in + 1, 0);
 }
 
-PEERKIT_DECL void key_index::renew_heads(blocks::iterator of) {
-    std::size_t const shared = std::next(of) == blocks_.end() ? 0 : shared_by(of->first, std::next(of)->first);
-    if (std::exchange(of->second.shared, shared) == shared) return;
-    for (slot& one : of->second.slots) one.head = head_of(one.held->key(), shared);
+PEERKIT_DECL void key_index::remove_block(std::size_t in, std::size_t empty) noexcept {
+    auto& blocks = *groups_[in].blocks;
+    if (empty != 0) {
+        blocks.erase(empty);
+        renew_heads(in, empty - 1);
+    }
+    if (blocks.size != 1 || blocks.items[0]->size != 0 || in == 0) return;
+    groups_.erase(groups_.begin() + static_cast<std::ptrdiff_t>(in));
+    renew_heads(in - 1, groups_[in - 1].blocks->size - 1);
+}
+
+PEERKIT_DECL void key_index::renew_heads(std::size_t in, std::size_t at) noexcept {
+    auto& blocks = *groups_[in].blocks;
+    bound const* const next_group = in + 1 < groups_.size() ? &groups_[in + 1].lower : nullptr;
+    blocks.set_bounds(groups_[in].lower, next_group);
+    blocks.items[at]->set_bounds(blocks.items[at]->lower,
+                                 at + 1 < blocks.size ? &blocks.items[at + 1]->lower : next_group);
 }
 
 } // namespace data::detail

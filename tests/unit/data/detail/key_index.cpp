@@ -57,3 +57,28 @@ TEST_CASE("keys that share long beginnings, and counters, keep their order while
         REQUIRE(found == expected);
     }
 }
+
+TEST_CASE("an index with many groups of blocks keeps its order while ranges of keys go and return") {
+    peerkit::seeded_rng dice{3};
+    key_index index;
+    std::map<std::string, stored_record::pointer> plain;
+    auto const any_key = [&] {
+        return "orders/2026/" + std::to_string(dice() % 40) + "/" + std::to_string(dice() % 5'000);
+    };
+    for (int round = 0; round < 6; ++round) {
+        for (int i = 0; i < 8'000; ++i) {
+            std::string const key = any_key();
+            auto made = stored_record::copy_of({{key}});
+            index.replace(plain[key].get(), made.get());
+            plain[key] = std::move(made);
+        }
+        std::string const first = any_key();
+        std::vector<std::string> expected, found;
+        for (auto const& [key, held] : plain) expected.push_back(key);
+        index.for_each({""}, [&](record const& one) { return !found.emplace_back(one.key.text).empty(); });
+        REQUIRE(found == expected);
+        auto at = plain.lower_bound(first);
+        for (int i = 0; i < 7'000 && at != plain.end(); ++i, at = plain.erase(at))
+            index.replace(at->second.get(), nullptr);
+    }
+}
