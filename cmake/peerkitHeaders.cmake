@@ -165,6 +165,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/broadcasts.hpp
     peerkit/gossip/detail/budget.hpp
     peerkit/gossip/detail/compressor.hpp
+    peerkit/gossip/detail/dial_backs.hpp
     peerkit/gossip/detail/double_addresses.hpp
     peerkit/gossip/detail/engine_context.hpp
     peerkit/gossip/detail/engine_state.hpp
@@ -173,6 +174,8 @@ set(peerkit_core_headers
     peerkit/gossip/detail/exchanges.hpp
     peerkit/gossip/detail/farewell.hpp
     peerkit/gossip/detail/journal.hpp
+    peerkit/gossip/detail/known_relays.hpp
+    peerkit/gossip/detail/member_paths.hpp
     peerkit/gossip/detail/message_store.hpp
     peerkit/gossip/detail/message_windows.hpp
     peerkit/gossip/detail/newcomers.hpp
@@ -180,11 +183,14 @@ set(peerkit_core_headers
     peerkit/gossip/detail/observed_addresses.hpp
     peerkit/gossip/detail/own_addresses.hpp
     peerkit/gossip/detail/own_record.hpp
+    peerkit/gossip/detail/own_relays.hpp
     peerkit/gossip/detail/pair_keys.hpp
     peerkit/gossip/detail/policy_calls.hpp
     peerkit/gossip/detail/probe.hpp
     peerkit/gossip/detail/probe_list.hpp
     peerkit/gossip/detail/probing.hpp
+    peerkit/gossip/detail/relay_way.hpp
+    peerkit/gossip/detail/relaying.hpp
     peerkit/gossip/detail/repair.hpp
     peerkit/gossip/detail/request_table.hpp
     peerkit/gossip/detail/requests.hpp
@@ -213,6 +219,7 @@ set(peerkit_core_headers
     peerkit/gossip/name_policy.hpp
     peerkit/gossip/outbox.hpp
     peerkit/gossip/output_digest.hpp
+    peerkit/gossip/path.hpp
     peerkit/gossip/persistent_swim.hpp
     peerkit/gossip/plain_swim.hpp
     peerkit/gossip/policies.hpp
@@ -332,6 +339,7 @@ set(peerkit_core_headers
     peerkit/sim/recording_text.hpp
     peerkit/sim/replay.hpp
     peerkit/sim/replaying_policies.hpp
+    peerkit/sim/routers.hpp
     peerkit/sim/scenarios.hpp
     peerkit/sim/shrink.hpp
     peerkit/sim/simulated_node.hpp
@@ -366,6 +374,7 @@ set(peerkit_core_headers
     peerkit/wire/compression.hpp
     peerkit/wire/detail/digest.hpp
     peerkit/wire/detail/flush_message.hpp
+    peerkit/wire/detail/path_messages.hpp
     peerkit/wire/detail/tally.hpp
     peerkit/wire/dns_message.hpp
     peerkit/wire/dns_name.hpp

@@ -40,6 +40,8 @@ ADVICE = {
     "contact.datagrams_blocked": "let UDP pass the firewall there",
     "contact.no_datagrams": "let UDP pass the firewall of this machine",
     "contact.double_address": "give one of them another address",
+    "contact.no_relay": "set `config.relay` on a node that all members reach",
+    "gossip.relay_over_budget": "raise `config.relay_limits` on the relay",
     "contact.closed_unasked": "start the node there, or correct the port forwarding",
     "crypto.key_file_permissions": "`chmod 600`",
     "crypto.key_file_owner": "`chown` it to the user of the process",

@@ -25,6 +25,7 @@ void write_again(message const& m, wire::packet_writer& out) {
     case message_type::nack: return require(out.nack(m.nonce));
     case message_type::progress: return require(out.progress(m.nonce));
     case message_type::indirect_ping: return require(out.indirect_ping(m.nonce, m.subject));
+    case message_type::connect: return require(out.connect(m.subject));
     case message_type::prove_to: return require(out.prove_to(m.nonce, m.subject));
     case message_type::proof_for: return require(out.proof_for(m.record));
     case message_type::announce: return require(out.announce(m.record));
@@ -61,6 +62,8 @@ void write_again(message const& m, wire::packet_writer& out) {
     case message_type::fetch:
     case message_type::entry:
     case message_type::entry_marks:
+    case message_type::relayed:
+    case message_type::ping_me:
     case message_type::arrived: {
         byte_span const body = out.body(m.type, m.record.size());
         require(body.size() == m.record.size() && !body.empty());
@@ -77,7 +80,7 @@ void check_known_part(byte_view written, byte_view plain) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
         require(static_cast<bool>(theirs));
-        if (type > 131) continue;
+        if (type > 134) continue;
         require(ours.u8() == type);
         byte_view const known = ours.bytes(ours.u16());
         require(ours && !known.empty() && known.size() <= whole.size());

@@ -17,10 +17,11 @@
 namespace sweep {
 
 /// Draws a plan for `run_with`. By default it has few nodes and a short time, so that faults and calls often meet.
-[[nodiscard]] inline peerkit::sim::plan plan_for_traffic(std::uint64_t seed, std::uint32_t most_nodes = 8) {
+[[nodiscard]] inline peerkit::sim::plan plan_for_traffic(std::uint64_t seed, std::uint32_t most_nodes = 8,
+                                                         bool routers = false) {
     auto const faults = std::chrono::seconds{15} * std::max(most_nodes, 8U);
     auto plan = peerkit::sim::plan::draw(
-        seed, {.nodes_least = 2, .nodes_most = most_nodes, .faults_most = faults, .hosts = false});
+        seed, {.nodes_least = 2, .nodes_most = most_nodes, .faults_most = faults, .hosts = false, .routers = routers});
     plan.strangers = 0;
     return plan;
 }

@@ -74,8 +74,9 @@ inline constexpr about_calls calls[]{
      }},
     {"a call does not time out early",
      [](auto const& all, auto const& call) {
-         return !call.failed_with(gossip_error::request_timed_out) || all.clocks_leap ||
-                call.ended - call.began >= call.shape.timeout - drift(call);
+         bool const waited =
+             call.failed_with(gossip_error::request_timed_out) || call.failed_with(gossip_error::no_path);
+         return !waited || all.clocks_leap || call.ended - call.began >= call.shape.timeout - drift(call);
      }},
 };
 

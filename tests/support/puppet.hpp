@@ -102,7 +102,10 @@ struct puppet {
     [[nodiscard]] bytes record(std::uint64_t with_incarnation, bool left = false) const {
         bytes made(peerkit::limits::record);
         auto const run = peerkit::wire::run_block{versions.lowest, versions.highest, run_key()}.encode();
-        auto const view = peerkit::crypto::sign_record(identity, keys.network, self, with_incarnation, left, made, run);
+        bytes blocks(run.begin(), run.end());
+        blocks.insert(blocks.end(), more_blocks.begin(), more_blocks.end());
+        auto const view =
+            peerkit::crypto::sign_record(identity, keys.network, self, with_incarnation, left, made, blocks);
         made.resize(view ? view->size() : 0);
         return made;
     }
@@ -213,6 +216,7 @@ struct puppet {
     peerkit::wire::version_range versions{2, 2}; ///< of the protocol, in its record
 
     std::vector<std::shared_ptr<puppet_session>> streams{}; ///< it dialled or accepted
+    bytes more_blocks{};                                    ///< of its record, behind that of its run
     bool lasting = false; ///< keeps streams open for further requests; releases up to 4db5e07e do not
 
 private:

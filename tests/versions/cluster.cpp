@@ -169,17 +169,23 @@ enum class release : std::uint8_t { first, present };
 
 /// A cluster whose nodes run the release that `runs` names, from their next start on.
 struct cluster {
-    explicit cluster(std::vector<release> chosen)
-        : runs{std::move(chosen)},
-          world{options(), [this](sim::birth const& b) {
-                    versions::birth const from{b.name, place_of(b.where), b.identity_seed, b.rng_seed, b.incarnation};
-                    bool const first = runs[b.index] == release::first;
-                    return std::make_unique<any_node>(first ? versions::make_first(from)
-                                                            : versions::make_present(from));
-                }} {
+    /// @param hidden so many of the last nodes are behind routers; node 0 is their relay
+    explicit cluster(std::vector<release> chosen, std::size_t hidden = 0)
+        : runs{std::move(chosen)}, world{options(), [this](sim::birth const& b) {
+                                             versions::birth const from{b.name,     place_of(b.where), b.identity_seed,
+                                                                        b.rng_seed, b.incarnation,     b.relay};
+                                             bool const first = runs[b.index] == release::first;
+                                             return std::make_unique<any_node>(first ? versions::make_first(from)
+                                                                                     : versions::make_present(from));
+                                         }} {
         world.on_deliver([this](node_index at, gossip::delivery const&, byte_view payload) {
             delivered.emplace_back(at, as_text(payload));
         });
+        if (hidden != 0) world.make_relay(0);
+        for (std::size_t i = runs.size() - hidden; i < runs.size(); ++i) {
+            auto const ports = i % 2 == 0 ? sim::port_choice::kept : sim::port_choice::random;
+            world.put_behind(static_cast<node_index>(i), world.add_router({ports}));
+        }
         world.spawn_many(runs.size());
     }
     static sim::world_options options() {
@@ -239,6 +245,15 @@ TEST_CASE("nodes of two releases join one cluster, and hear each other's broadca
         CHECK(c.works());
         CHECK_MESSAGE(c.world.violation_count() == 0, c.world.report());
     }
+}
+
+TEST_CASE("nodes of the first release stay members of a cluster with a relay, in the open and behind routers") {
+    cluster c{{present, first, first, present, present, present, first}, 4};
+    REQUIRE(c.works());
+    c.world.run_for(10min);
+    CHECK(c.works());
+    CHECK(c.world.statistics().count(gossip::event_kind::member_dead) == 0);
+    CHECK_MESSAGE(c.world.violation_count() == 0, c.world.report());
 }
 
 TEST_CASE("nodes of each release find out that one of the other has crashed") {

@@ -50,6 +50,7 @@ logic make_logic(versions::birth const& from) {
     logic::options chosen;
     chosen.incarnation = from.incarnation;
     chosen.self.name = from.name;
+    if (from.relay) chosen.self.capabilities = {"peerkit/relay"};
     chosen.self.gossip_port = from.where.port;
     chosen.self.addresses.push_back({endpoint_of(from.where).address, 0, address_kind::local});
     return {taken(crypto::ed25519_identity::from_seed(seed)),

@@ -30,6 +30,7 @@ struct birth {
     std::uint64_t identity_seed = 0; ///< the same in every run of the node
     std::uint64_t rng_seed = 0;
     std::uint64_t incarnation = 1;
+    bool relay = false;
 };
 
 /// What a node wants done. Numbers stand for the enumerators that the releases have in common.

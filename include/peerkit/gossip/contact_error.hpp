@@ -40,6 +40,7 @@ enum class contact_error : std::uint16_t {
     datagrams_blocked, ///< A member answers over TCP, but not over UDP.
     no_datagrams,      ///< This node receives nothing over UDP. Other members answer it over TCP.
     double_address,    ///< Two machines have this address.
+    no_relay,          ///< A member that is alive is hidden and has no relay, and this node does not reach it.
 };
 
 } // namespace gossip
@@ -69,6 +70,7 @@ struct domain_of<gossip::contact_error> : detail::domain_functions<gossip::conta
         {datagrams_blocked, "answers over TCP, but not over UDP"},
         {no_datagrams, "is this node, and receives nothing over UDP"},
         {double_address, "is the address of two machines"},
+        {no_relay, "is behind address translation or a firewall and has no relay, so this node does not reach it"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("contact");
     static constexpr error_domain const& get() noexcept { return domain; }

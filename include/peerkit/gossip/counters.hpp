@@ -64,6 +64,8 @@ struct counters {
     std::uint64_t malformed = 0;            ///< frames and records that cannot be decrypted or decoded
     round_trip_counts round_trips{};        ///< of direct pings that were answered
     std::array<std::uint64_t, gossip_error_count> refusals{}; ///< one counter for each `gossip_error`; see `refused`
+    std::uint64_t bytes_relayed = 0;   ///< passed on between other members, in datagrams and over TCP
+    std::uint64_t streams_relayed = 0; ///< pairs of TCP connections that this node has joined as a relay
 
     /// Returns how often the node refused something for this reason.
     [[nodiscard]] std::uint64_t refused(gossip_error why) const noexcept {

@@ -57,7 +57,7 @@ struct delivery {
     std::uint64_t sequence = 0;
     /// For `failed`: the reason. After `request_busy` and `request_refused` the member has not handled the request.
     /// After `request_failed` its handler has failed, and after `request_answer_lost` it has handled the request. After
-    /// `request_timed_out`, `not_reachable`, `not_admitted` and `not_running` that is not known.
+    /// `request_timed_out`, `no_path`, `not_reachable`, `not_admitted` and `not_running` that is not known.
     std::optional<error> why{};
     /// For reliable messages to this node: pass it to `decline` or `report_failure` if no handler takes the message.
     /// Otherwise the message is confirmed with the next `on_tick`, unless `defer_confirmation` is called. Zero for all

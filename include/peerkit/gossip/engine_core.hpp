@@ -94,8 +94,8 @@ public:
 
     /// Starts this node. Can be called once.
     /// @par Errors
-    /// those of `normalize`, `check(tunables)` and `wire::encode_record` for wrong options; `unusable_address`;
-    /// `not_running` if the node was started before
+    /// those of `normalize`, `check(tunables)`, `check(relay_limits)` and `wire::encode_record` for wrong options;
+    /// `unusable_address`; `not_running` if the node was started before
     [[nodiscard]] PEERKIT_DECL result<void> start(time_point now, outbox& out);
 
     // Inputs.
@@ -364,6 +364,21 @@ public:
     /// @}
     /// Returns why a member has its state; nothing if it is not known. Allocates memory.
     [[nodiscard]] PEERKIT_DECL std::optional<explanation> explain(node_id const& id, time_point now) const;
+    /// Returns how this node reaches a member; nothing if it is not known.
+    [[nodiscard]] PEERKIT_DECL std::optional<member_path> path_to(short_id key) const noexcept;
+    /// Calls `f(member_view, time_point since)` for the live members that this node does not reach because they are
+    /// hidden and have no relay.
+    template <typename F>
+    void for_each_cut_off(F&& f) const {
+        if (member_paths_.empty()) return;
+        table_.for_each([&](slot at, member const& row) {
+            if (auto const since = member_paths_.cut_off_since(*this, at)) f(view(at, row), *since);
+        });
+    }
+    /// Returns when this node last found such a member.
+    [[nodiscard]] time_point last_cut_off() const noexcept { return member_paths_.last_cut_off(); }
+    /// Returns whether a live member that announces this address has a relay. That can be this node.
+    [[nodiscard]] PEERKIT_DECL bool has_relay_at(ip_endpoint const& where) const noexcept;
     /// Returns the live members in the order of the ring: each one probes the next, and the last one the first. Empty
     /// if the failure detector has no ring. Allocates memory.
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> probing_order() const;
@@ -376,6 +391,10 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string nodes_at(ip_endpoint const& where) const;
     /// Returns what is known of another node that uses the identity of this one.
     [[nodiscard]] gossip::rival const& rival() const noexcept { return own_record_.other(); }
+    /// Returns how many TCP connections this node may hold for other members; 0 if it is not a relay.
+    [[nodiscard]] std::size_t most_relayed_streams() const noexcept {
+        return relaying_.is_willing() ? options_.relay_limits.streams : 0U;
+    }
     /// Returns the number of updates about members that are still being sent.
     [[nodiscard]] std::size_t queued() const noexcept { return updates_.size(); }
 
@@ -490,6 +509,14 @@ private:
     /// The live member to which this node sends packets at that address; `no_slot` if there is none. Reads all members.
     [[nodiscard]] PEERKIT_DECL slot reached_at(ip_endpoint const& where) const noexcept;
     PEERKIT_DECL void answered_by_other(probe& p, origin const& from);
+
+    // impl/engine_relayed.ipp
+    [[gnu::noinline]] PEERKIT_DECL void on_relayed(byte_span packet, origin const& from);
+    PEERKIT_DECL void pass_relay(stream_state& s);
+    [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
+    /// The record of another member is new.
+    PEERKIT_DECL void note_paths(slot at, bool same_run);
+    PEERKIT_DECL void tick_paths();
 
     // impl/engine_access.ipp
     PEERKIT_DECL void apply_access(bool ask_about_records);

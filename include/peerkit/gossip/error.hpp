@@ -69,6 +69,9 @@ enum class gossip_error : std::uint16_t {
     request_answer_lost,    ///< The other member has handled the request, but does not keep the answer any more.
     contact_over_budget,    ///< Too many first contacts and new streams of senders that did not prove who they are.
     address_unproven,       ///< A member asked for more than an address gets at which it has not answered yet.
+    no_path,                ///< The other member is hidden and has no relay, and this node does not reach it.
+    not_relayed,       ///< A member asked for a relay that is none, or for one to a node that is not a live member.
+    relay_over_budget, ///< A member asked this relay for more than `relay_limits` allow.
 };
 
 namespace detail {
@@ -146,6 +149,12 @@ struct domain_of<gossip::gossip_error> : detail::domain_functions<gossip::gossip
          "too many first contacts and new streams of senders that did not prove who they are"},
         {address_unproven, "address_unproven",
          "a member asked for more than an address gets at which it has not answered yet"},
+        {no_path, "no_path",
+         "the other member is behind address translation or a firewall, and has no relay; make a member that both "
+         "reach a relay"},
+        {not_relayed, "not_relayed",
+         "a member asked for a relay that is none, or for one to a node that is not a live member"},
+        {relay_over_budget, "relay_over_budget", "a member asked this relay for more than its limits allow"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("gossip");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -9,6 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/path.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/round_trip.hpp>
 
@@ -74,6 +75,8 @@ struct explanation {
     time_point asked{};
     bool forced_out = false; ///< it is `left` because of `force_leave`
     bool revoked = false;    ///< it is `left` because its identity was revoked
+    member_path path{};      ///< how this node reaches it now
+    witness relay{};         ///< the relay of `path` with its name
 
     /// Returns the latest `member_up` in `changes`, which shows how this node learnt of the member. Null if it is not
     /// there any more. Points into `changes`.
@@ -85,6 +88,8 @@ namespace detail {
 /// "850 us", "12.3 ms", "4.2 s", "7 min", "3 h", "2 d".
 [[nodiscard]] PEERKIT_DECL std::string short_duration(duration span);
 [[nodiscard]] PEERKIT_DECL std::string text_of(explanation::witness const& who);
+/// The line about the path; empty for a member that is simply reached at its address.
+[[nodiscard]] PEERKIT_DECL std::string path_line(explanation const& e);
 
 } // namespace detail
 

@@ -232,8 +232,8 @@ private:
     [[nodiscard]] static bool may_go_on(error const& why, handled often) noexcept {
         using enum gossip::gossip_error;
         if (is_unhandled(why)) return true;
-        return often == handled::at_least_once &&
-               (why == not_reachable || why == request_timed_out || why == request_answer_lost || why == not_admitted);
+        return often == handled::at_least_once && (why == not_reachable || why == no_path || why == request_timed_out ||
+                                                   why == request_answer_lost || why == not_admitted);
     }
 
     /// The members among which the keys are divided. They are read again only after events that may have changed them.

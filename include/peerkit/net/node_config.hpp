@@ -14,6 +14,7 @@
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/gossip/access_lists.hpp>
 #include <peerkit/gossip/name_policy.hpp>
+#include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/net/any_http_client.hpp>
@@ -121,6 +122,11 @@ struct node_config {
     bool wait_for_room = false;
     /// The memory for sends that wait. Each counts with its payload and 512 bytes; further ones fail immediately.
     std::size_t max_waiting_bytes = std::size_t{256} << 20U;
+
+    /// Makes this node a relay: it passes sealed messages between members that cannot reach each other. Set it on one
+    /// or more nodes that all others reach. It adds `gossip::relay_capability` to `self`.
+    bool relay = false;
+    gossip::relay_limits relay_limits; ///< what this node does for others at most, if it is a relay
 };
 
 /// A copy of what a node knows about one member. It stays valid without the node.
@@ -135,6 +141,7 @@ struct member_info {
     bool is_self = false;                ///< this member is the node itself
     std::optional<duration> round_trip;  ///< of this node's pings, smoothed; none before the first answer
     std::optional<duration> heard_since; ///< time since the last packet from it, to two seconds; none: no packet yet
+    gossip::member_path path{};          ///< how this node reaches it: directly, through a relay, or not at all
 };
 
 /// The state of a node's store.

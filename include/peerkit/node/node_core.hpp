@@ -27,6 +27,7 @@
 #include <peerkit/gossip/member_query.hpp>
 #include <peerkit/gossip/name_policy.hpp>
 #include <peerkit/gossip/outbox.hpp>
+#include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/shared_records.hpp>
@@ -100,6 +101,7 @@ struct node_options {
     /// Records the run of the node, so that `sim::replay` can repeat it. Must outlive the node. Null: nothing is
     /// recorded.
     gossip::flight_recorder* recorder = nullptr;
+    gossip::relay_limits relay_limits{}; ///< count while `self` has `gossip::relay_capability`
 };
 
 /// The functions of `node_logic` that do not depend on its policies. Programs make a `node_logic` and call these
@@ -317,7 +319,8 @@ public:
     /// Returns the candidates.
     [[nodiscard]] candidate_book const& candidates() const noexcept { return book_; }
     /// Calls `f(trouble const&)` for every problem that keeps this node from others: configured peers that it does not
-    /// reach, nodes of another network that send packets to it, and another node with its identity.
+    /// reach, members to which it has no path, nodes of another network that send packets to it, and another node with
+    /// its identity.
     template <typename F>
     void for_each_trouble(time_point now, F&& f) const {
         using gossip::contact_error;
@@ -332,6 +335,7 @@ public:
         }
         failures_.for_each(now, [&](note const& n) {
             if (rival.proven() && n.where == rival.where()) return;
+            if (*n.why == contact_error::unreachable_address && engine().has_relay_at(n.where)) return;
             trouble t{n.where, *n.why, false, n.times, n.reported};
             if (t.why == contact_error::identity_in_use) {
                 // One that cannot be asked is there as long as it announces itself.
@@ -344,6 +348,10 @@ public:
                 if (said != nullptr && !both && ended_by_other(t.why)) t.why = *said->why;
             }
             f(std::as_const(t));
+        });
+        engine().for_each_cut_off([&](gossip::member_view const& m, time_point since) {
+            f(trouble{m.record().first_endpoint(), contact_error::no_relay, false, 1, since,
+                      std::string{m.record().name()}});
         });
         others.for_each(now, [&](note const& n) {
             bool const both = *n.why == contact_error::double_address;

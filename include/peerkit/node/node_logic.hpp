@@ -56,7 +56,7 @@ public:
                   std::move(rng),
                   {chosen.network, std::move(chosen.self), chosen.tunables, chosen.incarnation,
                    std::move(chosen.subnets), chosen.advertise_observed, chosen.shared, chosen.names, member_rule(),
-                   chosen.recorder},
+                   chosen.recorder, chosen.relay_limits},
                   std::move(handler)} {
         if (chosen.recorder != nullptr) chosen.recorder->made();
     }

@@ -33,7 +33,7 @@ struct trouble {
     bool lasting = false;
     std::uint32_t times = 0; ///< how often it has happened
     time_point reported{};   ///< when it was due for a log; zero: not yet
-    std::string nodes{};     ///< the nodes at `where`, if there are two
+    std::string nodes{};     ///< the nodes at `where`, if there are two; the member, if there is no path to it
 
     /// Returns the address and the reason as one sentence.
     [[nodiscard]] PEERKIT_DECL std::string message() const;

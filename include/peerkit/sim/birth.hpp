@@ -29,6 +29,7 @@ struct birth {
     byte_view stored;                ///< what an earlier run asked to persist; empty if it is lost
     std::vector<node::remembered_peer> remembered; ///< peers that an earlier run knew; empty if they are lost
     membership::shared_records* shared = nullptr;  ///< of the cluster; nodes may keep records there
+    bool relay = false;                            ///< the node should announce `gossip::relay_capability`
 };
 
 /// What a node still has after a restart. A real node starts with the incarnation `max(stored + 1, microseconds on the

@@ -53,6 +53,7 @@ struct basic_nodes {
     bool remembers = false;        ///< nodes remember their peers over a restart with `memory::kept`
     /// Changes what a node announces about itself, such as roles and labels. May be empty.
     std::function<void(birth const&, description&)> describe{};
+    gossip::relay_limits relay_limits{}; ///< of the nodes that `world::make_relay` has named
 
     /// Returns the options of a node for one run.
     [[nodiscard]] typename node_type::options options_for(birth const& b) const {
@@ -62,10 +63,12 @@ struct basic_nodes {
         o.discovery = discovery;
         o.incarnation = b.incarnation;
         o.shared = b.shared;
+        o.relay_limits = relay_limits;
         if (remembers) o.remembered = b.remembered;
         o.self.name = b.name;
         o.self.gossip_port = b.where.port;
         o.self.addresses.push_back({b.where.address, 0, address_kind::local});
+        if (b.relay) o.self.capabilities.emplace_back(gossip::relay_capability);
         if (describe) describe(b, o.self);
         return o;
     }
@@ -100,6 +103,7 @@ template <typename Policies>
     world_options o;
     o.seed = seed;
     o.invariants = invariants_of(nodes.tunables);
+    o.invariants.relayed_streams = nodes.relay_limits.streams;
     // A run begins up to a fifth later than planned.
     o.invariants.discovery_gap = nodes.discovery.refresh * 5 / 4;
     return o;

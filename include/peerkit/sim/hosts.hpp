@@ -347,13 +347,20 @@ private:
     [[nodiscard]] bool sincere(node_index i) const {
         return !liars_.contains({i, world_.life(i)}) && !copied_.contains(world_.id_of(i).short_id());
     }
-    /// Both nodes run and know each other, and only the conditions of the links are between them.
+    /// Both nodes run and know each other, and only the conditions of the links are between them. If one is hidden,
+    /// the same holds for a relay.
     [[nodiscard]] bool in_touch(node_index a, node_index b) const {
         auto const there = [&](node_index i) {
             return world_.up(i) && !world_.paused(i) && !world_.leaving(i) && !world_.net().impaired(i) && sincere(i);
         };
-        return there(a) && there(b) && !world_.net().is_cut(a, b) && !world_.net().is_cut(b, a) &&
-               world_.counts(a, b) && world_.counts(b, a);
+        auto const linked = [&](node_index one, node_index two) {
+            return there(one) && there(two) && !world_.net().is_cut(one, two) && !world_.net().is_cut(two, one) &&
+                   world_.counts(one, two) && world_.counts(two, one);
+        };
+        bool has_path = !world_.hidden(a) && !world_.hidden(b);
+        for (node_index relay = 0; !has_path && relay < world_.size(); ++relay)
+            has_path = world_.is_relay(relay) && linked(a, relay) && linked(b, relay);
+        return has_path && linked(a, b);
     }
     void watch() {
         if (watching_) return;

@@ -63,9 +63,10 @@ enum class incident_kind : std::uint8_t {
     relocate,
     exchange_addresses,
     trade_addresses,
+    restart_routers, ///< only in plans with routers
 };
 /// The number of kinds.
-inline constexpr std::size_t incident_kinds = static_cast<std::size_t>(incident_kind::trade_addresses) + 1;
+inline constexpr std::size_t incident_kinds = static_cast<std::size_t>(incident_kind::restart_routers) + 1;
 /// The number of kinds that are faults and leave every node its key and address. They come first.
 inline constexpr std::size_t fault_kinds = static_cast<std::size_t>(incident_kind::slowness) + 1;
 /// The first kind in which keys or addresses change. The actions of `hosts` come before it.
@@ -122,6 +123,7 @@ inline constexpr incident_row incident_rows[]{
     {"relocate", "sim::relocate(world, NODE, LASTS)"},
     {"exchange addresses", "sim::exchange_addresses(world, NODE, OTHER, LASTS)"},
     {"trade addresses", "hosts.trade_addresses(NODE, OTHER)"},
+    {"restart routers", "world.restart_routers(NODE)"},
     {"unknown", "/* unknown */"},
 };
 static_assert(std::size(incident_rows) == incident_kinds + 1);
@@ -220,6 +222,7 @@ struct incident {
         case incident_kind::relocate: return relocate(world, struck, lasts);
         case incident_kind::exchange_addresses: return exchange_addresses(world, struck, second, lasts);
         case incident_kind::trade_addresses: return hosts.trade_addresses(struck, second);
+        case incident_kind::restart_routers: return world.restart_routers(struck);
         }
     }
 

@@ -9,6 +9,7 @@
 #include <peerkit/gossip/detail/ring.hpp>
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/sim/property.hpp>
@@ -80,6 +81,8 @@ struct invariant_options {
     /// In a network that had no faults for this long, no member list has a node as alive or suspect that ended before
     /// that, whatever happens to other nodes.
     duration gone_after{};
+    /// Streams that a relay may have in addition to `max_streams`.
+    std::size_t relayed_streams = gossip::relay_limits{}.streams;
 };
 
 /// A broken property of a member list or event; false if everything is right.

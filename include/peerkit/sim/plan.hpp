@@ -36,6 +36,8 @@ struct plan_bounds {
     bool hosts = true; ///< host programs use the nodes; the faults of a seed are the same without them
     /// Nodes get the keys or addresses of others. Everything else of a seed is the same without this.
     bool handovers = true;
+    /// Most nodes are behind routers, and some of the others are relays. Then there are no `handovers`.
+    bool routers = false;
 };
 
 /// A test scenario for a simulated cluster. `live_through` runs it: nodes join, incidents happen until `faults` is
@@ -60,6 +62,9 @@ struct plan {
     duration timer_lateness{};   ///< see `world_options`
     bool hosts = false;          ///< host programs use their nodes; see `sim::hosts`
     std::vector<incident> incidents;
+    std::vector<router_options> routers{}; ///< by number
+    std::vector<router_index> behind{};    ///< by node: the router in front of it; further nodes have none
+    std::uint32_t relays = 0;              ///< the first so many nodes are relays
 
     [[nodiscard]] friend bool operator==(plan const&, plan const&) noexcept = default;
 
@@ -93,7 +98,8 @@ struct plan {
             p.incidents.push_back(made);
         }
         if (bounds.hosts) p.draw_hosts();
-        if (bounds.handovers) p.draw_handovers();
+        if (bounds.routers) p.draw_routers();
+        if (bounds.handovers && !bounds.routers) p.draw_handovers();
         std::stable_sort(p.incidents.begin(), p.incidents.end(),
                          [](incident const& a, incident const& b) { return a.when < b.when; });
         return p;
@@ -116,13 +122,34 @@ struct plan {
     /// Adds nodes that are replaced or get the address of another one, drawn from the seed.
     void draw_handovers() {
         seeded_rng dice{seed ^ 0x68616e646f766572ULL};
-        for (std::size_t kind = first_handover; kind < incident_kinds; ++kind) {
+        for (std::size_t kind = first_handover; kind <= static_cast<std::size_t>(incident_kind::trade_addresses);
+             ++kind) {
             if (!happens(dice, 300'000)) continue;
             auto const what = static_cast<incident_kind>(kind);
             bool const all = what == incident_kind::replace_all || what == incident_kind::rolling_replacement;
             for (std::uint64_t k = 1 + uniform(dice, std::uint64_t{all ? 2U : 8U}); k-- > 0;)
                 incidents.push_back(incident::draw(what, nodes, join_within, faults, dice));
         }
+    }
+
+    /// Adds one to three relays, and puts most other nodes behind routers, drawn from the seed. Some nodes share a
+    /// router, and some have two in a row.
+    void draw_routers() {
+        seeded_rng dice{seed ^ 0x726f7574657273ULL};
+        auto const add = [&](router_index outer) {
+            auto const ports = static_cast<port_choice>(uniform(dice, std::uint64_t{5}) / 2);
+            routers.push_back({ports, std::chrono::seconds{20 + 20 * uniform(dice, std::uint64_t{4})}, outer});
+            return static_cast<router_index>(routers.size() - 1);
+        };
+        relays = 1 + static_cast<std::uint32_t>(uniform(dice, std::uint64_t{std::clamp(nodes / 2, 1U, 3U)}));
+        behind.assign(nodes, no_router);
+        for (node_index i = relays; i < nodes; ++i) {
+            if (happens(dice, 150'000)) continue;
+            bool const shares = happens(dice, 250'000) && behind[i - 1] != no_router;
+            behind[i] = shares ? behind[i - 1] : add(happens(dice, 250'000) ? add(no_router) : no_router);
+        }
+        for (std::uint64_t k = happens(dice, 500'000) ? 1 + uniform(dice, std::uint64_t{8}) : 0; k-- > 0;)
+            incidents.push_back(incident::draw(incident_kind::restart_routers, nodes, join_within, faults, dice));
     }
 
     /// Returns true if the plan has an incident of that kind.
@@ -147,6 +174,7 @@ struct plan {
         if (timer_lateness != duration::zero()) made += "options.timer_lateness = " + ms(timer_lateness) + ";\n";
         made += "sim::default_world world{options, nodes};\n";
         if (hosts || has(incident_kind::trade_addresses)) made += "sim::hosts hosts{world};\n";
+        made += routers_code();
         made += "world.spawn_many(" + std::to_string(nodes) + ", " + ms(join_within) + ");\n";
         bool const replaced =
             has(incident_kind::replace) || has(incident_kind::replace_all) || has(incident_kind::rolling_replacement);
@@ -154,6 +182,23 @@ struct plan {
         made += "world.run_for(" + ms(faults) + ");\nsim::put_right(world);\n";
         made += "world.run_until([&] { return world.all_see_all(); }, " + ms(patience) + ");\n";
         return made + "world.run_for(" + ms(rest) + ");\n";
+    }
+
+private:
+    [[nodiscard]] std::string routers_code() const {
+        static constexpr char const* choices[]{"kept", "random", "untranslated"};
+        std::string made;
+        for (router_options const& r : routers) {
+            made += std::string{"world.add_router({sim::port_choice::"} + choices[static_cast<std::size_t>(r.ports)] +
+                    ", " + std::to_string(r.mapping_lasts / std::chrono::milliseconds{1}) + "ms" +
+                    (r.behind != no_router ? ", " + std::to_string(r.behind) : "") + "});\n";
+        }
+        for (node_index i = 0; i < behind.size(); ++i) {
+            if (behind[i] != no_router)
+                made += "world.put_behind(" + std::to_string(i) + ", " + std::to_string(behind[i]) + ");\n";
+        }
+        for (node_index i = 0; i < relays; ++i) made += "world.make_relay(" + std::to_string(i) + ");\n";
+        return made;
     }
 };
 
@@ -251,6 +296,9 @@ template <typename World>
             due.carry_out(world, hosts);
         });
     }
+    for (router_options const& r : p.routers) world.add_router(r);
+    for (node_index i = 0; i < p.behind.size(); ++i) world.put_behind(i, p.behind[i]);
+    for (node_index i = 0; i < p.relays; ++i) world.make_relay(i);
     world.spawn_many(p.nodes, p.join_within);
     while (world.elapsed() < p.faults && found.fine()) {
         world.run_for(std::min(duration{std::chrono::seconds{10}}, p.faults - world.elapsed()));
@@ -306,7 +354,8 @@ template <typename World>
         same_everywhere();
     }
     if (found.fine() && world.running() > 1) {
-        node_index const victim = somebody(world, p.seed);
+        node_index victim = somebody(world, p.seed);
+        if (victim == 0 && p.relays == 1) victim = somebody(world, 1); // the others would lose each other
         world.crash(victim);
         bool const known =
             world.run_until([&] { return world.gone(victim); }, p.patience, std::chrono::milliseconds{100}).has_value();

@@ -19,6 +19,7 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/name_policy.hpp>
+#include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/node/detail/recorded_values.hpp>
@@ -194,6 +195,7 @@ struct recorded_birth {
     gossip::tunables tunables{};
     node::discovery_schedule discovery{};
     std::uint8_t protocol = 1; ///< latest version of the protocol that the node spoke
+    gossip::relay_limits relay_limits{};
 
     /// Reads the bytes that `recording_view::birth` returns.
     /// @par Errors
@@ -211,6 +213,7 @@ struct recorded_birth {
         if (in && in.remaining() != 0) in.get(made.protocol); // missing in recordings of the first release
         // Earlier releases always searched.
         made.discovery.search_ports = !in || in.remaining() == 0 || in.get<bool>();
+        if (in && in.remaining() != 0) in.get(made.relay_limits.bytes_per_second, made.relay_limits.streams);
         if (!in) return fail(sim_error::bad_recording, in.position(), "birth");
         if (auto const ok = check(made.tunables); !ok) return fail(ok.error());
         if (auto const ok = check(made.discovery); !ok) return fail(ok.error());

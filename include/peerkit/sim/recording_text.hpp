@@ -70,6 +70,9 @@ namespace sim {
     case wire::message_type::arrived: return "arrived";
     case wire::message_type::progress: return "progress";
     case wire::message_type::tally: return "tally";
+    case wire::message_type::relayed: return "relayed";
+    case wire::message_type::connect: return "connect";
+    case wire::message_type::ping_me: return "ping_me";
     }
     return "unknown";
 }
@@ -110,6 +113,7 @@ namespace detail {
             break;
         case wire::message_type::indirect_ping:
         case wire::message_type::prove_to:
+        case wire::message_type::connect:
         case wire::message_type::check:
         case wire::message_type::want: text.append(" " + to_string(m.subject)); break;
         default: break;

@@ -165,6 +165,7 @@ private:
         options.incarnation = birth.incarnation;
         options.subnets = std::move(birth.subnets);
         options.advertise_observed = birth.advertise_observed;
+        options.relay_limits = birth.relay_limits;
         options.own = std::move(birth.own);
         options.names = birth.names;
         options.remembered = std::move(birth.remembered);

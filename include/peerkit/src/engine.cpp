@@ -37,6 +37,7 @@
 #include <peerkit/gossip/impl/broadcast_tallies.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
 #include <peerkit/gossip/impl/contact_notes.ipp>
+#include <peerkit/gossip/impl/dial_backs.ipp>
 #include <peerkit/gossip/impl/double_addresses.ipp>
 #include <peerkit/gossip/impl/engine_access.ipp>
 #include <peerkit/gossip/impl/engine_api.ipp>
@@ -46,6 +47,7 @@
 #include <peerkit/gossip/impl/engine_locating.ipp>
 #include <peerkit/gossip/impl/engine_members.ipp>
 #include <peerkit/gossip/impl/engine_packets.ipp>
+#include <peerkit/gossip/impl/engine_relayed.ipp>
 #include <peerkit/gossip/impl/engine_running.ipp>
 #include <peerkit/gossip/impl/engine_streams.ipp>
 #include <peerkit/gossip/impl/entries.ipp>
@@ -55,7 +57,9 @@
 #include <peerkit/gossip/impl/explanation.ipp>
 #include <peerkit/gossip/impl/farewell.ipp>
 #include <peerkit/gossip/impl/flight_recorder.ipp>
+#include <peerkit/gossip/impl/known_relays.ipp>
 #include <peerkit/gossip/impl/member_changes.ipp>
+#include <peerkit/gossip/impl/member_paths.ipp>
 #include <peerkit/gossip/impl/member_query.ipp>
 #include <peerkit/gossip/impl/member_view.ipp>
 #include <peerkit/gossip/impl/message_store.ipp>
@@ -67,10 +71,12 @@
 #include <peerkit/gossip/impl/output_digest.ipp>
 #include <peerkit/gossip/impl/own_addresses.ipp>
 #include <peerkit/gossip/impl/own_record.ipp>
+#include <peerkit/gossip/impl/own_relays.ipp>
 #include <peerkit/gossip/impl/pair_keys.ipp>
 #include <peerkit/gossip/impl/probe.ipp>
 #include <peerkit/gossip/impl/probe_list.ipp>
 #include <peerkit/gossip/impl/probing.ipp>
+#include <peerkit/gossip/impl/relaying.ipp>
 #include <peerkit/gossip/impl/repair.ipp>
 #include <peerkit/gossip/impl/request_retries.ipp>
 #include <peerkit/gossip/impl/request_table.ipp>
@@ -115,6 +121,7 @@
 #include <peerkit/wire/impl/compression.ipp>
 #include <peerkit/wire/impl/digest.ipp>
 #include <peerkit/wire/impl/entry.ipp>
+#include <peerkit/wire/impl/path_messages.ipp>
 #include <peerkit/wire/impl/record.ipp>
 #include <peerkit/wire/impl/record_block.ipp>
 #include <peerkit/wire/impl/stream.ipp>

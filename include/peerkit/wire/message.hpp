@@ -61,6 +61,9 @@ enum class message_type : std::uint8_t {
     arrived = 129,       ///< which requests of the sender have ended; see wire/user_message.hpp
     progress = 130,      ///< nonce: how many bytes the sender has read from this stream
     tally = 131,         ///< how many broadcasts the sender has made, and which were meant for the receiver
+    relayed = 132,       ///< a frame that a relay passes from one member to another; alone in its packet
+    connect = 133,       ///< subject: asks for a connection with that member, or through that relay
+    ping_me = 134,       ///< where a relay sees the sender: asks the receiver to ping it there
 };
 
 /// Flags of an `exchange_begin` message.
@@ -179,6 +182,9 @@ inline constexpr auto all_limits = [] {
         {arrived, 9, 9 + 64 + 8 * 16},
         {progress, 8},
         {tally, 32},
+        {relayed, 9 + 57},
+        {connect, 8},
+        {ping_me, 1},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;
@@ -220,6 +226,13 @@ inline constexpr auto all_limits = [] {
     std::size_t const size = endpoint_size(*body) - 3;
     return {ip_address::from_bytes({body + 1, size}), load_big<std::uint16_t>(body + 1 + size)};
 }
+inline void write_endpoint(std::byte* body, ip_endpoint const& where) noexcept {
+    byte_view const address = where.address.bytes();
+    *body = static_cast<std::byte>(where.address.family());
+    copy_bytes(address, {body + 1, address.size()});
+    store_big(body + 1 + address.size(), where.port);
+}
+
 [[nodiscard]] inline result<void> check_endpoint(byte_view body, std::size_t offset) noexcept {
     std::size_t const size = endpoint_size(body[0]);
     if (size == 0) return malformed(wire_error::bad_address, offset, "endpoint");
@@ -297,7 +310,7 @@ public:
             std::byte const* const body = rest_.data() + message_head;
             if (size > rest_.size() - message_head) break; // not in a checked packet
             rest_ = rest_.subspan(message_head + size);
-            if (type > message_type::tally) continue;
+            if (type > message_type::ping_me) continue;
             read(type, body, size, out);
             return true;
         }
@@ -341,6 +354,7 @@ private:
         case indirect_ping:
         case prove_to: next(out.nonce, out.subject); break;
         case check: next(out.nonce, out.subject, out.incarnation); break;
+        case connect: next(out.subject); break;
         case want: next(out.subject, out.incarnation); break;
         case heartbeat: next(out.incarnation, out.epoch); break;
         case suspect:
@@ -456,6 +470,7 @@ public:
     bool indirect_ping(std::uint64_t nonce, short_id subject) noexcept {
         return put<message_type::indirect_ping>(nonce, subject);
     }
+    bool connect(short_id subject) noexcept { return put<message_type::connect>(subject); }
     bool prove_to(std::uint64_t nonce, short_id asker) noexcept { return put<message_type::prove_to>(nonce, asker); }
     /// @}
 
@@ -508,13 +523,9 @@ public:
     /// Writes an `observed` message. `where` must have an address and a port.
     bool observed(ip_endpoint const& where) noexcept {
         if (!where) return false;
-        byte_view const address = where.address.bytes();
-        std::byte* const body = open(message_type::observed, 3 + address.size());
-        if (body == nullptr) return false;
-        *body = static_cast<std::byte>(where.address.family());
-        copy_bytes(address, {body + 1, address.size()});
-        store_big(body + 1 + address.size(), where.port);
-        return true;
+        std::byte* const body = open(message_type::observed, 3 + where.address.bytes().size());
+        if (body != nullptr) detail::write_endpoint(body, where);
+        return body != nullptr;
     }
 
     /// Writes type and length of a message, and returns the `size` bytes behind them for the caller to fill. Returns an

@@ -343,6 +343,9 @@ def vectors():
         ("marks", marks),
     ]
 
+    head = (me[:8], incarnation, 5, 0x0123456789ABCDEF)
+    pair = pair_key(network, (me, bytes(range(64, 96))), (you, bytes(range(96, 128))))
+    paired = frame(1, key, head, network, you, None, ping, pair)
     everything = b"".join(
         [
             ping,
@@ -376,13 +379,14 @@ def vectors():
             message(129, ended),
             message(130, struct.pack(">Q", 98304)),
             message(131, struct.pack(">QQQQ", 0x0102030405060708, 7, 2, 9)),
+            message(132, b"\1" + you[:8] + paired),
+            message(133, you[:8]),
+            message(134, b"\1\4" + bytes([192, 0, 2, 7]) + struct.pack(">H", 9100)),
             message(200, b"skipped"),
         ]
     )
     yield "messages.txt", "One packet with every message, and one of a type to be skipped.", [("packet", everything)]
 
-    head = (me[:8], incarnation, 5, 0x0123456789ABCDEF)
-    pair = pair_key(network, (me, bytes(range(64, 96))), (you, bytes(range(96, 128))))
     yield "datagram.txt", "Datagrams from id to receiver; session, counter and random are those in the head.", [
         ("network_id", network),
         ("network_key", key),
@@ -397,7 +401,7 @@ def vectors():
         ("run_secret", bytes(range(64, 96))),
         ("receivers_run_secret", bytes(range(96, 128))),
         ("pair_key", pair),
-        ("sealed_for_member", frame(1, key, head, network, you, None, ping, pair)),
+        ("sealed_for_member", paired),
     ]
 
     begin, end = message(16, b"\1"), message(17, struct.pack(">I", 0))

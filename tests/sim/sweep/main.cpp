@@ -22,7 +22,7 @@ namespace {
 using namespace sweep;
 
 char const usage[] =
-    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--shrink] [--trace]\n"
+    "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--routers] [--shrink] [--trace]\n"
     "                     [--faults | --hosts | --traffic | --entries | --sharing |\n"
     "                      --topics | --replicated | --partitioned | --data]\n"
     "\n"
@@ -31,6 +31,7 @@ char const usage[] =
     "  --seeds A..B  these seeds, B included (1..100); A alone for one\n"
     "  --hours H     ends early, after so many simulated node-hours in all\n"
     "  --nodes N     at most so many nodes in a world (40; 8 where a history is checked)\n"
+    "  --routers     most nodes are behind routers that translate addresses, and some others are relays\n"
     "  --faults      faults only: hosts leave their nodes alone, and every node keeps its address and its key\n"
     "  --hosts       faults and hosts: every node keeps its address and its key\n"
     "  --traffic     many requests and broadcasts, whose history is checked\n"
@@ -72,7 +73,7 @@ struct options {
     std::uint64_t hours = ~std::uint64_t{0};
     std::uint32_t nodes = 0; ///< 0 if it was not given
     mode kind{.flag = "", .hosts = true};
-    bool shrink = false, trace = false;
+    bool routers = false, shrink = false, trace = false;
 };
 
 template <typename T>
@@ -85,16 +86,16 @@ bool read(int count, char** words, options& o) {
     for (int i = 1; i < count; ++i) {
         std::string_view const word = words[i];
         std::string_view const value = i + 1 < count ? words[i + 1] : "";
-        if (word == "--shrink") {
-            o.shrink = true;
+        bool* const flag = word == "--shrink"    ? &o.shrink
+                           : word == "--trace"   ? &o.trace
+                           : word == "--routers" ? &o.routers
+                                                 : nullptr;
+        if (flag != nullptr) {
+            *flag = true;
             continue;
         }
         if (auto const* const named = std::ranges::find(modes, word, &mode::flag); named != std::end(modes)) {
             o.kind = *named;
-            continue;
-        }
-        if (word == "--trace") {
-            o.trace = true;
             continue;
         }
         ++i;
@@ -124,13 +125,16 @@ int main(int count, char** words) {
     }
     bool const has_history = o.kind.run_with_history != nullptr;
     if (o.nodes == 0) o.nodes = has_history ? 8 : 40;
-    sim::plan_bounds const bounds{.nodes_most = o.nodes, .hosts = o.kind.hosts, .handovers = o.kind.handovers};
+    sim::plan_bounds const bounds{.nodes_most = o.nodes,
+                                  .hosts = o.kind.hosts,
+                                  .handovers = o.kind.handovers && !o.routers,
+                                  .routers = o.routers};
     auto const run_plan = [&](sim::plan const& p) { return has_history ? o.kind.run_with_history(p) : run(p); };
     auto const begin = std::chrono::steady_clock::now();
     std::array<std::uint64_t, sim::incident_kinds> struck{};
     std::uint64_t seconds = 0, failed = 0, lived = 0;
     for (std::uint64_t seed = o.first; seed <= o.last && seconds / 3600 < o.hours; ++seed) {
-        sim::plan const p = has_history ? plan_for_traffic(seed, o.nodes) : sim::plan::draw(seed, bounds);
+        sim::plan const p = has_history ? plan_for_traffic(seed, o.nodes, o.routers) : sim::plan::draw(seed, bounds);
         sim::verdict const v = run_plan(p);
         ++lived;
         seconds += v.seconds;
@@ -138,8 +142,8 @@ int main(int count, char** words) {
         if (o.trace) std::printf("seed %ju: trace %ju\n", std::uintmax_t{seed}, std::uintmax_t{v.trace_hash});
         if (v.fine()) continue;
         ++failed;
-        std::printf("FAILED: seed %ju (--nodes %u %s), %u nodes: %s\n", std::uintmax_t{seed}, o.nodes,
-                    std::string{o.kind.flag}.c_str(), p.nodes, v.what.c_str());
+        std::printf("FAILED: seed %ju (--nodes %u %s%s), %u nodes: %s\n", std::uintmax_t{seed}, o.nodes,
+                    std::string{o.kind.flag}.c_str(), o.routers ? " --routers" : "", p.nodes, v.what.c_str());
         if (o.shrink) {
             sim::plan const small = shrink(p, v, run_plan);
             std::printf("%s\n// %s\n", small.code().c_str(), run_plan(small).what.c_str());
@@ -155,7 +159,9 @@ int main(int count, char** words) {
     for (std::size_t kind = 0; kind < struck.size(); ++kind) {
         std::string_view const name = sim::to_string(static_cast<sim::incident_kind>(kind));
         std::printf("%8ju %.*s\n", std::uintmax_t{struck[kind]}, static_cast<int>(name.size()), name.data());
-        bool const wanted = kind < sim::fault_kinds || (kind < sim::first_handover ? bounds.hosts : bounds.handovers);
+        bool const of_routers = static_cast<sim::incident_kind>(kind) == sim::incident_kind::restart_routers;
+        bool const of_others = kind < sim::first_handover ? bounds.hosts : bounds.handovers;
+        bool const wanted = kind < sim::fault_kinds || (of_routers ? bounds.routers : of_others);
         if (lived < 200 || struck[kind] >= lived / 10 || !wanted) continue;
         ++failed;
         std::printf("FAILED: %s: %.*s struck %ju times in %ju worlds\n",

@@ -82,6 +82,16 @@ TEST_CASE("rates: answers to one datagram, timers per period with an allowance f
     CHECK(b.last() == "has 5 streams");
 }
 
+TEST_CASE("only a relay may have further streams for others, and not without a limit") {
+    bench b{{.views_per_call = 0, .max_streams = 4, .relayed_streams = 2}};
+    b.audit.after_call(0, sim::call_reason::other, 0, 6, true);
+    CHECK(b.last() == "");
+    b.audit.after_call(0, sim::call_reason::other, 0, 7, true);
+    CHECK(b.last() == "has 7 streams");
+    b.audit.after_call(1, sim::call_reason::other, 0, 5);
+    CHECK(b.last() == "has 5 streams");
+}
+
 TEST_CASE("nothing is sent where nobody is known to be") {
     bench b{{}};
     ip_endpoint const foreign{ip_address::v4(192, 0, 2, 9), 9000};

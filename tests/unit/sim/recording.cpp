@@ -170,6 +170,7 @@ TEST_CASE("a dump of a later release is read, without what that release has adde
     write_birth(recorder.birth());
     recorder.birth().u8(3);
     recorder.birth().u8(0);
+    node::value_writer{recorder.birth()}.put(std::uint32_t{100'000}, std::uint16_t{6});
     recorder.birth().u8(77);
     (void)recorder.begin(input_kind::start, time_point{100s});
     recorder.end(1, never);
@@ -192,6 +193,7 @@ TEST_CASE("a dump of a later release is read, without what that release has adde
     REQUIRE(birth);
     CHECK(birth->protocol == 3);
     CHECK_FALSE(birth->discovery.search_ports);
+    CHECK(birth->relay_limits == gossip::relay_limits{100'000, 6});
 }
 
 TEST_CASE("a node of an earlier release searched other ports, and does so in its replay") {

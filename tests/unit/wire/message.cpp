@@ -449,7 +449,7 @@ TEST_CASE("reserved message types are refused, unknown types from 128 on are pas
                            type == 48 || type == 49;
         if (!known) check_refused(joined({one(3, 8), one(type, 5)}), wire_error::unknown_message, 11);
     }
-    for (int type = 132; type < 256; ++type) {
+    for (int type = 135; type < 256; ++type) {
         bytes const plain = joined({one(type, 0), one(3, 8), one(type, 300)});
         auto const packet = packet_view::parse(plain);
         REQUIRE(packet);
@@ -488,7 +488,7 @@ bool is_known_part(byte_view written, byte_view packet) {
     for (byte_reader theirs{packet}; theirs.remaining() != 0;) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
-        if (type > 131) continue;
+        if (type > 134) continue;
         if (ours.u8() != type) return false;
         byte_view const known = ours.bytes(ours.u16());
         bytes begins(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(std::min(known.size(), whole.size())));
@@ -535,6 +535,7 @@ TEST_CASE("an accepted packet written again is what is known of it, byte for byt
             case message_type::nack: REQUIRE(out.nack(m.nonce)); break;
             case message_type::progress: REQUIRE(out.progress(m.nonce)); break;
             case message_type::indirect_ping: REQUIRE(out.indirect_ping(m.nonce, m.subject)); break;
+            case message_type::connect: REQUIRE(out.connect(m.subject)); break;
             case message_type::prove_to: REQUIRE(out.prove_to(m.nonce, m.subject)); break;
             case message_type::proof_for: REQUIRE(out.proof_for(m.record)); break;
             case message_type::announce: REQUIRE(out.announce(m.record)); break;
@@ -570,6 +571,8 @@ TEST_CASE("an accepted packet written again is what is known of it, byte for byt
             case message_type::entry:
             case message_type::entry_marks:
             case message_type::tally:
+            case message_type::relayed:
+            case message_type::ping_me:
             case message_type::arrived: {
                 byte_span const body = out.body(m.type, m.record.size());
                 REQUIRE(body.size() == m.record.size());
@@ -586,8 +589,8 @@ TEST_CASE("an accepted packet written again is what is known of it, byte for byt
 TEST_CASE("the golden packet holds one message of each type") {
     bytes const plain = tests::vector_of("messages.txt", "packet");
     auto const m = read_all(plain);
-    std::vector<int> const types{1,  2,  3,  4,  5,  6,  7,  8,  9,  10, 11, 12,  13,  16,  17, 20,
-                                 21, 22, 23, 32, 33, 34, 35, 36, 37, 48, 49, 128, 129, 130, 131};
+    std::vector<int> const types{1,  2,  3,  4,  5,  6,  7,  8,  9,  10, 11,  12,  13,  16,  17,  20,  21,
+                                 22, 23, 32, 33, 34, 35, 36, 37, 48, 49, 128, 129, 130, 131, 132, 133, 134};
     REQUIRE(m.size() == types.size());
     for (std::size_t i = 0; i < types.size(); ++i) CHECK(static_cast<int>(m[i].type) == types[i]);
     CHECK(equal(m[4].record, tests::vector_of("record.txt", "full")));

@@ -42,7 +42,7 @@ class engine_context;
 /// 2. **Offer.** Every member keeps broadcasts for `tunables::message_keep` and now and then offers another member a
 ///    list of them. That member fetches what it missed: a few by datagram, more over a stream.
 /// 3. **Fetch.** Large broadcasts are never pushed. They are only offered, and fetched over a stream. What cannot be
-///    fetched from the member that offered it is fetched from the origin.
+///    fetched from the member that offered it is fetched from the next one that does, or from the origin.
 ///
 /// `message_windows` knows which broadcasts were received, so that the host gets each once. A node does not get
 /// broadcasts that are older than its own start. A gap that lasts for `tunables::message_keep` is reported as lost.
@@ -73,6 +73,8 @@ public:
     // Streams that were dialled to fetch broadcasts.
     /// Asks for them. False if the stream is not needed any more.
     [[nodiscard]] PEERKIT_DECL bool on_stream_opened(engine_context& node, stream_state& s);
+    /// The member that a stream could not connect to has connected itself: asks for them there.
+    PEERKIT_DECL void on_connection(engine_context& node, stream_state& s);
     /// Another address of the same member is being dialled in place of `failed`.
     PEERKIT_DECL void redialled(stream_id failed, stream_id next) noexcept;
     /// The stream to a member has ended: what did not arrive can be fetched from others.
@@ -138,9 +140,12 @@ private:
     struct reported_old : name {
         short_id by{};
     };
-    /// What a stream was dialled for.
+    /// What is to be fetched from a member as soon as there is a stream to it.
     struct fetch_job {
-        stream_id stream{};
+        stream_id stream{}; ///< that was dialled for it; zero: none
+        short_id from{};
+        time_point until{};     ///< so long it waits for the member to connect
+        bool only_asks = false; ///< the member accepts no connections, so nothing was dialled
         std::array<wire::broadcast_range, 8> ranges{};
         std::size_t count = 0;
     };
@@ -166,6 +171,7 @@ private:
     [[nodiscard]] PEERKIT_DECL bool fetch_from_origins(engine_context& node);
     [[nodiscard]] PEERKIT_DECL bool fetch_by_stream(engine_context& node, slot from,
                                                     std::span<wire::broadcast_range const> wanted);
+    PEERKIT_DECL static void ask(engine_context& node, stream_state& s, std::span<wire::broadcast_range const> wanted);
     [[nodiscard]] PEERKIT_DECL static ip_endpoint way_back(engine_context const& node, slot to,
                                                            origin const& from) noexcept;
 

@@ -20,15 +20,21 @@
 #include <peerkit/gossip/detail/address_proofs.hpp>
 #include <peerkit/gossip/detail/broadcasts.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
+#include <peerkit/gossip/detail/dial_backs.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/entries.hpp>
 #include <peerkit/gossip/detail/journal.hpp>
+#include <peerkit/gossip/detail/known_relays.hpp>
+#include <peerkit/gossip/detail/member_paths.hpp>
 #include <peerkit/gossip/detail/own_addresses.hpp>
 #include <peerkit/gossip/detail/own_record.hpp>
+#include <peerkit/gossip/detail/own_relays.hpp>
 #include <peerkit/gossip/detail/pair_keys.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detail/probe.hpp>
 #include <peerkit/gossip/detail/probing.hpp>
+#include <peerkit/gossip/detail/relay_way.hpp>
+#include <peerkit/gossip/detail/relaying.hpp>
 #include <peerkit/gossip/detail/repair.hpp>
 #include <peerkit/gossip/detail/requests.hpp>
 #include <peerkit/gossip/detail/ring.hpp>
@@ -38,6 +44,7 @@
 #include <peerkit/gossip/member_view.hpp>
 #include <peerkit/gossip/name_policy.hpp>
 #include <peerkit/gossip/outbox.hpp>
+#include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/contact_log.hpp>
@@ -50,6 +57,7 @@
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/membership/shared_records.hpp>
 #include <peerkit/membership/suspicion.hpp>
+#include <peerkit/wire/detail/path_messages.hpp>
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/message.hpp>
 #include <peerkit/wire/record.hpp>
@@ -98,6 +106,8 @@ public:
         /// Records what the policies answer; null: nothing is recorded. Only `node::node_logic` sets it, because the
         /// answers belong to the inputs that it records.
         flight_recorder* recorder = nullptr;
+        /// What this node does for others at most, while it announces `relay_capability`.
+        gossip::relay_limits relay_limits{};
     };
 
     enum class life : std::uint8_t { fresh, running, leaving, left };
@@ -111,10 +121,16 @@ public:
     // The parts that others need.
     [[nodiscard]] gossip::accusations& accusations() noexcept { return accusations_; }
     [[nodiscard]] gossip::broadcasts& broadcasts() noexcept { return broadcasts_; }
+    [[nodiscard]] gossip::dial_backs& dial_backs() noexcept { return dial_backs_; }
     [[nodiscard]] gossip::entries& entries() noexcept { return entries_; }
     [[nodiscard]] gossip::own_addresses& own_addresses() noexcept { return own_addresses_; }
     [[nodiscard]] gossip::own_record& own_record() noexcept { return own_record_; }
+    [[nodiscard]] gossip::own_relays& own_relays() noexcept { return own_relays_; }
+    [[nodiscard]] gossip::own_relays const& own_relays() const noexcept { return own_relays_; }
+    [[nodiscard]] member_paths& paths() noexcept { return member_paths_; }
     [[nodiscard]] gossip::probing& probing() noexcept { return probing_; }
+    [[nodiscard]] gossip::relaying& relaying() noexcept { return relaying_; }
+    [[nodiscard]] known_relays const& relays() const noexcept { return relays_; }
     [[nodiscard]] gossip::repair& repair() noexcept { return repair_; }
     [[nodiscard]] gossip::requests& requests() noexcept { return requests_; }
     [[nodiscard]] gossip::updates& updates() noexcept { return updates_; }
@@ -255,15 +271,26 @@ public:
     /// Whether this node may ping a member because a datagram of another one asks for it. While the member has not
     /// answered at its address, each datagram can ask for one such member.
     [[nodiscard]] PEERKIT_DECL bool may_ping_for_other(slot subject) noexcept;
-    /// Where everything for a member is sent. Nothing if the host allows none of its addresses.
-    [[nodiscard]] PEERKIT_DECL ip_endpoint way_to(slot at) const noexcept;
+    /// Where everything for a member is sent: an address, or a way through a relay (gossip/detail/relay_way.hpp).
+    /// Nothing if the host allows none of its addresses.
+    [[nodiscard]] ip_endpoint way_to(slot at) const noexcept {
+        return member_paths_.empty() ? usual_way(at) : member_paths_.way_to(*this, at);
+    }
+    /// The same for a member that `member_paths` does not follow.
+    [[nodiscard]] PEERKIT_DECL ip_endpoint usual_way(slot at) const noexcept;
+    /// The address to which datagrams on a way are sent: that of the relay, if there is one.
+    [[nodiscard]] PEERKIT_DECL ip_endpoint real_address(ip_endpoint const& way) const noexcept;
     /// Whether the member has answered there. For most members the row tells, and the record need not be read.
     [[nodiscard]] bool way_is_proven(slot at) const noexcept {
         member const& row = table_[at];
-        return (!row.elsewhere && row.usable() && row.has_answered(row.address)) || proven_at(at, way_to(at));
+        bool const is_usual = !row.elsewhere && row.usable() && member_paths_.empty();
+        return (is_usual && row.has_answered(row.address)) || proven_at(at, way_to(at));
     }
     /// The endpoints to try for a member, in order.
     [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints ways_to(slot at, bool look = false) const noexcept;
+    /// The same without what `member_paths` adds.
+    [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints usual_ways(slot at,
+                                                                              bool look = false) const noexcept;
     /// Where a member was heard that answers at no address it announces.
     [[nodiscard]] ip_endpoint return_path(slot at) const noexcept { return paths_.find(at); }
     /// Those at which a member may accept streams: the addresses that it announces. The one that its packets come from
@@ -277,6 +304,14 @@ public:
     [[nodiscard]] bool is_own(ip_address const& where) const noexcept { return addresses_.is_own(where); }
     /// Returns how long to wait for an answer of a member, or of any with `no_slot`. At most one probe period.
     [[nodiscard]] PEERKIT_DECL duration answer_time(slot at) const noexcept;
+    /// Returns after how long a ping to a member is repeated.
+    [[nodiscard]] duration ping_patience(slot at) const noexcept {
+        return std::max(numbers().probe_retry, answer_time(at));
+    }
+    /// Probes a member that has not answered at the address in use, to find one that works.
+    PEERKIT_DECL void locate(slot at);
+    /// One of the parts for paths and relays has something to do at that time.
+    void tick_paths_at(time_point when) noexcept { next_path_ = std::min(next_path_, when); }
 
     // Sending.
     /// Builds one datagram in place: `fill(wire::packet_writer&)` writes the plaintext, of at most `room` bytes. Then
@@ -291,12 +326,18 @@ public:
     /// The same for a member that has just sealed a datagram for this run of the node.
     template <typename Fill>
     void answer(ip_endpoint const& to, slot receiver, std::size_t room, Fill&& fill) {
+        bool const relayed = is_relayed(to);
+        room = std::min(room, relayed ? room_through(to) : limits::packet);
         byte_span const buffer = out().room(limits::datagram);
-        wire::packet_writer packet{buffer.subspan(wire::envelope::head, std::min(room, limits::packet))};
+        byte_span const text = buffer.subspan(wire::envelope::head + (relayed ? relayed_offset : 0));
+        wire::packet_writer packet{text.first(room)};
         fill(packet);
         if (packet.empty()) return;
-        std::size_t const size = compressed(receiver, buffer.subspan(wire::envelope::head), packet.size());
-        send_sealed(to, seal_for(receiver, buffer, size));
+        std::size_t const size = compressed(receiver, text, packet.size());
+        if (relayed) [[unlikely]]
+            send_through(to, receiver, buffer, size);
+        else
+            send_sealed(to, seal_for(receiver, buffer, size));
     }
     /// The same for anybody at an address who has the network key. It proves nothing, and the receiver believes nothing
     /// but what is signed.
@@ -332,6 +373,7 @@ public:
     /// with a ping that asks for the proof.
     template <typename Fill>
     void send(slot to, Fill&& fill, std::size_t room = unproven_room) {
+        if (!member_paths_.empty()) member_paths_.on_use(*this, to);
         ip_endpoint const where = way_to(to);
         bool const proven = way_is_proven(to);
         send(where, to, proven ? limits::packet : room, [&](wire::packet_writer& packet) {
@@ -344,7 +386,15 @@ public:
     PEERKIT_DECL void write_proofs(reply& answer, slot sender, ip_endpoint const& where, wire::packet_writer& packet);
     /// Writes a ping whose answer proves that the member is at `where`.
     PEERKIT_DECL void ask_for_proof(slot to, ip_endpoint const& where, wire::packet_writer& packet) const noexcept;
-    /// The same for one frame on a stream.
+    /// Sends such a ping by itself.
+    PEERKIT_DECL void ping_for_proof(slot to, ip_endpoint const& where);
+    /// Sends what another member has sealed: a packet in a datagram, or a frame on a stream. False if there is no key
+    /// for the receiver.
+    /// @{
+    PEERKIT_DECL bool send_unchanged(ip_endpoint const& to, slot receiver, byte_view packet);
+    PEERKIT_DECL void send_unchanged(stream_id to, byte_view frame);
+    /// @}
+    /// Builds one frame on a stream in place, as `send` builds a datagram.
     template <typename Fill>
     void send_frame(stream_state& s, Fill&& fill) {
         byte_span const buffer = out().room(wire::stream_prefix + limits::stream_frame);
@@ -365,10 +415,17 @@ public:
     // Streams.
     [[nodiscard]] PEERKIT_DECL std::span<stream_state const> streams() const noexcept;
     [[nodiscard]] PEERKIT_DECL stream_state* find_stream(stream_id id) noexcept;
-    /// The stream that this node and a member keep open for requests: the newest that works. Null if there is none.
+    /// The stream that this node and a member keep open for requests: the newest that works, and one through a relay
+    /// only if there is no other. Null if there is none.
     [[nodiscard]] PEERKIT_DECL stream_state* connection_to(short_id partner) noexcept;
     /// Closes the one of these streams that was not used for the longest time. False if there is none.
     PEERKIT_DECL bool drop_idlest();
+    /// Does that if they take half of all places.
+    PEERKIT_DECL void make_room_for_connection();
+    /// Streams through a relay end with the next tick: those with one member, or with all if `partner` is zero.
+    PEERKIT_DECL void outdate_streams(short_id relay, short_id partner) noexcept;
+    /// The same for streams to a member that have not connected, and that a connection with it makes needless.
+    PEERKIT_DECL void outdate_dials(short_id partner) noexcept;
     /// Dials an address. @par Errors `too_many_streams`
     [[nodiscard]] PEERKIT_DECL result<stream_id> dial(ip_endpoint const& where, purpose use, exchange_reason reason);
     /// Dials a member: at the address in use, or at the first of the others that is not in `tried`. 0 if there is none.
@@ -453,6 +510,7 @@ protected:
     PEERKIT_DECL void begin_leaving();
     PEERKIT_DECL void finish_leaving();
     PEERKIT_DECL void answered_at(slot at, ip_endpoint const& where);
+    [[nodiscard]] PEERKIT_DECL bool is_seeking_relay(slot at) const noexcept;
     PEERKIT_DECL void note_path(slot at, ip_endpoint const& where);
     PEERKIT_DECL void note_blocked(slot at);
     PEERKIT_DECL void arm_streams() noexcept;
@@ -483,6 +541,10 @@ protected:
     /// The same under the network key.
     [[nodiscard]] PEERKIT_DECL byte_span seal_open(wire::envelope head, byte_span buffer,
                                                    std::size_t plain_size) noexcept;
+    /// Where a frame begins in a datagram for a relay.
+    static constexpr std::size_t relayed_offset = wire::envelope::head + wire::detail::relayed_frame::head;
+    [[nodiscard]] PEERKIT_DECL std::size_t room_through(ip_endpoint const& way);
+    PEERKIT_DECL void send_through(ip_endpoint const& way, slot receiver, byte_span buffer, std::size_t size);
     void send_sealed(ip_endpoint const& to, byte_span frame) {
         ++counters_.datagrams_sent;
         counters_.bytes_sent += frame.size();
@@ -519,12 +581,14 @@ protected:
     membership::contact_log contacts_;
     membership::known_sources sources_known_;
     membership::return_paths paths_;
+    member_paths member_paths_;
     pair_keys pairs_;
     address_proofs proofs_;
     verify_budget verifies_;
     membership::plain_vector<stream_state> streams_;
     std::uint32_t last_stream_ = 0;
     time_point next_stream_ = never; ///< when the first of them times out
+    time_point next_path_ = never;   ///< see `tick_paths_at`
     time_point now_{};
     outbox* out_ = nullptr;
     time_point last_received_{};    ///< a packet of any node of this network
@@ -556,6 +620,10 @@ protected:
     gossip::own_addresses own_addresses_;
     gossip::broadcasts broadcasts_;
     gossip::requests requests_;
+    known_relays relays_;
+    gossip::own_relays own_relays_;
+    gossip::dial_backs dial_backs_;
+    gossip::relaying relaying_;
 };
 
 } // namespace gossip

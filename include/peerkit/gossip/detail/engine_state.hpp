@@ -27,7 +27,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
 /// What a stream is there for.
-enum class purpose : std::uint8_t { exchange, probe, serve, request, fetch };
+enum class purpose : std::uint8_t { exchange, probe, serve, request, fetch, relay };
 
 /// One stream, dialled or accepted.
 struct stream_state {
@@ -40,7 +40,8 @@ struct stream_state {
     bool reports = false;    ///< the other side reports what it has read from a shared stream
     bool stalled = false;    ///< it has stopped carrying anything: requests and answers take another one
     bool outdated = false;   ///< it leads to an earlier run or address of the member, and ends with the next tick
-    ip_endpoint where{};
+    bool arranged = false;   ///< one side has asked the other for it: it also carries fetched broadcasts
+    ip_endpoint where{};     ///< a way through a relay if that has joined it with the member's stream
     stream_session session{};
     stream_flow flow{};
     time_point deadline = never;
@@ -51,6 +52,7 @@ struct stream_state {
     std::uint32_t alive_before = 0;        ///< members then, the partner not counted if it has just come
     std::uint32_t brought = 0;             ///< members that came with its frames, the partner not among them
     short_id partner{};                    ///< the member it was dialled for, if that is known; then who has answered
+    short_id beyond{};                     ///< the member for which a relay was dialled
     std::uint16_t tried = 0;               ///< bit per address of that member: dialled for this exchange
     std::uint64_t nonce = 0;               ///< of the probe or request it was dialled for
     std::optional<gossip_error> refused{}; ///< the latest refusal of something it carried

@@ -56,6 +56,7 @@ private:
 
     /// Whether members use an address of this host that it had to leave out.
     PEERKIT_DECL bool on_left_out(engine_context& node, ip_endpoint const& where, origin const& from);
+    [[nodiscard]] PEERKIT_DECL static bool is_announced(engine_context const& node, ip_address const& address) noexcept;
     PEERKIT_DECL void on_unreached(engine_context& node, ip_endpoint const& where, origin const& from);
     PEERKIT_DECL void adopt(engine_context& node);
 

@@ -58,6 +58,8 @@ public:
     // Streams that were dialled for requests.
     /// Sends what waits for the stream. False if the stream is not needed any more.
     [[nodiscard]] PEERKIT_DECL bool on_stream_opened(engine_context& node, stream_state& s);
+    /// There is a connection with a member that these requests have not dialled: those that wait for one take it.
+    PEERKIT_DECL void on_connection(engine_context& node, short_id key);
     /// What was under way on the stream is sent again.
     PEERKIT_DECL void on_stream_lost(engine_context& node, stream_state const& s, bool failed);
     /// The same for a stream that carries nothing any more, and for answers that may be on it.
@@ -94,6 +96,7 @@ private:
                                                             std::size_t most) noexcept;
     [[nodiscard]] PEERKIT_DECL request_route& route_to(engine_context& node, short_id key);
     PEERKIT_DECL void make_ready(engine_context& node, request_route& by, pending_request& r);
+    [[nodiscard]] PEERKIT_DECL static bool lacks_path(engine_context& node, pending_request const& r) noexcept;
     PEERKIT_DECL void send_held(engine_context& node, pending_request& r);
     PEERKIT_DECL void repeat(engine_context& node, pending_request& r);
     PEERKIT_DECL void check_connection(engine_context& node, request_route& by, pending_request& r);
@@ -103,6 +106,7 @@ private:
     PEERKIT_DECL void repeat_overtaken(engine_context& node, request_route& by);
     PEERKIT_DECL void send_ready(engine_context& node);
     PEERKIT_DECL void send_ready(engine_context& node, request_route& by);
+    [[nodiscard]] PEERKIT_DECL static bool is_detour(engine_context& node, slot to, stream_state const* open) noexcept;
     PEERKIT_DECL void send_datagrams(engine_context& node, request_route& by, slot to);
     PEERKIT_DECL void send_frames(engine_context& node, request_route& by, stream_state& over);
     [[nodiscard]] PEERKIT_DECL static bool write(request_route const& by, pending_request& r, time_point now,

@@ -104,7 +104,7 @@ PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announce
 /// Whether the announcement handler accepts the record of a member in any way in which it can arrive. A handler that
 /// refuses a way, such as forwarded records, has nothing against the member.
 PEERKIT_DECL bool engine_core::accepts_somehow(wire::record_view const& record, slot at) {
-    ip_endpoint const where = way_to(at);
+    ip_endpoint const where = member_paths_.direct_way(*this, at);
     for (bool const direct : {false, true}) {
         for (bool const over_stream : {false, true}) {
             if (on_announcement(record, {where, direct, over_stream, true, true}) == verdict::accept) return true;

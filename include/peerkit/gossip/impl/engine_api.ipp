@@ -144,6 +144,27 @@ PEERKIT_DECL std::optional<member_view> engine_core::find(node_id const& id) con
     return found && found->id() == id ? found : std::nullopt;
 }
 
+PEERKIT_DECL std::optional<member_path> engine_core::path_to(short_id key) const noexcept {
+    slot const at = table_.find(key);
+    if (at == no_slot) return std::nullopt;
+    if (at != self_) return member_paths_.describe(*this, at);
+    auto const& hidden = own_relays_.announced();
+    return member_path{.kind = path_kind::direct,
+                       .where = table_[at].endpoint(),
+                       .hidden = hidden.has_value(),
+                       .needs_relay = hidden == wire::detail::hidden_block{}};
+}
+
+PEERKIT_DECL bool engine_core::has_relay_at(ip_endpoint const& where) const noexcept {
+    bool found = false;
+    table_.for_each([&](slot at, member const& row) {
+        if (found || !lives(at) || !row.record().index_of(where)) return;
+        member_path const path = *path_to(row.key);
+        found = path.hidden && !path.needs_relay;
+    });
+    return found;
+}
+
 PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, time_point now) const {
     slot const at = row_of(id);
     if (at == no_slot) return std::nullopt;
@@ -170,7 +191,9 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
     member_view const seen = view(at, row);
     made.round_trip = seen.round_trip();
     if (auto const heard = seen.last_heard(now)) made.last_heard = now - *heard;
-    membership::address_book::endpoints const ways = ways_to(at);
+    made.path = *path_to(row.key);
+    if (made.path.kind == path_kind::relayed) made.relay = witness(made.path.relay);
+    membership::address_book::endpoints const ways = usual_ways(at);
     for (std::size_t i = 0; i < ways.size; ++i) {
         explanation::way way{ways.where[i]};
         way.in_use = i == 0;

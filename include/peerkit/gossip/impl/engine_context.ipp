@@ -16,7 +16,7 @@ PEERKIT_DECL engine_context::engine_context(options chosen, node_id const& id, p
       addresses_{std::move(options_.subnets), std::move(options_.may_contact)}, sources_known_{first_words[1]},
       proofs_{{first_words[1], first_words[0]}}, verifies_{numbers().verifies_per_second, first_words[1]},
       probing_{numbers()}, accusations_{numbers()}, entries_{numbers()}, repair_{numbers()},
-      broadcasts_{numbers(), key_}, requests_{numbers()} {
+      broadcasts_{numbers(), key_}, requests_{numbers()}, relaying_{options_.relay_limits} {
     streams_.reserve(std::min<std::size_t>(options_.tunables.max_streams, 32));
     if (options_.recorder == nullptr) return;
     for (std::uint64_t const word : first_words) options_.recorder->drew(word);
@@ -101,6 +101,8 @@ PEERKIT_DECL membership::slot engine_context::random_alive(short_id except) noex
 
 PEERKIT_DECL bool engine_context::proven_at(slot at, ip_endpoint const& where,
                                             membership::announced_address const& as) const noexcept {
+    // A relay sends only to addresses that are proven to it.
+    if (is_relayed(where) || (!member_paths_.empty() && member_paths_.is_open(*this, at, where))) return true;
     if (as.as == announced_as::nothing) return false;
     member const& row = table_[at];
     return row.has_answered(as.index) || (row.elsewhere && where == paths_.find(at));
@@ -122,7 +124,7 @@ PEERKIT_DECL bool engine_context::may_ping_for_other(slot subject) noexcept {
     return false;
 }
 
-PEERKIT_DECL ip_endpoint engine_context::way_to(slot at) const noexcept {
+PEERKIT_DECL ip_endpoint engine_context::usual_way(slot at) const noexcept {
     member const& row = table_[at];
     return row.elsewhere || !row.usable() ? paths_.find(at) : row.endpoint();
 }
@@ -144,6 +146,10 @@ PEERKIT_DECL void engine_context::write_proofs(reply& answer, slot sender, ip_en
 }
 
 PEERKIT_DECL membership::address_book::endpoints engine_context::ways_to(slot at, bool look) const noexcept {
+    return member_paths_.empty() ? usual_ways(at, look) : member_paths_.ways_to(*this, at, usual_ways(at, look));
+}
+
+PEERKIT_DECL membership::address_book::endpoints engine_context::usual_ways(slot at, bool look) const noexcept {
     auto ways = addresses_.to_try(table_[at], look);
     if (!paths_.empty()) paths_.add_to(ways, table_[at], at, look);
     return ways;
@@ -159,6 +165,7 @@ PEERKIT_DECL membership::address_book::endpoints engine_context::stream_ways(slo
 PEERKIT_DECL membership::announced_address engine_context::announced(slot at,
                                                                      ip_endpoint const& source) const noexcept {
     if (at == no_slot) return {};
+    if (is_relayed(source)) return {announced_as::endpoint}; // there is nothing to tell the member about it
     membership::announced_address found = membership::announcement_of(table_[at].record(), source);
     // It has answered there, which proves as much.
     if (found.as == announced_as::nothing && table_[at].elsewhere && paths_.find(at) == source)
@@ -178,9 +185,11 @@ PEERKIT_DECL detail::stream_state* engine_context::find_stream(stream_id id) noe
 }
 
 PEERKIT_DECL detail::stream_state* engine_context::connection_to(short_id partner) noexcept {
+    auto const rank = [](stream_state const& s) { return std::pair{!is_relayed(s.where), s.id}; };
     stream_state* newest = nullptr;
     for (stream_state& s : streams_) {
-        if (s.shared && s.partner == partner && s.works() && (newest == nullptr || s.id > newest->id)) newest = &s;
+        if (s.shared && s.partner == partner && s.works() && (newest == nullptr || rank(s) > rank(*newest)))
+            newest = &s;
     }
     return newest;
 }
@@ -194,6 +203,11 @@ PEERKIT_DECL bool engine_context::drop_idlest() {
     return idlest != nullptr;
 }
 
+PEERKIT_DECL void engine_context::make_room_for_connection() {
+    auto const shared = std::count_if(streams_.begin(), streams_.end(), [](stream_state const& s) { return s.shared; });
+    if (static_cast<std::size_t>(shared) >= numbers().max_streams / 2) drop_idlest();
+}
+
 PEERKIT_DECL detail::stream_state& engine_context::add_stream(ip_endpoint const& where, duration timeout) {
     stream_state& made = streams_.emplace_back();
     made.id = stream_id{++last_stream_};
@@ -204,6 +218,7 @@ PEERKIT_DECL detail::stream_state& engine_context::add_stream(ip_endpoint const&
 }
 
 PEERKIT_DECL result<stream_id> engine_context::dial(ip_endpoint const& where, purpose use, exchange_reason reason) {
+    if (is_relayed(where)) return fail(gossip_error::unusable_address, 0, "stream"); // see `dial_backs`
     if (std::size_t const open = proven_streams(); open >= numbers().max_streams) {
         refuse(gossip_error::too_many_streams);
         return fail(gossip_error::too_many_streams, open, "streams");
@@ -281,13 +296,14 @@ PEERKIT_DECL bool engine_context::has_answered(short_id subject, std::uint64_t q
 
 PEERKIT_DECL bool engine_context::prepare(ip_endpoint const& to, slot receiver) {
     bool const known = key_of(receiver) != nullptr;
+    if (is_relayed(to)) return known;
     if (!known && table_[receiver].revoked()) return false;
     if (!known || (table_[receiver].met == 0 && !has_spread(receiver))) call(to, receiver);
     return known;
 }
 
 PEERKIT_DECL void engine_context::call_silent(ip_endpoint const& to, slot whom) {
-    if (table_[whom].met == 0 && has_spread(whom)) call(to, whom);
+    if (table_[whom].met == 0 && has_spread(whom) && !is_relayed(to)) call(to, whom);
 }
 
 PEERKIT_DECL bool engine_context::has_spread(slot receiver) const noexcept {
@@ -376,7 +392,7 @@ PEERKIT_DECL void engine_context::notify(event const& e) {
 
 PEERKIT_DECL void engine_context::tell_joined(cause why, short_id by, ip_endpoint const& where) {
     joined_ = true;
-    out().notify(event_about(self_, event_kind::joined, why, by, where, table_.reachable()));
+    out().notify(event_about(self_, event_kind::joined, why, by, real_address(where), table_.reachable()));
 }
 
 PEERKIT_DECL cause engine_context::learnt(origin const& from, short_id subject) noexcept {

@@ -6,6 +6,7 @@
 #include <peerkit/gossip/impl/accusations.ipp>
 #include <peerkit/gossip/impl/broadcast_tallies.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
+#include <peerkit/gossip/impl/dial_backs.ipp>
 #include <peerkit/gossip/impl/engine_access.ipp>
 #include <peerkit/gossip/impl/engine_api.ipp>
 #include <peerkit/gossip/impl/engine_context.ipp>
@@ -13,13 +14,17 @@
 #include <peerkit/gossip/impl/engine_locating.ipp>
 #include <peerkit/gossip/impl/engine_members.ipp>
 #include <peerkit/gossip/impl/engine_packets.ipp>
+#include <peerkit/gossip/impl/engine_relayed.ipp>
 #include <peerkit/gossip/impl/engine_running.ipp>
 #include <peerkit/gossip/impl/engine_streams.ipp>
 #include <peerkit/gossip/impl/entries.ipp>
 #include <peerkit/gossip/impl/exchanges.ipp>
+#include <peerkit/gossip/impl/member_paths.ipp>
 #include <peerkit/gossip/impl/own_addresses.ipp>
 #include <peerkit/gossip/impl/own_record.ipp>
+#include <peerkit/gossip/impl/own_relays.ipp>
 #include <peerkit/gossip/impl/probing.ipp>
+#include <peerkit/gossip/impl/relaying.ipp>
 #include <peerkit/gossip/impl/repair.ipp>
 #include <peerkit/gossip/impl/request_retries.ipp>
 #include <peerkit/gossip/impl/requests.ipp>

@@ -52,7 +52,9 @@ PEERKIT_DECL void engine_core::displace(slot comer, origin const& from) {
     short_id const key = table_[comer].key;
     bool const itself = from.sender == key;
     auto const displaced = [&](slot at, slot by) {
-        if (at != no_slot && at != self_ && table_[at].state == member_state::alive)
+        // Machines behind different routers often have the same address.
+        auto const is_hidden = [&](slot one) { return path_to(table_[one].key)->hidden; };
+        if (at != no_slot && at != self_ && table_[at].state == member_state::alive && !is_hidden(at) && !is_hidden(by))
             suspect(at, std::span{&key_, 1}, cause::address_taken, table_[by].key);
     };
     if (itself) displaced(places_.displaced_by(table_, comer), comer);
@@ -101,8 +103,9 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
         if (at != no_slot) updates_.on_unreachable(table_[at].key);
         return updates_.arm(*this);
     }
+    bool const has_other_path = at != no_slot && member_paths_.on_unreachable(*this, at);
     probing_.on_unreachable(*this, at, where);
-    if (at != no_slot) requests_.on_unreachable(*this, table_[at].key);
+    if (at != no_slot && !has_other_path) requests_.on_unreachable(*this, table_[at].key);
 }
 
 PEERKIT_DECL membership::slot engine_core::reached_at(ip_endpoint const& where) const noexcept {
@@ -117,7 +120,7 @@ PEERKIT_DECL membership::slot engine_core::reached_at(ip_endpoint const& where) 
 /// not known yet is contacted (`displace`).
 PEERKIT_DECL void engine_core::answered_by_other(probe& p, origin const& from) {
     refuse(gossip_error::unexpected_ack);
-    if (sender_row(from) == no_slot) call(from.source, no_slot);
+    if (sender_row(from) == no_slot && !is_relayed(from.source)) call(from.source, no_slot);
     probing::dial(*this, p);
 }
 
@@ -127,10 +130,17 @@ PEERKIT_DECL void engine_context::answered_at(slot at, ip_endpoint const& where)
     note_path(at, where);
 }
 
-/// The same, as far as it tells whether the member is reached at the addresses that it announces.
+/// A new member that is hidden takes a moment to find a relay. After that it is no trouble that its addresses fail.
+PEERKIT_DECL bool engine_context::is_seeking_relay(slot at) const noexcept {
+    return (!relays_.empty() || relaying_.is_willing()) && now() - table_[at].since < 3 * numbers().probe_period;
+}
+
+/// The same as `answered_at`, as far as it tells whether the member is reached at the addresses that it announces.
 PEERKIT_DECL void engine_context::note_path(slot at, ip_endpoint const& where) {
+    if (!member_paths_.empty()) member_paths_.on_answer(*this, at, where);
+    if (is_relayed(where) || (is_seeking_relay(at) && where == return_path(at))) return;
     // A member on this host is reached over loopback while the host has no other address.
-    if (paths_.answered(table_, at, where) && !where.address.is_loopback())
+    if (paths_.answered(table_, at, where) && !where.address.is_loopback() && !member_paths_.has_relay(*this, at))
         notify(event_kind::unreachable_address, cause::contacted, at, table_[at].key);
 }
 
@@ -143,6 +153,7 @@ PEERKIT_DECL void engine_context::subject_answered(probe const& p, std::size_t a
         if (at != no_slot) note_blocked(at);
     } else if (through_helper) {
         ++counters_.probes_by_helper;
+        if (at != no_slot) member_paths_.on_helped(*this, at);
     }
 }
 

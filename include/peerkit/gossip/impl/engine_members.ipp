@@ -99,11 +99,13 @@ PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, orig
         return false;
     }
     if (!shares_version(record)) {
-        refuse_version(record, from.sender == record.short_id() ? from.source : record.first_endpoint());
+        refuse_version(record, from.sender == record.short_id() && !is_relayed(from.source) ? from.source
+                                                                                            : record.first_endpoint());
         return false;
     }
     if (!signed_well(record, from, answer)) return false;
-    return accepts(record, {from.source, from.sender == record.short_id(), from.over_stream, at != no_slot}, at);
+    bool const is_direct = from.sender == record.short_id() && !is_relayed(from.source);
+    return accepts(record, {real_address(from.source), is_direct, from.over_stream, at != no_slot}, at);
 }
 
 /// Checks a signature if the budget allows. A member that answers a question of this node gets one check beyond the
@@ -143,6 +145,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
     addresses_.learn(table_[at]);
     (void)places_.note(at, record);
+    note_paths(at, false);
     if (late) return; // kept, contacted now and then, and not forwarded (`member::hearsay`)
     note_name(at);
     ++news_;
@@ -177,6 +180,7 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
         requests_.on_gone(*this, table_[at].key); // the run that they were sent to is over
     }
     addresses_.learn(table_[at]);
+    note_paths(at, same_run);
     return places_.note(at, record);
 }
 
@@ -438,6 +442,9 @@ PEERKIT_DECL void engine_core::forget(slot at, cause why) {
     names_.clear(at);
     places_.clear(at);
     if (!paths_.empty()) paths_.forget(table_[at], at);
+    member_paths_.forget(at);
+    relays_.forget(table_[at].key);
+    relaying_.forget(*this, table_[at].key);
     // Once it is admitted again, it may come back with the record it has.
     if (why != cause::not_admitted) forgotten_.add(table_[at].key, table_[at].incarnation());
     pairs_.forget(at);

@@ -57,7 +57,11 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     }
     if (!accept_datagram(row, from)) return {};
     counters_.messages_skipped += packet->skipped();
-    on_packet(*packet, {.source = from, .sender = head.sender, .row = sender}, bytes.size());
+    origin const source{.source = from, .sender = head.sender, .row = sender};
+    if (plain[0] == static_cast<std::byte>(wire::message_type::relayed)) [[unlikely]]
+        on_relayed(plain, source);
+    else
+        on_packet(*packet, source, bytes.size());
     return head.sender;
 }
 
@@ -104,6 +108,7 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
     allowance_ = received * 3;
     pinged_for_other_ = false;
     if (watches_places_) note_place(source);
+    if (!member_paths_.empty() || is_relayed(source.source)) member_paths_.on_packet(*this, source);
     reply answer;
     answer.sender_was_alive = table_[source.row].state == member_state::alive;
     for_each_message(packet, [&](wire::message const& m, bool as_dead) {
@@ -211,6 +216,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case prove_to:
         answer.question = m.nonce;
         answer.question_of = m.subject;
+        own_relays_.on_missed(*this);
         break;
     case proof_for: answer.proof = m.record; break;
     case announce: on_new_record(m.record, from, answer); break;
@@ -246,6 +252,9 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case wire::message_type::sums:
     case entry_marks:
     case wire::message_type::pull: repair_.note(*this, m, from, answer); break;
+    case wire::message_type::connect: dial_backs_.on_connect(*this, m.subject, from); break;
+    case ping_me: member_paths_.on_ping_me(*this, m.record, from); break;
+    case relayed:
     case exchange_begin:
     case exchange_end:
     case proof: refuse(gossip_error::message_out_of_place); break;
@@ -289,8 +298,12 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
     if (is_call) answer.contact_made = true;
     if (!direct) return;
     addresses_.prove(table_[at], from.source);
+    if (!is_relayed(from.source) && own_relays_.on_answer(*this, from.sender) && !way_is_proven(at))
+        addresses_.answered(table_[at], from.source);
     member const& row = table_[at];
-    if (row.elsewhere || from.source != return_path(at)) return note_path(at, from.source);
+    bool const needs_no_address = member_paths_.has_relay(*this, at) || is_seeking_relay(at);
+    if (row.elsewhere || from.source != return_path(at) || needs_no_address) return note_path(at, from.source);
+    member_paths_.on_answer(*this, at, from.source);
     // This does not show that the announced addresses fail: the member may only prefer another link. A probe tries
     // both.
     if (row.state == member_state::alive && probing_.can_doubt() && !probing_.doubts(row.key))
@@ -300,6 +313,7 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
 /// Notes where a member was heard that asks something. @returns which of its addresses that is
 inline membership::announced_address engine_core::note_source(reply const& answer, origin const& from,
                                                               slot sender) noexcept {
+    if (is_relayed(from.source)) return announced(sender, from.source);
     membership::announced_address const known =
         answer.source ? membership::announced_address{announced_as::endpoint, *answer.source}
                       : announced(sender, from.source);

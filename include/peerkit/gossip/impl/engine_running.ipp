@@ -19,6 +19,7 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     if (life_ != life::fresh) return fail(gossip_error::not_running, 0, "started before");
     enter(now, &out);
     if (auto ok = check(numbers()); !ok) return ok;
+    if (auto ok = check(options_.relay_limits); !ok) return ok;
     if (auto ok = normalize(options_.self); !ok) return ok;
     if (auto ok = check_addresses(options_.self); !ok) return ok;
     std::uint64_t const first = std::clamp<std::uint64_t>(options_.incarnation, 1, limits::incarnation - 1);
@@ -77,7 +78,7 @@ PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
     if (!running()) return never;
     return std::min({probing_.next(), accusations_.next(), suspicions_.next(), updates_.next(), repair_.next(),
                      active() ? next_contact_ : never, next_sweep_, next_stream_, broadcasts_.next(), requests_.next(),
-                     serving_.next(), updates_.leave_by(), own_record_.next()});
+                     serving_.next(), updates_.leave_by(), own_record_.next(), next_path_});
 }
 
 PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
@@ -88,6 +89,7 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (next_stream_ <= now) tick_streams();
     if (repair_.next() <= now) {
         own_addresses_.expire(*this);
+        member_paths_.expire(now);
         doubles_.expire(now);
         watches_places_ = !doubles_.empty();
         repair_.tick(*this);
@@ -95,6 +97,7 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (broadcasts_.next() <= now) broadcasts_.tick(*this);
     if (serving_.next() <= now) serving_.tick(*this);
     if (requests_.next() <= now) requests_.tick(*this);
+    if (next_path_ <= now) tick_paths();
     if (next_stream_ <= now) report_progress(); // last, because requests and answers take the reports along
     if (active() && next_contact_ <= now) {
         if (traits_.selective) drop_refused(false);
@@ -138,6 +141,7 @@ PEERKIT_DECL result<void> engine_context::announce_self(std::uint64_t incarnatio
     }
     addresses_.prefer_first(table_[self_]);
     if (places_.note(self_, table_[self_].record())) own_addresses_.moved();
+    relaying_.set_willing(*this, table_[self_].record().has_capability(relay_capability));
     note_name(self_);
     if (left) table_.set_state(self_, member_state::left, now());
     if (is_first)
@@ -155,6 +159,7 @@ PEERKIT_DECL result<void> engine_core::update(description changed, time_point no
     if (auto ok = check_addresses(changed); !ok) return ok;
     services_.number(options_.self.services, changed.services);
     changed.takes_compressed = options_.self.takes_compressed;
+    if (changed.addresses != options_.self.addresses) own_relays_.moved(*this);
     std::swap(options_.self, changed);
     auto const minted = announce_self(incarnation_ + 1, false);
     if (!minted) std::swap(options_.self, changed);
@@ -199,6 +204,7 @@ PEERKIT_DECL void engine_context::finish_leaving() {
            static_cast<std::uint32_t>(updates_.confirmed()));
     requests_.fail_all(*this);
     while (!streams_.empty()) drop_stream(streams_.back().id, std::nullopt, true);
+    relaying_.set_willing(*this, false);
     life_ = life::left;
 }
 

@@ -102,6 +102,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
     s.reports = who.reports;
     if (s.use == purpose::serve) {
         unproven_.give_back(contact_budget::handshake, s.where.address, now());
+        if (s.partner != short_id{} && s.partner != key) return end(gossip_error::other_node_answers); // beyond a relay
         if (!may_stay(key) && !(drop_idlest() && may_stay(key))) return end(gossip_error::too_many_streams);
         stream_state& kept = *find_stream(id); // it has moved if another one had to end
         kept.partner = key;
@@ -114,7 +115,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
         // The member may be at another of its addresses. A node that is not known yet is contacted (`displace`).
         stream_state const failed = std::move(s);
         end(gossip_error::other_node_answers);
-        if (at == no_slot) call(failed.where, no_slot);
+        if (at == no_slot && !is_relayed(failed.where)) call(failed.where, no_slot);
         return dial_elsewhere(failed);
     }
     s.partner = key;
@@ -150,6 +151,7 @@ PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) 
     stream_state& next = *find_stream(*made);
     next.session.use_other_key();
     next.partner = refused.partner;
+    next.beyond = refused.beyond;
     next.tried = refused.tried;
     next.nonce = refused.nonce;
     if (refused.use == purpose::fetch) broadcasts_.redialled(refused.id, *made);
@@ -170,9 +172,14 @@ PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
     }
     if (failed.session.proven() || failed.tried == 0) return;
     slot const at = table_.find(failed.partner);
-    if (!lives(at) || (!table_[at].several && !table_[at].elsewhere)) return;
-    stream_id const next = dial_member(at, failed.use, failed.tried);
+    bool const has_others = lives(at) && (table_[at].several || table_[at].elsewhere);
+    stream_id const next = has_others ? dial_member(at, failed.use, failed.tried) : stream_id{};
     if (failed.use == purpose::fetch) broadcasts_.redialled(failed.id, next);
+    if (failed.use != purpose::relay) return;
+    if (next != stream_id{})
+        find_stream(next)->beyond = failed.beyond;
+    else
+        dial_backs_.on_relay_refused(*this, failed.beyond);
 }
 
 PEERKIT_DECL result<void> engine_core::join(ip_endpoint const& where, time_point now, outbox& out) {
@@ -212,7 +219,9 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
     case purpose::request:
         if (s.lasting) share(s);
         used = requests_.on_stream_opened(*this, s);
+        used = dial_backs_.on_opened(*this, s) || used;
         break;
+    case purpose::relay: return pass_relay(s);
     case purpose::fetch: used = broadcasts_.on_stream_opened(*this, s); break;
     case purpose::probe:
         used = probing_.find(s.nonce) != nullptr;
@@ -236,7 +245,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     if (!running()) return;
     enter(now, &out);
     stream_state* s = find_stream(id);
-    if (s == nullptr) return;
+    if (s == nullptr) return relaying_.on_frame(*this, id, frame);
     ++counters_.frames_received;
     if (s->received + frame.size() > limits::stream_total) {
         refuse(gossip_error::stream_too_large);
@@ -331,7 +340,8 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
         serving_.on_arrived(*this, m.record, from, id);
         return false;
     case wire::message_type::request: return serving_.on_request(*this, m.record, from, id, answer);
-    case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return true;
+    case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return !s.shared;
+    case wire::message_type::connect: return on_connect(s, m.subject);
     default: apply(m, from, answer); return false;
     }
 }
@@ -354,7 +364,7 @@ PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<erro
     if (!running()) return;
     enter(now, &out);
     stream_state* const found = find_stream(id);
-    if (found == nullptr) return;
+    if (found == nullptr) return relaying_.on_closed(*this, id);
     stream_state const s = std::move(*found); // only its keys move; `drop_stream` reads the rest
     if (dial_with_other_key(s)) return drop_stream(id, std::nullopt, false);
     if (s.use == purpose::exchange) refuse(gossip_error::stream_refused);
@@ -424,6 +434,7 @@ PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
     if (streams_.find_if([&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
         return;
     s.stalled = true;
+    if (is_relayed(s.where)) member_paths_.avoid(*this, table_.find(s.partner), relay_of(s.where));
     requests_.on_stream_stalled(*this, s);
 }
 

@@ -38,6 +38,24 @@ PEERKIT_DECL std::string text_of(explanation::witness const& who) {
     return who.name.empty() ? to_string(who.id) : who.name + " (" + to_string(who.id) + ")";
 }
 
+PEERKIT_DECL std::string path_line(explanation const& e) {
+    member_path const& path = e.path;
+    bool const has_failed = path.kind == path_kind::none && !e.ways.empty();
+    if (e.state > membership::member_state::suspect || !(path.hidden || has_failed || path.kind == path_kind::relayed))
+        return {};
+    std::string text = path.hidden ? "  behind address translation or a firewall; " : "  its addresses do not answer; ";
+    if (e.is_self)
+        text += path.needs_relay ? "it has no relay" : "it has a relay";
+    else if (path.kind == path_kind::relayed)
+        text += "reached through the relay " + text_of(e.relay);
+    else if (path.kind == path_kind::direct)
+        text += "reached directly at " + path.where.to_string();
+    else
+        text += has_failed ? "this node has no path to it" : "no path was tried yet";
+    if (path.needs_relay || (has_failed && !path.hidden)) text += ". Make a member that all others reach a relay";
+    return text + '\n';
+}
+
 } // namespace detail
 
 PEERKIT_DECL std::string to_text(explanation const& e) {
@@ -73,8 +91,13 @@ PEERKIT_DECL std::string to_text(explanation const& e) {
         }
         text += '\n';
     }
+    std::string const path = detail::path_line(e);
+    text += path;
     for (std::size_t i = 0; i < e.ways.size(); ++i) {
-        text.append(i == 0 ? "  reached at " : "; then ").append(e.ways[i].where.to_string());
+        text.append(i != 0         ? "; then "
+                    : path.empty() ? "  reached at "
+                                   : "  its addresses: ")
+            .append(e.ways[i].where.to_string());
         if (e.ways[i].proven) text += " (heard there)";
     }
     if (!e.ways.empty()) text += '\n';

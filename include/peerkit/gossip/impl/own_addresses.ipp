@@ -8,6 +8,7 @@
 #include <peerkit/gossip/detail/own_addresses.hpp>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -24,7 +25,14 @@ PEERKIT_DECL void own_addresses::on_observed(engine_context& node, wire::message
     if (!where || !observed_addresses::plausible(where.address, from.source.address))
         return node.refuse(gossip_error::implausible_address);
     if (node.is_own(where.address)) return void(on_left_out(node, where, from));
+    if (!is_announced(node, where.address)) node.own_relays().on_translated(node, where, from.sender);
     if (seen_.note(where, from.sender, node.now())) adopt(node);
+}
+
+/// A router that forwards the port of this node may give its packets another one.
+PEERKIT_DECL bool own_addresses::is_announced(engine_context const& node, ip_address const& address) noexcept {
+    auto const& all = node.chosen().self.addresses;
+    return std::any_of(all.begin(), all.end(), [&](typed_address const& one) { return one.address == address; });
 }
 
 PEERKIT_DECL void own_addresses::expire(engine_context& node) {
@@ -52,6 +60,7 @@ PEERKIT_DECL void own_addresses::on_unreached(engine_context& node, ip_endpoint 
     if (node.table()[node.self_row()].record().index_of(where)) return node.own_record().other_unreached();
     if (where.address.is_loopback()) return; // it is on this host, which has no other address now
     if (node.is_own(where.address) && on_left_out(node, where, from)) return;
+    node.own_relays().on_unreached(node);
     unreached_at_ = node.now();
     if (unreached_by_ == short_id{}) unreached_by_ = from.sender;
     if (unreached_told_ || (unreached_by_ == from.sender && node.table().reachable() > 2)) return;
@@ -71,8 +80,18 @@ PEERKIT_DECL void own_addresses::adopt(engine_context& node) {
 
 PEERKIT_DECL result<wire::record_view> own_addresses::sign(engine_context const& node, std::uint64_t incarnation,
                                                            bool left, byte_span room) const {
+    byte_view const run = node.run_block();
+    std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes> blocks{};
+    copy_bytes(run, blocks);
+    auto const& hidden = node.own_relays().announced();
+    std::size_t const size = run.size() + (hidden ? hidden->write(byte_span{blocks}.subspan(run.size())) : 0);
     auto const signed_record = [&](description const& self) {
-        return crypto::sign_record(node, node.network(), self, incarnation, left, room, node.run_block());
+        auto const with = [&](byte_view chosen) {
+            return crypto::sign_record(node, node.network(), self, incarnation, left, room, chosen);
+        };
+        // Beside a description of nearly the largest size there is room for the first block only.
+        auto const whole = with(byte_view{blocks}.first(size));
+        return whole || size == run.size() ? whole : with(run);
     };
     if (node.chosen().advertise_observed && seen_.any()) {
         description more = node.chosen().self;

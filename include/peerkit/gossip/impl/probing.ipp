@@ -221,7 +221,8 @@ PEERKIT_DECL void probing::ask_helpers(engine_context& node, probe& p) {
 }
 
 PEERKIT_DECL void probing::dial(engine_context& node, probe& p) {
-    auto const where = p.next_dial();
+    auto where = p.next_dial();
+    while (where && is_relayed(*where)) where = p.next_dial();
     if (!where || !*where) return;
     if (auto const made = node.dial(*where, purpose::probe, exchange_reason::periodic))
         node.find_stream(*made)->nonce = p.nonce();
@@ -233,7 +234,8 @@ PEERKIT_DECL void probing::send_ping(engine_context& node, slot to, ip_endpoint 
         packet.ping(nonce, node.incarnation(), node.ring().epoch());
         if (question.asker != short_id{}) packet.prove_to(question.nonce, question.asker);
         // The member cannot know that its announced addresses do not work.
-        if (node.table()[to].elsewhere && where == node.return_path(to)) packet.observed(where);
+        if (node.table()[to].elsewhere && where == node.return_path(to) && !node.paths().has_relay(node, to))
+            packet.observed(where);
         // A suspected member gets the accusation with the ping (Lifeguard's buddy rule), so its answer can refute it.
         if (node.table()[to].state != member_state::alive) (void)node.write_update(to, packet);
         // Not with repeated pings: an update counts as sent, and the member may not receive anything.
@@ -354,6 +356,7 @@ PEERKIT_DECL void probing::on_check(engine_context& node, wire::message const& m
 PEERKIT_DECL void probing::start(engine_context& node, slot at, running_probe made, probe_plan const& plan,
                                  membership::address_book::endpoints const& where) {
     made.probe.begin(at, node.table()[at].key, node.draw() | 1U, where, plan, node.now());
+    if (!node.paths().empty() && made.asker == short_id{}) node.paths().on_use(node, at);
     made.counter_before = node.table()[at].window.highest;
     if (made.why == probe_reason::relay || made.why == probe_reason::check) {
         made.probe.question = {made.asked_nonce, made.asker};

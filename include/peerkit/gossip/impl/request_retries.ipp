@@ -21,7 +21,7 @@ PEERKIT_DECL void requests::tick(engine_context& node) {
             if (r.over)
                 give_up(node, r, *r.over);
             else if (r.deadline <= now)
-                give_up(node, r, gossip_error::request_timed_out);
+                give_up(node, r, lacks_path(node, r) ? gossip_error::no_path : gossip_error::request_timed_out);
             else if (r.unconfirmed)
                 send_held(node, r);
             else
@@ -30,6 +30,15 @@ PEERKIT_DECL void requests::tick(engine_context& node) {
         pending_.update_next();
     }
     send_ready(node);
+}
+
+/// Whether a request is unanswered for want of a relay: its datagrams have no path, or neither side can connect.
+PEERKIT_DECL bool requests::lacks_path(engine_context& node, pending_request const& r) noexcept {
+    slot const at = node.table().find(r.to.short_id());
+    if (!node.paths().is_hidden(at) || node.paths().has_relay(node, at)) return false;
+    bool const lacks_connection =
+        r.by_stream && node.own_relays().announced() && node.connection_to(r.to.short_id()) == nullptr;
+    return node.paths().cut_off_since(node, at) || (lacks_connection && !r.running);
 }
 
 PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) {
@@ -49,6 +58,7 @@ PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) 
 PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     request_route& by = *pending_.route(r.to.short_id());
     if (!r.running) by.note_loss();
+    if (!r.running && r.repeated && !node.relays().empty()) node.paths().doubt(node, node.table().find(by.key));
     // Where a stream does not get through, a datagram may, and the other way round.
     if (r.by_stream && r.payload.size() <= limits::datagram_payload) send_copy(node, by, r);
     // The waits of a request that the receiver is working on have grown already, so it spends one fewer on datagrams.
@@ -58,6 +68,10 @@ PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     if (r.repeated) check_connection(node, by, r);
     // A stream repeats by itself what is lost.
     if (r.stream == stream_id{}) make_ready(node, by, r);
+    // The member may have to dial instead.
+    slot const to = node.table().find(by.key);
+    if (r.stream != stream_id{} && !by.single && to != no_slot && node.connection_to(by.key) == nullptr)
+        node.dial_backs().want(node, to);
     r.repeated = true;
     r.tried(node.now());
 }

@@ -79,7 +79,7 @@ PEERKIT_DECL result<request_id> requests::begin(engine_context& node, kind what,
     made.next = never;
     pending_.sooner(made);
     if (*at == node.self_row()) return id; // the engine hands it over
-    made.wait = std::max(node.numbers().probe_retry, node.answer_time(*at));
+    made.wait = node.ping_patience(*at);
     if (duration const early = by.patience(made.wait); early < made.wait) {
         made.next = now + early;
         made.sent = now;
@@ -168,7 +168,9 @@ PEERKIT_DECL void requests::end(engine_context& node, pending_request& r, delive
     }
     delivery outcome{how, r.to, r.topic, r.id};
     outcome.why = why;
-    if (why && *why == gossip_error::request_timed_out) node.refuse(gossip_error::request_timed_out);
+    for (gossip_error const counted : {gossip_error::request_timed_out, gossip_error::no_path}) {
+        if (why && *why == counted) node.refuse(counted);
+    }
     node.out().deliver(outcome, payload);
     erase(node, r);
 }
@@ -242,6 +244,12 @@ PEERKIT_DECL void requests::send_ready(engine_context& node) {
     ready_.clear();
 }
 
+/// Whether a connection with a member goes through a relay, or would, although datagrams go directly.
+PEERKIT_DECL bool requests::is_detour(engine_context& node, slot to, stream_state const* open) noexcept {
+    if (!node.paths().is_hidden(to) || is_relayed(node.way_to(to))) return false;
+    return open != nullptr ? is_relayed(open->where) : node.own_relays().announced().has_value();
+}
+
 /// Sends what is ready for one member: on the connection with it, or in datagrams.
 PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) {
     time_point const now = node.now();
@@ -252,7 +260,7 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     // Members take a limited number of datagrams from one address.
     bool const too_many =
         by.this_second > node.numbers().packets_per_source / 2 && now - by.second < std::chrono::seconds{1};
-    bool const prefers = (by.prefers_stream() || too_many) && by.large == 0;
+    bool const prefers = (by.prefers_stream() || too_many) && by.large == 0 && !is_detour(node, to, open);
     over_stream_.clear();
     std::size_t left = 0;
     for (std::uint16_t const place : by.ready) {
@@ -354,17 +362,17 @@ PEERKIT_DECL void requests::write_ended(request_route& by, wire::packet_writer& 
 
 // ---- Streams -------------------------------------------------------------------------------------------------------
 
-/// Dials the member, unless that is under way. Each attempt takes the next of its addresses.
+/// Dials the member, unless that is under way. Each attempt takes the next of its addresses. The member may have to
+/// dial instead.
 PEERKIT_DECL stream_id requests::dial(engine_context& node, request_route& by, slot to) {
+    if (!by.single) node.dial_backs().want(node, to);
     for (stream_state const& s : node.streams()) {
         if (!by.single && s.use == purpose::request && s.partner == by.key && !s.session.proven() && s.works())
             return s.id;
     }
     auto const addresses = node.stream_ways(to);
-    if (addresses.size == 0) return stream_id{};
-    auto const shared =
-        std::count_if(node.streams().begin(), node.streams().end(), [](auto const& s) { return s.shared; });
-    if (static_cast<std::size_t>(shared) >= node.numbers().max_streams / 2) node.drop_idlest();
+    if (addresses.size == 0 || (node.paths().has_relay(node, to) && is_relayed(node.way_to(to)))) return stream_id{};
+    node.make_room_for_connection();
     auto const made =
         node.dial(addresses.where[by.dials++ % addresses.size], purpose::request, exchange_reason::periodic);
     if (!made) return stream_id{};
@@ -395,6 +403,18 @@ PEERKIT_DECL bool requests::on_stream_opened(engine_context& node, stream_state&
         });
     }
     return used || s.lasting;
+}
+
+PEERKIT_DECL void requests::on_connection(engine_context& node, short_id key) {
+    request_route* const by = pending_.route(key);
+    if (by == nullptr) return;
+    by->failed_dials = 0;
+    pending_.for_each_to(key, [&](pending_request& r) {
+        stream_state const* const own = node.find_stream(r.stream);
+        if (!r.by_stream || r.unconfirmed || (own != nullptr && own->shared)) return;
+        pending_.take_off_stream(*by, r);
+        make_ready(node, *by, r);
+    });
 }
 
 PEERKIT_DECL void requests::on_stream_lost(engine_context& node, stream_state const& s, bool failed) {

@@ -32,7 +32,7 @@ PEERKIT_DECL node_core::~node_core() = default;
 PEERKIT_DECL gossip::flight_recorder* node_core::begin_recording(options& chosen, node_id const& id, std::uint8_t suite,
                                                                  std::uint64_t random) {
     auto const& [network, self, tunables, discovery, incarnation, subnets, observed, shared, own, rule, names,
-                 remembered, most_remembered, has_store, recorder] = chosen;
+                 remembered, most_remembered, has_store, recorder, relay_limits] = chosen;
     static_cast<void>(shared); // makes no difference to what the node does
     if (recorder == nullptr) return nullptr;
     recorder->renew();
@@ -42,6 +42,7 @@ PEERKIT_DECL gossip::flight_recorder* node_core::begin_recording(options& chosen
     to.numbers(tunables);
     to.numbers(discovery);
     to.put(wire::spoken_versions.highest, discovery.search_ports);
+    to.put(relay_limits.bytes_per_second, relay_limits.streams);
     recorder->drew(random);
     if (rule) {
         chosen.may_dial = [asked = std::move(chosen.may_dial), notes = gossip::answer_notes{recorder}](
@@ -382,7 +383,7 @@ PEERKIT_DECL std::optional<gossip::explanation> node_core::explain(node_id const
 }
 
 PEERKIT_DECL time_point node_core::last_trouble() const noexcept {
-    return std::max(failures_.last_report(), engine().other_networks().last_report());
+    return std::max({failures_.last_report(), engine().other_networks().last_report(), engine().last_cut_off()});
 }
 
 PEERKIT_DECL std::uint64_t node_core::candidates_dropped() const noexcept {

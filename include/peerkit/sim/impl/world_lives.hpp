@@ -143,6 +143,7 @@ void world<Node>::bring_up(node_index i, std::uint64_t incarnation) {
     r.self.incarnation = incarnation;
     r.self.stored = r.stored;
     r.self.shared = &shared_;
+    r.self.relay = is_relay(i);
     r.self.remembered = r.remembered;
     r.machine_down = false;
     r.leaving = r.gone_for_good = r.paused = false;

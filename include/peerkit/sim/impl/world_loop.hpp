@@ -20,7 +20,8 @@ bool world<Node>::step(duration limit) {
     }
     now_ = next;
     audit_.set_time(now_);
-    if (now_ >= audit_.quiet_until()) audit_.check_quiet(net_, intruder_.active(), running_);
+    // Hidden nodes are never quiet: they keep their routers open.
+    if (now_ >= audit_.quiet_until()) audit_.check_quiet(net_, intruder_.active() || !routers_.empty(), running_);
     look_ahead();
     if (event <= timer) {
         happen(queue_.pop());
@@ -88,7 +89,7 @@ void world<Node>::settle(node_index i, call_reason why) {
     }
     std::uint32_t const sent = carry_out(i);
     arm(i);
-    if (audit_.enabled()) audit_.after_call(i, why, sent, streams_.count(i));
+    if (audit_.enabled()) audit_.after_call(i, why, sent, streams_.count(i), is_relay(i));
     if (r.gone_for_good) {
         --stats_.crashes; // a goodbye is none
         take_down(i, false);
@@ -110,8 +111,8 @@ std::uint32_t world<Node>::carry_out(node_index i) {
         case gossip::action_kind::open_stream: {
             ++residents_[i].stats.dials;
             ++stats_.dials;
-            audit_.check_destination(i, a.to);
-            if (!streams_.dial(i, a.stream, residents_.route(i, a.to).to))
+            if (routers_.at(a.to.address) == no_router) audit_.check_destination(i, a.to);
+            if (!streams_.dial(i, a.stream, route_stream(i, a.to)))
                 audit_.violate(i, "dialled with the name of a stream it has");
             break;
         }

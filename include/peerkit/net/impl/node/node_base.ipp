@@ -59,7 +59,8 @@ inline void complete(description& self, std::uint16_t gossip_port, std::vector<t
 [[nodiscard]] inline entry_info copy_of(wire::entry_view const& e, node_id const& owner) {
     return {owner, std::string{e.key()}, {e.value().begin(), e.value().end()}, e.version()};
 }
-[[nodiscard]] inline member_info copy_of(gossip::member_view const& m, time_point now) {
+[[nodiscard]] inline member_info copy_of(gossip::member_view const& m, gossip::engine_core const& engine,
+                                         time_point now) {
     member_info copy;
     copy.id = m.id();
     copy.about = m.record().to_description();
@@ -71,6 +72,7 @@ inline void complete(description& self, std::uint16_t gossip_port, std::vector<t
     copy.is_self = m.is_self();
     if (auto const trip = m.round_trip()) copy.round_trip = trip->smoothed;
     if (auto const heard = m.last_heard(now)) copy.heard_since = now - *heard;
+    copy.path = *engine.path_to(m.short_id());
     return copy;
 }
 
@@ -105,6 +107,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     }
     gossip_port_ = sockets->local().port;
     detail::complete(config.self, gossip_port_, advertised);
+    if (config.relay) config.self.capabilities.emplace_back(gossip::relay_capability);
 
     peerkit::node::node_options options;
     options.network = network;
@@ -116,6 +119,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     options.remembered = memory->earlier.peers;
     options.has_store = static_cast<bool>(memory->where);
     options.advertise_observed = config.advertise_observed;
+    options.relay_limits = config.relay_limits;
     options.names = config.names;
     options.may_dial = std::move(config.may_dial);
     options.own.port = gossip_port_;
@@ -308,15 +312,17 @@ PEERKIT_NODE_DECL result<void> node_base::revoke(byte_view revocation) {
 PEERKIT_NODE_DECL std::vector<member_info> node_base::members() const {
     std::vector<member_info> copies;
     time_point const now = runtime_->now();
-    runtime_->logic().for_each_member([&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, now)); });
+    runtime_->logic().for_each_member(
+        [&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, runtime_->logic().engine(), now)); });
     return copies;
 }
 
 PEERKIT_NODE_DECL std::vector<member_info> node_base::members(gossip::member_query const& which) const {
     std::vector<member_info> copies;
     time_point const now = runtime_->now();
-    runtime_->logic().for_each_member(which,
-                                      [&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, now)); });
+    runtime_->logic().for_each_member(which, [&](gossip::member_view const& m) {
+        copies.push_back(detail::copy_of(m, runtime_->logic().engine(), now));
+    });
     return copies;
 }
 
@@ -330,8 +336,9 @@ PEERKIT_NODE_DECL std::vector<member_info> node_base::nearest(std::size_t count,
                                                               gossip::member_query const& which) const {
     std::vector<member_info> copies;
     time_point const now = runtime_->now();
-    runtime_->logic().for_each_nearest(
-        count, which, [&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, now)); });
+    runtime_->logic().for_each_nearest(count, which, [&](gossip::member_view const& m) {
+        copies.push_back(detail::copy_of(m, runtime_->logic().engine(), now));
+    });
     return copies;
 }
 
@@ -343,7 +350,7 @@ PEERKIT_NODE_DECL asio::awaitable<result<std::size_t>> node_base::measure(gossip
 PEERKIT_NODE_DECL std::optional<member_info> node_base::find(node_id const& id) const {
     auto const found = runtime_->logic().find(id);
     if (!found) return std::nullopt;
-    return detail::copy_of(*found, runtime_->now());
+    return detail::copy_of(*found, runtime_->logic().engine(), runtime_->now());
 }
 
 PEERKIT_NODE_DECL std::optional<std::vector<std::byte>> node_base::get(node_id const& owner,

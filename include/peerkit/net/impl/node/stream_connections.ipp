@@ -91,8 +91,8 @@ PEERKIT_DECL void stream_connections::accept(tcp::socket socket) {
     addresses_.refresh_addresses_for(from.address);
     traffic& counters = *context_.counters();
     // Streams that the logic has closed may still linger; there is an end to that.
-    bool const crowded =
-        counters.streams_open >= (context_.tunables().max_streams * 2) + gossip::engine_core::unproven_streams;
+    std::size_t const held = context_.tunables().max_streams + context_.logic().engine().most_relayed_streams();
+    bool const crowded = counters.streams_open >= (held * 2) + gossip::engine_core::unproven_streams;
     auto const id = crowded ? result<gossip::stream_id>{fail(gossip::gossip_error::too_many_streams)}
                             : context_.logic().on_stream_accepted(from, context_.now(), context_.outbox());
     if (id) {
