@@ -21,6 +21,7 @@ PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/e
 PATIENCE = 90  # seconds, for the slowest of sanitizers
 PORT, API = 9000, 8000
 SUBNETS = {"site1": "192.168.71", "site2": "192.168.72", "overlay": "100.64.7", "fresh": "192.168.73"}
+SUBNETS["internet"] = "198.51.100"
 
 
 def ip(*words, where=None, check=True):

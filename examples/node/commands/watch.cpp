@@ -118,6 +118,10 @@ int print_keys(api_target const& node) {
 
 int check_reachability(api_target const& api) {
     simdjson::dom::parser parser;
+    auto const path_of = [](element const& line) {
+        std::string const relay = text_of(line, "relay");
+        return relay.empty() ? relay : " through " + relay;
+    };
     tally all{api.where};
     follow(api, "POST", "/queries/reachability", {}, {}, [&](std::string_view line) {
         element one;
@@ -125,7 +129,7 @@ int check_reachability(api_target const& api) {
         std::string const name = text_of(one, "name");
         if (name.empty() || all.is_self(one)) return;
         auto const reached = field_of<bool>(one, "reached");
-        put_line(name + (reached ? "  answers" : "  does not answer: " + text_of(one, "error")));
+        put_line(name + (reached ? "  answers" + path_of(one) : "  does not answer: " + text_of(one, "error")));
         all.add(one, reached);
     });
     std::size_t dead = 0;

@@ -61,6 +61,7 @@ void check_description(run_settings& s, reader const& given) {
     bool const has_name = !self.name.empty();
     if (!has_name) self.name = net::host_label();
     self.version = program_settings::versioned("peerkit-node");
+    if (s.relay) self.capabilities.emplace_back(gossip::relay_capability);
     if (auto const ok = normalize(self); !ok) {
         std::string_view const field = ok.error().field();
         std::string const where = field.starts_with("role")      ? given.where("--role")

@@ -66,6 +66,7 @@ peerkit::net::node_config make_config(asio::any_io_executor const& executor, run
     config.listen.address = settings.bind;
     config.listen.port = settings.port;
     config.advertise_observed = settings.advertise_observed;
+    config.relay_limits.bytes_per_second = settings.relay_rate << 20U;
     config.tunables = settings.timing.tunables;
     config.may_dial = dial_only(settings.dial_only);
     config.schedule.search_ports = settings.search_ports;

@@ -158,8 +158,14 @@ void add_this_node(reader& all, run_settings& s) {
              "Where others reach this node, in place of what it finds out itself; up to 8", read_own_address);
     all.yes_no("--advertise-observed", s.advertise_observed,
                "Also announce the address at which other nodes see this one: for nodes behind address translation");
+    all.number("--relay-rate", s.relay_rate, unit::mebibytes,
+               "What each member may send through this relay in a second: so much over UDP, and as much over TCP", 1,
+               256);
     add_description(all, s);
     all.reloads(true);
+    all.yes_no("--relay", s.relay,
+               "Pass sealed messages between members that cannot reach each other, such as those behind address "
+               "translation. For nodes that all others reach");
     all.list("--check-service", s.checks.services, list_of::texts, "NAME=CHECK",
              "Check a service of --service and announce its health. CHECK is tcp:HOST:PORT, http://HOST:PORT/PATH, "
              "https://HOST:PORT/PATH [ca_file=FILE], command:PROGRAM ARGUMENT... (exit status 0: passing, 1: warning, "

@@ -16,6 +16,7 @@
 #include <peerkit/crypto/network_keys.hpp>
 #include <peerkit/discovery/provider.hpp>
 #include <peerkit/gossip/event.hpp>
+#include <peerkit/gossip/path.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/net/node_api.hpp>
 #include <peerkit/net/service_check.hpp>
@@ -147,7 +148,9 @@ struct run_settings {
     peerkit::description self{};     ///< without a name: as in the run before, or else the host's
     std::uint32_t number = 0;        ///< of --node-id; 0: not given
     bool advertise_observed = false; ///< see `net::node_config`
-    peerkit::ip_address bind{};      ///< none: every address of this machine
+    bool relay = false;              ///< `check` adds it to the capabilities of `self`
+    std::uint32_t relay_rate = peerkit::gossip::relay_limits{}.bytes_per_second >> 20U; ///< MiB per second
+    peerkit::ip_address bind{}; ///< none: every address of this machine
     std::uint16_t port = peerkit::default_gossip_port;
     check_settings checks{};
 

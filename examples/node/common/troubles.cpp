@@ -31,11 +31,13 @@ std::string what_to_do(error const& why, std::uint16_t port) {
     if (why == contact_error::identity_in_use)
         return "; delete the identity file of the copy (identity.key in its --state-dir) and start it again";
     if (why == contact_error::double_address) return "; give one of them another address";
+    if (why == contact_error::no_relay) return "; start a node that all members reach with --relay";
     if (why == contact_error::unreachable_address) {
         std::string const published = std::to_string(port) + ":" + std::to_string(port);
         return "; start that node with --advertise and an address that others reach, or with --advertise-observed; in "
                "a container, also publish its port (docker run -p " +
-               published + "/udp -p " + published + "/tcp)";
+               published + "/udp -p " + published +
+               "/tcp); behind a router, start a node that all members reach with --relay";
     }
     return "";
 }

@@ -53,6 +53,8 @@ std::vector<row> const of_node{
     {"--api-proxies", kind::list, "127.0.0.1", "127.0.0.1/33"},
     {"--advertise", kind::list, "192.0.2.7, [2001:db8::7]:9100", "0.0.0.0"},
     {"--advertise-observed", kind::yes_no, "on", "maybe"},
+    {"--relay", kind::yes_no, "on", "maybe"},
+    {"--relay-rate", kind::number, "16MiB", "257"},
     {"--role", kind::list, "web;db", open_quote},
     {"--capability", kind::list, "gpu", open_quote},
     {"--label", kind::list, "note='rack 3, left'", "zone"},

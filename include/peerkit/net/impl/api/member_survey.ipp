@@ -31,6 +31,8 @@ PEERKIT_DECL void member_survey::take(member_info const& from, result<std::vecto
     bool const reached = answer || answer.error() == gossip::gossip_error::request_refused ||
                          answer.error() == gossip::gossip_error::request_failed;
     out.open('{').field("name", from.name).field("id", from.id.to_string()).field("reached", reached);
+    auto const known = *by_ != nullptr ? (*by_)->explain(from.id) : std::nullopt;
+    if (known && known->path.kind == gossip::path_kind::relayed) out.field("relay", known->relay.name);
     if (!answer) {
         out.field("error", answer.error().message());
     } else {

@@ -22,6 +22,12 @@ inline std::int64_t microseconds(duration span) {
     return std::chrono::duration_cast<std::chrono::microseconds>(span).count();
 }
 
+inline void write_path(json_writer& out, gossip::member_path const& path) {
+    out.field("path", gossip::to_string(path.kind));
+    if (path.kind == gossip::path_kind::relayed) out.field("relay", peerkit::to_string(path.relay));
+    if (path.hidden) out.field("hidden", true);
+}
+
 } // namespace detail
 
 PEERKIT_DECL void write_json(json_writer& out, member_info const& m) {
@@ -32,6 +38,7 @@ PEERKIT_DECL void write_json(json_writer& out, member_info const& m) {
     if (m.incarnation == limits::last_incarnation) out.field("revoked", true);
     if (m.round_trip) out.field("round_trip_us", detail::microseconds(*m.round_trip));
     if (m.heard_since) out.field("heard_since_ms", detail::milliseconds(*m.heard_since));
+    detail::write_path(out, m.path);
     out.key("addresses").open('[');
     if (m.endpoint) out.value(m.endpoint.to_string());
     for (typed_address const& a : m.about.addresses) {
@@ -81,6 +88,7 @@ PEERKIT_DECL std::string to_json(gossip::explanation const& why) {
     if (why.left_to_refute) out.field("left_to_refute_ms", detail::milliseconds(*why.left_to_refute));
     if (why.last_heard) out.field("last_heard_ms", detail::milliseconds(*why.last_heard));
     if (why.round_trip) out.field("round_trip_us", detail::microseconds(why.round_trip->smoothed));
+    detail::write_path(out, why.path);
     out.key("ways").open('[');
     for (auto const& way : why.ways)
         out.open('{').field("endpoint", way.where.to_string()).field("proven", way.proven).close('}');

@@ -67,6 +67,7 @@ inline void write_absent(node_base const& of, metrics_writer& out) {
     if (why == older_version || why == newer_version) return "version";
     if (why == datagrams_blocked || why == no_datagrams) return "datagrams";
     if (why == unreachable_address || why == double_address) return "address";
+    if (why == no_relay) return "path";
     return "connection";
 }
 
@@ -121,6 +122,9 @@ inline void write_traffic(gossip::counters const& c, traffic const& t, metrics_w
     out.sample(t.streams_dial_failed, {{"cause", "no answer"}}).sample(t.streams_refused, {{"cause", "too many"}});
     out.sample(t.streams_broken, {{"cause", "broken"}}).sample(t.accept_errors, {{"cause", "not accepted"}});
     out.counter("compression_saved_bytes", "Bytes that compression saved.").sample(c.bytes_saved);
+    out.counter("relayed_bytes", "Bytes that this node has passed on between other members, as a relay.")
+        .sample(c.bytes_relayed);
+    out.counter("relayed_streams", "Pairs of streams that this node has joined, as a relay.").sample(c.streams_relayed);
     out.gauge("stream_queue_bytes", "Bytes that wait to be sent over streams.").sample(t.stream_bytes_waiting);
 }
 

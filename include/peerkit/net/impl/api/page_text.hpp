@@ -632,6 +632,10 @@ function showAll() {
 // ---- Members ----
 const mostRows = 500, rows = new Map();
 let sort = { by: 'state', down: false }, only = '', onlyService = '';
+// How this node reaches a live member, unless it does so directly.
+const relayName = id => [...members.values()].find(m => m.id.startsWith(id))?.name ?? id;
+const detour = m => (m.state === 'alive' || m.state === 'suspect') &&
+  (m.relay ? 'through ' + relayName(m.relay) : m.path === 'none' && 'no path');
 const stateWord = m => (link.lost && m.state !== 'left' ? 'was ' : '') + m.state;
 const healthWord = s => (s.health === 'unknown' ? 'no check' : s.health);
 const serviceName = s => s.name + (s.port ? ':' + s.port : '');
@@ -677,7 +681,7 @@ function rowOf(m) {
   fill(services, m.services.map(s => [serviceName(s), s.health, healthWord(s), s.reason]), serviceTags);
   write(version, m.version);
   fill(labels, labelsOf(m), all => all.flatMap(label => [make('span', label, 'tag'), ' ']));
-  write(address, m.endpoint);
+  write(address, detour(m) || m.endpoint);
   write(roundTrip, trip(m.state === 'dead' || m.state === 'left' ? undefined : m.round_trip_us));
   return row;
 }
@@ -777,6 +781,7 @@ async function explain() {
     ['Services', m.services.map(service).join('\n')],
     ['Version', m.version],
     ['Addresses', m.addresses.join('\n') || m.endpoint],
+    ['Path', detour(m) && detour(m) + (m.relay ? '' : '. Make a member that all others reach a relay.')],
     ['Round trip', m.state !== 'dead' && m.round_trip_us && trip(m.round_trip_us)],
     ['Labels', labelsOf(m).join('\n')],
     ['Roles', m.roles.join(', ')],
@@ -945,14 +950,14 @@ const point = (x, y) => x.toFixed(1) + ' ' + y.toFixed(1);
 const short = (text, most) => (text.length > most ? text.slice(0, most - 1) + '\u2026' : text);
 
 // ---- The ring ----
-const groupedFrom = 30, mostGroups = 16;
+)page",
+R"page(const groupedFrom = 30, mostGroups = 16;
 let places = new Map(), wantedLabel = null;
 /** Offers the labels that divide the members into a few groups, and returns the chosen one. */
 function groupLabel(all) {
   const usual = ['zone', 'region', 'datacenter', 'dc', 'site', 'rack'];
   const rank = key => (usual.includes(key) ? usual.indexOf(key) : usual.length);
-)page",
-R"page(  const keys = [...groupBy(all.flatMap(m => Object.keys(m.labels)), key => key).keys()].filter(key => {
+  const keys = [...groupBy(all.flatMap(m => Object.keys(m.labels)), key => key).keys()].filter(key => {
     const values = new Set(all.map(m => labelOf(m, key))).size;
     return values > 1 && values <= mostGroups;
   }).sort((a, b) => rank(a) - rank(b) || compare(a, b));

@@ -311,6 +311,10 @@ function showAll() {
 // ---- Members ----
 const mostRows = 500, rows = new Map();
 let sort = { by: 'state', down: false }, only = '', onlyService = '';
+// How this node reaches a live member, unless it does so directly.
+const relayName = id => [...members.values()].find(m => m.id.startsWith(id))?.name ?? id;
+const detour = m => (m.state === 'alive' || m.state === 'suspect') &&
+  (m.relay ? 'through ' + relayName(m.relay) : m.path === 'none' && 'no path');
 const stateWord = m => (link.lost && m.state !== 'left' ? 'was ' : '') + m.state;
 const healthWord = s => (s.health === 'unknown' ? 'no check' : s.health);
 const serviceName = s => s.name + (s.port ? ':' + s.port : '');
@@ -356,7 +360,7 @@ function rowOf(m) {
   fill(services, m.services.map(s => [serviceName(s), s.health, healthWord(s), s.reason]), serviceTags);
   write(version, m.version);
   fill(labels, labelsOf(m), all => all.flatMap(label => [make('span', label, 'tag'), ' ']));
-  write(address, m.endpoint);
+  write(address, detour(m) || m.endpoint);
   write(roundTrip, trip(m.state === 'dead' || m.state === 'left' ? undefined : m.round_trip_us));
   return row;
 }
@@ -456,6 +460,7 @@ async function explain() {
     ['Services', m.services.map(service).join('\n')],
     ['Version', m.version],
     ['Addresses', m.addresses.join('\n') || m.endpoint],
+    ['Path', detour(m) && detour(m) + (m.relay ? '' : '. Make a member that all others reach a relay.')],
     ['Round trip', m.state !== 'dead' && m.round_trip_us && trip(m.round_trip_us)],
     ['Labels', labelsOf(m).join('\n')],
     ['Roles', m.roles.join(', ')],
