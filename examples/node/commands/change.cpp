@@ -9,6 +9,7 @@
 #include <node/common/exit_codes.hpp>
 
 #include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/explain.hpp>
 #include <peerkit/net/convert.hpp>
 
 #include <settings/text.hpp>
