@@ -5,6 +5,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -341,6 +342,26 @@ TEST_CASE("3 public and 12 hidden members answer every request and get every bro
     CHECK(c.failures() == 0);
     CHECK(c.broadcasts_missing() == 0);
     CHECK(deaths(c) == 0);
+}
+
+TEST_CASE("a relay through which sixty members join sends more than a node may of its own, and breaks no limit") {
+    namespace sim = peerkit::sim;
+    sim::default_nodes const nodes;
+    auto const options = sim::options_for(nodes, 1);
+    sim::default_world world{options, nodes};
+    world.make_relay(0);
+    for (node_index i = 1; i <= 60; ++i) world.put_behind(i, world.add_router({.ports = port_choice::random}));
+    world.spawn_many(61, 100ms);
+
+    std::uint64_t most_in_a_period = 0;
+    for (int period = 0; period < 5; ++period) {
+        std::uint64_t const before = period == 0 ? 0 : world.node(0).counters().bytes_sent;
+        world.run_for(options.invariants.period);
+        most_in_a_period = std::max(most_in_a_period, world.node(0).counters().bytes_sent - before);
+    }
+
+    REQUIRE(most_in_a_period > options.invariants.datagram_bytes);
+    CHECK(world.violations().empty());
 }
 
 TEST_CASE("membership holds behind routers under random faults") {

@@ -66,7 +66,7 @@ struct invariant_options {
     /// ... and in addition for each datagram that was received in this period and the one before.
     std::uint32_t timer_datagrams_per_received = 0;
     duration period = std::chrono::seconds{1};
-    std::uint64_t datagram_bytes = 0;   ///< bytes in datagrams that a node sends per `period`
+    std::uint64_t datagram_bytes = 0;   ///< bytes in datagrams that a node sends per `period`, without those it relays
     std::uint32_t signature_checks = 0; ///< per second, for nodes with `counters()`
     std::uint32_t signature_burst = 0;  ///< signature checks at once in addition to `signature_checks`
     duration discovery_gap{};           ///< the longest time between two searches for other nodes

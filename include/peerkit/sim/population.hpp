@@ -67,6 +67,7 @@ struct alignas(64) resident {
     std::uint32_t received_before = 0;
     std::uint64_t bytes_window = 0; ///< number of the period in which `bytes` were sent
     std::uint64_t bytes = 0;
+    std::uint64_t relayed = 0;               ///< bytes passed on for others, up to the last check
     std::uint64_t checked = 0;               ///< signatures, up to the last check
     time_point checked_at{};                 ///< on the node's clock
     time_point looked{};                     ///< when discovery last began, or the node was resumed

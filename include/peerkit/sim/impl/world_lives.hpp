@@ -160,6 +160,7 @@ void world<Node>::bring_up(node_index i, std::uint64_t incarnation) {
     r.broadcasts.clear();
     r.last_incarnation = 0;
     r.looked = now_;
+    r.relayed = 0;
     r.checked = 0;
     r.checked_at = r.clock.to_node(now_);
     residents_.set_node(i, make_(r.self));
