@@ -14,6 +14,7 @@ job_programs() { # the programs and examples as real processes, the manual's com
     run_tests program_parts compiler short_sweep
     run_tests integration
     check "the demonstration" bash examples/demo.sh --node "$tree/examples/peerkit-node"
+    compile_each_file examples/{discover,node,registry,settings} # as the demonstration's own build does
 }
 
 job_released() { # programs, settings and stored state of earlier releases
@@ -150,8 +151,7 @@ job_headers() { # each file compiles by itself, all headers link together, and t
     configure test-gcc
     build_and_test all_headers corpora
     # Every unit test includes its header first, so this also shows that each header compiles by itself.
-    configure_in alone gcc-debug
-    check "each file by itself" python3 -B tests/run/alone.py "$tree" "$JOBS"
+    compile_each_file tests examples
 }
 
 job_without_cmake() { # the library and the programs of earlier releases, compiled by hand
@@ -176,6 +176,12 @@ compile_without_warning() {
     cmake -S tests/package/warnings -B "$tree" -G Ninja --log-level=WARNING -Werror=dev -Werror=deprecated \
         "-DCMAKE_CXX_COMPILER=$1" "-DCMAKE_CXX_STANDARD=$2" "-DCMAKE_CXX_FLAGS=${*:3}"
     check "$1 $("$1" -dumpversion), C++$2, ${*:3}" build all
+}
+
+# compile_each_file <folders...>
+compile_each_file() {
+    configure_in alone gcc-debug
+    check "each file by itself" python3 -B tests/run/alone.py "$tree" "$JOBS" "$@"
 }
 
 notice_seeded_bugs() {
