@@ -209,6 +209,13 @@ BAD = {
             },
         ],
     },
+    "cycles": {
+        "cycle": [{
+            "include/peerkit/net/n.hpp": header("peerkit/net/n.hpp", "#include <peerkit/net/impl/n.ipp>"),
+            "include/peerkit/net/impl/n.ipp": header("peerkit/net/impl/n.ipp", "#include <peerkit/net/part.hpp>"),
+            "include/peerkit/net/part.hpp": header("peerkit/net/part.hpp", "#include <peerkit/net/n.hpp>\nPEERKIT_END_NAMESPACE"),
+        }],
+    },
     "headers": {
         "unlisted": [relisted(core=LISTS["core"][:-1])],
         "twice": [relisted(net=["peerkit/crypto/s.hpp", "peerkit/net/n.hpp"])],

@@ -6,7 +6,6 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/data/topic.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/pubsub.hpp>
 
 #include <functional>
 #include <string>
@@ -17,14 +16,15 @@ namespace net::detail {
 
 /// Is used on one thread: that of the node, or the one that polls.
 struct topic_handlers {
-    pubsub::message_handler on_message;
-    pubsub::gap_handler on_gap;
+    std::function<void(data::topic_message const&)> on_message;
+    std::function<void(data::topic_gap const&)> on_gap;
     std::function<void()> on_exception; ///< is called while it is being handled
     bool has_ended = false;
 
     /// A handler may end the subscription. None is called after that, or once `is_open` returns false.
-    template <typename IsOpen>
-    void call(topic_batch const& batch, IsOpen const& is_open) const {
+    /// `Batch` is `topic_batch`, whose header needs this one for its bodies.
+    template <typename Batch, typename IsOpen>
+    void call(Batch const& batch, IsOpen const& is_open) const {
         auto const contained = [&](auto const& handler, auto const& what) {
             try {
                 if (!has_ended && is_open()) handler(what);

@@ -3,6 +3,7 @@
 #include <peerkit/net/detail/services/topic_handlers.hpp>
 
 #include <peerkit/data/detail/topic_batch.hpp>
+#include <peerkit/net/pubsub.hpp>
 
 #include <doctest/doctest.h>
 
@@ -18,7 +19,7 @@ struct handled_batch {
             peerkit::data::detail::write_message(messages, "", peerkit::as_bytes(text));
     }
     void call() {
-        handlers.call({nullptr, {{}, 2}, "t", messages.bytes()}, [] { return true; });
+        handlers.call(peerkit::net::topic_batch{nullptr, {{}, 2}, "t", messages.bytes()}, [] { return true; });
     }
 
     peerkit::byte_sink messages;
