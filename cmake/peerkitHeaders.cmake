@@ -175,6 +175,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/farewell.hpp
     peerkit/gossip/detail/journal.hpp
     peerkit/gossip/detail/known_relays.hpp
+    peerkit/gossip/detail/late_frames.hpp
     peerkit/gossip/detail/member_paths.hpp
     peerkit/gossip/detail/message_store.hpp
     peerkit/gossip/detail/message_windows.hpp

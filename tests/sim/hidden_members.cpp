@@ -273,6 +273,20 @@ TEST_CASE("two members change to a direct path if both routers keep ports, and l
     }
 }
 
+TEST_CASE("a busy member loses no message that is still on its way through the relay when a direct path opens") {
+    hidden_cluster c{{.hidden = 40, .ports = {port_choice::kept}}};
+    c.net().set_default({.latency_min = 100ms, .latency_max = 100ms});
+    c.start(2min);
+    node_index to = 2;
+    while (c.path(1, to).kind != path_kind::relayed) REQUIRE(++to < c.size());
+    c.calls(1, to, 2'000, 2s, {.kind = tests::call_kind::message});
+    c.run_for(1s);
+    REQUIRE(c.path(1, to).kind == path_kind::direct);
+    c.finish();
+    auto const& calls = c.apps.history().calls;
+    CHECK(std::count_if(calls.begin(), calls.end(), [](auto const& call) { return call.handler_runs != 1; }) == 0);
+}
+
 TEST_CASE("many small requests keep to a direct path, although a connection would go through the relay") {
     hidden_cluster c{{.ports = {port_choice::kept}}};
     c.net().set_default({.latency_min = 10ms, .latency_max = 10ms});

@@ -434,6 +434,8 @@ private:
     // impl/engine_packets.ipp
     [[nodiscard, gnu::always_inline]] inline short_id on_member_frame(wire::envelope const& head, byte_span bytes,
                                                                       ip_endpoint const& from);
+    [[nodiscard]] static bool is_overtaken(crypto::replay_verdict verdict, member const& sender,
+                                           wire::envelope const& head, byte_view plain) noexcept;
     [[nodiscard]] bool accept_datagram(member& sender, ip_endpoint const& from) noexcept;
     enum class ping_outcome : std::uint8_t { unusual, refused, answered };
     [[nodiscard, gnu::flatten]] ping_outcome on_usual_ping(wire::detail::lone_ping const& ping, std::uint64_t session,

@@ -58,6 +58,7 @@
 #include <peerkit/gossip/impl/farewell.ipp>
 #include <peerkit/gossip/impl/flight_recorder.ipp>
 #include <peerkit/gossip/impl/known_relays.ipp>
+#include <peerkit/gossip/impl/late_frames.ipp>
 #include <peerkit/gossip/impl/member_changes.ipp>
 #include <peerkit/gossip/impl/member_paths.ipp>
 #include <peerkit/gossip/impl/member_query.ipp>

@@ -25,6 +25,7 @@
 #include <peerkit/gossip/detail/entries.hpp>
 #include <peerkit/gossip/detail/journal.hpp>
 #include <peerkit/gossip/detail/known_relays.hpp>
+#include <peerkit/gossip/detail/late_frames.hpp>
 #include <peerkit/gossip/detail/member_paths.hpp>
 #include <peerkit/gossip/detail/own_addresses.hpp>
 #include <peerkit/gossip/detail/own_record.hpp>
@@ -582,6 +583,7 @@ protected:
     membership::known_sources sources_known_;
     membership::return_paths paths_;
     member_paths member_paths_;
+    late_frames late_frames_;
     pair_keys pairs_;
     address_proofs proofs_;
     verify_budget verifies_;

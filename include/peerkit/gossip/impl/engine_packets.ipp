@@ -45,7 +45,9 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
         return {};
     }
     member& row = table_[sender];
-    if (row.window.accept(head.session, head.counter) != crypto::replay_verdict::fresh) {
+    crypto::replay_verdict const verdict = row.window.accept(head.session, head.counter);
+    bool const is_unheard = !late_frames_.empty() && late_frames_.note(head.sender, head.session, head.counter);
+    if (verdict != crypto::replay_verdict::fresh && !(is_unheard && is_overtaken(verdict, row, head, plain))) {
         auto const counter_before = counter_when_asked(*packet, row, head.session, from);
         if (!counter_before) {
             refuse(gossip_error::replayed);
@@ -63,6 +65,14 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     else
         on_packet(*packet, source, bytes.size());
     return head.sender;
+}
+
+/// Whether the replay window has refused a frame only because later ones of the same run came first. Lone pings do not
+/// count, because `late_frames_` does not learn of those that take the short way.
+inline bool engine_core::is_overtaken(crypto::replay_verdict verdict, member const& sender, wire::envelope const& head,
+                                      byte_view plain) noexcept {
+    return verdict == crypto::replay_verdict::too_old && head.session == sender.window.session &&
+           !wire::detail::lone_ping::parse(plain);
 }
 
 /// Takes a new datagram of a member from the budget of its source. That is done last: junk and recordings that an

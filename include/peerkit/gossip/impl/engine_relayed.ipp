@@ -67,9 +67,11 @@ void engine_core::on_relayed(byte_span packet, origin const& from) {
     short_id const sender = what->inner.sender;
     std::uint64_t const malformed = counters_.malformed;
     byte_span const frame = packet.subspan(wire::detail::relayed_frame::head);
-    if (on_member_frame(what->inner, frame, way_through(from.sender)) != short_id{}) return;
-    // First contacts do not pass a relay, which could read them. But it has the record that this node may lack.
+    bool const is_accepted = on_member_frame(what->inner, frame, way_through(from.sender)) != short_id{};
     slot const known = table_.find(sender);
+    if (is_accepted && known != no_slot) late_frames_.watch(sender, table_[known].window, now());
+    if (is_accepted) return;
+    // First contacts do not pass a relay, which could read them. But it has the record that this node may lack.
     if ((known != no_slot && counters_.malformed == malformed) || refuses(sender) || !affords(from, wants_)) return;
     send(from.source, sender_row(from), unproven_room, [&](wire::packet_writer& question) {
         question.want(sender, known == no_slot ? 0 : table_[known].incarnation());

@@ -90,6 +90,7 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (repair_.next() <= now) {
         own_addresses_.expire(*this);
         member_paths_.expire(now);
+        late_frames_.expire(now);
         doubles_.expire(now);
         watches_places_ = !doubles_.empty();
         repair_.tick(*this);
