@@ -4,6 +4,7 @@
 """Needs root, ip(8) and nft(8), and PEERKIT_EXAMPLES_DIR, as namespaces.py does."""
 
 import json
+import re
 import shutil
 import subprocess
 import time
@@ -21,22 +22,31 @@ table ip filter {
     chain on { type filter hook forward priority 0; iifname "to-internet" ct state new drop; }
 }
 """
+ONE_TO_ONE = """
+table ip nat {
+    chain out { type nat hook postrouting priority 100; oifname "to-internet" masquerade; }
+    chain in { type nat hook prerouting priority -100; iifname "to-internet" dnat to 10.0.0.2; }
+}
+"""
 
 
-class Home(Machine):
-    """Both homes have the same private address, as routers of one make hand it out."""
+class BehindRouter(Machine):
+    """Its address is that of its router."""
 
-    def __init__(self, lab, number, ports):
+    def __init__(self, lab, number, private, rules):
         super().__init__(lab, number)
-        router = Machine(lab, number + 10, INTERNET)
+        self.router = router = Machine(lab, number + 10, INTERNET)
         inner = ["peer", "name", "eth0", "netns", self.space]
         ip("link", "add", "name", "lan", "type", "veth", *inner, where=router.space)
-        for space, device, address in ((router.space, "lan", "192.168.1.1"), (self.space, "eth0", "192.168.1.2")):
+        for space, device, address in ((router.space, "lan", f"{private}.1"), (self.space, "eth0", f"{private}.2")):
             ip("addr", "add", f"{address}/24", "dev", device, where=space)
             ip("link", "set", device, "up", where=space)
-        ip("route", "add", "default", "via", "192.168.1.1", where=self.space)
+        ip("route", "add", "default", "via", f"{private}.1", where=self.space)
         inside(router.space, "sysctl", "-qw", "net.ipv4.ip_forward=1")
-        inside(router.space, "nft", RULES % ports)
+        inside(router.space, "nft", rules)
+
+    def address(self, subnet):
+        return self.router.address(subnet)
 
 
 def command(machine, *words):
@@ -49,9 +59,10 @@ def path(machine, other):
 
 
 class TwoHomes(LabTest):
-    def start(self, ports, *of_servers, servers=1):
-        self.servers = [Machine(self.lab, 5 + number, INTERNET) for number in range(servers)]
-        self.homes = [Home(self.lab, number, ports) for number in (1, 2)]
+    def start(self, ports, *of_servers, servers=None):
+        self.servers = servers or [Machine(self.lab, 5, INTERNET)]
+        # Both homes have the same private address, as routers of one make hand it out.
+        self.homes = [BehindRouter(self.lab, number, "192.168.1", RULES % ports) for number in (1, 2)]
         self.machines = [*self.servers, *self.homes]
         peers = ",".join(f"{server.address(INTERNET)}:{PORT}" for server in self.servers)
         for machine in self.machines:
@@ -106,8 +117,20 @@ class TwoHomes(LabTest):
         self.await_paths("direct")
         self.check_everything()
 
+    def test_a_relay_whose_cloud_translates_its_address_works_if_it_announces_the_public_one(self):
+        server = BehindRouter(self.lab, 5, "10.0.0", ONE_TO_ONE)
+        self.start("fully-random", "--relay", "--advertise", server.address(INTERNET), servers=[server])
+        self.await_paths("relayed")
+        self.check_everything()
+
+    def test_a_relay_that_announces_only_its_private_address_says_what_is_missing(self):
+        server = BehindRouter(self.lab, 5, "10.0.0", ONE_TO_ONE)
+        self.start("fully-random", "--relay", servers=[server])
+        warning = rf"10\.0\.0\.2:{PORT} is announced but does not answer.* with --advertise"
+        self.until(lambda: re.search(warning, "\n".join(server.log)), "the server warns")
+
     def test_homes_go_on_through_the_second_relay_when_the_first_is_cut_off(self):
-        self.start("fully-random", "--relay", servers=2)
+        self.start("fully-random", "--relay", servers=[Machine(self.lab, number, INTERNET) for number in (5, 6)])
         self.await_paths("relayed")
         one, two = self.homes
         time.sleep(3)  # both homes have announced both relays
