@@ -2,6 +2,8 @@
 // Tests of the way from written entries to candidates, driven by hand: no resolver, no network.
 #include <peerkit/discovery/detail/entry_lookup.hpp>
 
+#include <peerkit/discovery/peers_text.hpp>
+
 #include <doctest/doctest.h>
 
 #include <chrono>

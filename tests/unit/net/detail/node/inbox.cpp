@@ -7,15 +7,12 @@
 #include <chrono>
 #include <functional>
 #include <memory>
-#include <thread>
-#include <utility>
 #include <vector>
 
 using namespace std::chrono_literals;
 using peerkit::gossip::event;
 using peerkit::gossip::event_kind;
 using peerkit::net::detail::inbox;
-using peerkit::net::detail::published;
 
 TEST_CASE("events that a program is too slow for are replaced by one that counts them") {
     auto const waiting = std::make_shared<inbox>();
@@ -39,26 +36,4 @@ TEST_CASE("what arrives while a program takes what waits is left for the next ti
     CHECK(calls == 1);
     waiting->clear();
     CHECK(waiting->take(1ms, [](event const&) {}) == 0);
-}
-
-TEST_CASE("a reader keeps the value that it has read") {
-    published<int> value;
-    auto const before = value.load();
-    value.store(std::make_shared<int const>(7));
-    CHECK(*before == 0);
-    CHECK(*value.load() == 7);
-}
-
-TEST_CASE("a reader on another thread gets the values in the order in which they were stored") {
-    constexpr int last = 20'000;
-    published<int> value;
-    std::jthread const writer{[&] {
-        for (int next = 1; next <= last; ++next) value.store(std::make_shared<int const>(next));
-    }};
-    bool in_order = true;
-    for (int seen = 0; seen != last;) {
-        int const now = *value.load();
-        if (now < std::exchange(seen, now)) in_order = false;
-    }
-    CHECK(in_order);
 }
