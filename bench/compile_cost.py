@@ -5,9 +5,9 @@
 
 usage: bench/compile_cost.py [--runs N] [--json FILE]
 
-A project takes peerkit by add_subdirectory() with PEERKIT_COMPILE_ONCE. Its commands run again one at a time, and the
-least of several runs counts: processor seconds, which hardly grow when other programs have the cores. The library is what
-peerkit::node compiles. The first build from nothing counts in seconds of the clock. Environment: CXX is the compiler (g++).
+A project takes peerkit by add_subdirectory() with PEERKIT_COMPILE_ONCE. Its commands run again one at a time, in turns
+with that of the echo server, and the least processor time of several runs counts. The library is what peerkit::node
+compiles. The first build from nothing counts in seconds of the clock. Environment: CXX is the compiler (g++).
 """
 
 import argparse
@@ -52,8 +52,10 @@ def compile_once(command: list[str], where: pathlib.Path) -> Cost:
     return Cost(used.ru_utime, used.ru_maxrss / 1024)
 
 
-def least(command: list[str], where: pathlib.Path, runs: int) -> Cost:
-    return min(compile_once(command, where) for _ in range(runs))
+def least_in_turns(commands: list[list[str]], where: pathlib.Path, runs: int) -> list[Cost]:
+    """Taking turns, all commands meet the same load of a shared machine."""
+    turns = [[compile_once(command, where) for command in commands] for _ in range(runs)]
+    return [min(costs) for costs in zip(*turns)]
 
 
 def write_project(where: pathlib.Path) -> None:
@@ -70,14 +72,16 @@ def write_project(where: pathlib.Path) -> None:
 def measure(where: pathlib.Path, compiler: str, runs: int) -> dict[str, float]:
     write_project(where)
     build = where / "build"
+    plain = [compiler, "-std=c++20", "-pthread", "-DASIO_STANDALONE", "-c", "-o", str(where / "out.o")]
+    echo = [*plain, str(ECHO)]
+    echo_before = compile_once([*echo, "-O0"], where).seconds
     began = time.monotonic()
     run(["cmake", "-S", str(where), "-B", str(build), "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={compiler}"], where)
     run(["cmake", "--build", str(build), "--target", "hello"], where)
     first_build = time.monotonic() - began
+    echo_seconds = min(echo_before, compile_once([*echo, "-O0"], where).seconds)
 
     commands = {entry["file"]: shlex.split(entry["command"]) for entry in json.loads((build / "compile_commands.json").read_text())}
-    plain = [compiler, "-std=c++20", "-pthread", "-DASIO_STANDALONE", "-c", "-o", str(where / "out.o")]
-    echo = {level: least([*plain, level, str(ECHO)], where, runs).seconds for level in ("-O0", "-O2")}
     program = {name: commands[str(source)] for name, source in PROGRAMS.items()}
     # Those that this program needed: the first build has left their object files.
     bodies = [
@@ -86,20 +90,22 @@ def measure(where: pathlib.Path, compiler: str, runs: int) -> dict[str, float]:
         if file.startswith(str(ROOT / "include")) and (build / command[command.index("-o") + 1]).exists()
     ]
 
-    # The last -O counts.
-    hello = least([*program["hello"], "-O0"], build, runs)
-    library = sum(least([*command, "-O0"], build, runs).seconds for command in bodies)
-    headers = [*plain, "-O0", "-I", str(ROOT / "include"), str(PROGRAMS["hello"])]
+    def against_echo(level: str, *measured: list[str], runs: int = runs) -> float:
+        # The last -O counts.
+        unit, *costs = least_in_turns([[*command, level] for command in (echo, *measured)], build, runs)
+        return sum(cost.seconds for cost in costs) / unit.seconds
+
+    headers = [*plain, "-I", str(ROOT / "include"), str(PROGRAMS["hello"])]
     return {
-        "compile.echo_s.O0": echo["-O0"],
-        "compile.hello.O0": hello.seconds / echo["-O0"],
-        "compile.hello.O2": least([*program["hello"], "-O2"], build, runs).seconds / echo["-O2"],
-        "compile.sans_io.O0": least([*program["sans_io"], "-O0"], build, runs).seconds / echo["-O0"],
-        "compile.strategy_text.O0": least([*program["strategy_text"], "-O0"], build, runs).seconds / echo["-O0"],
-        "compile.library.O0": library / echo["-O0"],
-        "compile.first_build": first_build / echo["-O0"],
-        "compile.header_only_hello.O0": least(headers, where, 1).seconds / echo["-O0"],
-        "compile.hello_mb": hello.megabytes,
+        "compile.echo_s.O0": echo_seconds,
+        "compile.hello.O0": against_echo("-O0", program["hello"]),
+        "compile.hello.O2": against_echo("-O2", program["hello"]),
+        "compile.sans_io.O0": against_echo("-O0", program["sans_io"]),
+        "compile.strategy_text.O0": against_echo("-O0", program["strategy_text"]),
+        "compile.library.O0": against_echo("-O0", *bodies),
+        "compile.first_build": first_build / echo_seconds,
+        "compile.header_only_hello.O0": against_echo("-O0", headers, runs=min(runs, 2)),
+        "compile.hello_mb": compile_once([*program["hello"], "-O0"], build).megabytes,
     }
 
 
