@@ -128,7 +128,8 @@ TEST_CASE("a flush ends when the members have all broadcasts") {
 TEST_CASE("a flush does not wait for broadcasts that are older than a member's run") {
     flushing_cluster c{2};
     c.crash(1);
-    REQUIRE(c[0].broadcast("news", {}, c.now()));
+    c.blocks_stream = [](std::size_t, std::size_t) { return true; }; // so the large broadcast never arrives
+    REQUIRE(c[0].broadcast("news", std::vector<std::byte>(20'000), c.now()));
     c.run_for(100ms);
     c.start(1, 100);
     c.join(1, 0);
