@@ -21,15 +21,15 @@ namespace gossip {
 /// of those than the replay window of a member holds, so members that send through a relay get a wider one beside it.
 class late_frames {
 public:
-    /// A frame may arrive after so many later ones of its sender, less one, whoever they were for.
+    /// The number of counters that a window remembers. A sender has one counter for all its receivers.
     static constexpr std::uint64_t width = crypto::replay_window::farthest_overtaking;
-    /// So long a window is kept after the latest call of `watch`.
+    /// How long a window is kept after the latest call of `watch`.
     static constexpr duration kept_for = std::chrono::seconds{15};
 
     /// True in most clusters.
     [[nodiscard]] bool empty() const noexcept { return windows_.empty(); }
 
-    /// Keeps a window for a sender. To a new one, all frames up to the highest of `so_far` count as received.
+    /// Keeps a window for a sender. A new window counts all frames up to the highest of `so_far` as received.
     PEERKIT_DECL void watch(short_id sender, crypto::replay_window const& so_far, time_point now);
     /// Notes a frame. True if the sender is watched, and it is certain that this frame was not noted before.
     [[nodiscard]] PEERKIT_DECL bool note(short_id sender, std::uint64_t session, std::uint64_t counter) noexcept;
