@@ -324,10 +324,11 @@ public:
         if (receiver == no_slot || to.port == 0 || !prepare(to, receiver)) return;
         answer(to, receiver, room, std::forward<Fill>(fill));
     }
-    /// The same for a member that has just sealed a datagram for this run of the node.
-    template <typename Fill>
+    /// The same for a member that has just sealed a datagram for this run of the node. A caller that knows the way to
+    /// be direct saves the test for a relay with `IsDirect`.
+    template <bool IsDirect = false, typename Fill>
     void answer(ip_endpoint const& to, slot receiver, std::size_t room, Fill&& fill) {
-        bool const relayed = is_relayed(to);
+        bool const relayed = !IsDirect && is_relayed(to);
         room = std::min(room, relayed ? room_through(to) : limits::packet);
         byte_span const buffer = out().room(limits::datagram);
         byte_span const text = buffer.subspan(wire::envelope::head + (relayed ? relayed_offset : 0));

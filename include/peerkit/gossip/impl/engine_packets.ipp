@@ -107,8 +107,9 @@ inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_p
     own_record_.on_ping(now());
     ring_.hear(ping.epoch);
     addresses_.heard(row, {announced_as::endpoint, *source});
-    answer(from, sender, limits::packet,
-           [&](wire::packet_writer& packet) { packet.ack(ping.nonce, incarnation_, ring_.epoch()); });
+    constexpr bool is_direct = true; // `sources_known_` holds no way through a relay
+    answer<is_direct>(from, sender, limits::packet,
+                      [&](wire::packet_writer& packet) { packet.ack(ping.nonce, incarnation_, ring_.epoch()); });
     return ping_outcome::answered;
 }
 
