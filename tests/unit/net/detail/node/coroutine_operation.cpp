@@ -9,6 +9,7 @@
 
 #include <asio/bind_cancellation_slot.hpp>
 #include <asio/cancellation_signal.hpp>
+#include <asio/post.hpp>
 #include <asio/use_future.hpp>
 #include <doctest/doctest.h>
 
@@ -86,11 +87,12 @@ TEST_CASE("a cancelled request to a group ends, and hands out no further answer"
     std::optional<result<void>> done;
     int answers = 0;
     s.a.request_each(
-        {.name = "b"}, "silent", "", 1min, [&](member_answer const&) { return ++answers != 0; },
+        {.name = "a"}, "silent", "", 1min, [&](member_answer const&) { return ++answers != 0; },
         asio::bind_cancellation_slot(signal.slot(), [&](result<void> how) { done = how; }));
     REQUIRE(eventually(s.loop, [&] { return !s.open_requests.empty(); }));
     signal.emit(asio::cancellation_type::total);
-    REQUIRE(s.b.respond(s.open_requests[0], "late"));
+    // The cancellation is posted. The node answers itself directly behind it, before the coroutine has ended.
+    asio::post(s.loop, [&] { CHECK(s.a.respond(s.open_requests[0], "late")); });
     REQUIRE(s.from_another_thread([&] { return s.a.request(s.b.id(), "name", "", 1min, asio::use_future); }));
     CHECK(done.value().error() == net_error::cancelled);
     CHECK(answers == 0);
