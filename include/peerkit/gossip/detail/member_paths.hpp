@@ -16,9 +16,9 @@
 
 #include <array>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <unordered_map>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -40,6 +40,9 @@ public:
 
     /// Routers keep a path open for at least twice as long after its latest packet.
     static constexpr duration open_for = std::chrono::seconds{15};
+
+    /// A lost packet can make any node follow a member for a while, and a settled node allocates nothing.
+    member_paths() { paths_.reserve(8); }
 
     [[nodiscard]] bool empty() const noexcept { return paths_.empty(); }
 
@@ -100,6 +103,7 @@ private:
     static constexpr duration doubted_for = std::chrono::minutes{1};
 
     struct path {
+        slot at = no_slot;
         std::optional<wire::detail::hidden_block> hidden{};
         ip_endpoint direct{};                     ///< where a hidden member has answered last
         short_id relay{};                         ///< through which it has answered last
@@ -115,9 +119,13 @@ private:
         std::uint8_t searches = 0;                ///< in vain, in a row
     };
 
-    /// Null for a member that is not followed.
+    /// The index that the path to a member has, or would have.
+    [[nodiscard]] PEERKIT_DECL std::size_t index_of(slot at) const noexcept;
+    /// Null for a member that is not followed. Following or forgetting any member moves the paths.
     [[nodiscard]] PEERKIT_DECL path const* find(slot at, time_point now) const noexcept;
     [[nodiscard]] PEERKIT_DECL path* find(slot at, time_point now) noexcept;
+    /// The path to a member, which is added if there is none.
+    PEERKIT_DECL path& find_or_add(slot at);
     /// Follows a member. Its addresses count as working until a check shows otherwise.
     PEERKIT_DECL path& follow(engine_context const& node, slot at);
     PEERKIT_DECL void schedule(engine_context& node, slot at, time_point& timer, time_point when);
@@ -126,7 +134,7 @@ private:
     /// Pings the addresses that a member announces, and the one at which a relay sees it.
     PEERKIT_DECL static void ping_addresses(engine_context& node, slot at, ip_endpoint const& seen_at);
 
-    std::unordered_map<slot, path> paths_;  ///< never walked to send something: its order differs between libraries
+    membership::plain_vector<path> paths_;  ///< sorted by slot
     membership::plain_vector<slot> timed_;  ///< members with a check or a search to come
     membership::plain_vector<slot> ticked_; ///< the same while `tick` runs
     shared_bucket invitations_{100, 200};   ///< `ping_me` messages that are followed

@@ -17,14 +17,18 @@ namespace gossip {
 
 // ---- Questions -----------------------------------------------------------------------------------------------------
 
+PEERKIT_DECL std::size_t member_paths::index_of(slot at) const noexcept {
+    auto const comes_before = [at](path const& p) { return p.at < at; };
+    return static_cast<std::size_t>(std::partition_point(paths_.begin(), paths_.end(), comes_before) - paths_.begin());
+}
+
 PEERKIT_DECL member_paths::path const* member_paths::find(slot at, time_point now) const noexcept {
-    auto const found = paths_.find(at);
-    return found != paths_.end() && (found->second.hidden || now < found->second.followed_until) ? &found->second
-                                                                                                 : nullptr;
+    path const* const p = paths_.begin() + index_of(at);
+    return p != paths_.end() && p->at == at && (p->hidden || now < p->followed_until) ? p : nullptr;
 }
 
 PEERKIT_DECL member_paths::path* member_paths::find(slot at, time_point now) noexcept {
-    return std::as_const(*this).find(at, now) != nullptr ? &paths_.find(at)->second : nullptr;
+    return std::as_const(*this).find(at, now) != nullptr ? &paths_[index_of(at)] : nullptr;
 }
 
 PEERKIT_DECL bool member_paths::is_hidden(slot at) const noexcept { return find(at, never) != nullptr; }
@@ -117,26 +121,33 @@ PEERKIT_DECL void member_paths::on_record(engine_context& node, slot at, bool sa
     auto const hidden = wire::detail::hidden_block::find(node.table()[at].record().blocks());
     if (!same_run || hidden.has_value() != is_hidden(at)) forget(at);
     if (!hidden) return;
-    path& p = paths_[at];
-    std::optional const before = std::exchange(p.hidden, hidden);
+    std::optional const before = std::exchange(find_or_add(at).hidden, hidden);
     if (before == hidden) return;
     for (short_id const relay : before.value_or(*hidden).relays) {
         if (relay != short_id{} && !hidden->names(relay)) node.outdate_streams(relay, node.table()[at].key);
     }
+    path& p = find_or_add(at);
     p.sure_until = {};
     // A relay has to know the path before the first frame comes, and a failed path may work now.
     if (hidden->names(node.key()) || p.silent_since) schedule(node, at, p.check_at, node.now());
 }
 
-PEERKIT_DECL void member_paths::forget(slot at) noexcept { paths_.erase(at); }
+PEERKIT_DECL void member_paths::forget(slot at) noexcept {
+    if (path* const p = paths_.begin() + index_of(at); p != paths_.end() && p->at == at) paths_.erase(p);
+}
 
 PEERKIT_DECL void member_paths::expire(time_point now) noexcept {
-    std::erase_if(paths_, [&](auto const& one) { return !one.second.hidden && one.second.followed_until <= now; });
+    paths_.erase_if([&](path const& p) { return !p.hidden && p.followed_until <= now; });
+}
+
+PEERKIT_DECL member_paths::path& member_paths::find_or_add(slot at) {
+    std::size_t const index = index_of(at);
+    return index < paths_.size() && paths_[index].at == at ? paths_[index] : paths_.insert(index, {.at = at});
 }
 
 PEERKIT_DECL member_paths::path& member_paths::follow(engine_context const& node, slot at) {
     path* p = find(at, node.now());
-    if (p == nullptr) p = &(paths_[at] = {.open_until = never});
+    if (p == nullptr) p = &(find_or_add(at) = {.at = at, .open_until = never});
     p->followed_until = node.now() + doubted_for;
     return *p;
 }

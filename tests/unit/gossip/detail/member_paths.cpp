@@ -105,6 +105,27 @@ TEST_CASE("a node changes to the relay that answers when the one in use does not
     CHECK(s.path(s.member).relay == s.second.key());
 }
 
+TEST_CASE("members keep their paths while others begin and cease to be hidden") {
+    hidden_member s;
+    auto const relay_of = [&](std::size_t i) { return i % 2 == 0 ? s.first.key() : s.second.key(); };
+    auto const announce_again = [&](puppet& p) {
+        ++p.incarnation;
+        s.deliver(s.first, [&](auto& packet) { packet.announce(p.record()); });
+    };
+    std::vector<puppet*> members(20);
+    for (std::size_t i = 0; i < members.size(); ++i) members[i] = &s.add_member(10 + i);
+    for (std::size_t i = members.size(); i-- > 0;) {
+        hide(*members[i], {{relay_of(i)}});
+        announce_again(*members[i]);
+    }
+    for (std::size_t i = 0; i < members.size(); i += 3) {
+        members[i]->more_blocks.clear();
+        announce_again(*members[i]);
+    }
+    for (std::size_t i = 0; i < members.size(); ++i)
+        CHECK(s.path(*members[i]).relay == (i % 3 == 0 ? short_id{} : relay_of(i)));
+}
+
 TEST_CASE("a member to which no path answers has none, and is not accused for that") {
     hidden_member s;
     s.tell(s.member);

@@ -9,6 +9,7 @@
 #include <set>
 #include <vector>
 
+#include <support/allocations.hpp>
 #include <support/cluster.hpp>
 #include <support/compiled_stage.hpp>
 
@@ -104,6 +105,25 @@ TEST_CASE("behaviour 1: a member that answers its ping stays alive and is asked 
     CHECK(s.state_of(p) == member_state::alive);
     CHECK(s->counters().probes_failed == 0);
     CHECK(s.fault == "");
+}
+
+TEST_CASE("a node allocates nothing to note that a member answers only through a helper") {
+    probing s;
+    puppet& silent = s.add_member(1);
+    puppet& helper = s.add_member(2);
+    std::uint64_t const nonce = s.until_ping(silent);
+    s.advance(500ms);
+    bytes answer = helper.datagram(s->id(), [&](auto& packet) {
+        packet.proof_for(silent.answer_to(s->id(), nonce));
+        packet.ack(nonce, helper.incarnation);
+    });
+    std::uint64_t const allocated = s.call([&](auto& engine, auto now, auto& out) {
+        std::uint64_t const before = allocations::count();
+        engine.on_datagram(answer, helper.where, now, out);
+        return allocations::count() - before;
+    });
+    REQUIRE(s->path_to(silent.key()).value().kind == gossip::path_kind::none);
+    CHECK(allocated == 0);
 }
 
 TEST_CASE("behaviour 2: a silent member is pinged again at the set times, then through helpers, then suspected") {
