@@ -25,10 +25,10 @@ class engine_context;
 ///
 /// There are two signs:
 /// - Members see its packets come from an address that its machine does not have, and either there is a relay or a
-/// member   reaches it at no address that it announces.
+///   member reaches it at no address that it announces.
 /// - A member needed help to reach it, and a relay cannot connect to it either. That shows a firewall.
 ///
-/// Without a sign this class sends nothing.
+/// Without a sign this class sends nothing while the probes of the node are answered.
 class own_relays : detail::part_names {
 public:
     /// What the record says; nothing if this node is not hidden.
@@ -42,6 +42,9 @@ public:
     PEERKIT_DECL void on_unreached(engine_context& node);
     /// A member has asked a relay, a helper or this node itself for a way to this node.
     PEERKIT_DECL void on_missed(engine_context& node);
+    /// A member does not answer a probe. Perhaps this node is hidden, and has pinged only members that are hidden too.
+    /// So it pings a relay, at most once in a period: the answer shows address translation.
+    PEERKIT_DECL void on_unanswered(engine_context& node);
     /// A relay is new.
     PEERKIT_DECL void on_new_relay(engine_context& node) const;
     /// A member has answered a ping that was sent to its address. Returns true if it is a relay of this node.
@@ -92,6 +95,7 @@ private:
     time_point translated_until_{};
     time_point unreached_until_{};
     time_point next_announcement_{};
+    time_point next_question_{}; ///< `on_unanswered` pings no relay before
 };
 
 } // namespace gossip

@@ -38,6 +38,15 @@ PEERKIT_DECL void own_relays::on_missed(engine_context& node) {
     if (test_.relay != short_id{}) node.tick_paths_at(node.now());
 }
 
+PEERKIT_DECL void own_relays::on_unanswered(engine_context& node) {
+    if (is_hidden(node) || node.now() < next_question_) return;
+    short_id const relay = next_relay(node);
+    if (relay == short_id{}) return;
+    slot const at = node.table().find(relay);
+    node.ping_for_proof(at, node.paths().direct_way(node, at));
+    next_question_ = node.now() + node.numbers().probe_period;
+}
+
 PEERKIT_DECL bool own_relays::on_answer(engine_context& node, short_id from) {
     if (from == test_.relay && test_.answers < test_questions) ++test_.answers;
     for (place& one : places_) {

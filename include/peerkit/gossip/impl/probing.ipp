@@ -218,6 +218,7 @@ PEERKIT_DECL void probing::ask_helpers(engine_context& node, probe& p) {
         });
     }
     if (node.numbers().stream_fallback) dial(node, p);
+    node.own_relays().on_unanswered(node);
 }
 
 PEERKIT_DECL void probing::dial(engine_context& node, probe& p) {

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -46,6 +47,21 @@ struct among_relays : stage {
             });
         }
     }
+    /// Runs until the node asks helpers. `sent` then holds what it has sent in that moment.
+    void run_until_helpers_are_asked() {
+        auto const asks = [](sent_datagram const& one) { return one.find(message_type::indirect_ping) != nullptr; };
+        for (int step = 0; step < 10'000; ++step) {
+            run_for(10ms);
+            if (std::any_of(sent.begin(), sent.end(), asks)) return;
+        }
+        FAIL("the node asks no helper");
+    }
+    [[nodiscard]] bool has_pinged(puppet const& p) const {
+        auto const is_ping = [&](sent_datagram const& one) {
+            return one.to == p.where && one.find(message_type::ping) != nullptr;
+        };
+        return std::any_of(sent.begin(), sent.end(), is_ping);
+    }
     [[nodiscard]] std::optional<hidden_block> announced() const {
         return hidden_block::find(machine().find(machine().id())->record().blocks());
     }
@@ -82,6 +98,17 @@ TEST_CASE("a node announces nothing without translation, or while translation do
         s.run_for(10s);
         CHECK(s->incarnation() == 1);
     }
+}
+
+TEST_CASE("a node pings a relay when a member does not answer a probe, at most once in a period") {
+    among_relays s{1};
+    s.seen_at = {};
+    s.silent = s.members[1]->key();
+    s.run_until_helpers_are_asked();
+    CHECK(s.has_pinged(*s.members[0]));
+    s.sent.clear();
+    REQUIRE(s.advance(400ms)); // the same probe looks for other helpers
+    CHECK_FALSE(s.has_pinged(*s.members[0]));
 }
 
 TEST_CASE("a node is not hidden any more when members have not seen it elsewhere for ten minutes") {
