@@ -358,6 +358,16 @@ TEST_CASE("3 public and 12 hidden members answer every request and get every bro
     CHECK(deaths(c) == 0);
 }
 
+TEST_CASE("none is declared dead when a hundred hidden members join through one relay in a second") {
+    for (std::uint64_t seed = 1; seed <= (full() ? 20U : 1U); ++seed) {
+        CAPTURE(seed);
+        hidden_cluster c{{.hidden = 100, .seed = seed}};
+        c.net().set_default({.latency_min = 5ms, .latency_max = 40ms, .loss = percent(1)});
+        c.start(5s);
+        CHECK(deaths(c) == 0);
+    }
+}
+
 TEST_CASE("a relay through which sixty members join sends more than a node may of its own, and breaks no limit") {
     namespace sim = peerkit::sim;
     sim::default_nodes const nodes;

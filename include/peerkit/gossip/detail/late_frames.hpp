@@ -19,6 +19,7 @@ namespace gossip {
 
 /// The first frames on a direct path overtake all that are still on their way through a relay. A busy sender has more
 /// of those than the replay window of a member holds, so members that send through a relay get a wider one beside it.
+/// So does the relay: it sends for many members, and a frame that is a few milliseconds late is far behind.
 class late_frames {
 public:
     /// The number of counters that a window remembers. A sender has one counter for all its receivers.

@@ -64,6 +64,7 @@ void engine_core::on_relayed(byte_span packet, origin const& from) {
     if (!what || packet.size() > limits::packet) return refuse_malformed();
     if (what->receiver != key_) return relaying_.pass_on(*this, from.sender, *what, packet);
     if (!relays_.contains(from.sender)) return refuse(gossip_error::not_relayed);
+    late_frames_.watch(from.sender, table_[from.row].window, now());
     short_id const sender = what->inner.sender;
     std::uint64_t const malformed = counters_.malformed;
     byte_span const frame = packet.subspan(wire::detail::relayed_frame::head);

@@ -101,6 +101,17 @@ TEST_CASE("a node accepts a relayed frame once after a thousand later ones") {
     CHECK_FALSE(s.accepts_through_relay(slow));
 }
 
+TEST_CASE("a node accepts a datagram of a relay once after a thousand later ones") {
+    after_a_change s;
+    bytes const slow = s.relay.datagram_of(s->id(), wrapped(s->id().short_id(), s.other_frame()));
+    for (int i = 0; i < 1'000; ++i) (void)s.relay.datagram(s->id(), s.write_other); // for other members
+    s.deliver_through(s.relay, s.sender, s.write_other);
+    s.deliver_raw(slow, s.relay.where);
+    CHECK(s.refused(gossip_error::replayed) == 0);
+    s.deliver_raw(slow, s.relay.where);
+    CHECK(s.refused(gossip_error::replayed) == 1);
+}
+
 TEST_CASE("a relay cannot repeat a frame that has arrived on the direct path") {
     after_a_change s;
     auto const write_ping = [&](auto& packet) { packet.ping(5, s.sender.incarnation); };
