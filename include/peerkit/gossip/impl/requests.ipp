@@ -411,7 +411,8 @@ PEERKIT_DECL void requests::on_connection(engine_context& node, short_id key) {
     by->failed_dials = 0;
     pending_.for_each_to(key, [&](pending_request& r) {
         stream_state const* const own = node.find_stream(r.stream);
-        if (!r.by_stream || r.unconfirmed || (own != nullptr && own->shared)) return;
+        // A small request that was repeated may have a large answer, which was lost with an earlier connection.
+        if (!(r.by_stream || r.repeated) || r.unconfirmed || (own != nullptr && own->shared)) return;
         pending_.take_off_stream(*by, r);
         make_ready(node, *by, r);
     });

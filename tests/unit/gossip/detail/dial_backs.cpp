@@ -12,10 +12,22 @@ using namespace tests;
 namespace {
 
 template <typename Stage>
-void request_large(Stage& s, puppet const& to) {
-    bytes const payload(3'000);
+void request(Stage& s, puppet const& to, std::size_t size) {
+    bytes const payload(size);
     REQUIRE(s.call(
         [&](auto& engine, auto now, auto& out) { return engine.request(to.id(), "t", payload, 10s, now, out); }));
+}
+
+template <typename Stage>
+void request_large(Stage& s, puppet const& to) {
+    request(s, to, 3'000);
+}
+
+/// The member connects, and says that it was asked to.
+template <typename Stage>
+void dial_back(Stage& s, puppet const& member, puppet_stream& back) {
+    s.frame(s.accept(member.where).value(), back.frame([&](auto& packet) { packet.connect(s->id().short_id()); }));
+    s.tick();
 }
 
 } // namespace
@@ -31,12 +43,27 @@ TEST_CASE("a node that has not connected within a period asks the member to conn
     CHECK(s.sent_count(message_type::connect) == 1);
 
     puppet_stream back{member, puppet_stream::side::dialer};
-    s.frame(s.accept(member.where).value(), back.frame([&](auto& packet) { packet.connect(s->id().short_id()); }));
-    s.tick();
+    dial_back(s, member, back);
     REQUIRE(s.frames.size() == 1);
     auto const said = back.open(s.frames[0].frame).value();
     CHECK(first_of(said, message_type::request) != nullptr);
     CHECK(s.closed_by_engine(s.dials.at(0).id));
+}
+
+TEST_CASE("a small request that is overdue is asked again when the member connects: its answer may be large") {
+    relay_stage s;
+    puppet& member = s.add_member(1);
+    member.lasting = true;
+    request(s, member, 10);
+    s.sleep(1s);
+    s.tick();
+    REQUIRE(s.sent_count(message_type::request) == 2);
+    request(s, member, 10); // not overdue
+    s.forget();
+
+    puppet_stream back{member, puppet_stream::side::dialer};
+    dial_back(s, member, back);
+    CHECK(s.sent_count(message_type::request) == 1);
 }
 
 TEST_CASE("a node that connects does not ask") {
