@@ -110,3 +110,18 @@ TEST_CASE("of two revocations the one without a successor counts, whichever came
     node.introduce(thief);
     CHECK_FALSE(node.state_of(thief));
 }
+
+TEST_CASE("the owner's revocation evicts a successor that a thief has named") {
+    cluster node;
+    puppet& thief = node.add(3);
+    node.allow({node.first.id(), node.second.id()});
+    node.tell(revocation_of(node.first, thief.id()));
+    node.introduce(thief);
+    REQUIRE(node.state_of(thief) == member_state::alive);
+    bytes const revocation = revocation_of(node.first);
+    SUBCASE("by gossip") { node.tell(revocation); }
+    SUBCASE("by the application") {
+        REQUIRE(node.call([&](auto& engine, auto now, auto& out) { return engine.introduce(revocation, now, out); }));
+    }
+    CHECK_FALSE(node.state_of(thief));
+}

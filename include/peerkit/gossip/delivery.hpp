@@ -70,6 +70,15 @@ struct delivery {
     }
 };
 
+/// Whether a message that has waited in a queue may still be handled; see `engine_core::access_of`.
+enum class sender_access : std::uint8_t {
+    granted, ///< the sender is still a member
+    /// The request arrived under a network key that has been removed since. A sender that has a current key
+    /// retransmits it, which restores `granted`.
+    suspended,
+    denied, ///< the sender was removed
+};
+
 } // namespace gossip
 PEERKIT_END_NAMESPACE
 

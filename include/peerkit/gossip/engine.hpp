@@ -82,7 +82,8 @@ public:
     [[nodiscard]] detector const& watch() const noexcept { return detector_; }
     /// Returns the announcement handler. If its answers change, call `recheck_access`.
     [[nodiscard]] announcements& handler() noexcept { return handler_; }
-    /// Returns the sealing policy, for example to change network keys.
+    /// Returns the sealing policy, for example to change network keys. Streams that were authenticated with a removed
+    /// key carry nothing further, and are closed by the next `on_tick` at the latest.
     [[nodiscard]] sealing& seal() noexcept { return sealing_; }
 
     /// See `engine_core::expect`.
@@ -149,6 +150,9 @@ private:
         } else {
             return engine::open(key_id, nonce, crypto::detail::bound_data{ad, pair}.bytes(), text_then_tag);
         }
+    }
+    bool holds_key(std::uint32_t key_id) const noexcept override {
+        return notes_.decided(sealing_.knows(key_id), answer_kind::key_known, answer_kind::key_unknown);
     }
     result<std::unique_ptr<crypto::stream_keys>> key_stream([[maybe_unused]] crypto::stream_side side,
                                                             std::uint32_t key_id,

@@ -238,6 +238,11 @@ public:
     /// Returns when the sender of a request or reliable message that waits for this host gives up; `never` if there is
     /// no such request. A host that gets to it later should not begin it.
     [[nodiscard]] time_point deadline_of(request_id which) const noexcept { return serving_.deadline_of(which); }
+    /// Returns whether the sender of a delivered message still has access. A host that queues messages checks this
+    /// before it handles one, if `removals` has changed since the delivery.
+    [[nodiscard]] PEERKIT_DECL sender_access access_of(delivery const& message) const noexcept;
+    /// Returns a number that grows whenever a member or a network key loses access.
+    [[nodiscard]] std::uint64_t removals() const noexcept { return removals_; }
     /// Calls `f(session, sequence, time_point sent)` for the broadcasts of this node that it still keeps.
     template <typename F>
     void for_each_own_broadcast(F&& f) const {
@@ -494,6 +499,7 @@ private:
     /// Puts a record in place of the one held. If it names another run, nothing of the old one counts any more.
     /// True if its first address is another one.
     PEERKIT_DECL bool replace(slot at, wire::record_view const& record);
+    PEERKIT_DECL void resolve_conflict(slot at, wire::record_view const& record, origin const& from);
     PEERKIT_DECL void renew(slot at, wire::record_view const& record, origin const& from);
     PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
     PEERKIT_DECL void force_out(slot at);
@@ -527,6 +533,11 @@ private:
     [[nodiscard]] PEERKIT_DECL bool accepts(wire::record_view const& record, announcement_context const& how, slot at);
     [[nodiscard]] PEERKIT_DECL bool accepts_somehow(wire::record_view const& record, slot at);
     PEERKIT_DECL void exclude(slot at);
+    PEERKIT_DECL void cut_off(slot at);
+    PEERKIT_DECL void check_keys();
+    PEERKIT_DECL void close_refused_streams();
+    template <typename Predicate>
+    void close_streams_if(Predicate is_refused);
     [[nodiscard]] PEERKIT_DECL std::span<short_id const> admitted_accusers(
         wire::message const& m, std::array<short_id, limits::accusers>& kept) const noexcept;
 
@@ -571,6 +582,7 @@ private:
     membership::forgotten forgotten_;
     double_addresses doubles_;
     gossip::serving serving_;
+    std::uint64_t removals_ = 0;
     time_point next_sweep_ = never;
     time_point next_contact_ = never; ///< of dead members
     unsigned contacted_ = 0;          ///< dead members, so far

@@ -16,8 +16,10 @@
 
 #include <asio/awaitable.hpp>
 
+#include <atomic>
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <exception>
 #include <functional>
 #include <memory>
@@ -178,6 +180,11 @@ public:
     [[nodiscard]] virtual time_point deadline_of(gossip::delivery const& /*what*/) const noexcept { return never; }
     /// Returns false once the node has stopped: no handler may begin any more.
     [[nodiscard]] virtual bool takes_messages() const noexcept { return true; }
+    /// Returns a counter that grows whenever a sender loses access, and that any thread may read; null if there is
+    /// none. If it changes while a message waits for its handler, the message must go to `redeliver` instead.
+    [[nodiscard]] virtual std::shared_ptr<std::atomic<std::uint64_t> const> removals() const noexcept { return {}; }
+    /// Dispatches a message again, provided that its sender still has access.
+    virtual void redeliver(message const& /*waiting*/) {}
 
 protected:
     ~handler_host() = default;
@@ -202,11 +209,26 @@ struct handler_reply {
 /// The text of the exception that is being handled.
 [[nodiscard]] PEERKIT_DECL std::string caught_exception();
 
+/// Accompanies a message that waits for its handler, and expires when any sender loses access. Thread safe.
+class access_ticket {
+public:
+    explicit access_ticket(handler_host const& host) noexcept
+        : removals_{host.removals()}, issued_at_{removals_ ? removals_->load() : 0} {}
+
+    [[nodiscard]] bool expired() const noexcept { return removals_ && removals_->load() != issued_at_; }
+
+private:
+    std::shared_ptr<std::atomic<std::uint64_t> const> removals_;
+    std::uint64_t issued_at_;
+};
+
 template <MessageCoroutine Handler>
-asio::awaitable<void> run_handler(std::shared_ptr<handler_host> on, std::shared_ptr<Handler> handler, message m) {
+asio::awaitable<void> run_handler(std::shared_ptr<handler_host> on, std::shared_ptr<Handler> handler, message m,
+                                  access_ticket ticket) {
     gossip::delivery const what = m.what;
     bool const is_request = m.is_request();
     if (!on->takes_messages()) co_return;
+    if (ticket.expired()) co_return on->redeliver(m);
     try {
         if constexpr (std::is_void_v<handled_t<Handler>>) {
             co_await (*handler)(std::move(m));
@@ -248,7 +270,7 @@ template <typename Handler>
             detail::contain(*on, m, [&](auto const& reply) { gossip::call_handler(*shared, m, reply); });
         } else {
             on->handler_deferred(m.what);
-            on->spawn(detail::run_handler(on, shared, message::copy_of(m)));
+            on->spawn(detail::run_handler(on, shared, message::copy_of(m), detail::access_ticket{*on}));
         }
     };
 }

@@ -212,6 +212,13 @@ public:
     [[nodiscard]] bool admitted(node_id const& id) const noexcept {
         return (access().admits(id) && (!traits_.selective || admits(id))) || (!heirs_.empty() && inherits(id));
     }
+    /// Whether this node serves an identity. This is the only access decision for routes that outlive a datagram.
+    [[nodiscard]] PEERKIT_DECL bool serves(node_id const& id) const noexcept;
+    /// Records that a stream or a pending request depends on a network key, so that its removal is noticed.
+    void depend_on_key(std::uint32_t key_id) {
+        if (std::find(keys_in_use_.begin(), keys_in_use_.end(), key_id) == keys_in_use_.end())
+            keys_in_use_.push_back(key_id);
+    }
     /// Whether the lists refuse a node of which only the short id is known.
     [[nodiscard]] bool refuses(short_id key) const noexcept {
         return !access().admits_all() && access().refuses(key) && (heirs_.empty() || !inherits(key));
@@ -359,7 +366,7 @@ public:
     [[nodiscard]] bool called(std::uint64_t nonce, ip_endpoint const& where) const noexcept {
         return proofs_.proves(nonce, short_id{}, where, now_);
     }
-    /// The key that this node shares with a member; null if its record does not name a run, or a bad one.
+    /// The key that this node shares with a member; null if it is revoked, or its record has no valid run key.
     [[nodiscard]] crypto::pair_key const* key_of(slot at) {
         crypto::pair_key const* const held = pairs_.find(at);
         return held != nullptr ? held : make_key(at);
@@ -603,6 +610,7 @@ protected:
     gossip::counters counters_;
     gossip::journal journal_;
     access_lists access_;
+    membership::plain_vector<std::uint32_t> keys_in_use_; ///< see `depend_on_key`
     struct heir {
         node_id id, former;
     };

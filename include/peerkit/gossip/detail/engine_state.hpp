@@ -56,6 +56,7 @@ struct stream_state {
     std::uint16_t tried = 0;               ///< bit per address of that member: dialled for this exchange
     std::uint64_t nonce = 0;               ///< of the probe or request it was dialled for
     std::optional<gossip_error> refused{}; ///< the latest refusal of something it carried
+    node_id identity{};                    ///< the partner's full id, once the handshake has authenticated it
 
     /// New requests and answers may be written to it.
     [[nodiscard]] bool works() const noexcept { return !stalled && !outdated; }
@@ -72,6 +73,7 @@ struct origin {
     bool introduced = false;                    ///< by the host: not passed on
     bool called = false;                        ///< in a call, which may be a recording from before this was forgotten
     membership::slot row = membership::no_slot; ///< of the sender when its packet came in; may have changed since
+    std::uint32_t key_id = 0;                   ///< the network key that authenticated the packet
 
     /// Only the sender itself can have sent it.
     [[nodiscard]] bool proven() const noexcept { return over_stream || (row != membership::no_slot && !called); }

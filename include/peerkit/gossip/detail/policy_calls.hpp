@@ -67,6 +67,9 @@ public:
     [[nodiscard]] virtual crypto::seal_state open(std::uint32_t key_id, crypto::nonce_view nonce, byte_view ad,
                                                   byte_span text_then_tag) const noexcept = 0;
 
+    /// Whether frames under this network key are still accepted.
+    [[nodiscard]] virtual bool holds_key(std::uint32_t key_id) const noexcept = 0;
+
     /// `StreamSealing`. Called only where `policy_traits::keys_streams`.
     [[nodiscard]] virtual result<std::unique_ptr<crypto::stream_keys>> key_stream(crypto::stream_side side,
                                                                                   std::uint32_t key_id,

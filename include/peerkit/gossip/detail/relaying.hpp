@@ -51,6 +51,10 @@ public:
     /// @}
     /// A member is not known any more.
     PEERKIT_DECL void forget(engine_context& node, short_id key);
+    /// Closes the streams that were authenticated with a network key.
+    void on_key_removed(engine_context& node, std::uint32_t key_id) {
+        end_each(node, [&](leg const& relayed) { return relayed.key_id == key_id; });
+    }
 
     /// Does what is due. Returns when to call it again.
     [[nodiscard]] PEERKIT_DECL time_point tick(engine_context& node);
@@ -71,6 +75,7 @@ private:
         stream_id other{}; ///< of the member beyond; zero until that has come
         short_id sender{};
         short_id beyond{};
+        std::uint32_t key_id = 0; ///< the network key that authenticated the sender
         time_point deadline{};
         std::vector<std::byte> waiting{}; ///< frames of the sender, each with its length in front
         std::size_t released = 0;         ///< bytes at the front of `waiting` that were passed on

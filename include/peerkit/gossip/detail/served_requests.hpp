@@ -43,6 +43,7 @@ struct served_request {
     time_point until{};   ///< by then the sender has given up
     std::size_t size = 0; ///< of the answer, if that went over a stream or is queued for one
     std::vector<std::byte> answer{};
+    std::uint32_t key_id = 0; ///< the network key that authenticated its latest copy
 };
 
 /// A member that sends requests.

@@ -55,6 +55,8 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which);
     /// When the sender of a request that waits for the host gives up; `never` if there is no such request.
     [[nodiscard]] PEERKIT_DECL time_point deadline_of(request_id which) const noexcept;
+    /// The request with this handle, while it waits for the host; otherwise null.
+    [[nodiscard]] served_request const* find(request_id handle) const noexcept { return served_.find(handle); }
     /// This node did not run for so long. Requests have waited in its sockets meanwhile.
     void resume(time_point now, duration slept) noexcept {
         backlog_until_ = now + backlog_time;

@@ -80,7 +80,8 @@ public:
     [[nodiscard]] bool unanswered() const noexcept { return messages_ == 1 && side_ == crypto::stream_side::dials; }
     /// The first message will be sealed with the other key that is accepted.
     void use_other_key() noexcept { other_key_ = true; }
-    /// The key that this node has sealed the first message with.
+    /// The network key that the stream depends on: that of the handshake, or without stream keys that of the peer's
+    /// latest frame.
     [[nodiscard]] std::uint32_t key_id() const noexcept { return key_id_; }
 
     /// Writes the next message of the handshake to `room`, which has `most` bytes. Returns its size.

@@ -79,6 +79,47 @@ PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now
 }
 
 // ---- Members that are not admitted any more ------------------------------------------------------------------------
+//
+// A datagram needs a current network key and a pair key, which only a member that is served has. Streams, relayed
+// streams and pending requests are authenticated once, so every kind of removal has to end them here.
+
+PEERKIT_DECL bool engine_context::serves(node_id const& id) const noexcept {
+    // Routes refer to members by short id, so a second identity with the same one would act as that member.
+    slot const at = table_.find(id.short_id());
+    return (at == no_slot || (table_[at].record().id() == id && !table_[at].revoked())) && admitted(id);
+}
+
+PEERKIT_DECL sender_access engine_core::access_of(delivery const& message) const noexcept {
+    if (message.from == id_) return sender_access::granted;
+    if (row_of(message.from) == no_slot || !serves(message.from)) return sender_access::denied;
+    if (message.awaited() == request_id{}) return sender_access::granted;
+    served_request const* const pending = serving_.find(message.awaited());
+    if (pending == nullptr) return sender_access::denied;
+    return holds_key(pending->key_id) ? sender_access::granted : sender_access::suspended;
+}
+
+template <typename Predicate>
+void engine_core::close_streams_if(Predicate is_refused) {
+    while (stream_state const* const refused = streams_.find_if(is_refused))
+        drop_stream(refused->id, error{gossip_error::not_admitted, 0, "stream"}, true);
+}
+
+/// Also covers peers that have completed a handshake without ever becoming members.
+PEERKIT_DECL void engine_core::close_refused_streams() {
+    close_streams_if([&](stream_state const& s) { return s.identity && !serves(s.identity); });
+}
+
+/// Closes the streams of removed network keys; peers with a current key reconnect and retransmit. The host changes
+/// keys directly in the sealing policy, so this runs before each input that reads a stream or sends user data on one.
+PEERKIT_DECL void engine_core::check_keys() {
+    while (std::uint32_t* const found = keys_in_use_.find_if([&](std::uint32_t id) { return !holds_key(id); })) {
+        std::uint32_t const removed = *found;
+        keys_in_use_.erase(found);
+        ++removals_;
+        close_streams_if([&](stream_state const& s) { return s.identity && s.session.key_id() == removed; });
+        relaying_.on_key_removed(*this, removed);
+    }
+}
 
 PEERKIT_DECL void engine_core::drop_refused(bool ask_about_records) {
     for (slot at = 0; at < table_.end(); ++at) {
@@ -87,6 +128,7 @@ PEERKIT_DECL void engine_core::drop_refused(bool ask_about_records) {
         bool const asks = ask_about_records && row.state <= member_state::suspect;
         if (!admitted(row.record().id()) || (asks && !accepts_somehow(row.record(), at))) exclude(at);
     }
+    close_refused_streams();
     notify_if_alone();
 }
 
@@ -115,18 +157,21 @@ PEERKIT_DECL bool engine_core::accepts_somehow(wire::record_view const& record, 
 
 /// Drops a member and everything that came from it or was meant for it.
 PEERKIT_DECL void engine_core::exclude(slot at) {
-    short_id const key = table_[at].key;
     refuse(gossip_error::not_admitted);
-    requests_.forget(*this, key, gossip_error::not_admitted);
+    requests_.forget(*this, table_[at].key, gossip_error::not_admitted);
+    cut_off(at);
+    drop(at, cause::not_admitted, key_);
+}
+
+/// Ends every route of an excluded or revoked member, and withdraws its broadcasts and accusations.
+PEERKIT_DECL void engine_core::cut_off(slot at) {
+    short_id const key = table_[at].key;
+    ++removals_;
+    requests_.forget(*this, key, gossip_error::not_reachable);
     serving_.forget(key);
-    for (std::size_t i = 0; i < streams_.size();) {
-        if (streams_[i].partner != key) {
-            ++i;
-            continue;
-        }
-        drop_stream(streams_[i].id, error{gossip_error::not_admitted, 0, "stream"}, true);
-        i = 0;
-    }
+    close_streams_if([&](stream_state const& s) { return s.partner == key || relay_of(s.where) == key; });
+    relaying_.forget(*this, key);
+    pairs_.forget(at);
     broadcasts_.forget(key);
     probing_.forget(key);
     accusations_.forget(key);
@@ -137,7 +182,6 @@ PEERKIT_DECL void engine_core::exclude(slot at) {
         set_state(cleared, member_state::alive);
         notify(event_kind::member_refuted, cause::not_admitted, cleared, key);
     }
-    drop(at, cause::not_admitted, key_);
 }
 
 /// The accusers of a message that count, in `kept`: members, or nodes that could be.

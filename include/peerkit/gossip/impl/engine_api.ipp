@@ -43,6 +43,7 @@ PEERKIT_DECL result<request_id> engine_core::request(node_id const& to, std::str
 
 PEERKIT_DECL result<request_id> engine_core::send_request(requests::kind what, node_id const& to,
                                                           std::string_view topic, byte_view payload, duration timeout) {
+    check_keys();
     auto const made = requests_.begin(*this, what, to, topic, payload, timeout);
     if (!made || to != id_) return made;
     wire::request_view own;
@@ -65,6 +66,7 @@ PEERKIT_DECL void engine_core::cancel_request(request_id which, outbox& out) {
 PEERKIT_DECL result<void> engine_core::respond(request_id to, byte_view payload, time_point now, outbox& out) {
     if (payload.size() > limits::payload) return fail(gossip_error::message_too_large, payload.size(), "answer");
     enter(now, &out);
+    check_keys();
     return serving_.finish(*this, to, wire::response_status::answered, payload);
 }
 
@@ -75,11 +77,13 @@ PEERKIT_DECL result<void> engine_core::defer_confirmation(request_id which, time
 
 PEERKIT_DECL result<void> engine_core::decline(request_id which, time_point now, outbox& out) {
     enter(now, &out);
+    check_keys();
     return serving_.finish(*this, which, wire::response_status::refused, {});
 }
 
 PEERKIT_DECL result<void> engine_core::report_failure(request_id which, time_point now, outbox& out) {
     enter(now, &out);
+    check_keys();
     return serving_.finish(*this, which, wire::response_status::failed, {});
 }
 

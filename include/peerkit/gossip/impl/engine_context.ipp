@@ -253,7 +253,8 @@ crypto::pair_key const* engine_context::make_key(slot at) {
     wire::record_view const record = table_[at].record();
     byte_view const run = record.run_key();
     crypto::pair_key made{};
-    if (run.empty() || !agree({record.id(), run}, made)) return nullptr;
+    // A revocation may carry a run key, because whoever has the identity can sign one.
+    if (run.empty() || record.revoked() || !agree({record.id(), run}, made)) return nullptr;
     crypto::pair_key const* const kept = pairs_.set(at, made);
     wipe(made);
     return kept;

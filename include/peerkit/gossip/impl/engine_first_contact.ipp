@@ -160,8 +160,9 @@ PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const
     on_record(said.record, {.source = from, .sender = head.sender, .called = true, .row = before}, answer);
     slot const at = table_.find(head.sender);
     if (at == no_slot) return;
-    if (!equal(table_[at].record().run_key(), record->run_key())) {
-        // It was started with a lower incarnation than it had. It continues above the record that it gets.
+    if (table_[at].revoked() || !equal(table_[at].record().run_key(), record->run_key())) {
+        // It was started with a lower incarnation than it had. It continues above the record that it gets, or leaves
+        // if that is its revocation.
         return call_back(said.nonce, at, from, frame.size());
     }
     if (!same_run) {

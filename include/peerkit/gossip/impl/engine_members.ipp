@@ -38,14 +38,19 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     answer.source.reset(); // it was that of the record held so far
     if (at == no_slot) return insert(*record, late, from);
     if (record->incarnation() > table_[at].incarnation()) return renew(at, *record, from);
+    resolve_conflict(at, *record, from);
+}
 
-    // Two signed records with one incarnation: two nodes use the key. All members keep the same record, whichever came
-    // first.
+/// Two signed records with one incarnation: two nodes use the key. All members keep the same record, whichever came
+/// first.
+PEERKIT_DECL void engine_core::resolve_conflict(slot at, wire::record_view const& record, origin const& from) {
+    wire::record_key const key = record.key();
+    byte_view const bytes = record.bytes();
     // The record that registries get has the same incarnation and no run. It loses, and is no sign of a second node.
-    bool const copy = record->run_key().empty() != table_[at].record().run_key().empty();
+    bool const copy = record.run_key().empty() != table_[at].record().run_key().empty();
     // Of two revocations the one that names no successor counts: a thief can name one as well.
-    bool const names = static_cast<bool>(record->successor());
-    bool const wins = record->left() != (table_[at].state == member_state::left) ? record->left()
+    bool const names = static_cast<bool>(record.successor());
+    bool const wins = record.left() != (table_[at].state == member_state::left) ? record.left()
                       : names != static_cast<bool>(table_[at].record().successor())
                           ? !names
                           : std::lexicographical_compare(table_[at].record_bytes().begin(),
@@ -53,12 +58,13 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     if (wins) {
         member_state const held = table_[at].state;
         remember(at);
-        replace(at, *record);
-        if (record->left() && held != member_state::left) {
+        replace(at, record);
+        if (record.left() && held != member_state::left) {
             suspicions_.stop(table_, at);
             set_state(at, member_state::left);
             if (held != member_state::dead && table_[at].reported) {
-                notify(event_kind::member_left, cause::said_goodbye, at, from.sender);
+                notify(event_kind::member_left, record.revoked() ? cause::revoked : cause::said_goodbye, at,
+                       from.sender);
                 notify_if_alone();
             }
         }
@@ -66,6 +72,10 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     }
     if (!copy && first_conflict(key.subject, key.incarnation))
         notify(event_kind::conflict, learnt(from, key.subject), at, from.sender);
+    if (wins && record.revoked()) {
+        cut_off(at);
+        drop_refused(false); // the successor that the other revocation named
+    }
 }
 
 /// Whether a conflict is new to the host. The losing record goes on circulating and is told of once.
@@ -142,6 +152,8 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     slot const at = table_.insert(record, state, now());
     broadcasts_.tallies().on_new_run(at);
     if (record.revoked()) find_heirs();
+    if (streams_.find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
+        close_refused_streams();
     if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
     addresses_.learn(table_[at]);
     (void)places_.note(at, record);
@@ -230,10 +242,12 @@ PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view co
     if (at != no_slot && table_[at].record().id() != record.id())
         return fail(gossip_error::short_id_taken, 0, "revocation");
     if (!admitted(record.id())) return fail(gossip_error::not_admitted, 0, "revocation");
-    if (at != no_slot && table_[at].revoked()) return {};
+    if (table_.find_same(record) != no_slot) return {};
     origin const from{.introduced = true};
     if (at == no_slot)
         insert(record, is_late(record, from), from);
+    else if (table_[at].revoked())
+        resolve_conflict(at, record, from);
     else
         renew(at, record, from);
     updates_.arm(*this);
@@ -243,7 +257,7 @@ PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view co
 PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, origin const& from) {
     member& row = table_[at];
     member_state const before = row.state;
-    if (from.as_dead && before >= member_state::dead) {
+    if (from.as_dead && before >= member_state::dead && !record.revoked()) {
         // It came back and died again, and this node received neither.
         row.suspicion = member::no_suspicion;
         replace(at, record);
@@ -266,6 +280,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
             notify(event_kind::member_left, record.revoked() ? cause::revoked : cause::said_goodbye, at, from.sender);
             notify_if_alone();
         }
+        if (record.revoked()) cut_off(at);
         return;
     }
     set_state(at, member_state::alive);

@@ -59,7 +59,7 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     }
     if (!accept_datagram(row, from)) return {};
     counters_.messages_skipped += packet->skipped();
-    origin const source{.source = from, .sender = head.sender, .row = sender};
+    origin const source{.source = from, .sender = head.sender, .row = sender, .key_id = head.key_id};
     if (plain[0] == static_cast<std::byte>(wire::message_type::relayed)) [[unlikely]]
         on_relayed(plain, source);
     else

@@ -84,6 +84,7 @@ PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
 PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
+    check_keys();
     probing_.tick(*this);
     accusations_.tick(*this);
     if (next_stream_ <= now) tick_streams();

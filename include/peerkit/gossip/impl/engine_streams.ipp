@@ -93,10 +93,12 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
         auto const why = itself ? contact_error::is_this_node : contact_error::identity_in_use;
         return drop_stream(id, error{why}, true);
     }
-    if (!admitted(who.id)) return end(gossip_error::not_admitted);
+    // The key may have been removed since the first message.
+    if (!serves(who.id) || !holds_key(s.session.key_id())) return end(gossip_error::not_admitted);
+    depend_on_key(s.session.key_id());
     short_id const key = who.id.short_id();
     slot const at = table_.find(key);
-    if (at != no_slot && table_[at].revoked()) return end(gossip_error::not_admitted);
+    s.identity = who.id;
     s.partner_session = who.session;
     s.lasting = who.lasting;
     s.reports = who.reports;
@@ -244,6 +246,7 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
 PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
+    check_keys();
     stream_state* s = find_stream(id);
     if (s == nullptr) return relaying_.on_frame(*this, id, frame);
     ++counters_.frames_received;
@@ -258,6 +261,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
         ++counters_.malformed;
         return drop_stream(id, packet.error(), true);
     }
+    depend_on_key(s->session.key_id());
     if (slot const at = table_.find(s->partner); at != no_slot) contacts_.heard.note(at, now);
     if (s->shared) { // for as long as there are requests
         s->received = 0;
@@ -322,7 +326,8 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
     stream_state* const found = find_stream(id);
     if (found == nullptr) return true;
     stream_state& s = *found;
-    origin const from{s.where, s.partner, true, s.exchanging || answer.compared, as_dead};
+    origin from{s.where, s.partner, true, s.exchanging || answer.compared, as_dead};
+    from.key_id = s.session.key_id();
     auto const misplaced = [&](char const* what) {
         refuse(gossip_error::stream_protocol);
         drop_stream(id, error{gossip_error::stream_protocol, 0, what}, true);

@@ -74,8 +74,12 @@ PEERKIT_DECL void relaying::join(engine_context& node, stream_state const& s, sh
         node.refuse(is_possible ? gossip_error::relay_over_budget : gossip_error::not_relayed);
         return node.drop_stream(id, std::nullopt, true);
     }
+    leg made{.id = id,
+             .sender = sender,
+             .beyond = other,
+             .key_id = s.session.key_id(),
+             .deadline = node.now() + node.numbers().stream_timeout};
     node.drop_stream(id, std::nullopt, false);
-    leg made{.id = id, .sender = sender, .beyond = other, .deadline = node.now() + node.numbers().stream_timeout};
     auto const waits_for_it = [&](leg const& one) {
         return one.sender == other && one.beyond == sender && one.other == stream_id{};
     };

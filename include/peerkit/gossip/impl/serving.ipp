@@ -21,6 +21,9 @@ PEERKIT_DECL membership::slot serving::sender(engine_context& node, std::uint64_
     if (at == no_slot) {
         answer.want(from.sender, 0);
         node.refuse(gossip_error::unknown_subject);
+    } else if (node.table()[at].revoked()) { // by an earlier message of this packet
+        node.refuse(gossip_error::not_admitted);
+        return no_slot;
     } else if (session < node.session()) {
         answer.announce(node.self_row());
         node.refuse(gossip_error::stale);
@@ -138,7 +141,9 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
     auto const respond = [&](wire::response_status status) {
         return send_status(node, from.sender, stream, what->id, status);
     };
+    node.depend_on_key(from.key_id);
     if (served_request* const known = served_.find(*by, what->id)) {
+        known->key_id = from.key_id;
         ++node.counted().requests_repeated;
         return on_repetition(node, *by, *known, stream);
     }
@@ -158,6 +163,7 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
         return respond(numbered ? wire::response_status::overloaded : wire::response_status::busy);
     }
     made->stream = stream;
+    made->key_id = from.key_id;
     if (what->topic == wire::flush_topic) [[unlikely]]
         answer_flush(node, what->payload, *made, from, answer);
     else

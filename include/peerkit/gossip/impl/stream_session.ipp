@@ -112,6 +112,7 @@ PEERKIT_DECL result<void> stream_session::read_first(stream_owner const& node, b
         auto made = node.policies.key_stream(side_, head->key_id, stream_prologue(message, node.network));
         if (!made) return fail(made.error());
         keys_ = std::move(*made);
+        key_id_ = head->key_id;
         clear = wire::envelope::head;
     }
     auto const plain = open_message(node, message.subspan(clear));
@@ -203,6 +204,7 @@ PEERKIT_DECL result<byte_span> stream_session::open_whole(stream_owner const& no
                                    });
     if (!opened) return fail(opened.error());
     ++receives_.index;
+    key_id_ = head->key_id;
     return opened->plain;
 }
 

@@ -40,6 +40,7 @@ typename basic_node<Policies>::logic_type const& basic_node<Policies>::logic() c
 
 template <typename Policies>
 typename Policies::sealing& basic_node<Policies>::keys() noexcept {
+    recheck_keys();
     return static_cast<logic_type&>(logic_core()).keys();
 }
 

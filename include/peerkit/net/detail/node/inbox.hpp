@@ -68,8 +68,9 @@ public:
             if (!self->admits(m.what)) return on->handler_failed(m.what, "too many messages wait for the program");
             on->handler_deferred(m.what);
             self->push([shared, host = std::make_shared<distant_host>(node, on), copy = message::copy_of(m),
-                        deadline = on->deadline_of(m.what)] {
+                        deadline = on->deadline_of(m.what), ticket = access_ticket{*on}] {
                 if (deadline <= system_steady_clock{}.now()) return; // its sender has given up
+                if (ticket.expired()) return host->redeliver(copy);
                 (*shared)(host, gossip::incoming{copy.what, copy.payload});
                 host->handler_ended(copy.what);
             });
@@ -135,6 +136,9 @@ private:
         }
         void handler_ended(gossip::delivery const& what) override {
             if (what.confirms != gossip::request_id{}) post([what](handler_host& host) { host.handler_ended(what); });
+        }
+        void redeliver(message const& waiting) override {
+            post([waiting](handler_host& host) { host.redeliver(waiting); });
         }
 
     private:

@@ -15,7 +15,9 @@
 
 #include <asio/awaitable.hpp>
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -47,12 +49,16 @@ public:
     /// Calls the handler of a message, or declines it. The caller carries out the outbox afterwards.
     PEERKIT_DECL void dispatch(gossip::delivery const& in_outbox, byte_view payload);
     /// All messages that have arrived so far were dispatched.
-    void on_outbox_empty() noexcept { ran_handler_ = false; }
+    void on_outbox_empty() noexcept {
+        ran_handler_ = false;
+        if (has_new_removals()) *removals_ = context_.logic().engine().removals();
+    }
 
     PEERKIT_DECL void answer(gossip::request_id to, byte_view with) override;
     void spawn(asio::awaitable<void> what) override { context_.spawn(std::move(what)); }
     PEERKIT_DECL void handler_failed(gossip::delivery const& what, std::string_view why) override;
     void handler_deferred(gossip::delivery const& what) override {
+        deferred_ = true;
         if (what.confirms != gossip::request_id{})
             (void)context_.logic().defer_confirmation(what.confirms, context_.now());
     }
@@ -63,8 +69,16 @@ public:
         return context_.logic().engine().deadline_of(what.awaited());
     }
     [[nodiscard]] bool takes_messages() const noexcept override { return !context_.stopped(); }
+    [[nodiscard]] std::shared_ptr<std::atomic<std::uint64_t> const> removals() const noexcept override {
+        return removals_;
+    }
+    void redeliver(message const& waiting) override { spawn(await_access(context_.share(*this), waiting)); }
 
 private:
+    [[nodiscard]] bool has_new_removals() const noexcept { return context_.logic().engine().removals() != *removals_; }
+    PEERKIT_DECL void call_handler(gossip::incoming const& message);
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> await_access(std::shared_ptr<message_handlers> self,
+                                                                         message waiting);
     void decline(gossip::delivery const& delivery) {
         if (delivery.awaited() == gossip::request_id{}) return;
         (void)context_.logic().decline(delivery.awaited(), context_.now(), context_.outbox());
@@ -76,6 +90,9 @@ private:
     std::shared_ptr<topics_handler const> compiled_; ///< of `node_base::on_topics`
     std::vector<std::byte> payload_;                 ///< of the message that is being handled
     bool ran_handler_ = false;                       ///< since the outbox was empty
+    bool deferred_ = false;                          ///< the handler that was just called will finish later
+    /// The engine's count when the outbox was last empty.
+    std::shared_ptr<std::atomic<std::uint64_t>> removals_ = std::make_shared<std::atomic<std::uint64_t>>(0);
 };
 
 } // namespace net

@@ -96,6 +96,11 @@ public:
         return call_if_running(call);
     }
 
+    /// The network keys may change in this turn of the event loop. The tick after it ends whatever depends on a removed one.
+    void recheck_keys() {
+        if (running()) tick_soon();
+    }
+
     [[nodiscard]] bool running() const noexcept { return check_running() && (logic().running() || left_); }
     [[nodiscard]] bool knows_members() const noexcept { return knows_members_at_ <= now(); }
     [[nodiscard]] ip_endpoint const& local() const noexcept { return sockets_.local(); }

@@ -156,6 +156,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
 
 PEERKIT_NODE_DECL peerkit::node::node_core const& node_base::logic_core() const noexcept { return runtime_->logic(); }
 PEERKIT_NODE_DECL peerkit::node::node_core& node_base::logic_core() noexcept { return runtime_->logic(); }
+PEERKIT_NODE_DECL void node_base::recheck_keys() { runtime_->recheck_keys(); }
 
 PEERKIT_NODE_DECL result<void> node_base::start() { return runtime_->start(); }
 

@@ -173,7 +173,7 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::timer_loop(std::shared_ptr<node
 }
 
 PEERKIT_DECL void node_runtime::empty_outbox() {
-    if (outbox().empty()) return;
+    if (outbox().empty()) return handlers_.on_outbox_empty();
     carrying_out_ = true;
     detail::at_exit const cleans{[this] {
         outbox().clear();

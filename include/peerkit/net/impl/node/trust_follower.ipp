@@ -14,7 +14,11 @@ PEERKIT_DECL asio::awaitable<void> trust_follower::follow(std::shared_ptr<trust_
     for (;;) {
         co_await pause_for(context.executor(), context.stopping(), std::chrono::seconds{1});
         if (context.stopped()) co_return;
-        self->keys_.follow(emit);
+        self->keys_.follow([&](discovery::notice const& change) {
+            // The tick closes the connections of a removed key.
+            context.call_logic([](auto& logic, time_point now, gossip::outbox& out) { logic.on_tick(now, out); });
+            emit(change);
+        });
         if (context.stopped()) co_return;
         if (!self->files_.follow(emit) || context.stopped()) continue;
         gossip::access_lists lists = context.logic().engine().access();
