@@ -373,6 +373,7 @@ set(peerkit_core_headers
     peerkit/sys/windows/file.hpp
     peerkit/sys/windows/process.hpp
     peerkit/wire/compression.hpp
+    peerkit/wire/detail/broadcast_timestamp.hpp
     peerkit/wire/detail/digest.hpp
     peerkit/wire/detail/flush_message.hpp
     peerkit/wire/detail/path_messages.hpp

@@ -1,5 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Fuzzes the packet checker: what it accepts is read without surprise, and written again are the bytes that it knows.
+#include <peerkit/wire/detail/broadcast_timestamp.hpp>
 #include <peerkit/wire/detail/tally.hpp>
 #include <peerkit/wire/message.hpp>
 
@@ -51,6 +52,7 @@ void write_again(message const& m, wire::packet_writer& out) {
             return m.record.size();
         }));
     case message_type::observed: return require(out.observed(m.where()));
+    case message_type::timestamp: return wire::detail::broadcast_timestamp::parse(m.record).value().write(out);
     case message_type::tally:
         if (auto const read = wire::detail::tally::parse(m.record)) return read->write(out);
         [[fallthrough]];

@@ -34,6 +34,7 @@
 #include <peerkit/gossip/impl/address_proofs.ipp>
 #include <peerkit/gossip/impl/announcement_handler.ipp>
 #include <peerkit/gossip/impl/answer_notes.ipp>
+#include <peerkit/gossip/impl/broadcast_freshness.ipp>
 #include <peerkit/gossip/impl/broadcast_tallies.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
 #include <peerkit/gossip/impl/contact_notes.ipp>

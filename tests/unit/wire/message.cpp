@@ -449,7 +449,7 @@ TEST_CASE("reserved message types are refused, unknown types from 128 on are pas
                            type == 48 || type == 49;
         if (!known) check_refused(joined({one(3, 8), one(type, 5)}), wire_error::unknown_message, 11);
     }
-    for (int type = 135; type < 256; ++type) {
+    for (int type = 136; type < 256; ++type) {
         bytes const plain = joined({one(type, 0), one(3, 8), one(type, 300)});
         auto const packet = packet_view::parse(plain);
         REQUIRE(packet);
@@ -573,6 +573,7 @@ TEST_CASE("an accepted packet written again is what is known of it, byte for byt
             case message_type::tally:
             case message_type::relayed:
             case message_type::ping_me:
+            case message_type::timestamp:
             case message_type::arrived: {
                 byte_span const body = out.body(m.type, m.record.size());
                 REQUIRE(body.size() == m.record.size());

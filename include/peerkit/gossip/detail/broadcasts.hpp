@@ -18,6 +18,7 @@
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/member_table.hpp>
+#include <peerkit/wire/detail/broadcast_timestamp.hpp>
 #include <peerkit/wire/message.hpp>
 #include <peerkit/wire/user_message.hpp>
 
@@ -25,6 +26,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -114,6 +116,8 @@ public:
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
 private:
+    using timestamp = wire::detail::broadcast_timestamp;
+
     /// Datagrams that one round sends, at most.
     static constexpr unsigned most_packets = 24;
     /// More missed broadcasts than this are fetched over a stream; of large ones no more than this over one stream.
@@ -152,9 +156,8 @@ private:
 
     [[nodiscard]] PEERKIT_DECL static unsigned copies(engine_context const& node) noexcept;
     [[nodiscard]] PEERKIT_DECL bool has_room(engine_context const& node, std::size_t size, bool large) const noexcept;
-    [[nodiscard]] PEERKIT_DECL bool agrees_on_age(engine_context const& node, wire::broadcast_view const& what,
-                                                  short_id reporter) noexcept;
-    PEERKIT_DECL void keep(engine_context& node, wire::broadcast_view const& what, time_point sent);
+    PEERKIT_DECL void keep(engine_context& node, wire::broadcast_view const& what,
+                           std::optional<timestamp> const& stamp, time_point sent);
     PEERKIT_DECL void send_round(engine_context& node);
     PEERKIT_DECL void arm_report(engine_context const& node) noexcept;
     PEERKIT_DECL void report_losses(engine_context& node);
@@ -174,6 +177,15 @@ private:
     PEERKIT_DECL static void ask(engine_context& node, stream_state& s, std::span<wire::broadcast_range const> wanted);
     [[nodiscard]] PEERKIT_DECL static ip_endpoint way_back(engine_context const& node, slot to,
                                                            origin const& from) noexcept;
+
+    // impl/broadcast_freshness.ipp
+    [[nodiscard]] PEERKIT_DECL timestamp sign_timestamp(engine_context& node,
+                                                        wire::broadcast_view const& broadcast) const;
+    [[nodiscard]] PEERKIT_DECL bool is_proven_fresh(engine_context& node, wire::broadcast_view const& broadcast,
+                                                    std::optional<timestamp> const& stamp, short_id forwarder) const;
+    PEERKIT_DECL void ask_origin(engine_context& node, wire::broadcast_view const& broadcast, origin const& from);
+    [[nodiscard]] PEERKIT_DECL bool agrees_on_age(engine_context const& node, wire::broadcast_view const& what,
+                                                  short_id reporter) noexcept;
 
     message_windows windows_; ///< which broadcasts were received
     message_store store_;     ///< the broadcasts that are kept

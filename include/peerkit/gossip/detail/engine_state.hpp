@@ -100,6 +100,7 @@ struct reply {
     std::array<membership::slot, most> announces;
     std::array<membership::entry_store::id, 4> entries; ///< newer than what was said
     byte_view proof{};                    ///< of an answer that the sender passes on; points into the packet
+    byte_view timestamp{};                ///< of the next broadcast; points into the packet
     std::optional<std::uint8_t> source{}; ///< which announced address the packet came from, if that is remembered
     std::uint64_t question = 0;
     short_id question_of{}; ///< who asks it through the sender; none: nobody

@@ -8,6 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
+#include <peerkit/wire/detail/broadcast_timestamp.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <algorithm>
@@ -17,6 +18,7 @@
 #include <cstdint>
 #include <cstring>
 #include <memory>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -51,6 +53,7 @@ public:
         bool known = false;    ///< somebody else has it
         bool spread = false;   ///< it has reached the limit once, which grows with the cluster
         std::uint8_t told = 0; ///< times it was written into a packet for somebody new
+        std::optional<wire::detail::broadcast_timestamp> stamp{}; ///< forwarded as received, possibly unverified
     };
 
     PEERKIT_DECL message_store(std::size_t max_bytes, short_id self) noexcept;
@@ -74,7 +77,7 @@ public:
     /// Keeps a broadcast that was said at `since`, and makes no room of it before `held`; not checked for being there
     /// already. False if it is not admitted.
     PEERKIT_DECL bool push(wire::broadcast_view const& what, time_point since, time_point held, time_point now,
-                           unsigned limit);
+                           unsigned limit, std::optional<wire::detail::broadcast_timestamp> const& stamp = {});
     /// Null if it is not held (any more).
     [[nodiscard]] PEERKIT_DECL entry const* find(short_id origin, std::uint64_t session,
                                                  std::uint64_t sequence) const noexcept;

@@ -31,6 +31,10 @@ public:
     [[nodiscard]] std::uint64_t session() const noexcept { return session_; }
     /// Neither received nor given up.
     [[nodiscard]] PEERKIT_DECL bool fresh(std::uint64_t session, std::uint64_t sequence) const noexcept;
+    /// Whether it is known to be newer than this run of the node, from an earlier delivery or from a tally.
+    [[nodiscard]] bool is_expected(std::uint64_t session, std::uint64_t sequence) const noexcept {
+        return session == session_ && sequence >= first_counted_;
+    }
     /// It was received. A newer session gives up all gaps of the one before.
     /// @param delivered false if it is from before this node started. Unless an earlier one was delivered, all earlier
     /// ones are given up as well.
@@ -88,6 +92,11 @@ public:
     /// Whether a broadcast was neither received nor given up. True for an origin that nothing is known of.
     [[nodiscard]] PEERKIT_DECL bool fresh(short_id origin, std::uint64_t session,
                                           std::uint64_t sequence) const noexcept;
+    /// See `message_window::is_expected`.
+    [[nodiscard]] bool is_expected(short_id origin, std::uint64_t session, std::uint64_t sequence) const noexcept {
+        entry const* const known = find(origin);
+        return known != nullptr && known->window.is_expected(session, sequence);
+    }
     /// It is of a session that is over.
     [[nodiscard]] PEERKIT_DECL bool stale(short_id origin, std::uint64_t session) const noexcept;
     /// Whether `take` would succeed.

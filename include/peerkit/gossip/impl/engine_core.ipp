@@ -4,6 +4,7 @@
 #define PEERKIT_GOSSIP_IMPL_ENGINE_CORE_IPP
 
 #include <peerkit/gossip/impl/accusations.ipp>
+#include <peerkit/gossip/impl/broadcast_freshness.ipp>
 #include <peerkit/gossip/impl/broadcast_tallies.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
 #include <peerkit/gossip/impl/dial_backs.ipp>

@@ -242,6 +242,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         break;
     case observed: own_addresses_.on_observed(*this, m, from, answer); break;
     case wire::message_type::broadcast: broadcasts_.on_broadcast(*this, m.record, from, answer); break;
+    case timestamp: answer.timestamp = m.record; break;
     case user_message: serving_.on_message(*this, m.record, from, answer); break;
     case arrived: serving_.on_arrived(*this, m.record, from, stream_id{}); break;
     case progress: refuse(gossip_error::message_out_of_place); break;

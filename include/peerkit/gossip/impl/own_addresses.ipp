@@ -6,6 +6,7 @@
 #include <peerkit/crypto/signed_record.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/own_addresses.hpp>
+#include <peerkit/wire/detail/broadcast_timestamp.hpp>
 
 #include <algorithm>
 #include <array>
@@ -81,16 +82,19 @@ PEERKIT_DECL void own_addresses::adopt(engine_context& node) {
 PEERKIT_DECL result<wire::record_view> own_addresses::sign(engine_context const& node, std::uint64_t incarnation,
                                                            bool left, byte_span room) const {
     byte_view const run = node.run_block();
-    std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes> blocks{};
+    constexpr auto timestamps = wire::detail::broadcast_timestamp::block;
+    std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes + timestamps.size()> blocks{};
     copy_bytes(run, blocks);
     auto const& hidden = node.own_relays().announced();
     std::size_t const size = run.size() + (hidden ? hidden->write(byte_span{blocks}.subspan(run.size())) : 0);
+    copy_bytes(timestamps, byte_span{blocks}.subspan(size));
     auto const signed_record = [&](description const& self) {
         auto const with = [&](byte_view chosen) {
             return crypto::sign_record(node, node.network(), self, incarnation, left, room, chosen);
         };
-        // Beside a description of nearly the largest size there is room for the first block only.
-        auto const whole = with(byte_view{blocks}.first(size));
+        // Beside a description of nearly the largest size there is room for the first blocks only.
+        auto whole = with(byte_view{blocks}.first(size + wire::record_layout::block_head));
+        if (!whole) whole = with(byte_view{blocks}.first(size));
         return whole || size == run.size() ? whole : with(run);
     };
     if (node.chosen().advertise_observed && seen_.any()) {

@@ -122,7 +122,7 @@ TEST_CASE("what was said right before a sleep, or a leap of the clock, is no old
     s.frame(*id, stream.frame([&](auto& packet) { copy_bytes(body, packet.body(message_type::fetch, body.size())); }));
     auto const large = stream.open(s.frames.at(0).frame);
     REQUIRE(large);
-    CHECK(age(large->at(0)) < 1000);
+    CHECK(age(*find(*large, message_type::broadcast)) < 1000);
     CHECK(s.fault == "");
 }
 
