@@ -317,13 +317,13 @@ class Revocations(Case):
         self.start(*self.flags, client=self.client)
         self.assertFalse(self.can_exchange(self.stolen))
 
-    def test_a_revocation_survives_unlisting_and_relisting(self):
+    def test_a_revocation_is_forgotten_once_the_lists_exclude_its_identity(self):
         self.revoke()
+        self.assertFalse(self.can_exchange(self.stolen))
         self.allow(self.successor)
         self.successor.join(self.node.listen)
         self.allow(self.stolen)
-        eventually(lambda: not self.node.state_of(self.successor), "the node has read the list")
-        self.assertFalse(self.can_exchange(self.stolen))
+        eventually(lambda: self.can_exchange(self.stolen), "the identity is admitted again")
 
 
 if __name__ == "__main__":
