@@ -19,6 +19,7 @@ endif()
 peerkit_add_program_library(peerkit_node_settings
     commands.cpp
     common/check_values.cpp
+    common/interpreters.cpp
     common/settings.cpp
     common/values.cpp
     compose/compose_file.cpp

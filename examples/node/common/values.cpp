@@ -2,6 +2,8 @@
 // Labels, services, ids and programs, as people write them.
 #include "values.hpp"
 
+#include "interpreters.hpp"
+
 #include <peerkit/core/command_words.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/label_filter.hpp>
@@ -53,6 +55,15 @@ std::vector<std::string> event_names() {
     for (std::size_t i = 0; i < gossip::event_kind_count; ++i)
         all.emplace_back(gossip::to_string(static_cast<gossip::event_kind>(i)));
     return all;
+}
+
+/// A program that receives other members' text on standard input.
+std::vector<std::string> read_handler(std::string_view text, std::string const& named) {
+    std::vector<std::string> argv = read_program(text, named);
+    if (executes_stdin(argv))
+        refuse(named + ": this shell or interpreter would execute its standard input, which other members control; "
+                       "give it a script, and quote the whole command: '/bin/sh ./handler.sh'");
+    return argv;
 }
 
 } // namespace
@@ -156,7 +167,7 @@ event_program read_event_program(value const& v) {
         }
         if (made.kinds.empty() && !made.messages) refuse(named + ": there is no event before the '='");
     }
-    made.argv = read_program(text.substr(end == text.npos ? 0 : end + 1), named);
+    made.argv = read_handler(text.substr(end == text.npos ? 0 : end + 1), named);
     return made;
 }
 
@@ -165,7 +176,7 @@ query_program read_query_program(value const& v) {
     if (name.size() == v.text.size()) refuse(v.named() + ": write TOPIC=PROGRAM");
     std::string topic{trimmed(name)};
     if (auto const ok = wire::check_topic(topic); !ok) refuse(v.named() + ": " + ok.error().message());
-    return {std::move(topic), read_program(program, v.named())};
+    return {std::move(topic), read_handler(program, v.named())};
 }
 
 held_map read_map(value const& v) {
