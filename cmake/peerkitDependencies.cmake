@@ -344,5 +344,7 @@ function(peerkit_compile_bodies component include headers)
     target_compile_options(${bodies} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:${gnu_options}>")
     if(peerkit_IS_TOP_LEVEL)
         target_link_libraries(${bodies} PRIVATE "$<TARGET_NAME_IF_EXISTS:peerkit_development>")
+    elseif(NOT PEERKIT_LIBRARY_WARNINGS) # a project's warning flags, and its -Werror, are meant for its own code
+        target_compile_options(${bodies} PRIVATE "$<$<CXX_COMPILER_ID:GNU,Clang,AppleClang>:-w>")
     endif()
 endfunction()

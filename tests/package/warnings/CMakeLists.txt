@@ -5,6 +5,7 @@ project(warnings LANGUAGES CXX)
 
 set(checkout "${CMAKE_CURRENT_SOURCE_DIR}/../../..")
 add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror)
+set(PEERKIT_LIBRARY_WARNINGS ON)
 include(FetchContent)
 FetchContent_Declare(peerkit SOURCE_DIR "${checkout}")
 FetchContent_MakeAvailable(peerkit)
