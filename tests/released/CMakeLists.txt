@@ -35,14 +35,19 @@ foreach(header_list IN LISTS header_lists)
     if(PEERKIT_TESTS)
         list(FILTER programs INCLUDE REGEX "${PEERKIT_TESTS}")
     endif()
-    file(GLOB recordings "${folder}/*.rec")
+    file(GLOB inputs "${folder}/*.rec" "${folder}/maps*")
     foreach(source IN LISTS programs)
         cmake_path(GET source STEM name)
         set(target released_${release}_${name})
         peerkit_add_program(${target} COMPONENTS peerkit api http sqlite SOURCES "${source}")
         target_compile_options(${target} PRIVATE -w) # a new warning does not break a program
         peerkit_add_test(released.${release}.programs.${name} LABELS released NEEDS ${target}
-            COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/in_new_folder.sh" $<TARGET_FILE:${target}> ${recordings})
+            COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/in_new_folder.sh" $<TARGET_FILE:${target}> ${inputs})
     endforeach()
     peerkit_add_test(released.${release}.without_cmake LONG LABELS without_cmake COMMAND sh "${folder}/programs/run.sh")
 endforeach()
+
+peerkit_add_test(released.d8fd2c26.host_warnings LABELS released
+    COMMAND "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/d8fd2c26/host_warnings"
+        "${CMAKE_CURRENT_BINARY_DIR}/host_warnings" --build-generator "${CMAKE_GENERATOR}"
+        --build-target peerkit_keys_bodies --build-options "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}")
