@@ -81,6 +81,7 @@ spec:
         - name: peerkit-node
           image: peerkit-node # as your registry calls it
           args:
+            - --strict # a likely mistake in the settings stops the rollout
             - --strategy=kubernetes service=peerkit # the service above, in this namespace
             - --network-key-file=/keys/network.key
             - --state-dir=/state/node # a node refuses the volume itself where all users may write to it, as on kind and k3s

@@ -304,12 +304,13 @@ void add_compose(reader& all, compose_settings& to) {
 }
 
 /// @param declare   declares the settings of the command
-/// @param carry_out gets them once they are read. Commands that are nodes also get what has read them, for messages.
+/// @param carry_out gets them once they are read. Commands with warnings of their own also get the reader.
 template <typename Settings, typename Function>
 void add(command_line& all, command one, void (*declare)(reader&, Settings&), Function carry_out) {
     auto const to = std::make_shared<Settings>();
     command& made = all.add(std::move(one));
     declare(made.settings, *to);
+    if (made.settings.find("--strict") == nullptr) made.settings.strict().variable = "PEERKIT_STRICT";
     made.run = [to, carry_out](reader const& given) {
         if constexpr (std::is_invocable_v<Function, Settings&, reader const&>) {
             return carry_out(*to, given);

@@ -180,6 +180,7 @@ program_settings::command_line declare_settings(settings& s) {
     all.yes_no("--quiet", s.quiet, "Print warnings and errors only");
     all.config_and_check(s.check_only);
     add_limits(all, s);
+    for (char const* const flag : {"--bind", "--client-token-file"}) all.find(flag)->protects = true;
     return made;
 }
 
@@ -199,6 +200,7 @@ void check(settings& s, program_settings::reader const& given) {
     if (s.promote && (replica || s.database.empty()))
         refuse(given.where("--promote") +
                ": needs --db FILE and --role root: it makes a root of what is in the database");
+    given.refuse_if_strict(s.warnings);
     check_system(s, given);
     s.options.beat_interval = std::min(s.options.beat_interval, s.options.heartbeat_interval);
 }

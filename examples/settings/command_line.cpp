@@ -238,7 +238,8 @@ void command_line::take(std::vector<std::string> const& words) {
 void command_line::read_elsewhere() {
     reader& settings = chosen_->settings;
     settings.take_environment([](char const* name) -> char const* { return std::getenv(name); });
-    std::vector<std::string> known = other_variables;
+    std::vector<std::string>& known = settings.known_variables;
+    known = other_variables;
     for (command const& other : commands_) {
         for (setting const& s : other.settings.all()) known.push_back(s.variable);
     }

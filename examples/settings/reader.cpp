@@ -31,6 +31,12 @@ refusal wrong(setting const& s) {
                    s.accepts};
 }
 
+bool read_yes_no(setting const& s) {
+    auto const found = peerkit::parse_flag(s.values.back().text);
+    if (!found) throw wrong(s);
+    return *found;
+}
+
 // ---- Numbers ----
 
 struct suffix {
@@ -337,11 +343,8 @@ setting& reader::url(std::string flag, std::string& into, std::string help) {
 }
 
 setting& reader::yes_no(std::string flag, bool& into, std::string help) {
-    setting& made = declare(kind::yes_no, std::move(flag), {}, std::move(help), [&into](setting const& s) {
-        auto const found = peerkit::parse_flag(s.values.back().text);
-        if (!found) throw wrong(s);
-        into = *found;
-    });
+    setting& made = declare(kind::yes_no, std::move(flag), {}, std::move(help),
+                            [&into](setting const& s) { into = read_yes_no(s); });
     made.accepts = "yes or no";
     return made;
 }
@@ -405,6 +408,13 @@ void reader::config_and_check(bool& check_only) {
         find(flag)->in_files = false;
         find(flag)->is_usual = true;
     }
+    strict().reloads = true;
+}
+
+setting& reader::strict() {
+    setting& flag = declare(kind::yes_no, "--strict", {}, "Treat warnings about settings as errors", read_yes_no);
+    flag.accepts = "yes or no";
+    return flag;
 }
 
 // ---- Reading ----
@@ -480,6 +490,7 @@ void reader::take_environment(std::function<char const*(char const*)> const& loo
     for (setting& s : all_) {
         if (s.variable.empty() || s.is_given()) continue;
         char const* const found = look_up(s.variable.c_str());
+        if (found != nullptr) s.mentioned_at = s.variable;
         std::string_view const whole = trimmed(found == nullptr ? "" : found);
         auto const [plain, comment] = without_comments(whole);
         // An earlier release has kept its state under the whole name.
@@ -576,6 +587,7 @@ void reader::take_line(line const& one, std::string const& path, std::vector<set
     if (found == all_.end()) throw refusal{here + explain_line(one)};
     if (!found->in_files) throw refusal{here + shown(one.name) + " has no place in a settings file; use the flag"};
     std::string const where = here + one.name;
+    found->mentioned_at = where;
     if (!one.has_value && found->what != kind::yes_no)
         throw refusal{where + ": has no value; a line has the form `" + one.name + " = value`"};
     std::string_view const written = one.has_value ? std::string_view{one.value} : "yes";
@@ -595,7 +607,20 @@ void reader::take_line(line const& one, std::string const& path, std::vector<set
 void reader::finish() {
     for (setting const& s : all_) {
         if (!s.values.empty()) s.assign(s);
+        if (s.protects && !s.is_given() && !s.mentioned_at.empty())
+            warnings.push_back(s.mentioned_at + ": is empty, so this protection is off; give it a value or remove it");
     }
+    refuse_if_strict(warnings);
+}
+
+bool reader::is_strict() const {
+    setting const* const flag = find("--strict");
+    return flag != nullptr && !flag->values.empty() && read_yes_no(*flag);
+}
+
+void reader::refuse_if_strict(std::vector<std::string> const& found) const {
+    if (!found.empty() && is_strict())
+        throw refusal{where("--strict") + " is on, so these warnings are errors:\n  " + joined(found, "\n  ", "\n  ")};
 }
 
 std::string reader::describe() const {

@@ -74,11 +74,13 @@ struct setting {
     bool in_files = true;                         ///< whether a settings file may have it
     bool is_usual = false;                        ///< most people need it, so that the first page of --help has it
     bool reloads = false;                         ///< a node that reads its settings again takes a new value over
+    bool protects = false;                        ///< restricts access, so an empty variable or line causes a warning
     std::function<void(setting const&)> assign{}; ///< checks `values` and stores them
     /// Returns a warning for a value that is accepted but is perhaps a mistake, and an empty text for others.
     std::function<std::string(std::string_view)> doubt{};
     std::vector<value> values{};
-    bool is_cleared = false; ///< its flag is empty, so that its variable and the file do not count
+    bool is_cleared = false;    ///< its flag is empty, so that its variable and the file do not count
+    std::string mentioned_at{}; ///< the last variable or line that named it, even without a value
 
     [[nodiscard]] bool is_given() const noexcept { return is_cleared || !values.empty(); }
     /// "--port"; "FILE" of a word.
@@ -151,8 +153,10 @@ public:
         return declare_choice(std::move(flag), std::move(names), std::move(help),
                               [&into, among](std::size_t which) { into = among[which].second; });
     }
-    /// --config, which names a settings file, and --check. @param check_only whether --check is given
+    /// --config, which names a settings file, --check and --strict. @param check_only whether --check is given
     void config_and_check(bool& check_only);
+    /// Declares --strict, which turns warnings about settings into errors.
+    setting& strict();
 
     /// What the command line gives for a setting.
     void take_flag(setting& s, std::string_view text);
@@ -165,8 +169,12 @@ public:
     /// Every line of a setting that neither a flag nor a variable gave. @param path for messages
     /// @param headings that may stand in the file, beside [default] and [peerkit]
     void take_file(std::string_view text, std::string const& path, std::vector<std::string> const& headings = {});
-    /// Checks and stores what was given.
+    /// Checks and stores what was given. With --strict, refuses any `warnings`.
     void finish();
+    /// Whether --strict is on. Valid after `finish`.
+    [[nodiscard]] bool is_strict() const;
+    /// For warnings that a program finds after `finish`. @throws refusal that lists them, if --strict is on
+    void refuse_if_strict(std::vector<std::string> const& found) const;
 
     /// Declared settings, in their order.
     [[nodiscard]] std::vector<setting> const& all() const noexcept { return all_; }
@@ -185,6 +193,8 @@ public:
     std::vector<std::string> warnings;
     /// The command line, so that a node can read it again.
     std::vector<std::string> words;
+    /// The variables of all commands of the program, for the same purpose.
+    std::vector<std::string> known_variables;
     /// What was given, as lines of a settings file, each with its place as a comment.
     [[nodiscard]] std::string describe() const;
 

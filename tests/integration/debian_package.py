@@ -142,7 +142,9 @@ class Contents(Case):
             return [line for line in text.splitlines() if not line.startswith(("#", "Documentation="))]
 
         packaged = (FILES / "usr/lib/systemd/system/peerkit-node.service").read_text()
-        self.assertEqual(settings(packaged), settings(systemd_unit.UNIT.read_text().replace("/usr/local/bin/", "/usr/bin/")))
+        example = systemd_unit.UNIT.read_text().replace("/usr/local/bin/peerkit-node --strict", "/usr/bin/peerkit-node")
+        self.assertEqual(settings(packaged), settings(example))
+        self.assertIn("strict = yes", settings((FILES / "etc/peerkit/node.conf").read_text()))
 
     def test_every_command_has_a_man_page_with_every_word_of_its_help(self) -> None:
         refusal = subprocess.run([FILES / "usr/bin/peerkit-node", "?"], capture_output=True, text=True).stderr

@@ -128,6 +128,43 @@ class EventHandlers(NodeCase):
         self.assertIn("\n0 of 1 other members have answered", self.command(other, "query", "unknown"))
         self.until(lambda: f"--on-query: {program} ended with status 1" in node.log.read_text(), "the line is logged")
 
+    def test_an_interpreter_without_a_script_is_refused_wherever_it_is_configured(self):
+        config, link = self.scratch / "node.conf", self.scratch / "link"
+        config.write_text("on-query = load=env sh -e\n")
+        link.symlink_to("/bin/sh")
+        (self.scratch / "shims").mkdir()
+        shim = self.script('exec /usr/bin/python3 "$@"').rename(self.scratch / "shims/python")
+        for variables, flags in (
+            ([], ["--on-event", "message=/bin/sh", self.script("true")]),
+            ([], ["--on-event", link]),
+            ([], ["--on-event", shim]),
+            ([], ["--on-query", "load=sh -s"]),
+            ([], ["--config", config]),
+            (["PEERKIT_ON_EVENT=up=sh"], []),
+        ):
+            with self.subTest(variables + flags):
+                command = ["env", *variables, PROGRAM, "--check", "--open-network", *flags]
+                result = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
+                self.assertEqual(result.returncode, 2)
+                self.assertIn("would execute its standard input", result.stderr)
+
+    def test_a_reload_refuses_a_shell_that_has_lost_its_script(self):
+        config = self.scratch / "node.conf"
+        config.write_text(f"on-query = load=sh -e {self.script('echo idle')}\n")
+        self.start(0, "--config", config)
+        config.write_text("on-query = load=sh -e\n")
+        self.assertIn("would execute its standard input", self.call("reload").stderr)
+        self.assertIn("n0: idle", self.call("query", "load").stdout)
+
+    def test_a_script_may_be_named_like_an_interpreter(self):
+        self.start(0, "--on-query", f"load={self.script('echo idle').rename(self.scratch / 'node1')}")
+        self.assertIn("n0: idle", self.call("query", "load").stdout)
+
+    def test_the_first_handler_of_a_repeated_topic_answers(self):
+        node = self.start(0, "--on-query", "load=echo first", "--on-query", "load=echo second")
+        self.assertIn("n0: first", self.call("query", "load").stdout)
+        self.until(lambda: "already has a handler" in node.log.read_text(), "the node warns")
+
     def test_a_wrong_program_or_event_is_refused_with_what_is_accepted(self):
         for text, phrase in (
             ("/no/such/program", "'/no/such/program' cannot be run: No such file or directory"),

@@ -67,7 +67,6 @@ class TypedCommands(NodeCase):
 
     def test_settings_that_cannot_work_are_refused(self):
         for flags, phrase in (
-            (["--on-query", "load=true", "--on-query", "load=false"], "this topic has a program already"),
             (["--discover", "kubernetes"], "write --strategy 'kubernetes service=...'"),
             (["--dns-port", "9100", "--port", "9100"], "give each a port of its own"),
         ):

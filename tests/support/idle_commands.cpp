@@ -44,5 +44,5 @@ int print_value(data_request const&) { return 0; }
 int set_value(data_request const&) { return 0; }
 int erase_value(data_request const&) { return 0; }
 int watch_map(data_request const&) { return 0; }
-int make_network(compose_settings const&) { return 0; }
+int make_network(compose_settings const&, program_settings::reader const&) { return 0; }
 } // namespace node_program

@@ -94,7 +94,7 @@ void check_programs(run_settings& s, reader const& given) {
         program_settings::value const& one = given.find("--on-query")->values[i];
         doubt_program(s, one, s.events.queries[i].argv);
         if (!topics.insert(s.events.queries[i].topic).second)
-            refuse(one.named() + ": this topic has a program already, and a query gets one answer; leave one out");
+            s.warnings.push_back(one.named() + ": is ignored, because this topic already has a handler; remove one");
     }
 }
 
@@ -120,7 +120,8 @@ void check_ports(run_settings& s, reader const& given) {
             if (first->port != later.port || !overlap || given.find(first->flag) == nullptr) continue;
             std::string const both = given.where(first->flag) + " and " + given.where(later.flag) + " are both " +
                                      std::to_string(later.port);
-            if (later.moves && s.check_only) s.warnings.push_back(both + ", so the API takes the next free port");
+            if (later.moves && (s.check_only || given.is_strict()))
+                s.warnings.push_back(both + ", so the API takes the next free port");
             if (!later.moves) throw refusal{exit_failed, both + "; give each a port of its own"};
         }
     }
@@ -253,6 +254,7 @@ void check(run_settings& s, reader const& given) {
         refuse(given.where("--key-operators") + ": an open network has no key that could be changed");
     check_node_ids(s.allow_file, net::node_id_file::use::allowed, given.where("--allow-file"));
     check_node_ids(s.deny_file, net::node_id_file::use::banned, given.where("--deny-file"));
+    given.refuse_if_strict(s.warnings);
     bool const makes_files = !s.check_only && !s.running;
     make_state_directory(s, given, makes_files);
     s.identity = find_identity(s, given, makes_files);

@@ -277,6 +277,9 @@ void add_run(reader& all, run_settings& s) {
     add_dns(all, s.dns);
     add_hosted_registry(all, s);
     add_output(all, s);
+    for (char const* const flag :
+         {"--allow-file", "--deny-file", "--dial-only", "--bind", "--api-bind", "--api-token-file", "--api-proxies"})
+        all.find(flag)->protects = true;
 }
 
 void add_visitor(reader& all, run_settings& s) {

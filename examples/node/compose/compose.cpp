@@ -77,7 +77,8 @@ std::vector<std::string> address_warnings(network_file const& network, std::stri
 
 } // namespace
 
-int make_network(compose_settings const& settings) {
+int make_network(compose_settings const& settings, program_settings::reader const& given) {
+    program_settings::print_warnings(given.warnings);
     std::string const text = program_settings::read_file(settings.file, "compose");
     auto const network =
         read_network(program_settings::as_utf8(text, settings.file), {service_in_file, checked_service_in_file});
@@ -86,7 +87,10 @@ int make_network(compose_settings const& settings) {
     std::string const file = folder + "/" + name_of_compose_file;
     check_compose_file(file);
 
-    program_settings::print_warnings(address_warnings(*network, settings.file));
+    std::vector<std::string> const warnings = address_warnings(*network, settings.file);
+    given.refuse_if_strict(warnings);
+    program_settings::print_warnings(warnings);
+    char const* const strict = given.is_strict() ? "strict = yes\n" : "";
 
     file_owner const owner = file_owner::of_containers();
     std::error_code ec;
@@ -99,7 +103,8 @@ int make_network(compose_settings const& settings) {
         make_private_folder(folders[i], owner);
         if (settings.mode == compose_mode::production) make_private_folder(folders[i] + "/state", owner);
         if (network->discovery == network_discovery::tailscale) make_private_folder(folders[i] + "/tailscale", owner);
-        write_file(folders[i] + "/node.conf", settings_file(*network, network->nodes[i], settings.mode), owner);
+        write_file(folders[i] + "/node.conf", settings_file(*network, network->nodes[i], settings.mode) + strict,
+                   owner);
         write_file(folders[i] + "/.gitignore", "*\n", owner); // keys
         make_keys(folders[i], keys, owner);
     }

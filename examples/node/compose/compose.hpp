@@ -5,6 +5,8 @@
 
 #include "compose_file.hpp"
 
+#include <settings/reader.hpp>
+
 #include <string>
 
 namespace node_program {
@@ -16,8 +18,9 @@ struct compose_settings {
 };
 
 /// Writes a Compose file, and for each node a folder with settings and keys. Keys that are there stay.
+/// With --strict, the generated nodes are strict too.
 /// @returns the exit code. @throws refusal, with everything that is wrong with the network file
-int make_network(compose_settings const& settings);
+int make_network(compose_settings const& settings, program_settings::reader const& given);
 
 } // namespace node_program
 

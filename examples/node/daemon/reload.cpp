@@ -21,10 +21,11 @@ std::vector<std::string> texts_of(program_settings::setting const& one) {
 
 } // namespace
 
-settings_again::settings_again(std::vector<std::string> const& words) {
+settings_again::settings_again(program_settings::reader const& initial) {
     program_settings::reader& run = all.add({.name = "run"}).settings;
     add_run(run, settings);
-    all.read(words);
+    all.other_variables = initial.known_variables;
+    all.read(initial.words);
     settings.warnings = run.warnings;
     settings.running = true;
     check(settings, run);

@@ -21,8 +21,8 @@ struct settings_again {
     program_settings::command_line all{"peerkit-node", {}};
     program_settings::reader const* given = nullptr; ///< what has read them, in `all`
 
-    /// Makes no files. @throws refusal
-    explicit settings_again(std::vector<std::string> const& words);
+    /// Makes no files. @param initial what read the settings at startup @throws refusal
+    explicit settings_again(program_settings::reader const& initial);
     settings_again(settings_again const&) = delete;
     settings_again& operator=(settings_again const&) = delete;
 };

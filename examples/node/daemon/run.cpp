@@ -251,7 +251,7 @@ private:
     /// @returns what has changed, or why the settings stay as they were
     peerkit::net::api_answer reload() {
         try {
-            settings_again now{given_.words};
+            settings_again now{given_};
             run_settings& fresh = now.settings;
             if (registry_) look_first_at(registry_->where(), fresh.discovery.strategy);
             auto strategy = make_strategy(fresh);

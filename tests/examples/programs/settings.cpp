@@ -111,6 +111,7 @@ std::vector<row> const of_node{
     {"--event-timeout", kind::number, "20", "0"},
     {"--config", kind::path, "node.conf", open_quote},
     {"--check", kind::yes_no, "yes", "perhaps"},
+    {"--strict", kind::yes_no, "yes", "perhaps"},
     {"--new-key-file", kind::secret_file, "new.key", a_key},
     {"--wait", kind::number, "5m", "long"},
     {"--successor", kind::text, a_key, unseen},
@@ -177,6 +178,7 @@ std::vector<row> const of_registry{
     {"--quiet", kind::yes_no, "off", "very"},
     {"--config", kind::path, "registry.conf", open_quote},
     {"--check", kind::yes_no, "yes", "perhaps"},
+    {"--strict", kind::yes_no, "yes", "perhaps"},
     {"--trusted-proxy", kind::list, "192.0.2.0/24", "192.0.2"},
     {"--requests", kind::number, "0", "many"},
     {"--requests-burst", kind::number, "1000", "0"},
@@ -202,6 +204,7 @@ std::vector<row> const of_discover{
     {"--providers", kind::yes_no, "no", "all"},
     {"--config", kind::path, "discover.conf", open_quote},
     {"--check", kind::yes_no, "yes", "perhaps"},
+    {"--strict", kind::yes_no, "yes", "perhaps"},
 };
 
 /// A way to give a value to a setting.
