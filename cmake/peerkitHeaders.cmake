@@ -110,6 +110,7 @@ set(peerkit_core_headers
     peerkit/discovery/detail/entry_lookup.hpp
     peerkit/discovery/detail/entry_source.hpp
     peerkit/discovery/detail/host_lookups.hpp
+    peerkit/discovery/detail/http_headers.hpp
     peerkit/discovery/detail/name_server_reply.hpp
     peerkit/discovery/detail/peer_words.hpp
     peerkit/discovery/detail/peers_found.hpp

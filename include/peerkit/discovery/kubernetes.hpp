@@ -44,6 +44,9 @@ struct kubernetes_options {
 /// candidate has the name of its pod, and the labels `zone` and `node`. The strategy reads the token in each run,
 /// because Kubernetes replaces it.
 ///
+/// After status 429 or 5xx with `Retry-After`, runs fail without a request until that delay, at most ten minutes, has
+/// passed. The node then runs the strategy again.
+///
 /// @par Example
 /// @code
 /// config.discovery = *discovery::kubernetes::make({.service = "db"});
@@ -59,8 +62,8 @@ public:
     /// Implements `DiscoveryStrategy`.
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "kubernetes"; }
-    [[nodiscard]] PEERKIT_DECL step begin(time_point);
-    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point);
+    [[nodiscard]] PEERKIT_DECL step begin(time_point now);
+    [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     /// @}
 
 private:
@@ -73,8 +76,8 @@ private:
 
     [[nodiscard]] PEERKIT_DECL step take_setting(ticket which, outcome const& got);
     [[nodiscard]] PEERKIT_DECL step ask_for_page(std::string_view continuation);
-    [[nodiscard]] PEERKIT_DECL step take_page(outcome const& got);
-    [[nodiscard]] PEERKIT_DECL step take_refusal(http_reply const& reply);
+    [[nodiscard]] PEERKIT_DECL step take_page(outcome const& got, time_point now);
+    [[nodiscard]] PEERKIT_DECL step take_refusal(http_reply const& reply, time_point now);
     [[nodiscard]] PEERKIT_DECL step finish();
     [[nodiscard]] PEERKIT_DECL std::string server() const;
     [[nodiscard]] PEERKIT_DECL std::string path_of(ticket which) const;
@@ -85,6 +88,8 @@ private:
     unsigned awaited_ = 0;                     ///< of those
     unsigned pages_ = 0;                       ///< asked for in this run
     endpoint_slices slices_;
+    time_point retry_at_ = time_point::min(); ///< from `Retry-After`: no request is sent before this time
+    unsigned retry_status_ = 0;               ///< the HTTP status that came with it
 };
 
 static_assert(check_strategy<kubernetes>());

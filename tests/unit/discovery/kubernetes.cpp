@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <chrono>
 #include <deque>
 #include <map>
 #include <optional>
@@ -123,6 +124,35 @@ TEST_CASE("a pod without a role reports the message of the API server, and what 
     CHECK(report.answer.error() == discovery_error::not_permitted);
     CHECK(explains(report, R"(User "system:serviceaccount:lab:default" cannot list)"));
     CHECK(explains(report, "bind a Role"));
+}
+
+TEST_CASE("a pod sends no request until Retry-After has passed, and then runs again") {
+    using namespace std::chrono_literals;
+    struct throttling {
+        unsigned status;
+        char const* header;
+        duration delay;
+    };
+    for (throttling const example :
+         {throttling{429, "8", 8s}, {503, "30", 30s}, {429, "99999", 10min}, {429, "soon", 0s}, {403, "8", 0s}}) {
+        CAPTURE(example.status);
+        auto strategy =
+            discovery::kubernetes::make({.service = "peers", .name_space = "lab", .server = "http://192.0.2.1:8001"})
+                .value();
+        auto const server = [&](discovery::effect const&, time_point) {
+            return std::optional{reply{discovery::http_reply{example.status, "", {{"retry-after", example.header}}}}};
+        };
+        time_point const retry_at{example.delay};
+        run_report const refused = peerkit_test::run(strategy, server);
+        if (example.delay > 0s) {
+            CHECK(refused.watches == std::vector<discovery::effect>{discovery::wait_until{retry_at}});
+            run_report const early = peerkit_test::run(strategy, server, retry_at - 1ms);
+            CHECK(early.asked.empty());
+            CHECK(early.answer.error().position() == example.status);
+            CHECK(early.watches == refused.watches);
+        }
+        CHECK(peerkit_test::run(strategy, server, retry_at).asked.size() == 1);
+    }
 }
 
 TEST_CASE("a pod warns of a service that does not exist, but not of one without pods") {

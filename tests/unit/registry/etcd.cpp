@@ -424,6 +424,11 @@ TEST_CASE("keys of others, values that are no announcements, and announcements u
     CHECK(names(life.run_once(how)) == words{"node4"});
 }
 
+TEST_CASE("Retry-After from a gateway in front of etcd is honoured") {
+    auto const answer = etcd{}.answer(client_task::list, {429, "slow down", {{"retry-after", "20"}}}, {});
+    CHECK(std::get<registry::refused>(answer).retry_after == 20s);
+}
+
 TEST_CASE("replies that are none of etcd are refused, and another registry may do") {
     etcd protocol;
     registry::registrant who;

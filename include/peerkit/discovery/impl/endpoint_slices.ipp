@@ -74,7 +74,8 @@ struct endpoint_slices::reader {
         made.name = made.name.cut(printable(text_of(one["targetRef"]["name"])));
         made.source = provenance::registry;
         made.strategy = made.strategy.cut("kubernetes");
-        made.state = value_of<bool>(one["conditions"]["ready"]) ? presence::online : presence::unknown;
+        // The EndpointSlice API defines a missing `ready` as true.
+        made.state = value_of<bool>(one["conditions"]["ready"], true) ? presence::online : presence::unknown;
         for (auto const& [key, name] : {std::pair{"zone", "zone"}, std::pair{"node", "nodeName"}}) {
             std::string_view const value = text_of(one[name]);
             if (!value.empty() && check_text(value, limits::label_value, key))

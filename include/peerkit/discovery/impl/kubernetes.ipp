@@ -5,9 +5,11 @@
 
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/request_target.hpp>
+#include <peerkit/discovery/detail/http_headers.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/kubernetes.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <variant>
 #include <vector>
@@ -43,8 +45,10 @@ PEERKIT_DECL result<kubernetes> kubernetes::make(kubernetes_options options) {
     return kubernetes{std::move(options)};
 }
 
-PEERKIT_DECL step kubernetes::begin(time_point) {
+PEERKIT_DECL step kubernetes::begin(time_point now) {
     constexpr std::size_t longest_file = 7000; // a token has to fit into a header
+    if (now < retry_at_)
+        return step::failed({discovery_error::http_refused, retry_status_}).watching(wait_until{retry_at_});
     settings_ = {};
     settings_[own_name_space] = options_.name_space;
     pages_ = 0;
@@ -60,9 +64,9 @@ PEERKIT_DECL step kubernetes::begin(time_point) {
     return awaited_ == 0 ? ask_for_page({}) : next;
 }
 
-PEERKIT_DECL step kubernetes::resume(ticket which, outcome got, time_point) {
+PEERKIT_DECL step kubernetes::resume(ticket which, outcome got, time_point now) {
     if (which > page || (which == page) != (awaited_ == 0)) return step::failed(discovery_error::unexpected_answer);
-    return which == page ? take_page(got) : take_setting(which, got);
+    return which == page ? take_page(got, now) : take_setting(which, got);
 }
 
 PEERKIT_DECL step kubernetes::take_setting(ticket which, outcome const& got) {
@@ -100,26 +104,35 @@ PEERKIT_DECL step kubernetes::ask_for_page(std::string_view continuation) {
     return step::ask(std::move(asked), page);
 }
 
-PEERKIT_DECL step kubernetes::take_page(outcome const& got) {
+PEERKIT_DECL step kubernetes::take_page(outcome const& got, time_point now) {
     auto const* const reply = std::get_if<http_reply>(&got);
     if (reply == nullptr) {
         bool const has_no_client = why_not(got) == discovery_error::unsupported;
         return failure(why_not(got), has_no_client ? "the node needs `config.http`, with https" : server());
     }
-    if (reply->status != 200) return take_refusal(*reply);
+    if (reply->status != 200) return take_refusal(*reply, now);
     auto const continuation = slices_.read_page(reply->body);
     if (!continuation) return failure(continuation.error(), server());
     return continuation->empty() ? finish() : ask_for_page(*continuation);
 }
 
-PEERKIT_DECL step kubernetes::take_refusal(http_reply const& reply) {
-    constexpr unsigned unauthorized = 401, forbidden = 403, list_expired = 410;
+PEERKIT_DECL step kubernetes::take_refusal(http_reply const& reply, time_point now) {
+    constexpr unsigned unauthorized = 401, forbidden = 403, list_expired = 410, too_many_requests = 429,
+                       server_error = 500;
+    constexpr duration max_delay = std::chrono::minutes{10};
     if (reply.status == list_expired && slices_.slices != 0) {
         slices_ = {options_.port_name, options_.port};
         return ask_for_page({});
     }
     std::string about = server();
     if (std::string const message = status_message(reply.body); !message.empty()) about.append(": ").append(message);
+    duration const delay = std::min(detail::retry_after(reply), max_delay);
+    if (delay > duration::zero() && (reply.status == too_many_requests || reply.status >= server_error)) {
+        retry_at_ = saturating_add(now, delay);
+        retry_status_ = reply.status;
+        about += "; retrying in " + std::to_string(delay / std::chrono::seconds{1}) + " s";
+        return failure({discovery_error::http_refused, reply.status}, about).watching(wait_until{retry_at_});
+    }
     if (reply.status == unauthorized)
         about += "; the token in " + path_of(token) + " has expired, or is for another cluster";
     if (reply.status == forbidden) about += "; bind a Role with `list` for endpointslices to the service account";

@@ -145,6 +145,7 @@ PEERKIT_DECL client_answer etcd::refusal(client_task task, discovery::http_reply
                           says("CommonName of client");
     no.why = no_right ? error{discovery_error::not_permitted}
                       : error{discovery_error::http_refused, reply.status == 200 ? 0 : reply.status};
+    no.retry_after = retry_after(reply);
     // A member without a leader, one that is full or too busy, no etcd, or one without a gateway: another may do.
     no.elsewhere =
         reply.status >= 500 || reply.status == 429 || reply.status == 404 || code == exhausted || code == unavailable;

@@ -39,6 +39,19 @@ TEST_CASE("a pod is one candidate with the addresses of both families, whether i
           texts{"db-0 [2001:db8::10]:9000 192.0.2.10:9000", "db-1 [2001:db8::11]:9000 192.0.2.11:9000"});
 }
 
+TEST_CASE("an endpoint is ready unless it says otherwise") {
+    auto const is_online = [](std::string const& conditions) {
+        endpoint_slices slices{"gossip", 7000};
+        REQUIRE(slices.read_page(R"({"kind":"EndpointSliceList","items":[{"endpoints":[{"addresses":["192.0.2.1"])" +
+                                 conditions + "}]}]}"));
+        return slices.take().at(0).state == discovery::presence::online;
+    };
+    CHECK(is_online(""));
+    CHECK(is_online(R"(,"conditions":{})"));
+    CHECK(is_online(R"(,"conditions":{"ready":null})"));
+    CHECK_FALSE(is_online(R"(,"conditions":{"ready":false})"));
+}
+
 TEST_CASE("a pod that terminates is left out, also where the service calls it ready") {
     endpoint_slices read = slices_of("list-publish-not-ready");
     CHECK(pods_in(read) == texts{"db-0 192.0.2.10:9000", "db-1 192.0.2.11:9000"});
