@@ -173,7 +173,7 @@ TEST_CASE("the archetype of a strategy runs alone and inside every combinator") 
     auto const report = peerkit_test::run(all, peerkit_test::silence);
     REQUIRE(report.answer);
     CHECK(report.answer->empty());
-    CHECK(report.asked.size() == 4); // three of theirs, and the time limit
+    CHECK(report.asked.size() == 6); // three of theirs, the time limit, and a timer for each list
 }
 
 TEST_CASE("the exemplar of a discovery strategy asks for its file, finds the peers in it and watches it") {

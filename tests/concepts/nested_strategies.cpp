@@ -175,7 +175,7 @@ void drive(any_strategy& strategy, ledger& book, seeded_rng& rng, int rounds) {
     struct pending {
         ticket id;
         time_point due;
-        std::string path; ///< of a read; empty: a wait
+        std::string path; ///< of a read; empty: a wait or a watch
     };
     time_point now{};
     for (int round = 0; round < rounds; ++round) {
@@ -202,6 +202,8 @@ void drive(any_strategy& strategy, ledger& book, seeded_rng& rng, int rounds) {
                     std::none_of(under_way.begin(), under_way.end(), [&](pending const& p) { return p.id == r.id; }));
                 if (auto const* wait = std::get_if<discovery::wait_until>(&r.what)) {
                     under_way.push_back({r.id, std::max(now, wait->at), {}});
+                } else if (std::holds_alternative<discovery::watch_file>(r.what)) {
+                    under_way.push_back({r.id, now + up_to(rng, 30s), {}});
                 } else {
                     under_way.push_back({r.id, now + up_to(rng, 10s), std::get<discovery::read_file>(r.what).path});
                 }

@@ -2,6 +2,10 @@
 // Scenarios: a cold start with inconsistent answers makes one cluster, and candidates bring together what was apart.
 #include "support.hpp"
 
+#include "support/scripted_strategy.hpp"
+
+#include <peerkit/discovery/first_of.hpp>
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -338,6 +342,20 @@ TEST_CASE("a change of something that a strategy watches is noticed long before 
     INFO(world.report());
     CHECK(took);
     CHECK(runs.back() - runs.front() < 17s);
+    PEERKIT_CHECK_WORLD(world);
+}
+
+TEST_CASE("a node joins a fallback's peer promptly, and the preferred source's peer when that answers") {
+    using peerkit_test::finds;
+    cluster world{0, 49};
+    world.set_seeds({});
+    world.spawn_many(3);
+    peerkit::discovery::first_of sources{peerkit_test::scripted("slow", {finds({candidate_at(endpoint_of(2))}, 90s)}),
+                                         peerkit_test::scripted("quick", {finds({candidate_at(endpoint_of(0))})})};
+    world.set_discovery(
+        1, std::make_unique<peerkit::sim::strategy_discovery<decltype(sources)>>(std::move(sources), nullptr));
+    CHECK(world.run_until([&] { return world.counts(1, 0); }, 1s));
+    CHECK(world.run_until([&] { return world.all_see_all(); }, 100s));
     PEERKIT_CHECK_WORLD(world);
 }
 

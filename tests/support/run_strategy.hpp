@@ -33,6 +33,10 @@ struct run_report {
         peerkit::discovery::ticket id;
         peerkit::discovery::effect what;
     };
+    struct partial_answer {
+        peerkit::duration after;
+        std::vector<peerkit::discovery::candidate> found;
+    };
     peerkit::result<std::vector<peerkit::discovery::candidate>> answer;
     std::vector<peerkit::discovery::notice> notices;
     std::vector<asking> asked;                       ///< in order, `wait_until` included
@@ -41,6 +45,7 @@ struct run_report {
     std::size_t most_under_way = 0; ///< without `wait_until`
     std::size_t cancelled = 0;      ///< asked for, then cancelled by the strategy
     std::size_t abandoned = 0;      ///< under way when the run ended
+    std::vector<partial_answer> partial_answers{};
 
     /// The effects of one kind that were asked for.
     template <typename Effect>
@@ -88,6 +93,8 @@ run_report go_on(S& strategy, peerkit::discovery::step first, world const& answe
             return report;
         }
         REQUIRE(next.watches().empty());
+        if (auto found = discovery::partial_answer_of(strategy); !found.empty())
+            report.partial_answers.push_back({now - start, std::move(found)});
         for (discovery::ticket const id : next.cancelled()) {
             REQUIRE(std::erase_if(under_way, [&](pending const& p) { return p.id == id; }) == 1);
             ++report.cancelled;

@@ -29,6 +29,7 @@ public:
         return now_.resume(which, std::move(got), now);
     }
     [[nodiscard]] peerkit::discovery::step farewell(peerkit::time_point now) { return now_.farewell(now); }
+    [[nodiscard]] auto take_partial_answer() { return now_.take_partial_answer(); }
 
 private:
     strategy now_;

@@ -17,12 +17,13 @@ namespace discovery {
 /// Runs all strategies at the same time and merges what they find, as `merge_duplicates` does. If two strategies find
 /// the same node, the facts of the earlier one have priority.
 ///
-/// A run ends when all strategies have ended, so give slow ones a limit with `with_timeout`. It succeeds if at least
-/// one strategy succeeded; the failures of the others become notices. If all failed, it fails with `all_failed`.
+/// A run ends when all strategies have ended, but after 250 ms the node contacts peers as they are found. The run
+/// succeeds if at least one strategy succeeded; the failures of the others become notices. If all failed, it fails with
+/// `all_failed`.
 ///
 /// @par Example
 /// @code
-/// config.discovery = discovery::all_of{std::move(seeds), discovery::with_timeout{std::move(tailnet), 5s}};
+/// config.discovery = discovery::all_of{std::move(seeds), std::move(tailnet)};
 /// @endcode
 template <typename... Strategies>
 class all_of : public detail::list_strategy<strategy_list<Strategies...>> {

@@ -14,6 +14,7 @@
 #include <optional>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 
@@ -39,6 +40,8 @@ public:
     [[nodiscard]] step begin(time_point now) { return calls_->begin(strategy_, now); }
     [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     [[nodiscard]] step farewell(time_point now) { return calls_->farewell(strategy_, now); }
+    [[nodiscard]] std::vector<candidate> take_partial_answer() { return calls_->take_partial_answer(strategy_); }
+    void disable_waiting() { calls_->disable_waiting(strategy_); }
     /// @}
 
 private:
@@ -47,6 +50,8 @@ private:
         step (*begin)(void* strategy, time_point now);
         step (*resume)(void* strategy, ticket which, outcome& got, time_point now);
         step (*farewell)(void* strategy, time_point now);
+        std::vector<candidate> (*take_partial_answer)(void* strategy);
+        void (*disable_waiting)(void* strategy);
     };
     template <typename S>
     static constexpr calls calls_to{
@@ -56,6 +61,8 @@ private:
             return static_cast<S*>(strategy)->resume(which, std::move(got), now);
         },
         [](void* strategy, time_point now) { return say_farewell(*static_cast<S*>(strategy), now); },
+        [](void* strategy) { return discovery::partial_answer_of(*static_cast<S*>(strategy)); },
+        [](void* strategy) { discovery::disable_waiting_in(*static_cast<S*>(strategy)); },
     };
 
     void* strategy_;
@@ -103,6 +110,12 @@ public:
     [[nodiscard]] step begin(time_point now) { return owner_ ? held_->begin(now) : step::found({}); }
     [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     [[nodiscard]] step farewell(time_point now) { return owner_ ? held_->farewell(now) : step::found({}); }
+    [[nodiscard]] std::vector<candidate> take_partial_answer() {
+        return owner_ ? held_->take_partial_answer() : std::vector<candidate>{};
+    }
+    void disable_waiting() {
+        if (owner_) held_->disable_waiting();
+    }
     /// @}
 
 private:

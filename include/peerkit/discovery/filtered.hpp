@@ -29,7 +29,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
 /// A function `bool(candidate&)` that returns whether to keep a candidate, and may change it. It is called once for
-/// each candidate, in order, and must be movable without throwing.
+/// each candidate of an answer, partial or final, in order, and must be movable without throwing.
 template <typename F>
 concept CandidateFilter =
     std::move_constructible<F> && peerkit::detail::moves_safely<F> && requires(F& keep, candidate& one) {
@@ -97,6 +97,12 @@ public:
         return filter(inner_.resume(which, std::move(got), now));
     }
     [[nodiscard]] step farewell(time_point now) { return say_farewell(inner_, now); }
+    [[nodiscard]] std::vector<candidate> take_partial_answer() {
+        std::vector<candidate> found = discovery::partial_answer_of(inner_);
+        drop_rejected(found);
+        return found;
+    }
+    void disable_waiting() { discovery::disable_waiting_in(inner_); }
     /// @}
 
     /// Returns how many candidates of the last answer were dropped.
@@ -105,9 +111,8 @@ public:
     [[nodiscard]] Strategy& inner() noexcept { return inner_; }
 
 private:
-    [[nodiscard]] step filter(step next) {
-        if (!next.ended() || !next.answer()) return next;
-        std::vector<candidate>& found = *next.answer();
+    /// Returns the number of candidates dropped.
+    std::size_t drop_rejected(std::vector<candidate>& found) {
         // Once for each, in order: std::erase_if promises neither.
         std::size_t kept = 0;
         for (std::size_t i = 0; i < found.size(); ++i) {
@@ -117,6 +122,12 @@ private:
         }
         std::size_t const dropped = found.size() - kept;
         found.erase(found.begin() + static_cast<std::ptrdiff_t>(kept), found.end());
+        return dropped;
+    }
+    [[nodiscard]] step filter(step next) {
+        if (!next.ended() || !next.answer()) return next;
+        std::size_t const dropped = drop_rejected(*next.answer());
+        std::size_t const kept = next.answer()->size();
         if (dropped != std::exchange(dropped_, dropped) && dropped != 0) {
             next.notices().push_back({notice::severity::info, error{discovery_error::filtered_out, dropped},
                                       std::string{name()} + ": " + std::to_string(kept) + " of " +

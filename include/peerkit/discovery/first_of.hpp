@@ -13,8 +13,12 @@ PEERKIT_BEGIN_NAMESPACE
 
 namespace discovery {
 
-/// Runs strategies one after the other, until one finds at least one candidate. Each run begins with the first strategy
-/// again.
+/// Answers with the first strategy, in order of preference, that finds at least one candidate. Each run begins with the
+/// first strategy again.
+///
+/// If a strategy has not answered after 250 ms, the next one starts alongside it, and the node contacts the fallback's
+/// peers in the meantime. The final answer is still that of the preferred strategy if it finds a peer. A strategy that
+/// found peers in the previous run also gets twice the time it needed then, up to 5 s in total.
 ///
 /// A strategy that fails or finds no peers is followed by the next one; each failure becomes a notice. If no strategy
 /// finds a peer, the run succeeds with an empty list; if all failed, it fails with `all_failed`.

@@ -53,6 +53,19 @@ public:
         options_.doubt_losses_above = std::min(options_.doubt_losses_above, 100U);
     }
 
+    /// Starts a run.
+    [[nodiscard]] step begin(time_point now) {
+        offers_kept_ = usable(now);
+        return base::begin(now);
+    }
+    /// Returns the inner strategy's partial answer, or at first the last good one, so that a `first_of` does not fall
+    /// back while this source is merely slow. See `partial_answer_of`.
+    [[nodiscard]] std::vector<candidate> take_partial_answer() {
+        std::vector<candidate> found = base::take_partial_answer();
+        if (std::exchange(offers_kept_, false) && found.empty()) return kept_;
+        return found;
+    }
+
     /// Returns how many runs have failed since the last good one and were answered with its candidates.
     [[nodiscard]] std::size_t times_kept() const noexcept { return times_; }
 
@@ -62,10 +75,10 @@ private:
 
     [[nodiscard]] step go_on(std::optional<nested_end> ended, time_point now, step out) {
         if (!ended) return out;
+        offers_kept_ = false;
         result<std::vector<candidate>>& answer = ended->answer;
         if (!answer) {
-            bool const usable = !kept_.empty() && now - since_ <= options_.max_age && times_ < options_.max_times;
-            if (!usable) return this->end(std::move(*ended), std::move(out));
+            if (!usable(now)) return this->end(std::move(*ended), std::move(out));
             ++times_;
             out.notices().push_back(
                 {notice::severity::warning, answer.error(), told("failed, the last good answer stays", now)});
@@ -84,6 +97,9 @@ private:
         }
         return this->end(std::move(*ended), std::move(out));
     }
+    [[nodiscard]] bool usable(time_point now) const noexcept {
+        return !kept_.empty() && now - since_ <= options_.max_age && times_ < options_.max_times;
+    }
     [[nodiscard]] bool doubtful(std::size_t now_found, time_point now) const noexcept {
         if (doubted_ || now_found >= kept_.size() || now - since_ > options_.max_age) return false;
         std::size_t const lost = kept_.size() - now_found;
@@ -100,6 +116,7 @@ private:
     std::vector<candidate> kept_; ///< empty: nothing to fall back on
     time_point since_{};          ///< when it was found
     std::size_t times_ = 0;
+    bool offers_kept_ = false;
     bool doubted_ = false; ///< the last answer was, so the next one like it is believed
 };
 

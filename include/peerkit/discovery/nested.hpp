@@ -13,6 +13,7 @@
 #include <peerkit/discovery/strategy.hpp>
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -249,7 +250,21 @@ enum class list_order : std::uint8_t {
     all_of,   ///< all at the same time
 };
 
-/// One run after the other of a list of strategies, whatever their types and number. Every call gets the same list.
+/// How long a slow strategy may delay the others in its list.
+inline constexpr duration hedge_delay = std::chrono::milliseconds{250};
+/// How often a finished strategy runs again while its list waits for a slow one.
+inline constexpr duration rerun_interval = std::chrono::seconds{15};
+
+/// Returns whether a strategy may wait for its source to come up. Only the last resort of a `first_of` may.
+[[nodiscard]] constexpr bool may_wait(list_order order, std::size_t index, std::size_t count) noexcept {
+    return order == list_order::first_of && index + 1 == count;
+}
+
+/// Runs a list of strategies, whatever their types and number. Every call gets the same list.
+///
+/// A run ends once every strategy that can affect the answer has finished, so timing never overrides the order of
+/// preference. Until then, `first_of` hedges by starting the next strategy, the peers found so far are offered as a
+/// partial answer, and finished strategies are watched and rerun, because the node cannot start another run.
 class list_run {
 public:
     PEERKIT_DECL explicit list_run(list_order order) noexcept;
@@ -259,18 +274,41 @@ public:
     [[nodiscard]] PEERKIT_DECL step resume(list_view all, ticket which, outcome got, time_point now);
     /// Starts the last run of all strategies at the same time.
     [[nodiscard]] PEERKIT_DECL step farewell(list_view all, time_point now);
+    [[nodiscard]] PEERKIT_DECL std::vector<candidate> take_partial_answer();
 
 private:
-    /// Begins the strategies whose turn it is, and ends the run when none is left.
+    /// The state of one strategy in the current run.
+    struct part {
+        std::vector<candidate> found{}; ///< its latest answer, partial or final
+        std::vector<effect> watches{};
+        duration head_start = hedge_delay; ///< over the next strategy of a `first_of`
+        time_point started_at = never;
+        time_point watch_at = never;
+        time_point rerun_at = never;
+        bool finished = false; ///< at least once
+        bool succeeded = false;
+    };
+
+    // In `runs_`, strategy `i` has the number `i`. Watches and the timer follow.
+    [[nodiscard]] std::size_t watch_run(std::size_t i) const noexcept { return parts_.size() + i; }
+    [[nodiscard]] std::size_t timer_run() const noexcept { return 2 * parts_.size(); }
+
+    /// Starts the strategies whose turn it is, then ends the run or sets the timer.
     [[nodiscard]] PEERKIT_DECL step go_on(list_view all, time_point now, step out);
+    PEERKIT_DECL void start(list_view all, std::size_t i, time_point now, step& out);
     PEERKIT_DECL void note(list_view all, std::size_t i, std::optional<nested_end> ended, time_point now, step& out);
-    [[nodiscard]] PEERKIT_DECL step finish(step out);
+    PEERKIT_DECL void refresh_finished(list_view all, time_point now, step& out);
+    [[nodiscard]] PEERKIT_DECL std::vector<candidate> candidates() const;
+    [[nodiscard]] PEERKIT_DECL step finish(list_view all, step out);
 
     list_order order_;
     any_nested_runs runs_;
-    std::vector<std::optional<nested_end>> ends_; ///< one for each strategy
-    std::size_t next_ = 0;                        ///< the first strategy that has not begun
-    std::size_t running_ = 0;
+    std::vector<part> parts_;
+    std::size_t relevant_ = 0; ///< how many leading parts make up the answer
+    time_point timer_at_ = never;
+    time_point overdue_at_ = never;
+    bool overdue_ = false; ///< the run has lasted `hedge_delay`; quicker runs give no partial answer
+    bool changed_ = false; ///< since the last partial answer
 };
 
 /// Keeps the strategies of a list whose length is known at run time; otherwise see `strategy_list`.
@@ -289,7 +327,12 @@ template <typename List>
 class list_strategy : public List {
 public:
     template <typename... Strategies>
-    explicit list_strategy(list_order order, Strategies... strategies) : List{std::move(strategies)...}, run_{order} {}
+    explicit list_strategy(list_order order, Strategies... strategies) : List{std::move(strategies)...}, run_{order} {
+        auto refs = this->refs();
+        for (std::size_t i = 0; i < refs.size(); ++i) {
+            if (!may_wait(order, i, refs.size())) refs[i].disable_waiting();
+        }
+    }
 
     /// Implements `DiscoveryStrategy`.
     /// @{
@@ -305,6 +348,10 @@ public:
     [[nodiscard]] step farewell(time_point now) {
         auto refs = this->refs();
         return run_.farewell({refs, this->attempts_}, now);
+    }
+    [[nodiscard]] std::vector<candidate> take_partial_answer() { return run_.take_partial_answer(); }
+    void disable_waiting() {
+        for (strategy_ref strategy : this->refs()) strategy.disable_waiting();
     }
     /// @}
 
@@ -344,6 +391,8 @@ public:
         return derived().go_on(std::move(ended), now, std::move(out));
     }
     [[nodiscard]] step farewell(time_point now) { return runs_.farewell(now, inner_); }
+    [[nodiscard]] std::vector<candidate> take_partial_answer() { return discovery::partial_answer_of(inner_); }
+    void disable_waiting() { discovery::disable_waiting_in(inner_); }
     /// @}
 
     /// Returns the inner strategy.

@@ -202,6 +202,27 @@ template <DiscoveryStrategy S>
     }
 }
 
+/// Returns everything that the current run has found so far, or an empty list if nothing has changed since the last
+/// call. Drivers call this after each step that does not end the run, so that a slow source does not delay the others.
+///
+/// A strategy opts in with a member `std::vector<candidate> take_partial_answer()`. Partial answers are not part of
+/// `step`, so they cannot bypass a wrapper that only filters final answers.
+template <typename S>
+[[nodiscard]] std::vector<candidate> partial_answer_of(S& strategy) {
+    if constexpr (requires { strategy.take_partial_answer(); }) {
+        return strategy.take_partial_answer();
+    } else {
+        return {};
+    }
+}
+
+/// Tells a strategy that it has alternatives, so it should fail instead of waiting for its source to come up. A
+/// strategy opts in with a member `void disable_waiting()`, which must not throw.
+template <typename S>
+void disable_waiting_in(S& strategy) {
+    if constexpr (requires { strategy.disable_waiting(); }) strategy.disable_waiting();
+}
+
 /// Checks that `S` is a `DiscoveryStrategy`. For each member that is missing, the compiler reports one sentence.
 ///
 /// @par Example

@@ -34,6 +34,8 @@ class tailscale_status_parser;
 /// Options of `tailscale`: where to read the status of the network, and how long to wait for it. The strategy tries the
 /// sources in the order of the members and skips empty ones.
 struct tailscale_options {
+    static constexpr unsigned default_tries = 30; ///< about a minute
+
     tailscale_filter filter; ///< which machines become candidates
 
     /// Unix domain sockets or named pipes of the Tailscale daemon. The defaults are the usual places on Linux, BSD,
@@ -60,9 +62,9 @@ struct tailscale_options {
     std::string file; ///< path of a status document
     std::string text; ///< a status document
 
-    /// Number of tries in one run while the daemon is not connected, with `interval` between them. Set it to 1 inside
-    /// `first_of`, which otherwise waits for it.
-    unsigned tries = 30;
+    /// Number of tries in one run while the daemon is not connected, with `interval` between them. The default drops
+    /// to 1 inside `all_of`, and inside `first_of` except in last place; see `tailscale::keep_tries`.
+    unsigned tries = default_tries;
     duration interval = std::chrono::seconds{2};
 
     own_identity self; ///< this node, which is left out; its Tailscale addresses are known without it
@@ -101,6 +103,13 @@ public:
 
     [[nodiscard]] PEERKIT_DECL step resume(ticket which, outcome got, time_point now);
     /// @}
+
+    /// Lowers the default number of tries to 1; see `disable_waiting_in`. Any other number stays.
+    void disable_waiting() noexcept {
+        if (!keeps_tries_ && options_.tries == tailscale_options::default_tries) options_.tries = 1;
+    }
+    /// Keeps the number of tries inside `first_of` and `all_of` even if it equals the default.
+    void keep_tries() noexcept { keeps_tries_ = true; }
 
     /// Returns the last valid status document, for diagnosis.
     [[nodiscard]] tailscale_status const& status() const noexcept { return status_; }
@@ -158,6 +167,7 @@ private:
     std::size_t source_ = 0;
     unsigned tried_ = 0;
     bool waiting_ = false;
+    bool keeps_tries_ = false;
     bool warned_about_tun_ = false;
 };
 

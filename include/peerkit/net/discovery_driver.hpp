@@ -8,6 +8,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/any_strategy.hpp>
 #include <peerkit/discovery/candidate.hpp>
+#include <peerkit/discovery/detail/answers.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/discovery/strategy.hpp>
@@ -55,6 +56,9 @@ struct discovery_end {
     result<std::vector<discovery::candidate>> answer;
     std::vector<discovery::effect> watches; ///< for `watch`: effects that end when the answer may have changed
 };
+
+/// Receives what a run has found so far; see `discovery::partial_answer_of`.
+using partial_answer_handler = std::function<void(std::vector<discovery::candidate> const&)>;
 
 /// The type of the function that browses for services on the local link. Usually it calls an `mdns_link`.
 using service_browser = std::function<asio::awaitable<result<discovery::service_instances>>(
@@ -111,7 +115,14 @@ public:
     /// `discovery_error::unavailable` (ECANCELED) after `stop`
     template <discovery::DiscoveryStrategy S>
     [[nodiscard]] asio::awaitable<discovery_end> run(S& strategy, discovery::notice_handler tell) {
-        return run_from(discovery::strategy_ref{&strategy}, strategy.begin(clock_.now()), std::move(tell));
+        return run(strategy, std::move(tell), nullptr);
+    }
+    /// Runs a strategy, and passes its partial answers to `on_partial` while a slow source delays the final one.
+    template <discovery::DiscoveryStrategy S>
+    [[nodiscard]] asio::awaitable<discovery_end> run(S& strategy, discovery::notice_handler tell,
+                                                     partial_answer_handler on_partial) {
+        return run_from(discovery::strategy_ref{&strategy}, strategy.begin(clock_.now()), std::move(tell),
+                        std::move(on_partial));
     }
     /// Lets a strategy do what it does when a node leaves, such as removing the node from a registry, for at most
     /// `limit`. All other runs of this driver are abandoned: their strategies are not resumed any more.
@@ -139,7 +150,8 @@ private:
     using outcome_handler = std::function<void(discovery::outcome&&)>;
 
     [[nodiscard]] asio::awaitable<discovery_end> run_from(discovery::strategy_ref strategy, discovery::step next,
-                                                          discovery::notice_handler tell);
+                                                          discovery::notice_handler tell,
+                                                          partial_answer_handler on_partial);
     [[nodiscard]] asio::awaitable<void> end_with(discovery::strategy_ref strategy, discovery::notice_handler tell,
                                                  duration limit);
     void abandon_all() { std::exchange(abandoned_, std::make_shared<stop_state>())->stop(); }
@@ -242,7 +254,8 @@ basic_discovery_driver<Lookup>::~basic_discovery_driver() = default;
 template <Resolver Lookup>
 asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discovery::strategy_ref strategy,
                                                                         discovery::step next,
-                                                                        discovery::notice_handler tell) {
+                                                                        discovery::notice_handler tell,
+                                                                        partial_answer_handler on_partial) {
     using discovery::discovery_error;
     auto const alive = this->shared_from_this();
     auto const round = std::make_shared<running>(executor_);
@@ -262,6 +275,11 @@ asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discover
                 co_return detail::ended(fail(discovery_error::unexpected_answer, wanted.id, "ticket"));
         }
         if (round->under_way.empty() && round->done.empty()) co_return detail::ended(fail(discovery_error::stalled));
+        if (on_partial) {
+            auto found = strategy.take_partial_answer();
+            discovery::detail::attribute_to(strategy.name(), found);
+            if (!found.empty()) on_partial(found);
+        }
         while (round->done.empty() && !abandoned->stopped() && !stop_->stopped()) {
             asio::error_code ignored;
             co_await round->wake.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
@@ -272,11 +290,7 @@ asio::awaitable<discovery_end> basic_discovery_driver<Lookup>::run_from(discover
         round->done.pop_front();
         next = strategy.resume(first.id, std::move(first.got), clock_.now());
     }
-    if (next.answer()) {
-        for (discovery::candidate& c : *next.answer()) {
-            if (c.strategy.empty()) c.strategy = bounded_text<31>::cut(strategy.name());
-        }
-    }
+    if (next.answer()) discovery::detail::attribute_to(strategy.name(), *next.answer());
     co_return discovery_end{std::move(next.answer()), std::move(next.watches())};
 }
 
@@ -287,7 +301,7 @@ asio::awaitable<void> basic_discovery_driver<Lookup>::end_with(discovery::strate
     unwatch();
     auto const alive = this->shared_from_this();
     watchdog const guard{executor_, stop_, limit, [alive] { alive->abandon_all(); }};
-    co_await run_from(strategy, strategy.farewell(clock_.now()), std::move(tell));
+    co_await run_from(strategy, strategy.farewell(clock_.now()), std::move(tell), nullptr);
 }
 
 template <Resolver Lookup>

@@ -57,6 +57,8 @@ public:
     [[nodiscard]] virtual progress begin(time_point now) = 0;
     /// Continues a search.
     [[nodiscard]] virtual progress resume(time_point now) = 0;
+    /// Returns what an unfinished search has found so far; see `discovery::partial_answer_of`.
+    [[nodiscard]] virtual std::vector<discovery::candidate> take_partial_answer() { return {}; }
 };
 
 /// Answers with the result of a function, a fixed time after the search began.
@@ -123,6 +125,9 @@ public:
         pending done = std::move(*first);
         under_way_.erase(first);
         return take(strategy_.resume(done.id, std::move(done.what), now), now);
+    }
+    [[nodiscard]] std::vector<discovery::candidate> take_partial_answer() override {
+        return discovery::partial_answer_of(strategy_);
     }
     /// @}
 

@@ -525,7 +525,9 @@ private:
     void tell_closed(node_index i, gossip::stream_id stream, std::optional<error> why);
 
     // impl/world_discovery.hpp
+    void request_discovery(node_index i);
     void begin_discovery(node_index i);
+    void deliver_candidates(node_index i, std::vector<discovery::candidate> const& found);
     void take_progress(node_index i, discovery_source::progress next);
     void on_discovery(occurrence const& what);
     [[nodiscard]] std::vector<discovery::candidate> default_candidates(node_index asker) const;

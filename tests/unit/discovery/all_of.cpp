@@ -36,7 +36,7 @@ TEST_CASE("all strategies run at the same time, and the run takes as long as the
                    scripted("c", {finds({somebody("three", 3)})})};
     auto const report = run(sources, silence);
     CHECK(report.took == 3s);
-    CHECK(report.asked.size() == 2);
+    CHECK(report.asked.size() == 4); // a, b, and the timers for the partial answer and for rerunning c
     CHECK(report.asked[1].at == time_point{});
     CHECK(names(report) == words{"one", "two", "three"}); // in the order of the list, not of arrival
     CHECK(report.notices.empty());
@@ -112,7 +112,7 @@ TEST_CASE("what one of them leaves under way is cancelled while the others go on
     all_of sources{scripted("a", {early}), scripted("b", {finds({somebody("two", 2)}, 2s)})};
     auto const report = run(sources, silence);
     CHECK(report.cancelled == 3);
-    CHECK(report.abandoned == 0);
+    CHECK(report.abandoned == 1); // the list's own timer
     CHECK(names(report) == words{"one", "two"});
 }
 

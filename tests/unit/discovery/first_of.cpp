@@ -74,14 +74,14 @@ scripted finds_nobody(std::string label, bool asks = false) {
 }
 scripted fails(std::string label, bool asks = false) { return {std::move(label), scripted::ending::failure, asks}; }
 
-/// Runs it in a file system in which every file holds its own name and takes a second to read.
+/// Runs it in a file system in which every file holds its own name and takes 100 ms to read.
 template <typename Strategy>
 peerkit_test::run_report run(Strategy& strategy) {
     return peerkit_test::run(strategy, [](discovery::effect const& wanted, time_point) {
         auto const& file = std::get<discovery::read_file>(wanted);
-        return file.path == "never"
-                   ? std::nullopt
-                   : std::optional{peerkit_test::reply{discovery::file_text{file.path, {}}, std::chrono::seconds{1}}};
+        return file.path == "never" ? std::nullopt
+                                    : std::optional{peerkit_test::reply{discovery::file_text{file.path, {}},
+                                                                        std::chrono::milliseconds{100}}};
     });
 }
 std::string name_found(peerkit_test::run_report const& of) {
@@ -120,8 +120,8 @@ TEST_CASE("a failure and an empty answer fall through to the next strategy") {
 TEST_CASE("the next strategy begins at the moment the one before it ended") {
     first_of sources{fails("a", true), finds("b", true)};
     static_cast<void>(run(sources));
-    CHECK(sources.get<0>().last_seen == time_point{std::chrono::seconds{1}});
-    CHECK(sources.get<1>().last_seen == time_point{std::chrono::seconds{2}});
+    CHECK(sources.get<0>().last_seen == time_point{std::chrono::milliseconds{100}});
+    CHECK(sources.get<1>().last_seen == time_point{std::chrono::milliseconds{200}});
 }
 
 TEST_CASE("the host is told of every failure and hears what the strategies say, in order") {
@@ -202,7 +202,7 @@ TEST_CASE("what a strategy leaves under way when it ends is cancelled before the
     auto const report = run(sources);
     CHECK(name_found(report) == "c");
     CHECK(report.cancelled == 2); // of a and b
-    CHECK(report.abandoned == 1); // of c: the run is over
+    CHECK(report.abandoned == 2); // of c, and the list's timer: the run is over
     CHECK(report.most_under_way == 2);
 }
 
@@ -219,9 +219,9 @@ TEST_CASE("what any strategy that was tried watches is a reason to look again") 
 TEST_CASE("attempts say how many were found and how long it took") {
     first_of sources{fails("a", true), finds("b", true)};
     static_cast<void>(run(sources));
-    CHECK(sources.attempts()[0].took == std::chrono::seconds{1});
-    CHECK(sources.attempts()[1].begun == time_point{std::chrono::seconds{1}});
-    CHECK(sources.attempts()[1].took == std::chrono::seconds{1});
+    CHECK(sources.attempts()[0].took == std::chrono::milliseconds{100});
+    CHECK(sources.attempts()[1].begun == time_point{std::chrono::milliseconds{100}});
+    CHECK(sources.attempts()[1].took == std::chrono::milliseconds{100});
     CHECK(sources.attempts()[1].candidates == 1);
 }
 

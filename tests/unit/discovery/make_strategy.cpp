@@ -161,7 +161,7 @@ TEST_CASE("tailscale: where it asks, and which machines it takes") {
 }
 
 TEST_CASE("tailscale waits for its tailnet only where nobody else is asked afterwards") {
-    auto const tries = [](std::string_view text) { return asked(text).of<discovery::wait_until>().size(); };
+    auto const tries = [](std::string_view text) { return asked(text).of<discovery::read_file>().size() - 1; };
     CHECK(tries("tailscale file=x interval=1ms") == 29);
     CHECK(tries("tailscale file=x interval=1ms tries=5") == 4);
     CHECK(tries("first_of(tailscale file=x interval=1ms, none)") == 0);

@@ -162,7 +162,7 @@ TEST_CASE("timeout bounds a strategy, and one in a list only that one") {
     any_strategy second = make("first_of(letters path=silent timeout=1s, letters path=late) timeout=3s");
     auto const found = run(second, files);
     CHECK(names(found) == texts{"l", "a", "t", "e"});
-    CHECK(found.took == 2s);
+    CHECK(found.took == 250ms + 1s);
 }
 
 TEST_CASE("retry tries again, each time within the timeout") {

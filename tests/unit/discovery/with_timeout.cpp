@@ -63,11 +63,11 @@ TEST_CASE("when the time is over the run fails and says how long it was") {
 TEST_CASE("inside a list what was under way is cancelled before the next strategy begins") {
     auto slow = finds({somebody("one", 1)}, 9s);
     slow.reads = 3;
-    discovery::first_of sources{with_timeout{scripted("a", {slow}), 1s},
+    discovery::first_of sources{with_timeout{scripted("a", {slow}), 100ms},
                                 scripted("b", {finds({somebody("two", 2)}, 1s)})};
     auto const report = run(sources, silence);
     CHECK(names(report) == words{"two"});
-    CHECK(report.took == 2s);
+    CHECK(report.took == 1100ms);
     CHECK(report.cancelled == 4);
     CHECK(texts(report) == words{"a found no nodes"});
 }

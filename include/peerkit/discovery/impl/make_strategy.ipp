@@ -168,10 +168,14 @@ template <typename S>
             } else if (!context.tailscale_sockets.empty()) {
                 made.sockets = context.tailscale_sockets;
             }
-            made.tries = options.number("tries", context.patient ? made.tries : 1U);
+            made.tries = options.number("tries", made.tries);
             made.interval = options.duration_of("interval", made.interval);
             made.self = context.self;
-            return made_or(tailscale::make(std::move(made)), options);
+            auto strategy = tailscale::make(std::move(made));
+            if (strategy && options.has("tries")) strategy->keep_tries();
+            // The list does this too, but cannot reach through the wrapper that `context.around` may add.
+            if (strategy && !context.patient) strategy->disable_waiting();
+            return made_or(std::move(strategy), options);
         }};
 }
 

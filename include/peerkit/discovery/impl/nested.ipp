@@ -4,6 +4,7 @@
 #define PEERKIT_DISCOVERY_IMPL_NESTED_IPP
 
 #include <peerkit/discovery/candidate_filter.hpp>
+#include <peerkit/discovery/detail/answers.hpp>
 #include <peerkit/discovery/nested.hpp>
 
 #include <algorithm>
@@ -35,9 +36,7 @@ PEERKIT_DECL void list_view::ended(std::size_t i, result<std::vector<candidate>>
         out.notices().push_back({notice::severity::warning, answer.error(), std::string{whose} + " found no nodes"});
         return;
     }
-    for (candidate& c : *answer) {
-        if (c.strategy.empty()) c.strategy = c.strategy.cut(whose);
-    }
+    detail::attribute_to(whose, *answer);
 }
 
 PEERKIT_DECL void any_nested_runs::clear() noexcept {
@@ -174,11 +173,19 @@ PEERKIT_DECL std::string_view list_run::name() const noexcept {
 }
 
 PEERKIT_DECL step list_run::begin(list_view all, time_point now) {
+    constexpr duration max_head_start = std::chrono::seconds{5};
     runs_.clear();
-    std::fill(all.attempts.begin(), all.attempts.end(), attempt{});
-    ends_.clear();
-    ends_.resize(all.strategies.size());
-    next_ = running_ = 0;
+    parts_.clear();
+    parts_.resize(all.strategies.size());
+    for (std::size_t i = 0; i < parts_.size(); ++i) {
+        // A source that is slow but works should not trigger its fallback in every run.
+        attempt const previous = std::exchange(all.attempts[i], {});
+        if (previous.state == attempt::outcome_kind::found)
+            parts_[i].head_start = std::min(hedge_delay + 2 * previous.took, max_head_start);
+    }
+    timer_at_ = never;
+    overdue_at_ = saturating_add(now, hedge_delay);
+    changed_ = false;
     return go_on(all, now, step::wait());
 }
 
@@ -187,47 +194,125 @@ PEERKIT_DECL step list_run::resume(list_view all, ticket which, outcome got, tim
     auto const whose = runs_.arrived(which);
     if (!whose) return runs_.unexpected();
     step out = step::wait();
-    auto ended = runs_.resume(*whose, all.strategies[whose->run], std::move(got), now, out);
-    note(all, whose->run, std::move(ended), now, out);
+    if (whose->run < parts_.size()) {
+        auto ended = runs_.resume(*whose, all.strategies[whose->run], std::move(got), now, out);
+        note(all, whose->run, std::move(ended), now, out);
+    } else if (std::holds_alternative<error>(got)) {
+        return out; // a failed watch is not a change, and retrying an unsupported timer would spin
+    } else if (whose->run == timer_run()) {
+        timer_at_ = never;
+        refresh_finished(all, now, out);
+    } else {
+        start(all, whose->run - watch_run(0), now, out);
+    }
     return go_on(all, now, std::move(out));
 }
 
-PEERKIT_DECL step list_run::farewell(list_view all, time_point now) { return runs_.farewell_of(all.strategies, now); }
+PEERKIT_DECL step list_run::farewell(list_view all, time_point now) {
+    changed_ = false;
+    return runs_.farewell_of(all.strategies, now);
+}
+
+PEERKIT_DECL std::vector<candidate> list_run::take_partial_answer() {
+    return overdue_ && std::exchange(changed_, false) ? candidates() : std::vector<candidate>{};
+}
 
 PEERKIT_DECL step list_run::go_on(list_view all, time_point now, step out) {
-    while (next_ < all.strategies.size() && (running_ == 0 || order_ == list_order::all_of)) {
-        std::size_t const i = next_++;
-        ++running_;
-        all.attempts[i].begins(now);
-        note(all, i, runs_.begin(i, all.strategies[i], now, out), now, out);
+    bool complete = true;
+    time_point wake_at = never;
+    for (relevant_ = 0; relevant_ < parts_.size();) {
+        std::size_t const i = relevant_++;
+        part const& current = parts_[i];
+        if (current.started_at == never) start(all, i, now, out);
+        complete = complete && current.finished;
+        wake_at = std::min({wake_at, current.watch_at, current.rerun_at});
+        if (order_ == list_order::all_of) continue;
+        if (!current.found.empty() || relevant_ == parts_.size()) break;
+        if (auto const hedge_at = saturating_add(current.started_at, current.head_start);
+            !current.finished && now < hedge_at) {
+            wake_at = std::min(wake_at, hedge_at);
+            break;
+        }
     }
-    return running_ == 0 ? finish(std::move(out)) : std::move(out);
+    if (complete) return finish(all, std::move(out));
+
+    overdue_ = now >= overdue_at_;
+    if (changed_ && !overdue_) wake_at = std::min(wake_at, overdue_at_);
+    if (wake_at < timer_at_) {
+        timer_at_ = wake_at;
+        runs_.cancel(timer_run(), out);
+        runs_.ask(timer_run(), 0, wait_until{wake_at}, out);
+    }
+    return out;
+}
+
+PEERKIT_DECL void list_run::start(list_view all, std::size_t i, time_point now, step& out) {
+    part& current = parts_[i];
+    runs_.cancel(watch_run(i), out);
+    current.started_at = now;
+    current.watch_at = current.rerun_at = never;
+    if (!current.finished) all.attempts[i].begins(now);
+    note(all, i, runs_.begin(i, all.strategies[i], now, out), now, out);
 }
 
 PEERKIT_DECL void list_run::note(list_view all, std::size_t i, std::optional<nested_end> ended, time_point now,
                                  step& out) {
-    if (!ended) return;
-    --running_;
-    all.ended(i, ended->answer, now, out);
-    bool const enough = order_ == list_order::first_of && ended->answer && !ended->answer->empty();
-    if (enough) next_ = all.strategies.size();
-    ends_[i] = std::move(ended);
+    constexpr duration min_rerun_gap = std::chrono::seconds{1}; // a watch may fire immediately every time
+    part& current = parts_[i];
+    std::vector<candidate> found;
+    if (ended) {
+        all.attempts[i] = {};
+        all.attempts[i].begins(current.started_at);
+        all.ended(i, ended->answer, now, out);
+        if (ended->answer) found = std::move(*ended->answer);
+        current.finished = true;
+        current.watches = std::move(ended->watches);
+        if (!current.watches.empty()) current.watch_at = saturating_add(now, min_rerun_gap);
+        current.rerun_at = saturating_add(now, rerun_interval);
+    } else {
+        found = all.strategies[i].take_partial_answer();
+        if (found.empty()) return;
+        attribute_to(all.strategies[i].name(), found);
+    }
+    current.succeeded = !ended || ended->answer.has_value();
+    changed_ = changed_ || found != current.found;
+    current.found = std::move(found);
 }
 
-PEERKIT_DECL step list_run::finish(step out) {
-    bool answered = false;
+PEERKIT_DECL void list_run::refresh_finished(list_view all, time_point now, step& out) {
+    for (std::size_t i = 0; i < relevant_; ++i) {
+        part& current = parts_[i];
+        if (now >= current.rerun_at) {
+            start(all, i, now, out);
+        } else if (now >= current.watch_at) {
+            current.watch_at = never;
+            for (effect const& watch : current.watches) runs_.ask(watch_run(i), 0, watch, out);
+        }
+    }
+}
+
+PEERKIT_DECL std::vector<candidate> list_run::candidates() const {
     std::vector<candidate> found;
-    std::vector<effect> watches;
-    for (std::optional<nested_end>& end : ends_) {
-        if (!end) continue;
-        for (effect& change : end->watches) watches.push_back(std::move(change));
-        if (!end->answer) continue;
-        answered = true;
-        for (candidate& one : *end->answer) found.push_back(std::move(one));
+    for (std::size_t i = 0; i < relevant_; ++i) {
+        for (candidate const& peer : parts_[i].found) found.push_back(peer);
     }
     if (order_ == list_order::all_of) static_cast<void>(merge_duplicates(found));
-    step last =
-        answered ? step::found(std::move(found)) : step::failed(error{discovery_error::all_failed, ends_.size()});
+    return found;
+}
+
+PEERKIT_DECL step list_run::finish(list_view all, step out) {
+    bool answered = false;
+    std::vector<effect> watches;
+    for (std::size_t i = 0; i < relevant_; ++i) {
+        for (effect& change : parts_[i].watches) watches.push_back(std::move(change));
+        answered = answered || parts_[i].succeeded;
+    }
+    for (attempt& fallback : all.attempts) {
+        if (fallback.state == attempt::outcome_kind::running) fallback = {}; // not needed after all
+    }
+    step last = answered ? step::found(candidates()) : step::failed(error{discovery_error::all_failed, parts_.size()});
+    parts_.clear();
+    changed_ = false;
     return runs_.end(std::move(last), std::move(out), std::move(watches));
 }
 

@@ -167,16 +167,15 @@ PEERKIT_DECL result<any_strategy> provider_table::make_checked(provider_text con
 
 PEERKIT_DECL result<any_strategy> provider_table::make_list(provider_text const& strategy,
                                                             strategy_context const& context, seeded_rng& rng) const {
-    bool const in_turn = strategy.name == "first_of";
+    auto const order = strategy.name == "first_of" ? detail::list_order::first_of : detail::list_order::all_of;
     std::vector<any_strategy> parts;
     for (provider_text const& part : strategy.parts) {
         strategy_context inner = context;
-        inner.patient = context.patient && in_turn && parts.size() + 1 == strategy.parts.size();
+        inner.patient = context.patient && detail::may_wait(order, parts.size(), strategy.parts.size());
         auto made = make_checked(part, std::move(inner), rng);
         if (!made) return made;
         parts.push_back(std::move(*made));
     }
-    auto const order = in_turn ? detail::list_order::first_of : detail::list_order::all_of;
     return any_strategy{detail::list_strategy<detail::strategy_vector>{order, std::move(parts)}};
 }
 

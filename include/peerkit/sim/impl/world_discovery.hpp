@@ -3,16 +3,25 @@
 #ifndef PEERKIT_SIM_IMPL_WORLD_DISCOVERY_HPP
 #define PEERKIT_SIM_IMPL_WORLD_DISCOVERY_HPP
 
+#include <peerkit/discovery/detail/answers.hpp>
 #include <peerkit/sim/world.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
 template <SimulatedNode Node>
+void world<Node>::request_discovery(node_index i) {
+    resident_type& r = residents_[i];
+    r.search_again = r.discovering && r.answered_partially;
+    if (!r.search_again) begin_discovery(i);
+}
+
+template <SimulatedNode Node>
 void world<Node>::begin_discovery(node_index i) {
     resident_type& r = residents_[i];
     ++r.discovery_run;
     r.discovering = true;
+    r.answered_partially = false;
     r.looked = now_;
     r.announced.reset();
     r.answer.reset();
@@ -38,10 +47,18 @@ void world<Node>::on_discovery(occurrence const& what) {
     resident_type& r = residents_[i];
     if (r.node == nullptr || r.discovery_run != what.b) return;
     if (r.paused) return r.waiting.push_back(what);
-    if (r.discovery != nullptr && !r.answer) return take_progress(i, r.discovery->resume(r.clock.to_node(now_)));
+    if (r.discovery != nullptr && !r.answer) {
+        take_progress(i, r.discovery->resume(r.clock.to_node(now_)));
+        if (r.answer) return;
+        auto const extended = discovery::detail::extend_answer(r.last_answer, r.discovery->take_partial_answer());
+        if (extended.empty()) return;
+        r.answered_partially = true;
+        return deliver_candidates(i, extended);
+    }
     discovery_answer answer = r.answer ? std::move(*r.answer) : discovery_answer{default_candidates(i)};
     r.answer.reset();
     r.discovering = false;
+    if (r.search_again) r.discovery_hint = now_;
     if (r.discovery_hint != never) tell_hint(i, std::exchange(r.discovery_hint, never) - now_);
     announcement_changed(i); // it may have, before there was an answer
     if (!answer) {
@@ -49,11 +66,17 @@ void world<Node>::on_discovery(occurrence const& what) {
             i, {elapsed(), trace_kind::discovery_failed, nobody, i, 0, answer.error().value()},
             [&](Node& n, time_point now, gossip::outbox& out) { n.on_discovery_failed(answer.error(), now, out); });
     }
-    for (discovery::candidate const& c : *answer) {
+    if (r.discovery != nullptr) r.last_answer = *answer;
+    deliver_candidates(i, *answer);
+}
+
+template <SimulatedNode Node>
+void world<Node>::deliver_candidates(node_index i, std::vector<discovery::candidate> const& found) {
+    for (discovery::candidate const& c : found) {
         for (ip_endpoint const& where : c.addresses) audit_.know_destination(i, where);
     }
-    enter(i, {elapsed(), trace_kind::candidates, nobody, i, static_cast<std::uint32_t>(answer->size()), 0},
-          [&](Node& n, time_point now, gossip::outbox& out) { n.on_candidates(*answer, now, out); });
+    enter(i, {elapsed(), trace_kind::candidates, nobody, i, static_cast<std::uint32_t>(found.size()), 0},
+          [&](Node& n, time_point now, gossip::outbox& out) { n.on_candidates(found, now, out); });
 }
 
 template <SimulatedNode Node>

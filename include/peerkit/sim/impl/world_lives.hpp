@@ -190,6 +190,7 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
     --running_;
     ++r.discovery_run;
     r.discovering = false;
+    r.last_answer.clear();
     r.machine_down = machine_too;
     r.paused = false;
     for (occurrence const& o : r.waiting) {

@@ -120,7 +120,7 @@ std::uint32_t world<Node>::carry_out(node_index i) {
         case gossip::action_kind::close_stream:
             if (!streams_.close(i, a.stream)) audit_.violate(i, "closed a stream it does not have");
             break;
-        case gossip::action_kind::run_discovery: begin_discovery(i); break;
+        case gossip::action_kind::run_discovery: request_discovery(i); break;
         case gossip::action_kind::resolve_address: deny_name(i, a.to.address); break;
         case gossip::action_kind::persist:
             persist(i, a.bytes);

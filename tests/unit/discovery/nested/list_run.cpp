@@ -38,7 +38,7 @@ TEST_CASE("strategies run one after the other until one finds a peer") {
     CHECK(list.name() == "first_of");
     auto const report = run(list, silence);
     CHECK(names(report) == std::vector<std::string>{"two"});
-    CHECK(report.took == 3s);
+    CHECK(report.took == 250ms + 2s);
 }
 
 TEST_CASE("strategies run at the same time, and their candidates come in the order of the list") {

@@ -30,6 +30,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -53,9 +54,12 @@ public:
     PEERKIT_DECL void begin(std::shared_ptr<memory_keeper> store);
     PEERKIT_DECL void open_local_link();
 
-    /// Runs the strategy once, unless it runs already or the node leaves.
+    /// Runs the strategy once, unless the node leaves. After a partial answer the logic may ask while the strategy is
+    /// still running; that search follows the current one.
     void search() {
-        if (!farewell_ && !std::exchange(searching_, true)) context_.spawn(run(context_.share(*this)));
+        if (farewell_) return;
+        search_again_ = std::exchange(searching_, true);
+        if (!search_again_) context_.spawn(run(context_.share(*this)));
     }
     [[nodiscard]] bool is_searching() const noexcept { return searching_; }
     void find_host_name(ip_address const& address) { context_.spawn(resolve(context_.share(*this), address)); }
@@ -68,6 +72,7 @@ private:
     using pointer = std::shared_ptr<peer_search>;
 
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> run(pointer self);
+    PEERKIT_DECL void on_partial_answer(std::vector<discovery::candidate> const& found);
     /// Warns when candidates begin to be dropped, not with every answer.
     PEERKIT_DECL void warn_of_dropped(std::uint64_t dropped, std::size_t found);
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> resolve(pointer self, ip_address address);
@@ -84,7 +89,9 @@ private:
     std::shared_ptr<local_link> local_link_;
     std::shared_ptr<memory_keeper> store_;
     std::shared_ptr<gate> farewell_; ///< exists once the node leaves
+    std::vector<discovery::candidate> last_answer_;
     bool searching_ = false;
+    bool search_again_ = false;
     bool drops_candidates_ = false;
 };
 

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_NODE_PEER_SEARCH_IPP
 #define PEERKIT_NET_IMPL_NODE_PEER_SEARCH_IPP
 
+#include <peerkit/discovery/detail/answers.hpp>
 #include <peerkit/net/detail/node/peer_search.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -68,7 +69,8 @@ PEERKIT_DECL asio::awaitable<void> peer_search::run(pointer self) {
     node_context& context = self->context_;
     ++context.counters()->discovery_runs;
     self->driver_->unwatch();
-    discovery_end end = co_await self->driver_->run(self->strategy_, self->notices_.emitter());
+    partial_answer_handler const on_partial = [self](auto const& found) { self->on_partial_answer(found); };
+    discovery_end end = co_await self->driver_->run(self->strategy_, self->notices_.emitter(), on_partial);
     self->searching_ = false;
     if (context.stopped() || self->farewell_) co_return;
     self->driver_->watch(std::move(end.watches), [self] {
@@ -79,10 +81,20 @@ PEERKIT_DECL asio::awaitable<void> peer_search::run(pointer self) {
         std::uint64_t const before = context.logic().candidates_dropped();
         context.logic().on_candidates(*end.answer, context.now(), context.outbox());
         self->warn_of_dropped(context.logic().candidates_dropped() - before, end.answer->size());
+        self->last_answer_ = std::move(*end.answer);
     } else {
         context.logic().on_discovery_failed(end.answer.error(), context.now(), context.outbox());
     }
+    if (self->search_again_) context.logic().on_discovery_hint(context.now(), context.outbox());
     context.carry_out();
+}
+
+PEERKIT_DECL void peer_search::on_partial_answer(std::vector<discovery::candidate> const& found) {
+    if (context_.stopped() || farewell_) return;
+    auto const extended = discovery::detail::extend_answer(last_answer_, found);
+    if (extended.empty()) return;
+    context_.logic().on_candidates(extended, context_.now(), context_.outbox());
+    context_.carry_out();
 }
 
 PEERKIT_DECL void peer_search::warn_of_dropped(std::uint64_t dropped, std::size_t found) {
