@@ -453,8 +453,11 @@ set(peerkit_net_headers
     peerkit/net/detail/http/http_message.hpp
     peerkit/net/detail/http/http_server.hpp
     peerkit/net/detail/http/http_syntax.hpp
+    peerkit/net/detail/io/braced.hpp
+    peerkit/net/detail/io/coroutine_handler.hpp
     peerkit/net/detail/io/file_read.hpp
     peerkit/net/detail/io/framed_stream.hpp
+    peerkit/net/detail/io/handler_queue.hpp
     peerkit/net/detail/io/interface_monitor.hpp
     peerkit/net/detail/io/port_pair.hpp
     peerkit/net/detail/io/unanswered_dials.hpp
@@ -477,6 +480,7 @@ set(peerkit_net_headers
     peerkit/net/detail/node/notice_sink.hpp
     peerkit/net/detail/node/open_requests.hpp
     peerkit/net/detail/node/peer_search.hpp
+    peerkit/net/detail/node/stored_handler.hpp
     peerkit/net/detail/node/stream_connections.hpp
     peerkit/net/detail/node/subscribers.hpp
     peerkit/net/detail/node/subscription_queue.hpp
@@ -516,6 +520,7 @@ set(peerkit_net_headers
     peerkit/net/node_config.hpp
     peerkit/net/node_id_file.hpp
     peerkit/net/node_metrics.hpp
+    peerkit/net/node_ref.hpp
     peerkit/net/node_thread.hpp
     peerkit/net/or_throw.hpp
     peerkit/net/partitioned_map.hpp

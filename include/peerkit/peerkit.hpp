@@ -16,5 +16,10 @@
 #include <peerkit/discovery/tailscale_status.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/net/node.hpp>
+#include <peerkit/net/partitioned_map.hpp>
+#include <peerkit/net/pubsub.hpp>
+#include <peerkit/net/read_config.hpp>
+#include <peerkit/net/replicated_map.hpp>
+#include <peerkit/net/shared_map.hpp>
 
 #endif

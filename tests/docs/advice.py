@@ -9,6 +9,7 @@ ADVICE = {
     "net.inbox_full": "call `poll` more often",
     "net.not_joined": "use a longer timeout",
     "net.no_report": "call `report` more often, or use a longer time to live",
+    "net.handler_lagged": "read the current state again",
     "net.no_key": "set `config.key`, or use `net::open_node`",
     "net.unwanted_key": "use `net::node`",
     "net.dial_failed": "start the node there, or correct its address",

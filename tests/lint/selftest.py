@@ -159,7 +159,24 @@ def relisted(**changes):
 
 
 # lint -> rule -> trees: what to write over the clean tree (None deletes).
+
+
+def with_options(code):
+    return {"include/peerkit/net/o.hpp": "struct options {\n    std::string name{};\n};\n" + code}
+
+
 BAD = {
+    "awaited": {
+        "aggregate": [
+            with_options("asio::awaitable<void> run(options chosen);"),
+            with_options("auto run(options const& chosen, Token&& token = {});"),
+            with_options("struct outer {\n    options inner;\n};\nasio::awaitable<void> run(outer chosen = {});"),
+        ],
+        "fields": [
+            with_options("struct detail::braced<options> {\n    std::string const& other;\n};"),
+            with_options("struct detail::braced<options> {\n    std::string name;\n};"),
+        ],
+    },
     "systems": {
         "header": [core("#include <unistd.h>"), core("#  include <sys/stat.h>"), core("#include <asio/posix/descriptor.hpp>")],
         "condition": [core("#if defined(__linux__)\n#endif"), core("#ifdef _WIN32\n#endif")],

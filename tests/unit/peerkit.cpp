@@ -30,6 +30,10 @@ TEST_CASE("with the umbrella alone a node finds another through a composed strat
     auto second = net::node::create(loop.get_executor(), std::move(config));
     REQUIRE(second);
 
+    CHECK(net::pubsub::open(*first));
+    CHECK(net::replicated_map::open(*first, "m"));
+    CHECK(net::partitioned_map::open(*first, "m"));
+
     int joined = 0;
     second->on_event([&](gossip::event const& e) {
         if (e.kind != gossip::event_kind::member_up) return;

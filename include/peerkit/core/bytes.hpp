@@ -44,9 +44,13 @@ template <std::size_t N>
                                           std::array<std::byte, N> const& right) noexcept {
     return std::is_constant_evaluated() ? left == right : std::memcmp(left.data(), right.data(), N) == 0;
 }
+/// A contiguous range of `char` or `std::uint8_t`.
+template <typename T>
+concept CharRange = std::convertible_to<T const&, std::span<unsigned char const>> ||
+                    std::convertible_to<T const&, std::span<char const>>;
 } // namespace detail
 /// A view of bytes, for functions that also take text: it converts from everything that `byte_view` or
-/// `std::string_view` converts from.
+/// `std::string_view` converts from, and from contiguous ranges of `char` or `std::uint8_t`.
 /// @par Example
 /// @code
 /// payload_view const greeting = "good morning"; // 12 bytes
@@ -57,7 +61,8 @@ public:
     constexpr payload_view() noexcept = default;
     /// Views bytes or text, which must outlive the view.
     template <typename T>
-        requires std::convertible_to<T const&, byte_view> || std::convertible_to<T const&, std::string_view>
+        requires std::convertible_to<T const&, byte_view> || std::convertible_to<T const&, std::string_view> ||
+                 detail::CharRange<T>
     constexpr payload_view(T const& from) noexcept : byte_view{view(from)} {}
     /// Views the bytes that two values describe, as `byte_view` does: a pointer and a size, or two iterators.
     template <typename First, typename SizeOrEnd>
@@ -69,8 +74,12 @@ private:
     [[nodiscard]] static constexpr byte_view view(T const& from) noexcept {
         if constexpr (std::convertible_to<T const&, byte_view>)
             return from;
-        else
+        else if constexpr (std::convertible_to<T const&, std::string_view>)
             return as_bytes(from);
+        else if constexpr (std::convertible_to<T const&, std::span<char const>>)
+            return std::as_bytes(std::span<char const>(from));
+        else
+            return std::as_bytes(std::span<unsigned char const>(from));
     }
 };
 /// Copies `from` to the front of `to`, which must be at least as long.

@@ -41,9 +41,10 @@ struct incoming {
     [[nodiscard]] bool is_request() const noexcept { return what.kind == delivery_kind::request; }
 };
 
-/// What a handler can return to answer a request: anything that converts to `std::string_view` or `byte_view`.
+/// What a handler can return to answer a request: anything that converts to `payload_view`.
 template <typename T>
-concept Answer = std::convertible_to<T const&, std::string_view> || std::convertible_to<T const&, byte_view>;
+concept Answer = std::convertible_to<T const&, std::string_view> || std::convertible_to<T const&, byte_view> ||
+                 peerkit::detail::CharRange<T>;
 
 namespace detail {
 template <typename T>
@@ -104,6 +105,10 @@ template <typename H>
 /// @{
 [[nodiscard]] inline byte_view answer_bytes(std::string_view answer) noexcept { return as_bytes(answer); }
 [[nodiscard]] inline byte_view answer_bytes(byte_view answer) noexcept { return answer; }
+template <peerkit::detail::CharRange Range>
+[[nodiscard]] byte_view answer_bytes(Range const& answer) noexcept {
+    return payload_view{answer};
+}
 /// @}
 
 /// Calls `reply` with what a handler has returned: `reply(error const&)` if that is an error, and `reply(byte_view)` if

@@ -63,20 +63,23 @@ private:
 /// is called with. May be called on any thread. It costs less than `async_run`, because it needs no coroutine.
 ///
 /// Lazy tokens put off the start, so `begin` must own all that it uses. `T` is not `std::vector<std::byte>`.
+///
+/// `supported` names the cancellation types that end the operation. Pass `terminal` if it may leave side effects.
 /// @par Example
 /// @code
 /// auto const count = [&node](net::completer<std::size_t> const& done) { done(node.alive_count()); };
 /// net::async_call<std::size_t>(node.executor(), count, [](result<std::size_t> alive) { log(alive.value_or(0)); });
 /// @endcode
 template <typename T, typename Begin, typename Token>
-auto async_call(asio::any_io_executor const& executor, Begin begin, Token&& token) {
+auto async_call(asio::any_io_executor const& executor, Begin begin, Token&& token,
+                asio::cancellation_type supported = asio::cancellation_type::all) {
     static_assert(!std::same_as<T, std::vector<std::byte>>);
     auto start = [executor, begin = std::move(begin)](std::shared_ptr<pending_operation> caller) mutable {
         asio::dispatch(executor, [begin = std::move(begin), caller = std::move(caller)]() mutable {
             if (!caller->finished()) begin(completer<T>{std::move(caller)});
         });
     };
-    return start_operation<result<T>>(executor, std::move(start), std::forward<Token>(token));
+    return start_operation<result<T>>(executor, std::move(start), std::forward<Token>(token), supported);
 }
 
 } // namespace net

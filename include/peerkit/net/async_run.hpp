@@ -23,18 +23,21 @@ namespace net {
 /// `make` is called on the thread that starts the operation, which lazy tokens put off. So it must own all that the
 /// coroutine uses, and must not throw. If the caller cancels the operation, it ends with `net_error::cancelled`, and
 /// the coroutine is cancelled. An exception of the coroutine leaves `run()`.
+///
+/// `supported` names the cancellation types that end the operation. Pass `terminal` if it may leave side effects.
 /// @par Example
 /// @code
 /// auto const count = [&node] { return node.measure({}, 1s); };
 /// net::async_run(node.executor(), count, [](result<std::size_t> left) { log(left ? "measured" : "failed"); });
 /// @endcode
 template <typename Make, typename Token>
-auto async_run(asio::any_io_executor const& executor, Make make, Token&& token) {
+auto async_run(asio::any_io_executor const& executor, Make make, Token&& token,
+               asio::cancellation_type supported = asio::cancellation_type::all) {
     using outcome = typename std::invoke_result_t<Make&>::value_type;
     auto begin = [executor, make = std::move(make)](std::shared_ptr<pending_operation> const& caller) mutable {
         run_for_caller(executor, make(), caller);
     };
-    return start_operation<outcome>(executor, std::move(begin), std::forward<Token>(token));
+    return start_operation<outcome>(executor, std::move(begin), std::forward<Token>(token), supported);
 }
 
 } // namespace net

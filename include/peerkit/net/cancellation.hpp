@@ -15,9 +15,11 @@ ASIO_HAS_STD_COROUTINE for the whole program, as peerkit's CMake targets do"
 #endif
 #include <asio/awaitable.hpp>
 #include <asio/basic_waitable_timer.hpp>
+#include <asio/cancellation_state.hpp>
 #include <asio/error_code.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/steady_timer.hpp>
+#include <asio/this_coro.hpp>
 #include <asio/use_awaitable.hpp>
 #include <asio/wait_traits.hpp>
 
@@ -221,6 +223,14 @@ struct rethrow_in_run {
         std::rethrow_exception(thrown);
     }
 };
+
+/// For a coroutine that has had side effects: discards a request for partial or total cancellation, which it cannot
+/// honour. Returns whether there was one, and none for terminal cancellation.
+inline bool ignore_weak_cancellation(asio::cancellation_state state) noexcept {
+    bool const requested = state.cancelled() != asio::cancellation_type::none;
+    state.clear(asio::cancellation_type::partial | asio::cancellation_type::total);
+    return requested && state.cancelled() == asio::cancellation_type::none;
+}
 
 /// Waits until a point in time, or until one of two signals is stopped.
 template <typename Executor>

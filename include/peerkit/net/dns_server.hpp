@@ -104,9 +104,10 @@ public:
     /// tries them again every two seconds.
     [[nodiscard]] std::map<ip_address, error> const& missing_addresses() const noexcept { return state_->missing; }
 
-    /// Answers questions from now on. Call it once. The node must stay at its place in memory until `stop`.
+    /// Answers questions from now on. Call it once. The node may be moved. Once it is destroyed, the server has no
+    /// members.
     void serve(node_base& of) {
-        state_->node = &of;
+        state_->node = of.ref();
         state_->events = of.add_event_handler([on = state_.get()](gossip::event const&) { on->changed = true; });
         state_->began = clock::now();
         for (auto const& [address, one] : state_->listeners) state_->begin(one);
@@ -115,7 +116,7 @@ public:
 
     /// Closes all connections immediately and stops listening.
     void stop() noexcept {
-        state_->node = nullptr;
+        state_->node.reset();
         state_->events.reset();
         state_->stopping->stop();
         state_->retry.cancel();
@@ -180,7 +181,7 @@ private:
             ports->datagrams().non_blocking(true, ignored);
             auto const made = std::make_shared<listener>(listener{std::move(*ports), asio::steady_timer{executor}});
             listeners.emplace(address, made);
-            if (node != nullptr) begin(made);
+            if (node) begin(made);
             return {};
         }
 
@@ -215,17 +216,17 @@ private:
         }
 
         void retry_missing() {
-            if (missing.empty() || node == nullptr) return;
+            if (missing.empty() || !node) return;
             retry.expires_after(std::chrono::seconds{2});
             retry.async_wait([self = shared_from_this()](asio::error_code ec) {
-                if (!ec && self->node != nullptr) self->listen_everywhere();
+                if (!ec && self->node) self->listen_everywhere();
             });
         }
 
         void follow_interfaces() {
             retry_missing();
             auto const on_change = [self = shared_from_this()](result<std::vector<interface_address>> const& now) {
-                if (!now || self->node == nullptr) return;
+                if (!now || !self->node) return;
                 self->take_interfaces(*now);
                 if (self->options.address.is_unspecified()) self->listen_everywhere();
             };
@@ -237,14 +238,15 @@ private:
             auto const now = clock::now();
             if (copied && now - *copied < std::chrono::milliseconds{changed ? 100 : 1000}) return;
             std::vector<peerkit::node::dns_member> all;
-            for (member_info& m : node->members()) {
+            node_ref const source = node.value_or(node_ref{});
+            for (member_info& m : source ? source->members() : std::vector<member_info>{}) {
                 for (service& s : m.about.services) {
-                    if (!is_usable(*node, m, s)) s.health = service_health::critical;
+                    if (!is_usable(*source, m, s)) s.health = service_health::critical;
                 }
                 auto const round_trip = m.is_self ? std::optional{duration::zero()} : m.round_trip;
                 all.push_back({m.id, m.state, m.endpoint.address, round_trip, std::move(m.about)});
             }
-            bool const complete = all.size() > 1 || now - began > std::chrono::seconds{10};
+            bool const complete = source && (all.size() > 1 || now - began > std::chrono::seconds{10});
             zone.set_members(std::move(all), complete);
             copied = now;
             changed = false;
@@ -321,7 +323,7 @@ private:
         /// Returns a completion handler that ends the connection after an error, and goes on with `next` otherwise.
         auto then(std::shared_ptr<connection> const& one, void (state::*next)(std::shared_ptr<connection> const&)) {
             return [self = shared_from_this(), one, next](asio::error_code ec, std::size_t) {
-                ec || self->node == nullptr ? self->end(one) : ((*self).*next)(one);
+                ec || !self->node ? self->end(one) : ((*self).*next)(one);
             };
         }
         void read_length(std::shared_ptr<connection> const& one) {
@@ -356,7 +358,7 @@ private:
         asio::steady_timer retry; ///< for those
         std::shared_ptr<stop_state> stopping = std::make_shared<stop_state>();
         clock::time_point began{};
-        node_base* node = nullptr; ///< null before `serve` and after `stop`
+        std::optional<node_ref> node; ///< none before `serve` and after `stop`
         event_listener events;
         bool changed = false; ///< there was an event since the members were copied
         std::optional<clock::time_point> copied;

@@ -7,6 +7,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/io/coroutine_handler.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -59,6 +60,12 @@ class entry_watch {
 public:
     /// Sets the function for keys that begin with `prefix`. It replaces the one set before; an empty one removes it.
     PEERKIT_DECL void set(std::string_view prefix, entry_handler handler);
+    /// @cond
+    template <detail::NotPlainHandler<entry_change const&> Handler>
+    void set(std::string_view, Handler) {
+        detail::reject_handler<Handler, entry_change const&>();
+    }
+    /// @endcond
     /// Removes all functions.
     void clear() noexcept { all_.clear(); }
     /// Returns true if there are no functions.

@@ -65,6 +65,8 @@ enum class net_error : std::uint16_t {
     values_unkept,  ///< No member has room for values of a shared map; position is their number.
 
     no_report, ///< A `ttl_check` got no report in time; position is its time to live in milliseconds.
+
+    handler_lagged, ///< The queue of a coroutine handler overflowed; position is the number of dropped calls.
 };
 
 } // namespace net
@@ -114,6 +116,7 @@ struct domain_of<net::net_error> : detail::domain_functions<net::net_error> {
         {not_delivered, "members have not confirmed all that this node has accepted", count},
         {values_unkept, "no member has room for values of a shared map whose writer has gone", count},
         {no_report, "the service has not reported its health", milliseconds},
+        {handler_lagged, "a coroutine handler is too slow and missed calls", count},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("net");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -60,6 +60,9 @@ public:
     [[nodiscard]] PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> next();
 
 private:
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<std::optional<gossip::event>> read(
+        std::shared_ptr<event_channel> channel);
+
     std::shared_ptr<event_channel> channel_;
 };
 

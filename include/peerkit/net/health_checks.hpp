@@ -12,6 +12,7 @@
 #include <peerkit/net/detail/services/check_schedule.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/service_check.hpp>
+#include <peerkit/net/subscription.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -60,7 +61,7 @@ inline constexpr std::string_view health_reason_prefix = "peerkit/health/";
 /// node's configuration, so that it gets no traffic before `add` either.
 ///
 /// The first check of a service begins within moments after `add`. Checks of one service never overlap. Call all
-/// functions on the node's executor. The node must outlive this object and stay at its place in memory. When the node
+/// functions on the node's executor. This object and its node may be moved and destroyed in any order. When the node
 /// stops, the checks end.
 /// @par Example
 /// @code
@@ -78,14 +79,24 @@ public:
     /// Makes an object without checks for a node.
     /// @param names looks up the host names in checks; empty: the system's resolver
     PEERKIT_DECL explicit health_checks(node_base& of, any_resolver names = {});
-    health_checks(health_checks const&) = delete;
-    health_checks& operator=(health_checks const&) = delete;
+    /// Moves the checks, which keep running. The object moved from may only be destroyed or assigned to.
+    /// @{
+    health_checks(health_checks&&) noexcept = default;
+    health_checks& operator=(health_checks&&) noexcept = default;
+    /// @}
     /// Ends all checks, as `stop` does.
-    ~health_checks() { stop(); }
+    ~health_checks() = default;
 
     /// Sets the function that is called for every change of health. It replaces the one set before, and may destroy
     /// this object. If it throws, all checks end, and the exception reaches the caller of `run()`.
     PEERKIT_DECL void on_change(handler tell);
+    /// Sets a coroutine, which handles one change at a time. Up to 1,024 changes wait for it; beyond that, the oldest
+    /// are dropped with a `net_error::handler_lagged` notice. An exception stops the node and leaves `run()`.
+    template <detail::NotPlainHandler<health_change const&> Handler>
+    void on_change(Handler tell) {
+        on_change(
+            detail::queued_handler(detail::to_coroutine_handler<health_change>(std::move(tell)), queue_options()));
+    }
 
     /// Begins to check a service. The node must be started, and its description must have a service with this name.
     /// @par Errors
@@ -125,6 +136,7 @@ private:
     struct shared; ///< by this object and its coroutines
     struct running;
 
+    [[nodiscard]] PEERKIT_DECL detail::handler_queue::options queue_options() const;
     [[nodiscard]] PEERKIT_DECL result<void> begin(running wanted);
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> await_reports(std::shared_ptr<shared> self,
                                                                           std::shared_ptr<running> one);
@@ -132,7 +144,7 @@ private:
                                                                    std::shared_ptr<running> one);
 
     std::shared_ptr<shared> shared_;
-    std::optional<stop_state::hook> ends_; ///< with the node
+    subscription closer_;
 };
 
 } // namespace net

@@ -56,7 +56,10 @@ public:
                                       any_resolver resolver = {});
 
     /// Makes a request and waits for the reply. Ends at once when `stop` is called.
-    [[nodiscard]] PEERKIT_DECL http_answer request(std::shared_ptr<stop_state> stop, discovery::http_request what);
+    template <std::convertible_to<discovery::http_request> Request = detail::braced<discovery::http_request>>
+    [[nodiscard]] http_answer request(std::shared_ptr<stop_state> stop, Request&& what) {
+        return ask(shared_, std::move(stop), std::forward<Request>(what));
+    }
 
     /// Returns the number of requests that run or wait for their turn.
     [[nodiscard]] PEERKIT_DECL std::size_t under_way() const noexcept;

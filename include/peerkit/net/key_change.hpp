@@ -8,13 +8,16 @@
 #include <peerkit/crypto/network_keys.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_view.hpp>
+#include <peerkit/net/detail/io/braced.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/node/key_rotation.hpp>
 
 #include <asio/awaitable.hpp>
 
 #include <chrono>
+#include <concepts>
 #include <functional>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -30,13 +33,29 @@ struct key_change_options {
     std::function<bool(gossip::member_view const&)> may_return{};
 };
 
+/// @cond
+template <>
+struct detail::braced<key_change_options> {
+    duration patience = defaults<key_change_options>().patience;
+    std::function<void(peerkit::node::key_rotation const&)> const& on_progress =
+        defaults<key_change_options>().on_progress;
+    std::function<bool(gossip::member_view const&)> const& may_return = defaults<key_change_options>().may_return;
+
+    operator key_change_options() const { return {patience, on_progress, may_return}; }
+};
+/// @endcond
+
+namespace detail {
+[[nodiscard]] PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> rotate_keys(
+    node_ref by, crypto::network_keys keys, key_change_options options);
+} // namespace detail
+
 /// Changes the network key of all members, without restarting them: first all members decrypt with both keys, then they
-/// encrypt with the new key, then they remove the old one. The other members must have `node` among their
+/// encrypt with the new key, then they remove the old one. The other members must have `by` among their
 /// `node_config::key_operators`. Members with a `key_file` write the keys there.
 ///
-/// Call it after `node` has joined, and run the coroutine on its executor. If it was interrupted, call it again with
-/// the same keys. Keep keys and options in variables: g++ 12 destroys an aggregate twice if it is made within a
-/// `co_await` expression.
+/// Call it after `by` has joined, and run the coroutine on its executor. If it was interrupted, call it again with
+/// the same keys.
 /// @param keys `first` is the new key, `other` the old one
 /// @returns the outcome for each member
 /// @par Example
@@ -47,8 +66,12 @@ struct key_change_options {
 /// @endcode
 /// @par Errors
 /// `net_error::not_started`, `net_error::stopped`
-[[nodiscard]] PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> change_network_key(
-    node_base& node, crypto::network_keys keys, key_change_options options = {});
+template <std::convertible_to<key_change_options> Options = detail::braced<key_change_options>>
+[[nodiscard]] asio::awaitable<result<peerkit::node::key_rotation>> change_network_key(node_base& by,
+                                                                                      crypto::network_keys keys,
+                                                                                      Options&& options = {}) {
+    return detail::rotate_keys(by.ref(), std::move(keys), std::forward<Options>(options));
+}
 
 } // namespace net
 PEERKIT_END_NAMESPACE

@@ -17,6 +17,7 @@
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
+#include <peerkit/net/subscription.hpp>
 
 #include <asio/awaitable.hpp>
 #include <asio/post.hpp>
@@ -30,6 +31,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -101,8 +103,8 @@ struct owner_options {
 /// All members agree on the owners of a key as soon as they know the same members. While members come and go, two of
 /// them may name different owners for a moment, so the owner of a key has no lock on it.
 ///
-/// Call all functions on the node's executor. The node must stay at its place in memory. After the node is
-/// destroyed, this object may only be destroyed.
+/// Call all functions on the node's executor. This object and its node may be moved and destroyed in any order. Once
+/// the node is destroyed, no key has an owner.
 /// @par Example
 /// @code
 /// net::key_owners owners{node, {.role = "cache"}};
@@ -120,10 +122,13 @@ public:
     key_owners(node_base& of, gossip::member_query among, owner_options by)
         : members_{std::make_shared<followed>(of, std::move(among), std::move(by))},
           events_{of.add_event_handler([to = members_.get()](gossip::event const& e) { to->on_event(e); })},
-          own_changes_{of.follow_self(*events_)} {}
-    key_owners(key_owners const&) = delete;
-    key_owners& operator=(key_owners const&) = delete;
-    ~key_owners() { members_->end_reports(); }
+          own_changes_{of.follow_self(*events_)}, closer_{[members = members_] { members->end_reports(); }} {}
+    /// Moves the object with its handler. The object moved from may only be destroyed or assigned to.
+    /// @{
+    key_owners(key_owners&&) noexcept = default;
+    key_owners& operator=(key_owners&&) noexcept = default;
+    /// @}
+    ~key_owners() = default;
 
     /// Returns the first `count` owners of a key. Suspected members come last, because they may not answer.
     [[nodiscard]] std::vector<node_id> of(std::string_view key, std::size_t count = 1) const {
@@ -131,12 +136,12 @@ public:
     }
     /// Returns false while the node has not joined: `of` names this node for every key then.
     /// @see node_base::knows_members
-    [[nodiscard]] bool ready() const noexcept { return members_->node.knows_members(); }
+    [[nodiscard]] bool ready() const noexcept { return members_->node && members_->node->knows_members(); }
     /// Returns whether this node is among the first `count` owners of a key. False as long as it is not `ready`.
     [[nodiscard]] bool has(std::string_view key, std::size_t count = 1) const {
         if (!ready()) return false;
         auto const owners = of(key, count);
-        return std::ranges::find(owners, members_->node.id()) != owners.end();
+        return std::ranges::find(owners, members_->node->id()) != owners.end();
     }
 
     /// Sets the function that is called when members have come, gone or returned, so that the program can hand over
@@ -152,6 +157,20 @@ public:
     /// });
     /// @endcode
     void on_moved(moved_handler handler) { members_->report_to(std::move(handler)); }
+    /// Sets a coroutine. Changes that happen while it runs are merged into its next call. An exception stops the node
+    /// and leaves `run()`.
+    template <detail::NotPlainHandler<moved_keys const&> Handler>
+    void on_moved(Handler handler) {
+        auto const coroutine = detail::to_coroutine_handler<moved_keys>(std::move(handler));
+        if (!coroutine) return on_moved(nullptr);
+        auto const queue = std::make_shared<detail::handler_queue>(detail::queue_options(
+            members_->node, "the handler of moved keys", detail::on_handler_exception::stop_node));
+        on_moved([coroutine, queue, pending = std::make_shared<std::optional<moved_keys>>()](moved_keys const& change) {
+            auto const take = [pending] { return *std::exchange(*pending, std::nullopt); };
+            if (!*pending) queue->push(detail::deferred_call(coroutine, take), 0);
+            *pending = *pending ? (*pending)->followed_by(change) : change;
+        });
+    }
 
     /// Sends a request to the owner of a key, which may be this node, and returns its answer. If the owner does not
     /// handle the request, because it is too busy, declines, or has gone, the next owner gets it, and so on for three
@@ -174,7 +193,8 @@ public:
         auto make = [members = members_, key = std::string{key}, topic = std::string{topic},
                      bytes = std::vector<std::byte>{payload.begin(), payload.end()}, timeout,
                      often] { return ask(members, key, topic, bytes, timeout, often); };
-        return async_run(members_->node.executor(), std::move(make), std::forward<Token>(token));
+        return async_run(members_->executor, std::move(make), std::forward<Token>(token),
+                         asio::cancellation_type::terminal);
     }
     /// Does the same with `handled::at_most_once`.
     template <typename Token>
@@ -195,6 +215,7 @@ private:
         time_point const end = saturating_add(clock.now(), timeout);
         if (auto const known = co_await until_ready(members, end); !known) co_return fail(known.error());
         result<std::vector<std::byte>> answer = fail(gossip::gossip_error::unknown_subject, 0, "key");
+        asio::cancellation_state const cancellation = co_await asio::this_coro::cancellation_state;
         for (std::vector<node_id> asked; asked.size() < most_owners;) {
             if (members->stop->stopped()) co_return fail(net_error::stopped); // the node may be destroyed
             auto owners = members->ranked().of(key, most_owners); // anew, because members may have come meanwhile
@@ -206,8 +227,9 @@ private:
             asked.push_back(owners.front());
             outgoing_request next{asked.back(), topic, payload, time};
             next.waits = true;
-            auto outcome = co_await members->node.request(std::move(next));
+            auto outcome = co_await members->node->request(std::move(next));
             if (outcome) co_return outcome;
+            detail::ignore_weak_cancellation(cancellation);
             // A later refusal must not hide that an earlier owner may have handled the request.
             if (is_unhandled(answer.error()) || !is_unhandled(outcome.error())) answer = outcome;
             if (!may_go_on(outcome.error(), often) || clock.now() >= end) break;
@@ -216,9 +238,9 @@ private:
     }
     [[nodiscard]] static asio::awaitable<result<void>> until_ready(std::shared_ptr<followed> members, time_point end) {
         try {
-            while (!members->stop->stopped() && members->node.running() && !members->node.knows_members()) {
+            while (!members->stop->stopped() && members->node->running() && !members->node->knows_members()) {
                 if (system_steady_clock{}.now() >= end) co_return fail(net_error::not_joined);
-                co_await pause_for(members->node.executor(), members->stop, std::chrono::milliseconds{5});
+                co_await pause_for(members->node->executor(), members->stop, std::chrono::milliseconds{5});
             }
         } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
             co_return fail(net_error::cancelled);
@@ -240,7 +262,8 @@ private:
     class followed : public std::enable_shared_from_this<followed> {
     public:
         followed(node_base& of, gossip::member_query which, owner_options by)
-            : node{of}, stop{of.stopping()}, which_{std::move(which)}, by_{std::move(by)} {}
+            : node{of.ref()}, executor{of.executor()}, stop{of.stopping()}, which_{std::move(which)},
+              by_{std::move(by)} {}
 
         void on_event(gossip::event const& e) {
             bool const entry =
@@ -250,7 +273,7 @@ private:
             if (on_moved_ && may_have_missed_keys(e.kind) && std::ranges::find(returned_, e.subject) == returned_.end())
                 returned_.push_back(e.subject);
             if (!on_moved_ || std::exchange(reports_soon_, true)) return;
-            asio::post(node.executor(), [weak = weak_from_this()] {
+            asio::post(node->executor(), [weak = weak_from_this()] {
                 if (auto const self = weak.lock(); self && !self->stop->stopped()) self->report();
             });
         }
@@ -267,7 +290,8 @@ private:
             return now_;
         }
 
-        node_base& node;
+        node_ref node;
+        asio::any_io_executor executor;
         std::shared_ptr<stop_state> stop; ///< of the node
 
     private:
@@ -278,18 +302,22 @@ private:
                    kind == member_removed;
         }
         void look() {
-            if (!std::exchange(stale_, !node.running())) return;
+            if (!node) {
+                now_ = all_ = {};
+                return;
+            }
+            if (!std::exchange(stale_, !node->running())) return;
             which_.departed = false;
             which_.unsuspected = false;
-            ids_ = node.ids(which_);
+            ids_ = node->ids(which_);
             which_.unsuspected = true;
-            auto sure = node.ids(which_);
+            auto sure = node->ids(which_);
             std::ranges::sort(ids_);
             std::ranges::sort(sure);
             now_ = all_ = {};
             for (node_id const& id : ids_) {
                 bool const has_labels = !by_.weight_label.empty() || !by_.zone_label.empty();
-                description const about = has_labels ? node.find(id)->about : description{};
+                description const about = has_labels ? node->find(id)->about : description{};
                 std::uint32_t const weight = weight_in(about.label_value(by_.weight_label).value_or(""));
                 std::string_view const zone = about.label_value(by_.zone_label).value_or("");
                 all_.add(id, weight, zone);
@@ -323,6 +351,7 @@ private:
 
     std::shared_ptr<followed> members_;
     event_listener events_, own_changes_;
+    subscription closer_;
 };
 
 } // namespace net

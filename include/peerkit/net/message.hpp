@@ -12,6 +12,8 @@
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/topics.hpp>
+#include <peerkit/net/detail/io/braced.hpp>
+#include <peerkit/net/detail/io/coroutine_handler.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <asio/awaitable.hpp>
@@ -57,15 +59,6 @@ struct message {
     [[nodiscard]] bool is_request() const noexcept { return what.kind == gossip::delivery_kind::request; }
 };
 
-namespace detail {
-template <typename T>
-struct awaited {};
-template <typename T, typename Executor>
-struct awaited<asio::awaitable<T, Executor>> {
-    using type = T;
-};
-} // namespace detail
-
 /// The type of the value that a coroutine handler returns with `co_return`.
 template <typename H>
 using handled_t = typename detail::awaited<std::invoke_result_t<H&, message>>::type;
@@ -95,8 +88,7 @@ template <typename H>
     } else if constexpr (MessageCoroutine<H>) {
         return true;
     } else if constexpr (gossip::TakesIncoming<H>) {
-        constexpr bool coroutine =
-            requires { typename detail::awaited<std::invoke_result_t<H&, gossip::incoming const&>>::type; };
+        constexpr bool coroutine = detail::ReturnsAwaitable<H, gossip::incoming const&>;
         static_assert(!coroutine, "peerkit: a coroutine that handles messages takes `net::message` by value, because a "
                                   "`gossip::incoming` ends with the call; see docs/internals/extend.md");
         static_assert(coroutine, "peerkit: a message handler returns void, text or bytes as an answer, an error, or a "
@@ -156,6 +148,21 @@ struct outgoing_request {
     bool waits = false;         ///< for room, whatever `node_config::wait_for_room` says
     bool while_leaving = false; ///< the node also sends it while it delivers its backlog before it leaves
 };
+
+/// @cond
+template <>
+struct detail::braced<outgoing_request> {
+    node_id to = defaults<outgoing_request>().to;
+    std::string const& topic = defaults<outgoing_request>().topic;
+    std::vector<std::byte> const& payload = defaults<outgoing_request>().payload;
+    duration timeout = defaults<outgoing_request>().timeout;
+    bool confirm_only = defaults<outgoing_request>().confirm_only;
+    bool waits = defaults<outgoing_request>().waits;
+    bool while_leaving = defaults<outgoing_request>().while_leaving;
+
+    operator outgoing_request() const { return {to, topic, payload, timeout, confirm_only, waits, while_leaving}; }
+};
+/// @endcond
 
 /// Returns how many items are not delivered yet, of those that a class had accepted when this function was made.
 using backlog_count = std::function<std::size_t()>;

@@ -8,6 +8,7 @@
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/core/request_target.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/io/coroutine_handler.hpp>
 
 #include <asio/any_io_executor.hpp>
 
@@ -105,7 +106,7 @@ public:
 
     /// Returns the port that the API listens on.
     [[nodiscard]] PEERKIT_DECL std::uint16_t port() const;
-    /// Answers requests from now on. Call it once. The node must stay at its place in memory until `stop`.
+    /// Answers requests from now on. Call it once. The node may be moved; once it is destroyed, requests get 503.
     PEERKIT_DECL void serve(node_base& of);
     /// Closes all connections at once and stops listening.
     PEERKIT_DECL void stop();
@@ -124,7 +125,8 @@ public:
     PEERKIT_DECL void add(std::string_view method, std::string_view path, std::vector<std::string> parameters,
                           route_with_parameters answer);
     /// Serves topics at `/topics`, or a map at `/maps/NAME`, and adds it to `/metrics` and `/health`. Clients that may
-    /// read messages may subscribe and read values. What you attach must stay at its place in memory until `stop`.
+    /// read messages may subscribe and read values. What you attach may be moved. Once it is destroyed, the API treats
+    /// it as if its node had stopped.
     /// @{
     PEERKIT_DECL void attach(pubsub& topics);
     PEERKIT_DECL void attach(std::string_view name, replicated_map& map);
@@ -132,6 +134,12 @@ public:
     /// @}
     /// Sets a function that can change what `/health` and `/ready` report. It is called for each of these requests.
     PEERKIT_DECL void on_health(std::function<void(node_health&)> complete);
+    /// @cond
+    template <detail::NotPlainHandler<node_health&> Handler>
+    void on_health(Handler) {
+        detail::reject_handler<Handler, node_health&>();
+    }
+    /// @endcond
     /// Replaces `api_options::token`.
     PEERKIT_DECL void set_token(std::string token);
     /// Sends an event of your own to the clients that follow `/events` and may read messages. `json` is an object on

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/metrics_writer.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/io/coroutine_handler.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/node_config.hpp>
 
@@ -31,6 +32,12 @@ namespace net {
 [[nodiscard]] PEERKIT_DECL std::string metrics_text(node_base const& of, metrics_format format,
                                                     std::chrono::system_clock::time_point started,
                                                     std::function<void(metrics_writer&)> const& add);
+/// @cond
+template <detail::NotPlainHandler<metrics_writer&> Handler>
+std::string metrics_text(node_base const&, metrics_format, std::chrono::system_clock::time_point, Handler) {
+    detail::reject_handler<Handler, metrics_writer&>();
+}
+/// @endcond
 
 /// Returns the members that are alive or suspected and have an API port, as a JSON list of targets for
 /// `http_sd_configs` of Prometheus. Each target has the name, id, version, roles and labels of its member.

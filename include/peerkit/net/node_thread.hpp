@@ -39,6 +39,7 @@
 #include <atomic>
 #include <cerrno>
 #include <chrono>
+#include <concepts>
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
@@ -106,7 +107,8 @@ class on_node_thread;
 /// - a program without a loop calls `node.poll(100ms)`.
 ///
 /// The destructor stops the node. Coroutines and timers that the program has started on the node's executor then have
-/// one second to end, and are destroyed after that.
+/// one second to end, and are destroyed after that. Maps, topics and owners may outlive it. Do not destroy it on the
+/// node's own thread.
 ///
 /// @par Thread safety
 /// All functions may be called on any thread, except that one thread at a time calls `poll`, `on_event` and
@@ -132,22 +134,47 @@ public:
     /// @par Errors
     /// those of `Node::create` and `node_base::start`; `net_error::no_thread`
     [[nodiscard]] static result<basic_node_thread> start(node_config config, std::function<void(Node&)> set_up = {}) {
-        auto made = std::make_unique<running>();
-        if (!sys::is_valid(made->inbox->descriptor()))
-            return fail(net_error::socket_failed, static_cast<std::uint64_t>(errno));
-        auto created = Node::create(made->loop.get_executor(), std::move(config));
-        if (!created) return fail(created.error());
-        made->node.emplace(std::move(*created));
-        int const failed = start_thread(made->thread, [of = made.get()] { of->run(); });
-        if (failed != 0) return fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "node");
-        basic_node_thread thread{std::move(made)};
-        auto const started = thread.call([&](Node& n) -> result<void> {
-            if (set_up) set_up(n);
-            thread.running_->follow();
-            return n.start();
-        });
-        if (!started) return fail(started.error());
-        return thread;
+        return launch([&](auto const& executor) { return Node::create(executor, std::move(config)); }, set_up);
+    }
+    /// Starts a node with an announcement handler that takes constructor arguments.
+    /// @par Example
+    /// @code
+    /// using closed_node = net::basic_node<net::node::policies::with_announcements<gossip::allow_list>>;
+    /// auto node = net::basic_node_thread<closed_node>::start(std::move(config), gossip::allow_list{{member}});
+    /// @endcode
+    template <std::same_as<typename Node::policies::announcements> Announcements, typename SetUp = std::nullptr_t>
+    [[nodiscard]] static result<basic_node_thread> start(node_config config, Announcements handler, SetUp set_up = {}) {
+        auto seats = Node::seats_of(config, std::move(handler));
+        if (!seats) return fail(seats.error());
+        network_id const network = crypto::network_id_of(config.network);
+        return start(std::move(config), network, std::move(*seats), std::move(set_up));
+    }
+    /// Starts a node with your own policy objects; see the matching overload of `basic_node::create`.
+    template <typename SetUp = std::nullptr_t>
+    [[nodiscard]] static result<basic_node_thread> start(node_config config, network_id network,
+                                                         typename Node::seats seats, SetUp set_up = {}) {
+        if constexpr (detail::NotPlainHandler<SetUp, Node&>) detail::reject_handler<SetUp, Node&>();
+        return launch(
+            [&](auto const& executor) { return Node::create(executor, std::move(config), network, std::move(seats)); },
+            std::move(set_up));
+    }
+    /// @cond
+    template <detail::ReturnsAwaitable<Node&> SetUp>
+    static result<basic_node_thread> start(node_config, SetUp) {
+        detail::reject_handler<SetUp, Node&>();
+    }
+    /// @endcond
+
+    /// Moves the handle; the thread keeps running. The object moved from may only be destroyed or assigned to.
+    basic_node_thread(basic_node_thread&&) noexcept = default;
+    /// Stops this node as the destructor does, and takes over the other one.
+    basic_node_thread& operator=(basic_node_thread&& from) noexcept {
+        basic_node_thread const previous{std::exchange(running_, std::exchange(from.running_, nullptr))};
+        return *this;
+    }
+    /// Stops the node and joins its thread.
+    ~basic_node_thread() {
+        if (running_) running_->shut_down();
     }
 
     /// Calls `f(Node&)` on the node's thread, waits, and returns what `f` returns. If that is an `asio::awaitable<T>`,
@@ -201,7 +228,15 @@ public:
 
     /// Sets the function that `poll` calls for every event. If the program does not call `poll`, the oldest of 1,024
     /// events are dropped, and the event `lagged` says how many.
-    void on_event(event_handler handler) { running_->on_event = std::move(handler); }
+    void on_event(event_handler handler) {
+        running_->on_event = handler ? std::make_shared<event_handler const>(std::move(handler)) : nullptr;
+    }
+    /// @cond
+    template <detail::NotPlainHandler<gossip::event const&> Handler>
+    void on_event(Handler) {
+        detail::reject_handler<Handler, gossip::event const&>();
+    }
+    /// @endcond
     /// Sets the handler that `poll` calls for messages with this topic; see `node_base::on_message`. A reliable message
     /// is confirmed when its handler has returned, and no handler begins after its sender has given up. If 1,024
     /// messages wait already, the sender of a further request or reliable message gets `gossip_error::request_failed`.
@@ -226,8 +261,9 @@ public:
     /// exception of a handler that runs on the node's thread has stopped the node; it is thrown here.
     /// @param patience how long to wait if there is nothing yet
     std::size_t poll(duration patience = duration::zero()) {
-        return running_->inbox->take(patience, [&](gossip::event const& e) {
-            if (running_->on_event) running_->on_event(e);
+        auto const state = running_; // a handler may move or destroy this object
+        return state->inbox->take(patience, [&](gossip::event const& e) {
+            if (auto const handler = state->on_event) (*handler)(e);
         });
     }
     /// Returns a descriptor that is readable while `poll` has something to do. Only wait for it: do not read or close
@@ -242,9 +278,34 @@ private:
     template <typename, typename>
     friend class detail::on_node_thread;
 
+    template <typename Create>
+    [[nodiscard]] static result<basic_node_thread> launch(Create const& create,
+                                                          std::function<void(Node&)> const& set_up) {
+        basic_node_thread handle{std::make_shared<running>()};
+        running& state = *handle.running_;
+        if (!sys::is_valid(state.inbox->descriptor()))
+            return fail(net_error::socket_failed, static_cast<std::uint64_t>(errno));
+        auto created = create(state.loop.get_executor());
+        if (!created) return fail(created.error());
+        state.node.emplace(std::move(*created));
+        int const failed = start_thread(state.thread, [&state] { state.run(); });
+        if (failed != 0) return fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "node");
+        auto const started = handle.call([&](Node& n) -> result<void> {
+            if (set_up) set_up(n);
+            state.follow();
+            return n.start();
+        });
+        if (!started) return fail(started.error());
+        return handle;
+    }
     template <typename Handler>
     void relay(std::string_view topic, Handler handler) {
-        if constexpr (gossip::check_message_handler<Handler>()) {
+        if constexpr (requires {
+                          requires !gossip::TakesIncoming<Handler>;
+                          requires MessageCoroutine<Handler>;
+                      }) {
+            detail::reject_handler<Handler, message>();
+        } else if constexpr (gossip::check_message_handler<Handler>()) {
             call([&](Node& n) {
                 auto relayed = running_->inbox->relay(n.executor(), handler_of(std::move(handler)));
                 static_cast<node_base&>(n).handle(topic, std::move(relayed));
@@ -299,12 +360,19 @@ private:
         }
     };
 
+    struct event_loop : asio::io_context {
+        using asio::io_context::io_context;
+        using asio::io_context::shutdown;
+    };
+
+    /// Shared with the maps, topics and owners, whose timers need the event loop until they are destroyed.
     struct running {
         static constexpr std::chrono::seconds time_to_end{1};
 
-        ~running() {
+        void shut_down() {
+            std::lock_guard const locked{lifecycle};
             if (thread.joinable()) {
-                asio::post(loop, [this] {
+                asio::post(loop.get_executor(), [this] {
                     node->stop();
                     refresh.cancel();
                     work.reset();
@@ -313,15 +381,39 @@ private:
                 });
                 thread.join();
             }
+            has_ended = true;
             inbox->clear();
+            on_event.reset();
+            node.reset();
+            work.reset();
+            loop.shutdown(); // destroys the application's remaining coroutines
         }
 
         template <typename F>
         auto call(F&& f) {
-            if (thread.get_id() == std::this_thread::get_id()) return waiting<F>::here(f, *node);
+            if (is_own_thread()) return waiting<F>::here(f, *node);
+            return post_and_wait<F>(f, {});
+        }
+        /// Like `call`, for a function without arguments that uses an attached object such as a map. After the thread
+        /// has ended, the function runs on the caller's thread, and one that would wait fails.
+        template <typename F>
+        auto call_attached(F const& f) {
+            auto on_node = [&f](Node&) { return f(); };
+            if (is_own_thread()) return call(on_node);
+            std::unique_lock locked{lifecycle};
+            if (!has_ended) return post_and_wait<decltype(on_node)>(on_node, std::move(locked));
+            if constexpr (detail::ReturnsAwaitable<F const>)
+                return typename decltype(f())::value_type{fail(net_error::stopped)};
+            else
+                return f();
+        }
+        [[nodiscard]] bool is_own_thread() const noexcept { return thread_id.load() == std::this_thread::get_id(); }
+        template <typename F>
+        auto post_and_wait(F& f, std::unique_lock<std::recursive_mutex> until_posted) {
             typename waiting<F>::promise done;
             auto answer = done.get_future();
-            asio::post(loop, [&] { waiting<F>::begin(f, *node, std::move(done)); });
+            asio::post(loop.get_executor(), [&] { waiting<F>::begin(f, *node, std::move(done)); });
+            until_posted = {};
             try {
                 return answer.get();
             } catch (...) {
@@ -332,19 +424,24 @@ private:
         /// After this the node's thread has let go of an exception that it has passed on. ThreadSanitizer does not see
         /// how the standard library counts the owners of an exception, and reports a race if two threads share one.
         void wait_for_turn() {
+            std::unique_lock locked{lifecycle};
+            if (has_ended) return;
             std::promise<void> reached;
             auto const turn = reached.get_future();
-            asio::post(loop, [reached = std::move(reached)]() mutable { reached.set_value(); });
+            asio::post(loop.get_executor(), [reached = std::move(reached)]() mutable { reached.set_value(); });
+            locked.unlock();
             turn.wait();
         }
         /// Turns the exception that is being handled into a notice about `name`.
         void note_exception(std::string name) {
-            asio::post(loop, [this, name = std::move(name), why = detail::caught_exception()] {
+            asio::post(loop.get_executor(), [this, name = std::move(name), why = detail::caught_exception()] {
                 static_cast<node_base&>(*node).contain(name, [&] { throw std::runtime_error{why}; });
             });
         }
 
         void run() {
+            thread_id = std::this_thread::get_id();
+            detail::at_exit const forget_id{[this] { thread_id = std::thread::id{}; }};
             for (;;) {
                 std::exception_ptr thrown;
                 try {
@@ -380,22 +477,25 @@ private:
             });
         }
 
-        asio::io_context loop{1};
+        event_loop loop{1};
         asio::executor_work_guard<asio::io_context::executor_type> work{loop.get_executor()};
-        asio::steady_timer refresh{loop};
+        asio::steady_timer refresh{loop.get_executor()};
         std::chrono::steady_clock::time_point copies_at = std::chrono::steady_clock::time_point::max();
         std::shared_ptr<detail::inbox> inbox = std::make_shared<detail::inbox>();
         std::optional<Node> node;
         node_id id;
         event_listener events;
-        event_handler on_event;
+        event_listener on_event;
         detail::published<std::vector<member_info>> members;
-        std::optional<std::chrono::steady_clock::time_point> ends_at; ///< set by the destructor, on the node's thread
+        std::optional<std::chrono::steady_clock::time_point> ends_at; ///< set by `shut_down`, on the node's thread
         std::thread thread;
+        std::atomic<std::thread::id> thread_id{};
+        std::recursive_mutex lifecycle; ///< orders calls with `shut_down`, and serializes those after it
+        bool has_ended = false;
     };
 
-    explicit basic_node_thread(std::unique_ptr<running> made) noexcept : running_{std::move(made)} {}
-    std::unique_ptr<running> running_;
+    explicit basic_node_thread(std::shared_ptr<running> made) noexcept : running_{std::move(made)} {}
+    std::shared_ptr<running> running_;
 };
 /// A `net::node` on a thread of its own.
 using node_thread = basic_node_thread<node>;

@@ -11,6 +11,7 @@
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/async_call.hpp>
+#include <peerkit/net/detail/io/braced.hpp>
 #include <peerkit/net/map_change.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/subscription.hpp>
@@ -18,6 +19,7 @@
 #include <asio/any_io_executor.hpp>
 #include <asio/use_awaitable.hpp>
 
+#include <chrono>
 #include <concepts>
 #include <cstdint>
 #include <functional>
@@ -31,6 +33,18 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
+class node_api;
+
+/// @cond
+template <>
+struct detail::braced<data::list_options> {
+    std::size_t most = defaults<data::list_options>().most;
+    std::optional<std::string> const& after = defaults<data::list_options>().after;
+
+    operator data::list_options() const { return {most, after}; }
+};
+/// @endcond
+
 /// The members that open a partitioned map with the same name are its holders, and a few of them own each key. When
 /// holders come, leave, fail, pause or restart, one at a time, a read gets the latest write that has succeeded.
 ///
@@ -38,8 +52,10 @@ namespace net {
 /// two writes that do not know of each other, the one with the later clock wins. There is no compare-and-set, so the
 /// map is not for locks or elections. Calls that are under way together may take effect in any order.
 ///
-/// Functions with a completion token may be called on any thread, the others on the node's executor. The node must stay
-/// at its place in memory. `node_base::leave` hands this node's keys over, as far as its time allows.
+/// Functions with a completion token may be called on any thread, the others on the node's executor. This object and
+/// its node may be moved and destroyed in any order. `node_base::leave` hands this node's keys over, as far as its time
+/// allows. Reads support every cancellation type. Writes and `hand_over` support only `terminal`, and may still take
+/// effect.
 /// @par Example
 /// @code
 /// auto cache = net::or_throw(net::partitioned_map::open(node, "cache", {.copies = 3, .confirmations = 2}));
@@ -60,10 +76,12 @@ public:
     [[nodiscard]] PEERKIT_DECL static result<partitioned_map> open(node_base& on, std::string_view name,
                                                                    data::partition_options const& division = {},
                                                                    data::map_options const& options = {});
-    /// Moves the map. The object moved from may only be destroyed.
+    /// Moves the map. The object moved from may only be destroyed or assigned to.
     partitioned_map(partitioned_map&&) noexcept = default;
+    /// Closes this object as the destructor does, and takes over the other one.
+    partitioned_map& operator=(partitioned_map&&) noexcept = default;
     /// Leaves the map without handing over. With a directory, this blocks until all changes are stored.
-    PEERKIT_DECL ~partitioned_map();
+    ~partitioned_map() = default;
 
     /// Reads a key from one of its owners. Takes a completion token of the signature
     /// `void(result<std::optional<std::string>>)`, which gets no string if the key has no value.
@@ -87,9 +105,15 @@ public:
     auto set(std::string_view key, payload_view value, data::value_options const& options, Token&& token = {}) {
         return write(key, std::string{as_text(value)}, options, std::forward<Token>(token));
     }
+    /// Sets a key with a TTL.
+    template <typename Token = asio::use_awaitable_t<>, typename Rep, typename Period>
+    auto set(std::string_view key, payload_view value, std::chrono::duration<Rep, Period> time_to_live,
+             Token&& token = {}) {
+        return set(key, value, data::value_options{time_to_live}, std::forward<Token>(token));
+    }
     /// Does the same for a value that never expires.
     template <typename Token = asio::use_awaitable_t<>>
-        requires(!std::convertible_to<Token, data::value_options>)
+        requires(!std::convertible_to<Token, data::value_options> && !std::convertible_to<Token, duration>)
     auto set(std::string_view key, payload_view value, Token&& token = {}) {
         return set(key, value, data::value_options{}, std::forward<Token>(token));
     }
@@ -112,7 +136,8 @@ public:
     auto add(std::string_view counter, std::int64_t amount, duration time_to_live, Token&& token = {}) {
         auto begin = [state = state_, counter = std::string{counter}, amount, time_to_live](
                          completer<void> const& done) { begin_adding(*state, counter, amount, time_to_live, done); };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
+                                asio::cancellation_type::terminal);
     }
     /// Does the same for a sum that never expires.
     template <typename Token = asio::use_awaitable_t<>>
@@ -137,16 +162,18 @@ public:
     /// anew whenever keys have arrived. Takes a completion token of the signature `void(result<values>)`.
     /// @par Errors
     /// those of `get`
-    template <typename Token = asio::use_awaitable_t<>>
-    auto list(std::string_view prefix, data::list_options options, Token&& token = {}) {
+    template <typename Token = asio::use_awaitable_t<>,
+              std::convertible_to<data::list_options> Options = detail::braced<data::list_options>>
+    auto list(std::string_view prefix, Options&& page = {}, Token&& token = {}) {
+        data::list_options options = std::forward<Options>(page);
         auto begin = [state = state_, prefix = std::string{prefix}, options = std::move(options)](
                          completer<values> const& done) { begin_listing(*state, prefix, options, done); };
         return async_call<values>(executor_, std::move(begin), std::forward<Token>(token));
     }
     /// Does the same for all keys with the prefix.
-    template <typename Token = asio::use_awaitable_t<>>
+    template <typename Token>
         requires(!std::convertible_to<Token, data::list_options>)
-    auto list(std::string_view prefix, Token&& token = {}) {
+    auto list(std::string_view prefix, Token&& token) {
         return list(prefix, data::list_options{}, std::forward<Token>(token));
     }
     /// Calls a function for each key with a prefix that has a value, and then whenever such a key gets another value
@@ -155,6 +182,12 @@ public:
     /// @par Errors
     /// `data_error::key_too_long`, `too_many_watchers`; `net_error::stopped`
     [[nodiscard]] PEERKIT_DECL result<subscription> watch(std::string_view prefix, change_handler on_change);
+    /// Watches with a coroutine, which handles one change at a time. While it is busy, the watcher fetches no further
+    /// changes from the owners.
+    template <detail::NotPlainHandler<map_change const&> Handler>
+    [[nodiscard]] result<subscription> watch(std::string_view prefix, Handler handler) {
+        return watch_queued(prefix, detail::to_coroutine_handler<map_change>(std::move(handler)));
+    }
 
     /// Gives up this node's share for good, and waits until the new owners have it. The node can still use the map.
     /// Call it before `node_base::leave` if that may need more than `tunables::leave_patience`. Takes a completion
@@ -166,7 +199,8 @@ public:
         auto begin = [state = state_, timeout](completer<void> const& done) {
             begin_handing_over(*state, timeout, done);
         };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
+                                asio::cancellation_type::terminal);
     }
     /// Returns the owners of a key as this node knows them, first the one that makes its writes.
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key) const;
@@ -174,17 +208,27 @@ public:
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
 
 private:
+    friend class node_api;
     struct state;
 
     partitioned_map(std::shared_ptr<state> made, asio::any_io_executor executor) noexcept
         : state_{std::move(made)}, executor_{std::move(executor)} {}
+    /// Returns a second handle, whose destructor closes nothing.
+    [[nodiscard]] std::shared_ptr<partitioned_map> borrow() const {
+        return std::make_shared<partitioned_map>(partitioned_map{state_, executor_});
+    }
     template <typename Token>
     auto write(std::string_view key, std::optional<std::string> value, data::value_options const& options,
                Token&& token) {
         auto begin = [state = state_, key = std::string{key}, value = std::move(value),
                       options](completer<void> const& done) { begin_writing(*state, key, value, options, done); };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
+                                asio::cancellation_type::terminal);
     }
+    [[nodiscard]] PEERKIT_DECL result<subscription> watch_queued(std::string_view prefix,
+                                                                 detail::coroutine_handler<map_change> handler);
+    [[nodiscard]] PEERKIT_DECL result<subscription> add_watcher(std::string_view prefix, change_handler on_change,
+                                                                std::uint64_t& id);
     PEERKIT_DECL static void begin_reading(state& on, std::string_view key,
                                            completer<std::optional<std::string>> const& done);
     PEERKIT_DECL static void begin_writing(state& on, std::string_view key, std::optional<std::string> const& value,
@@ -198,6 +242,7 @@ private:
 
     std::shared_ptr<state> state_;
     asio::any_io_executor executor_;
+    subscription closer_;
 };
 
 } // namespace net

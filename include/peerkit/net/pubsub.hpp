@@ -30,6 +30,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
+class node_api;
+
 /// Messages of one publisher for one subscription, in their order. Copies share the messages. The publisher sends the
 /// next batch when the last copy is destroyed, which may happen on any thread while the node's executor exists.
 class topic_batch {
@@ -43,6 +45,12 @@ public:
     [[nodiscard]] data::topic_gap const& gap() const noexcept { return gap_; }
     /// Calls `visit` for each message.
     PEERKIT_DECL void for_each(std::function<void(data::topic_message const&)> const& visit) const;
+    /// @cond
+    template <detail::NotPlainHandler<data::topic_message const&> Handler>
+    void for_each(Handler) const {
+        detail::reject_handler<Handler, data::topic_message const&>();
+    }
+    /// @endcond
 
 private:
     std::shared_ptr<void const> owner_;
@@ -58,9 +66,9 @@ private:
 /// never get are reported as a gap. It gets nothing that was published before the publisher learnt of it, which takes
 /// about as long as an entry needs to arrive.
 ///
-/// Call all functions on the node's executor, except `publish`. The node must stay at its place in memory. When the
-/// node has stopped, calls fail with `net_error::stopped`. `node_base::flush` and `leave` wait until the live
-/// subscribers have what was published.
+/// Call all functions on the node's executor, except `publish`. This object and its node may be moved and destroyed in
+/// any order. When the node has stopped, calls fail with `net_error::stopped`. `node_base::flush` and `leave` wait
+/// until the live subscribers have what was published.
 /// @par Example
 /// @code
 /// auto topics = net::or_throw(net::pubsub::open(node));
@@ -80,10 +88,12 @@ public:
     /// @par Errors
     /// `data_error::name_in_use` if it has one; `data_error::bad_option`; `net_error::stopped`
     [[nodiscard]] PEERKIT_DECL static result<pubsub> open(node_base& on, data::topic_options const& options = {});
-    /// Moves the topics. The object moved from may only be destroyed.
+    /// Moves the topics. The object moved from may only be destroyed or assigned to.
     pubsub(pubsub&&) noexcept = default;
+    /// Closes this object as the destructor does, and takes over the other one.
+    pubsub& operator=(pubsub&&) noexcept = default;
     /// Ends all subscriptions, and drops the messages that are not sent yet.
-    PEERKIT_DECL ~pubsub();
+    ~pubsub() = default;
 
     /// Calls `on_message` for the messages whose topic begins with `prefix`, as long as the returned object exists. An
     /// empty prefix gets all. If a handler throws, a notice has the reason, and the next message follows.
@@ -92,9 +102,26 @@ public:
     /// those of `wire::check_topic`; `data_error::too_many_subscriptions` above 25,000 bytes of different prefixes
     [[nodiscard]] PEERKIT_DECL result<subscription> subscribe(std::string_view prefix, message_handler on_message,
                                                               gap_handler on_gap = {});
+    /// Subscribes with a coroutine for messages, gaps or both. Calls run one at a time, in order, and a message stays
+    /// valid until its call has finished. A slow coroutine applies backpressure: a publisher sends its next batch when
+    /// the previous one is handled.
+    template <typename OnMessage, typename OnGap = gap_handler>
+        requires detail::NotPlainHandler<OnMessage, data::topic_message const&> ||
+                 detail::NotPlainHandler<OnGap, data::topic_gap const&>
+    [[nodiscard]] result<subscription> subscribe(std::string_view prefix, OnMessage on_message, OnGap on_gap = {}) {
+        return subscribe_batches(
+            prefix, queue_messages(prefix, detail::to_coroutine_handler<data::topic_message>(std::move(on_message)),
+                                   detail::to_coroutine_handler<data::topic_gap>(std::move(on_gap))));
+    }
     /// Does the same for a handler that works on messages later or on another thread. It keeps each batch until it is
     /// done, and so sets the pace of a publisher that waits.
     [[nodiscard]] PEERKIT_DECL result<subscription> subscribe_batches(std::string_view prefix, batch_handler on_batch);
+    /// Subscribes with a coroutine, which handles one batch at a time.
+    template <detail::NotPlainHandler<topic_batch const&> Handler>
+    [[nodiscard]] result<subscription> subscribe_batches(std::string_view prefix, Handler handler) {
+        return subscribe_batches(prefix,
+                                 queue_batches(prefix, detail::to_coroutine_handler<topic_batch>(std::move(handler))));
+    }
 
     /// Publishes a message, and waits for room if a subscriber is `topic_options::queue_bytes` behind. It does not wait
     /// for a subscriber that is dead, or has taken nothing for `topic_options::stall_timeout`. Success means that the
@@ -133,15 +160,24 @@ public:
     PEERKIT_DECL void report_gap(std::string_view prefix, data::topic_gap const& gap);
 
 private:
+    friend class node_api;
     class state;
 
     pubsub(std::shared_ptr<state> made, asio::any_io_executor executor) noexcept
         : state_{std::move(made)}, executor_{std::move(executor)} {}
+    /// Returns a second handle, whose destructor closes nothing.
+    [[nodiscard]] std::shared_ptr<pubsub> borrow() const { return std::make_shared<pubsub>(pubsub{state_, executor_}); }
+    [[nodiscard]] PEERKIT_DECL batch_handler queue_messages(std::string_view prefix,
+                                                            detail::coroutine_handler<data::topic_message> on_message,
+                                                            detail::coroutine_handler<data::topic_gap> on_gap);
+    [[nodiscard]] PEERKIT_DECL batch_handler queue_batches(std::string_view prefix,
+                                                           detail::coroutine_handler<topic_batch> handler);
     PEERKIT_DECL static void begin_publishing(state& on, std::string topic, std::vector<std::byte> payload,
                                               duration timeout, completer<void> const& done);
 
     std::shared_ptr<state> state_;
     asio::any_io_executor executor_;
+    subscription closer_;
 };
 
 } // namespace net

@@ -17,6 +17,7 @@
 #include <asio/any_io_executor.hpp>
 #include <asio/use_awaitable.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -31,15 +32,17 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
+class node_api;
+
 /// The members that open a map with the same name are its holders. Reads come from this node's copy, and a write
 /// reaches the others within milliseconds. Holders that were apart agree again when they meet.
 ///
 /// A write replaces the value that its node has, whatever the clocks say. Of two writes that do not know of each other,
 /// the one with the later clock wins. There is no compare-and-set, so the map is not for locks or elections.
 ///
-/// Call all functions on the node's executor, except those with a completion token. The node must stay at its place in
-/// memory. When the node has stopped, the copy can still be read. `node_base::flush` and `leave` wait until two other
-/// holders have this node's writes, or all if there are fewer.
+/// Call all functions on the node's executor, except those with a completion token. This object and its node may be
+/// moved and destroyed in any order. When the node has stopped, the copy can still be read. `node_base::flush` and
+/// `leave` wait until two other holders have this node's writes, or all if there are fewer.
 /// @par Example
 /// @code
 /// auto sessions = net::or_throw(net::replicated_map::open(node, "sessions"));
@@ -59,10 +62,12 @@ public:
     /// `data_error::bad_option`; `net_error::stopped`; with a directory, those of `store::store_error`
     [[nodiscard]] PEERKIT_DECL static result<replicated_map> open(node_base& on, std::string_view name,
                                                                   data::map_options const& options = {});
-    /// Moves the map. The object moved from may only be destroyed.
+    /// Moves the map. The object moved from may only be destroyed or assigned to.
     replicated_map(replicated_map&&) noexcept = default;
+    /// Closes this object as the destructor does, and takes over the other one.
+    replicated_map& operator=(replicated_map&&) noexcept = default;
     /// Leaves the map. With a directory, this blocks until all changes are stored, and so does the end of the node.
-    PEERKIT_DECL ~replicated_map();
+    ~replicated_map() = default;
 
     /// Sets a key. Success means that this node's copy has the value; `confirm` waits for others and for the disk.
     /// @par Errors
@@ -70,6 +75,12 @@ public:
     /// `node_base::check_accepting`. After each of them nothing has changed.
     [[nodiscard]] PEERKIT_DECL result<void> set(std::string_view key, payload_view value,
                                                 data::value_options const& options = {});
+    /// Sets a key with a TTL.
+    template <typename Rep, typename Period>
+    [[nodiscard]] result<void> set(std::string_view key, payload_view value,
+                                   std::chrono::duration<Rep, Period> time_to_live) {
+        return set(key, value, data::value_options{time_to_live});
+    }
     /// Erases a key, also if its value has not arrived here yet.
     /// @par Errors
     /// those of `set`
@@ -94,6 +105,12 @@ public:
     /// exists. That includes this node's own writes, never within their call, and values that expire. Of changes in
     /// quick succession it may get only the last. If it throws, a notice has the reason.
     PEERKIT_DECL subscription watch(std::string_view prefix, change_handler on_change);
+    /// Watches with a coroutine, which handles one key at a time and gets its current value. As many changed keys as
+    /// fit in the map can wait for it; beyond that, the oldest are dropped with a `net_error::handler_lagged` notice.
+    template <detail::NotPlainHandler<map_change const&> Handler>
+    subscription watch(std::string_view prefix, Handler handler) {
+        return watch_queued(prefix, detail::to_coroutine_handler<map_change>(std::move(handler)));
+    }
 
     /// Waits until so many other holders have all writes of this node so far. Holders with a directory, this one
     /// included, must have them on their disk. Takes a completion token of the signature `void(result<void>)`.
@@ -120,16 +137,23 @@ public:
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
 
 private:
+    friend class node_api;
     class state;
 
     replicated_map(std::shared_ptr<state> made, asio::any_io_executor executor) noexcept
         : state_{std::move(made)}, executor_{std::move(executor)} {}
+    /// Returns a second handle, whose destructor closes nothing.
+    [[nodiscard]] std::shared_ptr<replicated_map> borrow() const {
+        return std::make_shared<replicated_map>(replicated_map{state_, executor_});
+    }
+    PEERKIT_DECL subscription watch_queued(std::string_view prefix, detail::coroutine_handler<map_change> handler);
     PEERKIT_DECL static void begin_confirming(state& on, std::size_t holders, duration timeout,
                                               completer<void> const& done);
     PEERKIT_DECL static void begin_waiting(state& on, duration timeout, completer<void> const& done);
 
     std::shared_ptr<state> state_;
     asio::any_io_executor executor_;
+    subscription closer_;
 };
 
 } // namespace net

@@ -9,6 +9,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/effect.hpp>
 #include <peerkit/discovery/error.hpp>
+#include <peerkit/net/detail/io/braced.hpp>
 
 #include <asio/awaitable.hpp>
 
@@ -29,6 +30,18 @@ class stop_state; // <peerkit/net/cancellation.hpp>
 /// @tparam Request `discovery::resolve_name`, `resolve_service`, `resolve_text` or `resolve_address`
 template <typename Request>
 using lookup_of = asio::awaitable<result<typename Request::outcome_type>>;
+
+/// @cond
+template <>
+struct detail::braced<discovery::resolve_name> {
+    std::string const& host = defaults<discovery::resolve_name>().host;
+    duration timeout = defaults<discovery::resolve_name>().timeout;
+    discovery::address_families families = defaults<discovery::resolve_name>().families;
+    unsigned tries = defaults<discovery::resolve_name>().tries;
+
+    operator discovery::resolve_name() const { return {host, timeout, families, tries}; }
+};
+/// @endcond
 
 /// Fails at once with `discovery_error::unsupported`. Use it in a resolver that supports some types of requests only.
 /// @par Example

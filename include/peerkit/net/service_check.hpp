@@ -9,14 +9,17 @@
 #include <peerkit/net/any_http_client.hpp>
 #include <peerkit/net/any_resolver.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/io/braced.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 
 #include <chrono>
+#include <concepts>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -98,11 +101,32 @@ struct check_result {
                                                                    std::chrono::milliseconds timeout,
                                                                    any_resolver& names);
 
+/// @cond
+template <>
+struct detail::braced<https_check> {
+    std::string const& url = defaults<https_check>().url;
+    std::string const& ca_file = defaults<https_check>().ca_file;
+    std::string const& cert_file = defaults<https_check>().cert_file;
+    std::string const& key_file = defaults<https_check>().key_file;
+
+    operator https_check() const { return {url, ca_file, cert_file, key_file}; }
+};
+/// @endcond
+
+namespace detail {
+[[nodiscard]] PEERKIT_DECL asio::awaitable<check_result> run_https_check(std::shared_ptr<stop_state> stop,
+                                                                         https_check what,
+                                                                         std::chrono::milliseconds timeout,
+                                                                         any_http_client& client);
+} // namespace detail
+
 /// Carries out a check over https once, in the same way.
 /// @param client must outlive the coroutine
-[[nodiscard]] PEERKIT_DECL asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, https_check what,
-                                                                   std::chrono::milliseconds timeout,
-                                                                   any_http_client& client);
+template <std::convertible_to<https_check> Check = detail::braced<https_check>>
+[[nodiscard]] asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, Check&& what,
+                                                      std::chrono::milliseconds timeout, any_http_client& client) {
+    return detail::run_https_check(std::move(stop), std::forward<Check>(what), timeout, client);
+}
 
 } // namespace net
 PEERKIT_END_NAMESPACE

@@ -47,8 +47,8 @@ namespace net {
 /// A value has up to `most_value` bytes, and a key up to 62 characters less those of the name. Each member has room for
 /// `limits::own_entries` keys in all its maps, erased ones included for a day.
 ///
-/// Call all functions on the node's executor; `set` and `erase` after `start`. The node must stay at its place in
-/// memory. After the node is destroyed, this object may only be destroyed.
+/// Call all functions on the node's executor; `set` and `erase` after `start`. This object and its node may be moved
+/// and destroyed in any order; the local copy stays readable.
 /// @par Example
 /// @code
 /// net::shared_map settings{node, "settings"};
@@ -70,13 +70,24 @@ public:
           events_{of.add_event_handler([to = copy_.get()](gossip::event const& e) { to->on_event(e); })} {
         copy_->begin();
     }
-    shared_map(shared_map const&) = delete;
-    shared_map& operator=(shared_map const&) = delete;
-    /// Leaves the map. Values that this node has set stay in it.
-    ~shared_map() {
-        events_.reset();
-        copy_->end();
+    /// Moves the map with its handler. The object moved from may only be destroyed or assigned to.
+    /// @{
+    shared_map(shared_map&&) noexcept = default;
+    shared_map& operator=(shared_map&& from) noexcept {
+        if (this == &from) return *this;
+        close();
+        bool const same_name = copy_ && from.copy_ && copy_->values.prefix() == from.copy_->values.prefix();
+        copy_ = std::move(from.copy_);
+        events_ = std::move(from.events_);
+        if (same_name) { // closing has withdrawn the entry that announces both
+            copy_->values.leave();
+            copy_->values.take_part();
+        }
+        return *this;
     }
+    /// @}
+    /// Leaves the map. Values that this node has set stay in it.
+    ~shared_map() { close(); }
 
     /// Sets a key. All members have the value soon; `node_base::flush` waits until some have.
     /// @par Errors
@@ -114,17 +125,39 @@ public:
         copy_->tell = std::move(tell);
         copy_->report_soon();
     }
+    /// Sets a coroutine, which handles one key at a time and gets its current value. Up to 64 MiB of changed keys wait
+    /// for it; beyond that, the oldest are dropped with a `net_error::handler_lagged` notice.
+    template <detail::NotPlainHandler<std::string_view, std::optional<std::string> const&> Handler>
+    void on_change(Handler tell) {
+        auto const coroutine =
+            detail::to_coroutine_handler<std::string_view, std::optional<std::string>>(std::move(tell));
+        if (!coroutine) return on_change(nullptr);
+        auto const queue = std::make_shared<detail::handler_queue>(
+            detail::queue_options(copy_->host_node(), "the handler of the keys \"" + copy_->values.prefix() + '"',
+                                  detail::on_handler_exception::notify));
+        // The copy owns the queue, so it exists whenever a call starts.
+        on_change([coroutine, queue, copy = copy_.get()](std::string_view changed, std::optional<std::string> const&) {
+            auto call = [coroutine, copy, key = std::string{changed}, view = std::string_view{},
+                         value = std::optional<std::string>{}]() mutable {
+                view = key;
+                value = copy->values.get(key);
+                return coroutine(view, value);
+            };
+            queue->push(std::move(call), detail::handler_queue::overhead, std::string{changed});
+        });
+    }
 
 private:
     /// Connects the values to the node. Timers and handlers hold it weakly, or only while they run.
     class local_copy final : public peerkit::node::shared_values::host,
                              public std::enable_shared_from_this<local_copy> {
     public:
-        local_copy(node_base& of, std::string_view name) : values{*this, name}, node_{of}, stop_{of.stopping()} {}
+        local_copy(node_base& of, std::string_view name) : values{*this, name}, node_{of.ref()}, stop_{of.stopping()} {}
 
+        [[nodiscard]] node_ref const& host_node() const noexcept { return node_; }
         void begin() {
             values.take_part();
-            for (entry_info const& e : node_.entries_with(values.prefix())) values.on_entry(e.owner, e.key, now());
+            for (entry_info const& e : node_->entries_with(values.prefix())) values.on_entry(e.owner, e.key, now());
             watch_orphans();
         }
         void end() {
@@ -138,8 +171,8 @@ private:
             report();
         }
         void report_soon() {
-            if (values.unseen().empty()) return;
-            asio::post(node_.executor(), [weak = weak_from_this()] {
+            if (!node_ || values.unseen().empty()) return;
+            asio::post(node_->executor(), [weak = weak_from_this()] {
                 if (auto const self = weak.lock()) self->report();
             });
         }
@@ -154,16 +187,17 @@ private:
         void report() {
             while (tell && !stop_->stopped() && !values.unseen().empty()) {
                 std::string const key = std::move(values.unseen().extract(values.unseen().begin()).value());
-                node_.contain("the handler of the key \"" + values.prefix() + key + '"',
-                              [call = tell, &key, value = values.get(key)] { call(key, value); });
+                node_->contain("the handler of the key \"" + values.prefix() + key + '"',
+                               [call = tell, &key, value = values.get(key)] { call(key, value); });
             }
         }
         void watch_orphans() {
-            if (values.may_have_orphans() && !std::exchange(watches_, true)) node_.spawn(watch(weak_from_this()));
+            if (node_ && values.may_have_orphans() && !std::exchange(watches_, true))
+                node_->spawn(watch(weak_from_this()));
         }
         [[nodiscard]] static asio::awaitable<void> watch(std::weak_ptr<local_copy> weak) {
             for (auto self = weak.lock(); self && self->look(); self = weak.lock()) {
-                auto pause = pause_for(self->node_.executor(), self->stop_, std::chrono::seconds{1});
+                auto pause = pause_for(self->node_->executor(), self->stop_, std::chrono::seconds{1});
                 self.reset();
                 co_await std::move(pause);
             }
@@ -177,31 +211,36 @@ private:
             std::string text = "no member has room for these values, whose writer has gone; erase entries, or add a "
                                "member that uses the map:";
             for (std::string const& key : unkept) text.append(" ").append(values.prefix()).append(key);
-            node_.notify({discovery::notice::severity::warning, {net_error::values_unkept, unkept.size()}, text, true});
+            node_->notify(
+                {discovery::notice::severity::warning, {net_error::values_unkept, unkept.size()}, text, true});
             return !stop_->stopped(); // the handler may have destroyed the node
         }
 
-        [[nodiscard]] node_id id() const override { return node_.id(); }
+        [[nodiscard]] node_id id() const override { return id_; }
         [[nodiscard]] result<void> put(std::string_view entry, byte_view value) override {
-            return node_.put(entry, value);
+            return node_ ? node_->put(entry, value) : fail(net_error::stopped);
         }
-        void erase(std::string_view entry) override { (void)node_.erase(entry); } // fails only if the node has left
+        void erase(std::string_view entry) override {
+            if (node_) (void)node_->erase(entry); // fails only if the node has left
+        }
         [[nodiscard]] std::optional<std::vector<std::byte>> get(node_id const& owner,
                                                                 std::string_view entry) const override {
-            return node_.get(owner, entry);
+            return node_ ? node_->get(owner, entry) : std::nullopt;
         }
         [[nodiscard]] bool lives(node_id const& member) const override {
-            auto const found = node_.find(member);
+            auto const found = node_ ? node_->find(member) : std::nullopt;
             return found && found->state <= membership::member_state::suspect;
         }
         [[nodiscard]] std::vector<node_id> owners_of(std::string_view entry) const override {
-            std::vector<node_id> owners = node_.ids();
-            std::erase_if(owners, [&](node_id const& member) { return !node_.get(member, entry); });
+            if (!node_) return {};
+            std::vector<node_id> owners = node_->ids();
+            std::erase_if(owners, [&](node_id const& member) { return !node_->get(member, entry); });
             return owners;
         }
         [[nodiscard]] peerkit::node::shared_values::usage usage_of(node_id const& member) const override {
             peerkit::node::shared_values::usage used;
-            for (entry_info const& e : node_.entries(member)) used.add(e.key, e.value.size());
+            if (!node_) return used;
+            for (entry_info const& e : node_->entries(member)) used.add(e.key, e.value.size());
             return used;
         }
         [[nodiscard]] std::uint64_t wall_clock() const override {
@@ -209,10 +248,16 @@ private:
             return static_cast<std::uint64_t>(since_1970 / std::chrono::microseconds{1});
         }
 
-        node_base& node_;
+        node_ref node_;
+        node_id id_ = node_->id();
         std::shared_ptr<stop_state> stop_; ///< of the node, which may be destroyed first
         bool watches_ = false;
     };
+
+    void close() {
+        events_.reset();
+        if (copy_) copy_->end();
+    }
 
     std::shared_ptr<local_copy> copy_;
     event_listener events_;

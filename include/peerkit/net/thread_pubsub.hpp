@@ -23,7 +23,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 /// A `pubsub` that lives on the thread of a `basic_node_thread`. `net::thread_pubsub` is the one for
-/// `net::node_thread`. Destroy it before the node. `poll` calls its handlers, and a publisher sends more when it has.
+/// `net::node_thread`. It may outlive the node. `poll` calls its handlers, and a publisher sends more when it has.
 /// So a thread that publishes to its own subscriptions has to poll in between.
 ///
 /// @par Thread safety
@@ -76,6 +76,17 @@ public:
         return topics_->call([](pubsub& p) { return p.counters(); });
     }
     /// @}
+    /// @cond
+    template <typename OnMessage, typename OnGap = pubsub::gap_handler>
+        requires detail::NotPlainHandler<OnMessage, data::topic_message const&> ||
+                 detail::NotPlainHandler<OnGap, data::topic_gap const&>
+    result<subscription> subscribe(std::string_view, OnMessage, OnGap = {}) {
+        if constexpr (detail::NotPlainHandler<OnMessage, data::topic_message const&>)
+            detail::reject_handler<OnMessage, data::topic_message const&>();
+        else
+            detail::reject_handler<OnGap, data::topic_gap const&>();
+    }
+    /// @endcond
 
 private:
     using remote = detail::on_node_thread<Node, pubsub>;

@@ -12,6 +12,7 @@
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -26,7 +27,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 /// A `replicated_map` that lives on the thread of a `basic_node_thread`. `net::thread_replicated_map` is the one for
-/// `net::node_thread`. Destroy it before the node. `poll` calls its watchers, with the latest value of each key that
+/// `net::node_thread`. It may outlive the node. `poll` calls its watchers, with the latest value of each key that
 /// has changed since the last `poll`.
 ///
 /// @par Thread safety
@@ -50,6 +51,11 @@ public:
     }
     [[nodiscard]] result<void> set(std::string_view key, payload_view value, data::value_options const& options = {}) {
         return map_->call([&](replicated_map& m) { return m.set(key, value, options); });
+    }
+    template <typename Rep, typename Period>
+    [[nodiscard]] result<void> set(std::string_view key, payload_view value,
+                                   std::chrono::duration<Rep, Period> time_to_live) {
+        return map_->call([&](replicated_map& m) { return m.set(key, value, time_to_live); });
     }
     [[nodiscard]] result<void> erase(std::string_view key) {
         return map_->call([&](replicated_map& m) { return m.erase(key); });
@@ -81,6 +87,12 @@ public:
         return map_->call([](replicated_map& m) { return m.status(); });
     }
     /// @}
+    /// @cond
+    template <detail::NotPlainHandler<map_change const&> Handler>
+    subscription watch(std::string_view, Handler) {
+        detail::reject_handler<Handler, map_change const&>();
+    }
+    /// @endcond
 
 private:
     using remote = detail::on_node_thread<Node, replicated_map>;

@@ -12,6 +12,7 @@
 #include <peerkit/net/impl/io/any_resolver.ipp>
 #include <peerkit/net/impl/io/cancellation.ipp>
 #include <peerkit/net/impl/io/convert.ipp>
+#include <peerkit/net/impl/io/handler_queue.ipp>
 #include <peerkit/net/impl/io/interface_monitor.ipp>
 #include <peerkit/net/impl/io/interfaces.ipp>
 #include <peerkit/net/impl/io/unanswered_dials.ipp>

@@ -12,6 +12,7 @@
 #include <doctest/doctest.h>
 
 #include <array>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -152,4 +153,13 @@ TEST_CASE("a DNS server says why it cannot listen") {
           peerkit::net::net_error::port_in_use);
     CHECK(dns_server::listen(loop.get_executor(), {.port = 0, .connections = 0}).error() ==
           peerkit::core_error::out_of_range);
+}
+
+TEST_CASE("the DNS server follows a moved node, and outlives it") {
+    cluster_with_dns s;
+    std::optional moved = std::move(s.a);
+    REQUIRE(moved->ban(s.c.id()));
+    CHECK(eventually(s.loop, [&] { return s.instances() == 1; }));
+    moved.reset();
+    CHECK(eventually(s.loop, [&] { return s.instances() == 0; }));
 }

@@ -5,6 +5,7 @@
 #include "unit/net/nodes.hpp"
 
 #include <peerkit/net/node_health.hpp>
+#include <peerkit/net/replicated_map.hpp>
 
 #include <asio/buffer.hpp>
 #include <asio/io_context.hpp>
@@ -277,4 +278,19 @@ TEST_CASE("a port for metrics has no other routes") {
     CHECK(has(s.ask("GET /metrics"), "process_start_time_seconds"));
     CHECK(has(s.ask("GET /members"), "; there are /keys, /metrics, /ready, /sd\""));
     CHECK(has(s.ask("PUT /labels/a", "b"), " 404 "));
+}
+
+TEST_CASE("the API follows a moved node and map, and outlives them") {
+    served s;
+    auto map = peerkit::net::replicated_map::open(*s.a, "m").value();
+    s.api->attach("m", map);
+    std::optional moved_node = std::move(*s.a);
+    std::optional moved_map = std::move(map);
+    CHECK(s.ask("PUT /maps/m/k", "v").starts_with("HTTP/1.1 2"));
+    CHECK(moved_map->get("k") == "v");
+    moved_map.reset();
+    CHECK(s.ask("PUT /maps/m/k", "w").starts_with("HTTP/1.1 503"));
+    CHECK(s.ask("GET /metrics").starts_with("HTTP/1.1 200"));
+    moved_node.reset();
+    CHECK(s.ask("GET /members").starts_with("HTTP/1.1 503"));
 }

@@ -4,6 +4,8 @@
 
 #include "unit/net/threads.hpp"
 
+#include <peerkit/net/impl/node.hpp>
+
 #include <asio/detached.hpp>
 #include <asio/post.hpp>
 #include <doctest/doctest.h>
@@ -194,4 +196,28 @@ TEST_CASE("a reader on another thread gets published values in the order in whic
         if (now < std::exchange(seen, now)) in_order = false;
     }
     CHECK(in_order);
+}
+
+TEST_CASE("ranges of uint8_t and char are payloads and answers") {
+    auto host = peerkit::net::node_thread::start(quick("a"), [](node& n) {
+                    n.on_topic("echo", [](peerkit::gossip::incoming const& m) {
+                        return std::vector<std::uint8_t>(m.text().begin(), m.text().end());
+                    });
+                }).value();
+    std::string_view const expected{"a\0b", 3};
+    CHECK(peerkit::as_text(host.request(host.id(), "echo", std::vector<std::uint8_t>{'a', 0, 'b'}).value()) ==
+          expected);
+    CHECK(peerkit::as_text(host.request(host.id(), "echo", std::array{'a', '\0', 'b'}).value()) == expected);
+}
+
+TEST_CASE("a node_thread takes an announcement handler with constructor arguments") {
+    using peerkit::gossip::allow_list;
+    using closed_node = peerkit::net::basic_node<node::policies::with_announcements<allow_list>>;
+    node_thread allowed = start_thread(quick("allowed"));
+    ip_endpoint const seed = allowed.call([](node& n) { return n.local(); });
+    auto closed =
+        peerkit::net::basic_node_thread<closed_node>::start(quick("closed", {seed}), allow_list{{allowed.id()}})
+            .value();
+    CHECK(closed.wait_joined(patience));
+    CHECK(closed.call([&](closed_node& n) { return n.find(allowed.id()).has_value(); }));
 }

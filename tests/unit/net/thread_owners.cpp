@@ -45,3 +45,11 @@ TEST_CASE("a member that went and came between two reports counts as returned") 
     CHECK(moved_keys{with, {}}.followed_by({{}, with}).came("key") == std::vector{id});
     CHECK(moved_keys{with, with, {id}}.followed_by({with, {}}).returned().empty());
 }
+
+TEST_CASE("thread_owners places keys by weight") {
+    node_config config = quick("a");
+    REQUIRE(peerkit::set_label(config.self, "weight", "0"));
+    node_thread host = start_thread(std::move(config));
+    CHECK(peerkit::net::thread_owners{host}.of("k").size() == 1);
+    CHECK(peerkit::net::thread_owners{host, {}, {.weight_label = "weight"}}.of("k").empty());
+}

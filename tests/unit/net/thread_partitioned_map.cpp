@@ -41,3 +41,12 @@ TEST_CASE("poll calls the watcher of a partitioned map") {
     REQUIRE(of_a.set("k", "=v"));
     CHECK(polled_until({&s.b}, [&] { return told == "k=v"; }));
 }
+
+TEST_CASE("a partitioned map with one copy takes a TTL as a duration") {
+    node_thread host = start_thread(quick("a"));
+    auto map = peerkit::net::thread_partitioned_map::open(host, "m", {.copies = 1}).value();
+    REQUIRE(map.set("long", "v", 1h));
+    REQUIRE(map.set("short", "v", 20ms));
+    CHECK(becomes_true([&] { return !map.get("short").value(); }));
+    CHECK(map.get("long").value() == "v");
+}

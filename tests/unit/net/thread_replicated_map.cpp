@@ -41,3 +41,12 @@ TEST_CASE("threads that add to one counter lose nothing") {
     other.join();
     CHECK(map.count("hits") == 400);
 }
+
+TEST_CASE("a replicated map takes a TTL as a duration") {
+    node_thread host = start_thread(quick("a"));
+    auto map = peerkit::net::thread_replicated_map::open(host, "m").value();
+    REQUIRE(map.set("long", "v", 1h));
+    REQUIRE(map.set("short", "v", 20ms));
+    CHECK(becomes_true([&] { return !map.get("short"); }));
+    CHECK(map.get("long") == "v");
+}

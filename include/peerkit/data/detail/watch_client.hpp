@@ -42,6 +42,9 @@ public:
     /// Returns the number of the watcher.
     [[nodiscard]] PEERKIT_DECL result<std::uint64_t> add(std::string_view prefix, handler on_change);
     PEERKIT_DECL void remove(std::uint64_t number);
+    /// A watcher sends no requests until each `pause` has had its `resume`. Responses in flight are still reported.
+    PEERKIT_DECL void pause(std::uint64_t number);
+    PEERKIT_DECL void resume(std::uint64_t number);
     /// Begins all sessions anew, because the view has changed.
     PEERKIT_DECL void restart();
     PEERKIT_DECL void on_wake(group::request& request);
@@ -72,6 +75,7 @@ private:
         std::map<node_id, session> sessions{};
         std::map<std::string, known_value, std::less<>> known{};
         bool has_forgotten = false; ///< `known` had no room for a key
+        std::size_t pauses = 0;
     };
     /// Names a session.
     struct place {

@@ -30,6 +30,18 @@ PEERKIT_DECL void watch_client::remove(std::uint64_t number) {
     }
 }
 
+PEERKIT_DECL void watch_client::pause(std::uint64_t number) {
+    if (auto const found = watchers_.find(number); found != watchers_.end()) ++found->second.pauses;
+}
+
+PEERKIT_DECL void watch_client::resume(std::uint64_t number) {
+    auto const found = watchers_.find(number);
+    if (found == watchers_.end() || --found->second.pauses != 0) return;
+    for (auto& [owner, current] : found->second.sessions) {
+        if (current.due != never) schedule({number, owner}, current, current.due);
+    }
+}
+
 PEERKIT_DECL void watch_client::restart() {
     due_.clear();
     for (auto& [number, one] : watchers_) begin_sessions(number, one);
@@ -49,7 +61,7 @@ PEERKIT_DECL void watch_client::on_tick() {
         auto const [due, which] = *due_.begin();
         if (due > group_.node().now()) return group_.node().wake_at(due);
         due_.erase(due_.begin());
-        ask(which, *find(which));
+        if (watchers_.at(which.watcher).pauses == 0) ask(which, *find(which));
     }
 }
 
@@ -126,9 +138,9 @@ PEERKIT_DECL void watch_client::on_answer(place const& from, session& in, result
             notify_seldom(page.error(), "cannot follow the holder " + to_string(from.owner.short_id()));
         in.number = 0;
         // A handover may take minutes, and all sessions of all watchers wait for it.
-        duration const pause = pause_after(in.failures) * std::min(1 + in.failures / 4, 8U);
+        duration const backoff = pause_after(in.failures) * std::min(1 + in.failures / 4, 8U);
         ++in.failures;
-        return schedule(from, in, now + pause);
+        return schedule(from, in, now + backoff);
     }
     if (is_list) {
         in.failures = 0;

@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,8 +31,8 @@ class data_routes {
 public:
     /// One of the two is set.
     struct attached_map {
-        replicated_map* replicated = nullptr;
-        partitioned_map* partitioned = nullptr;
+        std::shared_ptr<replicated_map> replicated{};
+        std::shared_ptr<partitioned_map> partitioned{};
 
         [[nodiscard]] data::map_status status() const {
             return replicated != nullptr ? replicated->status() : partitioned->status();
@@ -42,7 +43,7 @@ public:
 
     /// @param has_routes false for an API that serves only metrics
     /// @{
-    PEERKIT_DECL void attach(pubsub& topics, bool has_routes);
+    PEERKIT_DECL void attach(std::shared_ptr<pubsub> topics, bool has_routes);
     PEERKIT_DECL void attach(std::string_view name, attached_map map, bool has_routes);
     /// @}
     [[nodiscard]] PEERKIT_DECL std::vector<map_health> health() const;
@@ -67,7 +68,7 @@ private:
 
     api_router& routes_;
     data_streams streams_;
-    pubsub* topics_ = nullptr;
+    std::shared_ptr<pubsub> topics_;
     std::map<std::string, attached_map, std::less<>> maps_;
 };
 

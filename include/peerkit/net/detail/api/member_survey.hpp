@@ -39,8 +39,7 @@ public:
     };
 
     /// @param by points to null once the node must not be used any more
-    member_survey(std::shared_ptr<node_base* const> by, std::vector<member_info> members, question asked,
-                  http_stream to)
+    member_survey(std::shared_ptr<node_ref const> by, std::vector<member_info> members, question asked, http_stream to)
         : by_{std::move(by)}, members_{std::move(members)}, asked_{std::move(asked)}, to_{std::move(to)} {}
 
     PEERKIT_DECL void begin();
@@ -55,7 +54,7 @@ private:
     PEERKIT_DECL void ask_next();
     PEERKIT_DECL void take(member_info const& from, result<std::vector<std::byte>> const& answer);
 
-    std::shared_ptr<node_base* const> by_;
+    std::shared_ptr<node_ref const> by_;
     std::vector<member_info> members_;
     question asked_;
     http_stream to_;

@@ -5,6 +5,8 @@
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/io/coroutine_handler.hpp>
+#include <peerkit/net/detail/node/stored_handler.hpp>
 #include <peerkit/net/error.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -12,6 +14,7 @@
 #include <asio/associated_executor.hpp>
 #include <asio/async_result.hpp>
 #include <asio/bind_executor.hpp>
+#include <asio/cancellation_type.hpp>
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>
 
@@ -90,35 +93,41 @@ public:
     handled_operation(Handler handler, asio::any_io_executor executor)
         : executor_{std::move(executor)}, handler_{std::move(handler)} {
         if constexpr (std::same_as<handler_executor, asio::any_io_executor>) {
-            if (asio::get_associated_executor(handler_, executor_) == executor_) return;
+            if (asio::get_associated_executor(handler_.get(), executor_) == executor_) return;
         }
-        elsewhere_.emplace(asio::get_associated_executor(handler_, executor_));
+        elsewhere_.emplace(asio::get_associated_executor(handler_.get(), executor_));
     }
 
 private:
     using handler_executor = asio::associated_executor_t<Handler, asio::any_io_executor>;
 
-    static void call(Handler handler, completion&& how) {
-        // The slot must not keep the node's executor any longer than the operation.
-        if (auto slot = asio::get_associated_cancellation_slot(handler); slot.is_connected()) slot.clear();
-        std::move(handler)(outcome_of<Outcome>(std::move(how)));
-    }
+    struct invocation {
+        using allocator_type = asio::associated_allocator_t<Handler>;
+        [[nodiscard]] allocator_type get_allocator() const noexcept { return asio::get_associated_allocator(handler); }
+
+        void operator()() {
+            // The slot must not keep the node's executor any longer than the operation.
+            if (auto slot = asio::get_associated_cancellation_slot(handler); slot.is_connected()) slot.clear();
+            std::move(handler)(outcome_of<Outcome>(std::move(how)));
+        }
+
+        Handler handler;
+        completion how;
+    };
+
     /// Posts the handler, so that it runs neither within the initiating function nor within the node.
     void complete(completion how) override {
-        handler_executor const where = asio::get_associated_executor(handler_, executor_);
-        auto later = [handler = std::move(handler_), how = std::move(how)]() mutable {
-            call(std::move(handler), std::move(how));
-        };
-        asio::post(executor_, asio::bind_executor(where, std::move(later)));
+        handler_executor const where = asio::get_associated_executor(handler_.get(), executor_);
+        asio::post(executor_, asio::bind_executor(where, invocation{handler_.take(), std::move(how)}));
         elsewhere_.reset();
     }
     void complete_now(completion how) override {
         if (elsewhere_) return complete(std::move(how));
-        call(std::move(handler_), std::move(how));
+        invocation{handler_.take(), std::move(how)}();
     }
 
     asio::any_io_executor executor_; ///< of the node
-    Handler handler_;
+    stored_handler<Handler> handler_;
     /// Keeps the handler's executor running if that is another one. The node's runs as long as the node does.
     std::optional<asio::executor_work_guard<handler_executor>> elsewhere_;
 };
@@ -135,8 +144,9 @@ struct initiation {
         auto slot = asio::get_associated_cancellation_slot(handler);
         auto made = std::make_shared<operation>(std::forward<Handler>(handler), executor);
         if (slot.is_connected()) {
-            slot.assign([executor = executor, which = std::weak_ptr<pending_operation>{made}](auto) {
-                post_cancel(executor, which);
+            slot.assign([executor = executor, which = std::weak_ptr<pending_operation>{made},
+                         types = supported](asio::cancellation_type requested) {
+                if ((requested & types) != asio::cancellation_type::none) post_cancel(executor, which);
             });
         }
         begin(std::move(made));
@@ -144,7 +154,16 @@ struct initiation {
 
     asio::any_io_executor executor; ///< of the node
     Begin begin;
+    asio::cancellation_type supported;
 };
+
+/// Asio has no special meaning for this token, and will call it as it is.
+template <typename Token, typename Outcome>
+concept CallbackToken = std::same_as<typename asio::async_result<Token, void(Outcome)>::completion_handler_type, Token>;
+template <typename Token, typename Outcome>
+concept UncallableToken = CallbackToken<Token, Outcome> && !std::invocable<Token, Outcome>;
+template <typename Token, typename Outcome>
+concept CoroutineToken = CallbackToken<Token, Outcome> && ReturnsAwaitable<Token, Outcome>;
 
 } // namespace detail
 
@@ -153,11 +172,21 @@ struct initiation {
 ///
 /// `begin(std::shared_ptr<pending_operation>)` is called when the operation starts, which lazy tokens put off. It must
 /// own everything that it uses, must not throw, and may be called on any thread. The handler is never called within
-/// this function. Every type of cancellation ends the operation.
+/// this function.
+/// @param supported the cancellation types that end the operation; only `terminal` if it may leave side effects
 template <typename Outcome, typename Begin, typename Token>
-auto start_operation(asio::any_io_executor executor, Begin begin, Token&& token) {
-    return asio::async_initiate<Token, void(Outcome)>(
-        detail::initiation<Outcome, Begin>{std::move(executor), std::move(begin)}, token);
+auto start_operation(asio::any_io_executor executor, Begin begin, Token&& token,
+                     asio::cancellation_type supported = asio::cancellation_type::all) {
+    constexpr bool uncallable = detail::UncallableToken<std::decay_t<Token>, Outcome>;
+    static_assert(!uncallable, "peerkit: the last argument is not a completion token or a callback that takes the "
+                               "result; a timeout needs a unit, such as 2s");
+    static_assert(!detail::CoroutineToken<std::decay_t<Token>, Outcome>,
+                  "peerkit: a completion handler cannot be a coroutine; co_await the call instead");
+    if constexpr (uncallable)
+        return asio::awaitable<Outcome>{}; // avoids follow-up errors
+    else
+        return asio::async_initiate<Token, void(Outcome)>(
+            detail::initiation<Outcome, Begin>{std::move(executor), std::move(begin), supported}, token);
 }
 
 } // namespace net

@@ -55,7 +55,7 @@ public:
     /// Returns `call()`, which changes the machine for the application. No handler runs within this function.
     template <typename Call>
     result<void> change(Call&& call) {
-        if (node_ == nullptr) return fail(net_error::stopped);
+        if (!node_) return fail(net_error::stopped);
         if (auto const ready = node_->check_accepting(); !ready) return ready;
         result<void> const outcome = std::forward<Call>(call)();
         send_answers();
@@ -76,7 +76,10 @@ public:
     PEERKIT_DECL void later(std::function<void()> call);
     /// Reports the exception that is being handled, of the application's function with that name.
     PEERKIT_DECL void report_exception(std::string const& name);
-    [[nodiscard]] bool is_closed() const noexcept { return node_ == nullptr; }
+    /// Returns a queue for the coroutine handler with that name. It starts no call after `close`.
+    [[nodiscard]] PEERKIT_DECL std::shared_ptr<handler_queue> make_queue(
+        std::string const& name, std::size_t capacity = handler_queue::default_capacity);
+    [[nodiscard]] bool is_closed() const noexcept { return !node_; }
     [[nodiscard]] asio::any_io_executor const& executor() const noexcept { return executor_; }
 
     [[nodiscard]] std::string const& topic() const override { return topic_; }
@@ -101,7 +104,7 @@ private:
     PEERKIT_DECL void connect(std::shared_ptr<data::detail::machine> machine, backlog_source source);
     PEERKIT_DECL void send_answers();
 
-    node_base* node_;
+    node_ref node_;
     asio::any_io_executor executor_;
     node_id id_;
     std::string topic_;

@@ -17,7 +17,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Makes, calls and destroys a `Part` on the node's thread. Destroy it before the node.
+/// Makes, calls and destroys a `Part` on the node's thread. It may outlive the node.
 template <typename Node, typename Part>
 class on_node_thread {
 public:
@@ -30,25 +30,25 @@ public:
         if (!opened) return fail(opened.error());
         return made;
     }
-    explicit on_node_thread(basic_node_thread<Node>& of) noexcept : thread_{*of.running_} {}
+    explicit on_node_thread(basic_node_thread<Node>& of) noexcept : thread_{of.running_} {}
     on_node_thread(on_node_thread const&) = delete;
     on_node_thread& operator=(on_node_thread const&) = delete;
     ~on_node_thread() {
-        thread_.call([this](Node&) { part_.reset(); });
+        thread_->call_attached([this] { part_.reset(); });
     }
 
     /// Returns `f(Part&)`, as `basic_node_thread::call` does.
     template <typename F>
     auto call(F const& f) {
-        return thread_.call([&](Node&) { return f(*part_); });
+        return thread_->call_attached([&] { return f(*part_); });
     }
     /// Returns a function for the node's thread. It has `poll` call its argument.
     [[nodiscard]] auto to_poll() const {
-        return [inbox = thread_.inbox](std::function<void()> work) { inbox->push(std::move(work)); };
+        return [inbox = thread_->inbox](std::function<void()> work) { inbox->push(std::move(work)); };
     }
     /// Returns a function that turns the exception that is being handled into a notice about `name`.
     [[nodiscard]] std::function<void()> exception_reporter(std::string name) const {
-        return [&thread = thread_, name = std::move(name)] { thread.note_exception(name); };
+        return [&thread = *thread_, name = std::move(name)] { thread.note_exception(name); };
     }
 
     /// Returns a subscription that calls `end`, and then ends `inner` on the node's thread.
@@ -62,7 +62,7 @@ public:
     }
 
 private:
-    typename basic_node_thread<Node>::running& thread_;
+    std::shared_ptr<typename basic_node_thread<Node>::running> thread_;
     std::optional<Part> part_;
 };
 

@@ -59,8 +59,8 @@ namespace net::detail {
     return out;
 }
 
-PEERKIT_DECL void data_routes::attach(pubsub& topics, bool has_routes) {
-    topics_ = &topics;
+PEERKIT_DECL void data_routes::attach(std::shared_ptr<pubsub> topics, bool has_routes) {
+    topics_ = std::move(topics);
     if (!has_routes) return;
     routes_.add("POST", "/topics/", [this](api_call const& call, http_responder to) {
         topics_->publish(call.below, call.request.body, answer_when_done(std::move(to)));
@@ -151,7 +151,7 @@ PEERKIT_DECL void data_routes::subscribe(api_call const& call, http_responder to
 PEERKIT_DECL void data_routes::read(api_call const& call, http_responder to) {
     auto const found = may_read(call, to) ? find(call, to) : std::nullopt;
     if (!found) return;
-    replicated_map* const replicated = found->map.replicated;
+    replicated_map* const replicated = found->map.replicated.get();
     if (!found->key) return list_or_watch(found->map, call, std::move(to));
     if (auto const fault = parameter_reader{call.target}.finish()) return to(api_error(400, fault->why));
     if (replicated != nullptr && !replicated->status().is_ready) return to(data_refusal(data::data_error::not_ready));
@@ -191,7 +191,7 @@ PEERKIT_DECL void data_routes::write(api_call const& call, http_responder to) co
     if (!found) return;
     if (!found->key) return to(api_error(400, "name a key, as in /maps/NAME/KEY"));
     bool const erases = call.request.method == "DELETE";
-    replicated_map* const replicated = found->map.replicated;
+    replicated_map* const replicated = found->map.replicated.get();
     parameter_reader from{call.target};
     data::value_options options;
     if (!erases) options.time_to_live = std::chrono::seconds{from.number("ttl", 1, 1'000'000'000).value_or(0)};

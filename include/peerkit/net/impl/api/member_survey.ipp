@@ -16,7 +16,7 @@ PEERKIT_DECL void member_survey::begin() {
 }
 
 PEERKIT_DECL void member_survey::ask_next() {
-    if (*by_ == nullptr || next_ == members_.size() || !to_.open()) return;
+    if (!*by_ || next_ == members_.size() || !to_.open()) return;
     member_info const& member = members_[next_++];
     (*by_)->request(member.id, asked_.topic, as_bytes(asked_.payload), asked_.timeout,
                     [self = shared_from_this(), &member](result<std::vector<std::byte>> answer) {
@@ -31,7 +31,7 @@ PEERKIT_DECL void member_survey::take(member_info const& from, result<std::vecto
     bool const reached = answer || answer.error() == gossip::gossip_error::request_refused ||
                          answer.error() == gossip::gossip_error::request_failed;
     out.open('{').field("name", from.name).field("id", from.id.to_string()).field("reached", reached);
-    auto const known = *by_ != nullptr ? (*by_)->explain(from.id) : std::nullopt;
+    auto const known = *by_ ? (*by_)->explain(from.id) : std::nullopt;
     if (known && known->path.kind == gossip::path_kind::relayed) out.field("relay", known->relay.name);
     if (!answer) {
         out.field("error", answer.error().message());

@@ -283,7 +283,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     [[nodiscard]] static asio::awaitable<void> follow(std::weak_ptr<state> of, event_subscription events) {
         while (auto const what = co_await events.next()) {
             auto const self = of.lock();
-            if (!self || *self->served == nullptr) co_return;
+            if (!self || !*self->served) co_return;
             self->tell(*what);
         }
     }
@@ -306,7 +306,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     }
     /// Takes a sample, and the next one after a while.
     void sample() {
-        if (*served == nullptr) return;
+        if (!*served) return;
         observe_self();
         gossip::counters const& counted = node().counters();
         traffic const& sockets = node().sockets();
@@ -346,7 +346,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     bool only_metrics = false;
     clock::time_point started = clock::now();
     std::chrono::system_clock::time_point start_time = std::chrono::system_clock::now();
-    std::shared_ptr<node_base*> served = std::make_shared<node_base*>(nullptr); ///< points to null after the end
+    std::shared_ptr<node_ref> served = std::make_shared<node_ref>(); ///< the reference is empty after the end
 };
 
 PEERKIT_DECL std::string error_json(std::string_view why) { return error_document(why); }
@@ -387,19 +387,22 @@ PEERKIT_DECL node_api::~node_api() {
 PEERKIT_DECL std::uint16_t node_api::port() const { return state_->http.port(); }
 
 PEERKIT_DECL void node_api::serve(node_base& of) {
-    *state_->served = &of;
+    *state_->served = of.ref();
     if (!state_->only_metrics) {
         asio::co_spawn(of.executor(), state::follow(state_, of.events()), asio::detached);
         state_->sample_in(std::chrono::seconds{1});
     }
     state_->http.serve(
         [weak = std::weak_ptr{state_}](http_request request, ip_endpoint const& from, http_responder to) {
-            if (auto const self = weak.lock()) self->routes.answer(std::move(request), from, std::move(to));
+            auto const self = weak.lock();
+            if (!self) return;
+            if (!*self->served) return to(api_error(503, error{net_error::stopped}.message()));
+            self->routes.answer(std::move(request), from, std::move(to));
         });
 }
 
 PEERKIT_DECL void node_api::stop() {
-    *state_->served = nullptr;
+    *state_->served = {};
     state_->sampler.cancel();
     state_->followers.clear();
     state_->held.stop();
@@ -425,12 +428,12 @@ PEERKIT_DECL void node_api::add(std::string_view method, std::string_view path, 
     state_->on(method, path, std::move(checked), api_parameters::own);
 }
 
-PEERKIT_DECL void node_api::attach(pubsub& topics) { state_->held.attach(topics, !state_->only_metrics); }
+PEERKIT_DECL void node_api::attach(pubsub& topics) { state_->held.attach(topics.borrow(), !state_->only_metrics); }
 PEERKIT_DECL void node_api::attach(std::string_view name, replicated_map& map) {
-    state_->held.attach(name, {.replicated = &map}, !state_->only_metrics);
+    state_->held.attach(name, {.replicated = map.borrow()}, !state_->only_metrics);
 }
 PEERKIT_DECL void node_api::attach(std::string_view name, partitioned_map& map) {
-    state_->held.attach(name, {.partitioned = &map}, !state_->only_metrics);
+    state_->held.attach(name, {.partitioned = map.borrow()}, !state_->only_metrics);
 }
 
 PEERKIT_DECL void node_api::on_health(std::function<void(node_health&)> complete) {

@@ -306,8 +306,8 @@ PEERKIT_DECL cares_resolver& cares_resolver::operator=(cares_resolver&& from) no
     return *this;
 }
 
-PEERKIT_DECL lookup_of<discovery::resolve_name> cares_resolver::resolve(std::shared_ptr<stop_state> stop,
-                                                                        discovery::resolve_name request) {
+PEERKIT_DECL lookup_of<discovery::resolve_name> cares_resolver::resolve_host(std::shared_ptr<stop_state> stop,
+                                                                             discovery::resolve_name request) {
     return engine::addresses_of(engine_, std::move(stop), std::move(request));
 }
 

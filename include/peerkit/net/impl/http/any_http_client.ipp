@@ -10,10 +10,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-PEERKIT_DECL http_answer any_http_client::request(std::shared_ptr<stop_state> stop, discovery::http_request what) {
-    return held_ ? held_->request(std::move(stop), std::move(what)) : none();
-}
-
 PEERKIT_DECL http_answer any_http_client::none() {
     co_return fail(discovery::discovery_error::unsupported, 0, "http client");
 }

@@ -220,10 +220,6 @@ PEERKIT_DECL http_client::http_client(asio::any_io_executor executor, http_clien
                                       any_resolver resolver)
     : shared_{std::make_shared<shared>(std::move(executor), how, std::move(resolver))} {}
 
-PEERKIT_DECL http_answer http_client::request(std::shared_ptr<stop_state> stop, discovery::http_request what) {
-    return ask(shared_, std::move(stop), std::move(what));
-}
-
 PEERKIT_DECL std::size_t http_client::under_way() const noexcept { return shared_->under_way; }
 
 PEERKIT_DECL std::size_t http_client::kept_connections() const {

@@ -9,11 +9,6 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-PEERKIT_DECL lookup_of<discovery::resolve_name> any_resolver::resolve(std::shared_ptr<stop_state> stop,
-                                                                      discovery::resolve_name request) {
-    return ask(std::move(stop), std::move(request));
-}
-
 PEERKIT_DECL lookup_of<discovery::resolve_service> any_resolver::resolve(std::shared_ptr<stop_state> stop,
                                                                          discovery::resolve_service request) {
     return ask(std::move(stop), std::move(request));

@@ -13,8 +13,10 @@ namespace net {
 PEERKIT_DECL event_subscription::event_subscription(std::shared_ptr<event_channel> from) noexcept
     : channel_{std::move(from)} {}
 
-PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> event_subscription::next() {
-    auto const channel = channel_;
+PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> event_subscription::next() { return read(channel_); }
+
+PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> event_subscription::read(
+    std::shared_ptr<event_channel> channel) {
     // Asio compiles much less code for a coroutine that returns nothing.
     std::optional<gossip::event> taken;
     auto const take = [&]() -> asio::awaitable<void> { taken = co_await event_channel::next(channel); };

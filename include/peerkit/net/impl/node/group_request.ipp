@@ -15,10 +15,14 @@ PEERKIT_DECL asio::awaitable<result<void>> group_request::run(std::shared_ptr<no
     group_request group{on, std::move(what), std::move(take)};
     on->logic().for_each_member(which, [&](gossip::member_view const& m) { group.to_.push_back(m.id()); });
     group.go_on();
-    try {
-        co_await group.over_.wait();
-    } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
-        co_return fail(net_error::cancelled);
+    asio::cancellation_state const cancellation = co_await asio::this_coro::cancellation_state;
+    for (;;) {
+        try {
+            co_await group.over_.wait();
+            break;
+        } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
+            if (!detail::ignore_weak_cancellation(cancellation)) co_return fail(net_error::cancelled);
+        }
     }
     if (group.threw_) co_return fail(net_error::handler_failed, 0, "request_each");
     co_return on->check_running();

@@ -109,10 +109,12 @@ private:
     std::vector<rotation::request> requests_;
 };
 
-PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> change_network_key(node_base& by,
-                                                                                          crypto::network_keys keys,
-                                                                                          key_change_options options) {
-    auto const on = key_changer::runtime_of(by);
+PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> detail::rotate_keys(node_ref by,
+                                                                                           crypto::network_keys keys,
+                                                                                           key_change_options options) {
+    if (!by) co_return fail(net_error::stopped);
+    asio::cancellation_state const cancellation = co_await asio::this_coro::cancellation_state;
+    auto const on = key_changer::runtime_of(*by);
     auto const ends = std::make_shared<stop_state>();
     auto const changer = std::make_shared<key_changer>(on, std::move(keys), options);
     while (!changer->change().ended()) {
@@ -120,6 +122,7 @@ PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> change_ne
         changer->look();
         if (options.on_progress) options.on_progress(changer->change());
         co_await pause_for(on->executor(), ends, std::chrono::milliseconds{100});
+        ignore_weak_cancellation(cancellation);
     }
     co_return changer->change();
 }

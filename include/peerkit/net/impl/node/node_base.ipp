@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_NODE_NODE_BASE_IPP
 #define PEERKIT_NET_IMPL_NODE_NODE_BASE_IPP
 
+#include <peerkit/core/explain.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/net/detail/io/port_pair.hpp>
@@ -20,6 +21,7 @@
 #include <peerkit/store/stored_state.hpp>
 #include <peerkit/sys/host.hpp>
 
+#include <asio/post.hpp>
 #include <asio/use_awaitable.hpp>
 
 #include <algorithm>
@@ -74,6 +76,34 @@ inline void complete(description& self, std::uint16_t gossip_port, std::vector<t
     if (auto const heard = m.last_heard(now)) copy.heard_since = now - *heard;
     copy.path = *engine.path_to(m.short_id());
     return copy;
+}
+
+[[nodiscard]] inline discovery::notice lag_notice(std::string const& name, std::size_t dropped) {
+    return {discovery::notice::severity::warning,
+            {net_error::handler_lagged, dropped},
+            name + " is too slow and missed " + std::to_string(dropped) + " calls",
+            true};
+}
+
+PEERKIT_NODE_DECL handler_queue::options queue_options(node_ref const& host, std::string const& name,
+                                                       on_handler_exception reaction) {
+    handler_queue::options options;
+    options.spawn = [host](asio::awaitable<void> work) {
+        asio::post(host->executor(), [host, work = std::move(work)]() mutable {
+            if (host) host->spawn(std::move(work));
+        });
+    };
+    options.is_open = [host] { return host && !host->stopping()->stopped(); };
+    options.on_overflow = [host, name](std::size_t dropped) -> handler_queue::call {
+        host->notify(lag_notice(name, dropped));
+        return [] { return asio::awaitable<void>{}; };
+    };
+    if (reaction == on_handler_exception::notify) {
+        options.on_exception = [host, name] {
+            if (host) host->contain(name, [] { throw; });
+        };
+    }
+    return options;
 }
 
 } // namespace detail
@@ -150,6 +180,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         .wait_for_room = config.wait_for_room,
         .max_waiting_bytes = config.max_waiting_bytes,
     };
+    location_ = std::make_shared<node_base*>(this);
     runtime_ = std::make_shared<node_runtime>(std::move(executor), std::move(parts));
     return {};
 }
@@ -190,6 +221,52 @@ PEERKIT_NODE_DECL void node_base::on_notice(discovery::notice_handler handler) {
 
 PEERKIT_NODE_DECL void node_base::on_entry(std::string_view prefix, entry_handler handler) {
     runtime_->events().set_entry_handler(prefix, std::move(handler));
+}
+
+PEERKIT_NODE_DECL event_handler node_base::queue_events(detail::coroutine_handler<gossip::event> handler) {
+    auto options = detail::queue_options(ref(), "the event handler", detail::on_handler_exception::stop_node);
+    options.on_overflow = [handler](std::size_t dropped) -> detail::handler_queue::call {
+        gossip::event const lagged{.kind = gossip::event_kind::lagged,
+                                   .count = static_cast<std::uint32_t>(std::min<std::size_t>(dropped, UINT32_MAX))};
+        return [handler, lagged] { return handler(lagged); };
+    };
+    return detail::queued_handler(std::move(handler), std::move(options));
+}
+
+PEERKIT_NODE_DECL changes_handler
+node_base::queue_changes(detail::coroutine_handler<std::span<gossip::member_change const>> handler) {
+    if (!handler) return {};
+    auto const queue = std::make_shared<detail::handler_queue>(
+        detail::queue_options(ref(), "the handler of member changes", detail::on_handler_exception::stop_node));
+    return [handler = std::move(handler), queue](std::span<gossip::member_change const> batch) {
+        auto view = [copy = std::vector(batch.begin(), batch.end())] { return std::span{copy}; };
+        queue->push(detail::deferred_call(handler, std::move(view)),
+                    batch.size_bytes() + detail::handler_queue::overhead);
+    };
+}
+
+PEERKIT_NODE_DECL discovery::notice_handler node_base::queue_notices(
+    detail::coroutine_handler<discovery::notice> handler) {
+    std::string const name = "the notice handler";
+    auto options = detail::queue_options(ref(), name, detail::on_handler_exception::stop_node);
+    options.on_overflow = [handler, name](std::size_t dropped) -> detail::handler_queue::call {
+        return [handler, lagged = detail::lag_notice(name, dropped)] { return handler(lagged); };
+    };
+    return detail::queued_handler(std::move(handler), std::move(options));
+}
+
+PEERKIT_NODE_DECL entry_handler node_base::queue_entries(std::string_view prefix,
+                                                         detail::coroutine_handler<entry_change> handler) {
+    if (!handler) return {};
+    auto const queue = std::make_shared<detail::handler_queue>(detail::queue_options(
+        ref(), "the handler of entries with the prefix " + in_quotes(prefix), detail::on_handler_exception::notify));
+    return [handler = std::move(handler), queue](entry_change const& change) {
+        auto view = [change, key = std::string{change.key}, value = std::string{change.text()}] {
+            return entry_change{change.owner, key, peerkit::as_bytes(value), change.version, change.erased};
+        };
+        queue->push(detail::deferred_call(handler, std::move(view)),
+                    change.value.size() + detail::handler_queue::overhead, change.owner.to_string().append(change.key));
+    };
 }
 
 PEERKIT_NODE_DECL result<void> node_base::update(description changed) {
@@ -461,6 +538,7 @@ PEERKIT_NODE_DECL outgoing_request node_base::request_to(node_id const& to, std:
 }
 
 PEERKIT_NODE_DECL void node_base::end() noexcept {
+    if (auto const location = std::move(location_)) *location = nullptr;
     if (auto const alive = std::move(runtime_)) alive->abandon();
 }
 
@@ -553,6 +631,8 @@ PEERKIT_NODE_DECL node_base& node_base::operator=(node_base&& from) noexcept {
         end();
         runtime_ = std::move(from.runtime_);
         gossip_port_ = from.gossip_port_;
+        location_ = std::move(from.location_);
+        if (location_) *location_ = this;
     }
     return *this;
 }

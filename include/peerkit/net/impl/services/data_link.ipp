@@ -25,10 +25,10 @@ PEERKIT_DECL result<std::shared_ptr<data_link>> data_link::open(node_base& on, s
 }
 
 PEERKIT_DECL data_link::data_link(node_base& on, std::string topic, crypto::secure_rng random)
-    : node_{&on}, executor_{on.executor()}, id_{on.id()}, topic_{std::move(topic)}, random_{std::move(random)},
+    : node_{on.ref()}, executor_{on.executor()}, id_{on.id()}, topic_{std::move(topic)}, random_{std::move(random)},
       closes_{on.stopping(),
               [this] {
-                  node_ = nullptr; // it may be in its destructor
+                  node_ = {}; // it may be in its destructor
                   close();
               }},
       timer_{executor_} {}
@@ -52,8 +52,8 @@ PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> mach
 PEERKIT_DECL void data_link::close() {
     auto const alive = shared_from_this();
     if (machine_) machine_->on_stop();
-    if (node_ != nullptr && machine_) node_->remove_handler(topic_);
-    node_ = nullptr;
+    if (node_ && machine_) node_->remove_handler(topic_);
+    node_ = {};
     events_.reset();
     backlog_.reset();
     timer_.cancel();
@@ -63,7 +63,7 @@ PEERKIT_DECL void data_link::close() {
 }
 
 PEERKIT_DECL void data_link::input(std::function<void()> const& call) {
-    if (node_ == nullptr) return;
+    if (!node_) return;
     auto const alive = shared_from_this();
     auto const machine = machine_; // a handler may close the link
     bool const is_nested = std::exchange(is_in_input_, true);
@@ -79,20 +79,30 @@ PEERKIT_DECL void data_link::input(std::function<void()> const& call) {
 }
 
 PEERKIT_DECL void data_link::later(std::function<void()> call) {
-    if (node_ == nullptr) return;
+    if (!node_) return;
     later_.push_back(std::move(call));
     if (!is_in_input_) wake_at(time_point::min());
 }
 
 PEERKIT_DECL void data_link::report_exception(std::string const& name) {
-    if (node_ != nullptr) node_->contain(name, [thrown = std::current_exception()] { std::rethrow_exception(thrown); });
+    if (node_) node_->contain(name, [thrown = std::current_exception()] { std::rethrow_exception(thrown); });
+}
+
+PEERKIT_DECL std::shared_ptr<handler_queue> data_link::make_queue(std::string const& name, std::size_t capacity) {
+    auto options = queue_options(node_, name, on_handler_exception::notify);
+    options.is_open = [weak = weak_from_this()] {
+        auto const self = weak.lock();
+        return self && !self->is_closed();
+    };
+    options.capacity = capacity;
+    return std::make_shared<handler_queue>(std::move(options));
 }
 
 PEERKIT_DECL void data_link::send_answers() {
     if (after_input) after_input(false);
     if (answers_.empty()) return;
     auto const alive = shared_from_this();
-    while (node_ != nullptr && !answers_.empty()) {
+    while (node_ && !answers_.empty()) {
         auto const [to, answer] = std::move(answers_.front());
         answers_.pop_front();
         static_cast<void>(node_->respond(to, answer)); // fails only if the sender has given up
@@ -107,11 +117,11 @@ PEERKIT_DECL std::uint64_t data_link::wall_clock() const {
 PEERKIT_DECL data::detail::digest data_link::hash(byte_view of) const { return crypto::content_hash(of); }
 
 PEERKIT_DECL std::size_t data_link::cluster_size() const {
-    return node_ != nullptr && node_->knows_members() ? node_->alive_count() : 0;
+    return node_ && node_->knows_members() ? node_->alive_count() : 0;
 }
 
 PEERKIT_DECL std::optional<data_link::member> data_link::find(node_id const& id) const {
-    auto const found = node_ != nullptr && node_->check_running() ? node_->find(id) : std::nullopt;
+    auto const found = node_ && node_->check_running() ? node_->find(id) : std::nullopt;
     if (!found) return std::nullopt;
     return member{found->state, node_->run_of(id)};
 }
@@ -119,7 +129,7 @@ PEERKIT_DECL std::optional<data_link::member> data_link::find(node_id const& id)
 PEERKIT_DECL std::vector<data_link::entry> data_link::entries(std::string_view prefix,
                                                               std::optional<node_id> of) const {
     std::vector<entry> found;
-    if (node_ == nullptr) return found;
+    if (!node_) return found;
     for (entry_info& one : of ? node_->entries(*of) : node_->entries_with(prefix)) {
         if (one.key.starts_with(prefix))
             found.push_back({one.owner, std::move(one.key), std::move(one.value), one.version});
@@ -128,17 +138,17 @@ PEERKIT_DECL std::vector<data_link::entry> data_link::entries(std::string_view p
 }
 
 PEERKIT_DECL result<void> data_link::put(std::string_view key, byte_view value) {
-    return node_ != nullptr ? node_->put(key, value) : fail(net_error::stopped);
+    return node_ ? node_->put(key, value) : fail(net_error::stopped);
 }
 
 PEERKIT_DECL void data_link::erase(std::string_view key) {
-    if (node_ != nullptr) static_cast<void>(node_->erase(key)); // fails only if the node leaves
+    if (node_) static_cast<void>(node_->erase(key)); // fails only if the node leaves
 }
 
 PEERKIT_DECL void data_link::request(node_id const& to, data::detail::bytes payload, duration timeout,
                                      answer_handler then) {
-    if (node_ == nullptr) return;
-    node_->request({to, topic_, std::move(payload), timeout, false, true, true},
+    if (!node_) return;
+    node_->request(outgoing_request{to, topic_, std::move(payload), timeout, false, true, true},
                    [weak = weak_from_this(), then = std::move(then)](result<data::detail::bytes> const& outcome) {
                        if (auto const self = weak.lock()) self->input([&] { then(outcome); });
                    });
@@ -149,7 +159,7 @@ PEERKIT_DECL void data_link::respond(gossip::request_id to, data::detail::bytes 
 }
 
 PEERKIT_DECL void data_link::wake_at(time_point when) {
-    if (node_ == nullptr || ticks_soon_) return; // that tick wishes anew
+    if (!node_ || ticks_soon_) return; // that tick wishes anew
     auto const tick = [](data_link& self) { self.input([&] { self.machine_->on_tick(); }); };
     if (when <= now()) {
         ticks_soon_ = true;

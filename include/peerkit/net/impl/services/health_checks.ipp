@@ -65,13 +65,17 @@ struct health_checks::running {
 };
 
 struct health_checks::shared {
-    node_base& node; ///< not touched after the stop
+    node_ref node;
     any_resolver names;
     std::shared_ptr<handler const> tell{};
     std::map<std::string, std::shared_ptr<running>, std::less<>> all{};
+    std::unique_ptr<stop_state::hook> on_node_stop{};
 
     void stop_all() {
         for (auto const& [service, one] : std::exchange(all, {})) one->stop->stop();
+    }
+    void end_all() {
+        for (auto const& [service, check] : std::exchange(all, {})) end(*check);
     }
     /// Ends a check. A service without a check waits for none.
     void end(running const& one) const {
@@ -81,20 +85,22 @@ struct health_checks::shared {
 
     /// The host may have replaced the description since the last check.
     [[nodiscard]] result<void> announce(running const& one) const {
-        service const* const now = node.self().find_service(one.service);
+        if (!node) return fail(net_error::stopped);
+        service const* const now = node->self().find_service(one.service);
         bool const same = now != nullptr && now->health == one.schedule.health();
-        return same ? result<void>{} : node.set_service_health(one.service, one.schedule.health());
+        return same ? result<void>{} : node->set_service_health(one.service, one.schedule.health());
     }
     [[nodiscard]] std::string reason_of(running const& one) const {
-        auto const held = node.get(node.id(), health_reason_key(one.service));
+        if (!node) return {};
+        auto const held = node->get(node->id(), health_reason_key(one.service));
         return held ? std::string{as_text(*held)} : std::string{};
     }
 
     /// A reason that does not fit into the node's entries is left out; the health is announced all the same.
     void set_reason(running const& one, std::string_view reason) const {
-        if (reason == reason_of(one)) return;
+        if (!node || reason == reason_of(one)) return;
         std::string const key = health_reason_key(one.service);
-        (void)(reason.empty() ? node.erase(key) : node.put(key, as_bytes(reason)));
+        (void)(reason.empty() ? node->erase(key) : node->put(key, as_bytes(reason)));
     }
 
     void announce_reason(running const& one, check_result const& found) const {
@@ -124,8 +130,18 @@ struct health_checks::shared {
 
 PEERKIT_DECL health_checks::health_checks(node_base& of, any_resolver names)
     : shared_{std::make_shared<shared>(
-          shared{of, names ? std::move(names) : any_resolver{system_resolver{of.executor()}}})} {
-    if (!of.stopping()->stopped()) ends_.emplace(of.stopping(), [on = shared_.get()] { on->stop_all(); });
+          shared{of.ref(), names ? std::move(names) : any_resolver{system_resolver{of.executor()}}})} {
+    if (of.stopping()->stopped()) return;
+    shared_->on_node_stop = std::make_unique<stop_state::hook>(of.stopping(), [on = shared_.get()] { on->stop_all(); });
+    closer_ = subscription{[self = shared_] {
+        self->tell.reset();
+        self->end_all();
+    }};
+}
+
+PEERKIT_DECL detail::handler_queue::options health_checks::queue_options() const {
+    return detail::queue_options(shared_->node, "the handler of health changes",
+                                 detail::on_handler_exception::stop_node);
 }
 
 PEERKIT_DECL void health_checks::on_change(handler tell) {
@@ -148,14 +164,15 @@ PEERKIT_DECL result<void> health_checks::add(std::string_view service, ttl_check
 
 PEERKIT_DECL result<void> health_checks::begin(running wanted) {
     constexpr std::chrono::milliseconds apart{100};
-    if (auto const ready = shared_->node.check_running(); !ready) return ready;
+    if (!shared_->node) return fail(net_error::stopped);
+    if (auto const ready = shared_->node->check_running(); !ready) return ready;
     auto const* const reported = std::get_if<ttl_check>(&wanted.what);
     auto const* const https = std::get_if<https_check>(&wanted.what);
     auto const valid = reported != nullptr ? check(*reported)
                        : https != nullptr  ? check(*https, wanted.how)
                                            : check(std::get<service_check>(wanted.what), wanted.how);
     if (!valid) return valid;
-    service const* const offered = shared_->node.self().find_service(wanted.service);
+    service const* const offered = shared_->node->self().find_service(wanted.service);
     if (offered == nullptr) return fail(core_error::not_found, 0, "service name");
     if (shared_->all.contains(wanted.service)) return fail(core_error::duplicate_key, 0, "service name");
 
@@ -166,7 +183,7 @@ PEERKIT_DECL result<void> health_checks::begin(running wanted) {
     if (takes_reports) wanted.expires = now + reported->time_to_live;
     auto const one = std::make_shared<running>(std::move(wanted));
     shared_->all.emplace(one->service, one);
-    asio::co_spawn(shared_->node.executor(), takes_reports ? await_reports(shared_, one) : follow(shared_, one),
+    asio::co_spawn(shared_->node->executor(), takes_reports ? await_reports(shared_, one) : follow(shared_, one),
                    [on = shared_](std::exception_ptr e) {
                        if (!e) return;
                        on->stop_all();
@@ -199,13 +216,12 @@ PEERKIT_DECL result<void> health_checks::remove(std::string_view service) {
     return {};
 }
 
-PEERKIT_DECL void health_checks::stop() {
-    for (auto const& [service, one] : std::exchange(shared_->all, {})) shared_->end(*one);
-}
+PEERKIT_DECL void health_checks::stop() { shared_->end_all(); }
 
 PEERKIT_DECL asio::awaitable<void> health_checks::await_reports(std::shared_ptr<shared> self,
                                                                 std::shared_ptr<running> one) {
-    asio::any_io_executor const executor = self->node.executor();
+    if (!self->node) co_return;
+    asio::any_io_executor const executor = self->node->executor();
     std::chrono::milliseconds const time_to_live = std::get<ttl_check>(one->what).time_to_live;
     for (;;) {
         co_await pause_until(executor, one->stop, to_steady(one->expires));
@@ -219,7 +235,8 @@ PEERKIT_DECL asio::awaitable<void> health_checks::await_reports(std::shared_ptr<
 }
 
 PEERKIT_DECL asio::awaitable<void> health_checks::follow(std::shared_ptr<shared> self, std::shared_ptr<running> one) {
-    asio::any_io_executor const executor = self->node.executor();
+    if (!self->node) co_return;
+    asio::any_io_executor const executor = self->node->executor();
     for (;;) {
         co_await pause_until(executor, one->stop, to_steady(one->schedule.due()));
         if (one->stop->stopped()) co_return;

@@ -34,6 +34,7 @@ PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& on, std::s
     if (!link) return fail(link.error());
     auto const machine = std::make_shared<data::detail::partitioned_machine>(**link, options, division);
     partitioned_map made{std::make_shared<state>(state{*link, machine, division.timeout}), on.executor()};
+    made.closer_ = subscription{[self = made.state_] { self->link->close(); }};
     auto const attached =
         detail::map_writer::attach(**link, *machine, options.directory, std::string{name} + ".shards");
     if (!attached) return fail(attached.error());
@@ -42,11 +43,28 @@ PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& on, std::s
     return made;
 }
 
-PEERKIT_DECL partitioned_map::~partitioned_map() {
-    if (state_) state_->link->close();
+PEERKIT_DECL result<subscription> partitioned_map::watch(std::string_view prefix, change_handler on_change) {
+    std::uint64_t id = 0;
+    return add_watcher(prefix, std::move(on_change), id);
 }
 
-PEERKIT_DECL result<subscription> partitioned_map::watch(std::string_view prefix, change_handler on_change) {
+PEERKIT_DECL result<subscription> partitioned_map::watch_queued(std::string_view prefix,
+                                                                detail::coroutine_handler<map_change> handler) {
+    auto const id = std::make_shared<std::uint64_t>();
+    auto const queue = state_->link->make_queue("the watcher of the prefix " + in_quotes(prefix));
+    // Every call holds a pause of the watcher, which bounds the queue.
+    auto enqueue = [weak = std::weak_ptr{state_}, id, queue, handler = std::move(handler)](map_change const& change) {
+        if (auto const self = weak.lock()) self->machine->watchers().pause(*id);
+        auto const paused = std::make_shared<subscription>([weak, id] {
+            if (auto const self = weak.lock()) self->machine->watchers().resume(*id);
+        });
+        queue->push([handler, change, paused] { return handler(change); }, 0);
+    };
+    return add_watcher(prefix, std::move(enqueue), *id);
+}
+
+PEERKIT_DECL result<subscription> partitioned_map::add_watcher(std::string_view prefix, change_handler on_change,
+                                                               std::uint64_t& id) {
     if (state_->link->is_closed()) return fail(net_error::stopped);
     auto handler = std::make_shared<change_handler const>(std::move(on_change));
     auto const note = [&link = *state_->link, weak = std::weak_ptr{handler}](std::string_view key,
@@ -61,6 +79,7 @@ PEERKIT_DECL result<subscription> partitioned_map::watch(std::string_view prefix
     };
     auto const number = state_->machine->watchers().add(prefix, note);
     if (!number) return fail(number.error());
+    id = *number;
     return subscription{[weak = std::weak_ptr{state_}, number = *number, handler = std::move(handler)] {
         if (auto const self = weak.lock()) self->machine->watchers().remove(number);
     }};

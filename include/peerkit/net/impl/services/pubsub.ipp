@@ -92,11 +92,9 @@ PEERKIT_DECL result<pubsub> pubsub::open(node_base& on, data::topic_options cons
     if (!link) return fail(link.error());
     auto made = std::make_shared<state>(std::move(*link), options);
     made->link->run(made->machine);
-    return pubsub{std::move(made), on.executor()};
-}
-
-PEERKIT_DECL pubsub::~pubsub() {
-    if (state_) state_->link->close();
+    pubsub topics{made, on.executor()};
+    topics.closer_ = subscription{[made] { made->link->close(); }};
+    return topics;
 }
 
 PEERKIT_DECL result<subscription> pubsub::subscribe(std::string_view prefix, message_handler on_message,
@@ -125,6 +123,36 @@ PEERKIT_DECL result<subscription> pubsub::subscribe_batches(std::string_view pre
         auto const self = weak.lock();
         if (self && self->handlers.remove(text, ticket)) self->machine->unsubscribe(text);
     }};
+}
+
+PEERKIT_DECL pubsub::batch_handler pubsub::queue_messages(std::string_view prefix,
+                                                          detail::coroutine_handler<data::topic_message> on_message,
+                                                          detail::coroutine_handler<data::topic_gap> on_gap) {
+    if (!on_gap) {
+        on_gap = [&self = *state_, prefix = std::string{prefix}](data::topic_gap const& gap) {
+            self.report_gap(prefix, gap);
+            return asio::awaitable<void>{};
+        };
+    }
+    auto const queue = state_->link->make_queue(detail::handler_name(prefix));
+    // Every call holds the batch, which delays its confirmation and so bounds the queue.
+    return [queue, on_message = std::move(on_message), on_gap = std::move(on_gap)](topic_batch const& batch) {
+        if (batch.gap().count != 0) queue->push([on_gap, batch] { return on_gap(batch.gap()); }, 0);
+        batch.for_each([&](data::topic_message const& received) {
+            auto view = [batch, topic = std::string{received.topic}, payload = received.payload] {
+                return data::topic_message{batch.gap().from, topic, payload};
+            };
+            queue->push(detail::deferred_call(on_message, std::move(view)), 0);
+        });
+    };
+}
+
+PEERKIT_DECL pubsub::batch_handler pubsub::queue_batches(std::string_view prefix,
+                                                         detail::coroutine_handler<topic_batch> handler) {
+    auto const queue = state_->link->make_queue(detail::handler_name(prefix));
+    return [queue, handler = std::move(handler)](topic_batch const& batch) {
+        queue->push([handler, batch] { return handler(batch); }, 0);
+    };
 }
 
 PEERKIT_DECL result<void> pubsub::publish_now(std::string_view topic, payload_view payload) {

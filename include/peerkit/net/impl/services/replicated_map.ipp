@@ -17,13 +17,24 @@ namespace net {
 class replicated_map::state : public std::enable_shared_from_this<state> {
 public:
     state(std::shared_ptr<detail::data_link> on, data::map_options const& options)
-        : link{std::move(on)}, machine{std::make_shared<data::detail::replicated_machine>(*link, options)} {
+        : link{std::move(on)}, machine{std::make_shared<data::detail::replicated_machine>(*link, options)},
+          max_bytes{options.max_bytes} {
         machine->on_change = [this](std::string_view key, bool is_counter) { note(key, is_counter); };
+    }
+
+    [[nodiscard]] map_change read(std::string const& key, bool is_counter) const {
+        map_change change{key};
+        if (is_counter)
+            change.count = machine->count(key);
+        else if (auto const value = machine->get(key))
+            change.value.emplace(*value);
+        return change;
     }
 
     std::shared_ptr<detail::data_link> link;
     std::shared_ptr<data::detail::replicated_machine> machine;
     data::detail::prefix_handlers<change_handler> watchers;
+    std::size_t max_bytes;
 
 private:
     void note(std::string_view key, bool is_counter) {
@@ -36,11 +47,7 @@ private:
             for (auto const& ticket : watchers.matching(key)) {
                 auto const handler = ticket.lock();
                 if (!handler || link->is_closed()) continue;
-                map_change change{key};
-                if (is_counter)
-                    change.count = machine->count(key);
-                else if (auto const value = machine->get(key))
-                    change.value.emplace(*value);
+                map_change const change = read(key, is_counter);
                 try {
                     (*handler)(change);
                 } catch (...) {
@@ -60,16 +67,13 @@ PEERKIT_DECL result<replicated_map> replicated_map::open(node_base& on, std::str
     auto link = detail::data_link::open(on, "peerkit/map/" + std::string{name});
     if (!link) return fail(link.error());
     replicated_map made{std::make_shared<state>(*link, options), on.executor()};
+    made.closer_ = subscription{[self = made.state_] { self->link->close(); }};
     auto const attached =
         detail::map_writer::attach(**link, *made.state_->machine, options.directory, std::string{name} + ".map");
     if (!attached) return fail(attached.error());
     made.state_->machine->begin();
     (*link)->run(made.state_->machine);
     return made;
-}
-
-PEERKIT_DECL replicated_map::~replicated_map() {
-    if (state_) state_->link->close();
 }
 
 PEERKIT_DECL result<void> replicated_map::set(std::string_view key, payload_view value,
@@ -110,6 +114,19 @@ PEERKIT_DECL subscription replicated_map::watch(std::string_view prefix, change_
     return subscription{[weak = std::weak_ptr{state_}, text = std::move(text), ticket = std::move(ticket)] {
         if (auto const self = weak.lock()) self->watchers.remove(text, ticket);
     }};
+}
+
+PEERKIT_DECL subscription replicated_map::watch_queued(std::string_view prefix,
+                                                       detail::coroutine_handler<map_change> handler) {
+    constexpr std::size_t key_overhead = 96; // as `max_bytes` counts it
+    auto const queue = state_->link->make_queue("the watcher of the prefix " + in_quotes(prefix), state_->max_bytes);
+    // The state owns the queue, so it exists whenever a call starts.
+    return watch(prefix, [self = state_.get(), queue, handler = std::move(handler)](map_change const& change) {
+        bool const is_counter = change.count.has_value();
+        auto read = [self, key = change.key, is_counter] { return self->read(key, is_counter); };
+        queue->push(detail::deferred_call(handler, std::move(read)), change.key.size() + key_overhead,
+                    change.key + (is_counter ? 'c' : 'v'));
+    });
 }
 
 PEERKIT_DECL data::map_status replicated_map::status() const { return state_->machine->status(); }

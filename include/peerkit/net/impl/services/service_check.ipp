@@ -201,8 +201,9 @@ PEERKIT_DECL result<void> check(https_check const& what, check_options const& ho
 
 PEERKIT_DECL result<void> check(ttl_check const& what) { return detail::check_time(what.time_to_live, "time_to_live"); }
 
-PEERKIT_DECL asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, https_check what,
-                                                     std::chrono::milliseconds timeout, any_http_client& client) {
+PEERKIT_DECL asio::awaitable<check_result> detail::run_https_check(std::shared_ptr<stop_state> stop, https_check what,
+                                                                   std::chrono::milliseconds timeout,
+                                                                   any_http_client& client) {
     auto asked = detail::request_for(what.url, "https://");
     if (!asked) co_return detail::critical(asked.error());
     asked->timeout = timeout;

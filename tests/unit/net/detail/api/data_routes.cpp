@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -17,7 +18,7 @@ TEST_CASE("the metrics have the keys of each map by its name") {
     REQUIRE(map.set("k", "v"));
     peerkit::net::api_router router;
     peerkit::net::detail::data_routes routes{router, 1};
-    routes.attach("sessions", {&map}, false);
+    routes.attach("sessions", {std::make_shared<peerkit::net::replicated_map>(std::move(map))}, false);
     peerkit::metrics_writer out{"node"};
     routes.write_metrics(out);
     CHECK(std::move(out).text().find("node_map_keys{map=\"sessions\"} 1\n") != std::string::npos);

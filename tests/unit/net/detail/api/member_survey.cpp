@@ -15,7 +15,7 @@ TEST_CASE("a question to no member ends at once") {
     http_client one{b};
     one.ask("/stream");
     REQUIRE(one.sees("begin|"));
-    auto const by = std::make_shared<peerkit::net::node_base*>(nullptr);
+    auto const by = std::make_shared<peerkit::net::node_ref>();
     std::make_shared<peerkit::net::member_survey>(by, std::vector<peerkit::net::member_info>{},
                                                   peerkit::net::member_survey::question{"t", "", 1s},
                                                   std::move(b.streams.front()))

@@ -90,7 +90,7 @@ TEST_CASE("a cancelled request to a group ends, and hands out no further answer"
         {.name = "a"}, "silent", "", 1min, [&](member_answer const&) { return ++answers != 0; },
         asio::bind_cancellation_slot(signal.slot(), [&](result<void> how) { done = how; }));
     REQUIRE(eventually(s.loop, [&] { return !s.open_requests.empty(); }));
-    signal.emit(asio::cancellation_type::total);
+    signal.emit(asio::cancellation_type::terminal);
     // The cancellation is posted. The node answers itself directly behind it, before the coroutine has ended.
     asio::post(s.loop, [&] { CHECK(s.a.respond(s.open_requests[0], "late")); });
     REQUIRE(s.from_another_thread([&] { return s.a.request(s.b.id(), "name", "", 1min, asio::use_future); }));

@@ -1,0 +1,30 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Makes braced arguments safe inside a co_await expression.
+#ifndef PEERKIT_NET_DETAIL_IO_BRACED_HPP
+#define PEERKIT_NET_DETAIL_IO_BRACED_HPP
+
+#include <peerkit/detail/config.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+/// Receives the braces that a caller writes for an aggregate `T`, and converts to `T`.
+///
+/// If an aggregate is initialized inside a `co_await` expression, g++ 12 copies its members bitwise and destroys both
+/// copies. A specialization has the same fields as references, so it accepts the same initializers and owns nothing.
+/// An asynchronous function declares `template <std::convertible_to<T> Argument = braced<T>>` and takes `Argument&&`:
+/// braces select the default. It must convert the argument before it returns. tests/lint/awaited.py enforces this.
+template <typename T>
+struct braced;
+
+/// Supplies the fields that the braces leave out.
+template <typename T>
+[[nodiscard]] T const& defaults() {
+    static T const instance{};
+    return instance;
+}
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#endif
