@@ -399,7 +399,7 @@ private:
         template <typename F>
         auto call_attached(F const& f) {
             auto on_node = [&f](Node&) { return f(); };
-            if (is_own_thread()) return call(on_node);
+            if (is_own_thread()) return waiting<decltype(on_node)>::here(on_node, *node);
             std::unique_lock locked{lifecycle};
             if (!has_ended) return post_and_wait<decltype(on_node)>(on_node, std::move(locked));
             if constexpr (detail::ReturnsAwaitable<F const>)
