@@ -123,6 +123,7 @@ CODES = header("peerkit/registry/error.hpp", '    {bad, 400, "bad", "it is bad"}
 PAGE = "# peerkit\n\n## Two `words`!\n\n[a](docs/a.md#a-page) [b](#two-words) [c](https://example.org/x.md#y) `[d](x)`\n"
 # Files only one lint looks at.
 GOOD_FOR = {
+    "file_names": dict.fromkeys(["null", "a.nul", "com10", "console.txt", "a b/.c", "caf\xe9", "x" * 120], ""),
     "openapi": {
         "docs/registry_openapi.yaml": OPENAPI,
         "include/peerkit/registry/api.hpp": ROUTES,
@@ -359,6 +360,15 @@ BAD = {
             {"tests/mutations.txt": "[a bug]\nfile core/a.hpp\n- peerkit\n+\n"},
             {"tests/mutations.txt": "[a bug]\nfile core/none.hpp\n- ifndef\n+\n"},
         ],
+    },
+    "file_names": {
+        "reserved": [
+            {name: ""} for name in ("nul", "Aux.tar.gz", "con/a", "prn .txt", "COM1", "lpt\xb2", "CONIN$", "git~1", "tests/released/nul")
+        ],
+        "character": [{f"a{character}b": ""} for character in '<>:"\\|?*\t\n\udcff'],
+        "ending": [{"a.": ""}, {"a ": ""}, {"a./b": ""}],
+        "collision": [{"NULL": ""}, {"Include/a": ""}, {"Null/a": ""}, {"cafe\u0301": ""}, {"CAF\xc9": ""}],
+        "length": [{"x" * 121: ""}, {"d/" * 60 + "x": ""}],
     },
     "committed": {
         "path": [

@@ -43,10 +43,11 @@ def sources(root):
 
 def committed(root):
     """Every file git tracks or would track but those of RELEASED; without git every file outside build trees."""
-    return [p for p in _committed(root) if p.relative_to(root).parts[:2] != RELEASED]
+    return [p for p in tracked(root) if p.is_file() and p.relative_to(root).parts[:2] != RELEASED]
 
 
-def _committed(root):
+def tracked(root):
+    """The same, including RELEASED and all symbolic links."""
     try:
         listed = subprocess.run(
             ["git", "-C", str(root), "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
@@ -57,8 +58,8 @@ def _committed(root):
             ["git", "-C", str(root), "rev-parse", "--show-toplevel"], capture_output=True, check=True, text=True
         ).stdout.strip()
         if pathlib.Path(top).resolve() == root.resolve():
-            paths = {root / name for name in listed.decode().split("\0") if name}
-            return sorted(p for p in paths if p.is_file())
+            paths = {root / name for name in listed.decode(errors="surrogateescape").split("\0") if name}
+            return sorted(p for p in paths if p.is_file() or p.is_symlink())
     except (OSError, subprocess.CalledProcessError):
         pass
     return sorted(
