@@ -27,6 +27,13 @@ struct service_manager {
     }
 };
 
+#elif defined(__APPLE__)
+
+/// launchd has no readiness protocol.
+struct service_manager {
+    static void notify(std::string_view) noexcept {}
+};
+
 #else
 
 /// The protocol of sd_notify(3). Without the variable NOTIFY_SOCKET it does nothing.

@@ -9,8 +9,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <optional>
 #include <system_error>
 
@@ -84,30 +86,34 @@ double factor_of(std::string_view name, unit counted) {
     return counted == unit::percent && name == "%" ? 1 : 0;
 }
 
+/// "2.5" and "1e3"; none if the text has anything else. macOS 15 has no `from_chars` for `double`. The programs never
+/// leave the "C" locale, so `strtod` differs only in accepting leading space, a plus sign and hexadecimal.
+std::optional<double> plain_number(std::string_view text) {
+    if (text.empty() || text.front() <= ' ' || text.front() == '+' || text.find_first_of("xX") != text.npos)
+        return std::nullopt;
+    std::string const terminated{text};
+    char* end = nullptr;
+    errno = 0;
+    double const number = std::strtod(terminated.c_str(), &end);
+    return errno == 0 && end == terminated.c_str() + terminated.size() ? std::optional{number} : std::nullopt;
+}
+
 /// "1h 30m" in seconds, "1G" in MiB; none if it is no such number.
 std::optional<double> amount(std::string_view text, unit counted) {
     constexpr std::string_view of_number = "0123456789.-";
     double all = 0;
     for (bool first = true; !text.empty(); first = false) {
-        if (of_number.find(text.front()) == of_number.npos) return std::nullopt; // "inf"
-        double part = 0;
-        auto const [end, ec] = std::from_chars(text.data(), text.data() + text.size(), part, std::chars_format::fixed);
-        if (ec != std::errc{}) return std::nullopt;
-        text = trimmed(text.substr(static_cast<std::size_t>(end - text.data())));
+        std::string_view const digits = text.substr(0, text.find_first_not_of(of_number));
+        auto const part = plain_number(digits);
+        if (!part) return std::nullopt;
+        text = trimmed(text.substr(digits.size()));
         std::size_t const letters = std::min(text.find_first_of("0123456789.- "), text.size());
         double const factor = factor_of(lower(text.substr(0, letters)), counted);
         text = trimmed(text.substr(letters));
         if (factor == 0 || (letters == 0 && !(first && text.empty()))) return std::nullopt;
-        all += part * factor;
+        all += *part * factor;
     }
     return all;
-}
-
-/// "2.5" and "1e3"; none if the text has anything else.
-std::optional<double> plain_number(std::string_view text) {
-    double found = 0;
-    auto const [end, ec] = std::from_chars(text.data(), text.data() + text.size(), found);
-    return ec == std::errc{} && end == text.data() + text.size() ? std::optional{found} : std::nullopt;
 }
 
 std::string written(double number) {

@@ -59,9 +59,11 @@ target_compile_definitions(platform_tests PRIVATE PEERKIT_TEST_DATA="data" PEERK
 file(CREATE_LINK "${tests}/data" "${PROJECT_BINARY_DIR}/data" SYMBOLIC)
 add_custom_target(programs ALL)
 add_dependencies(programs ${programs})
-if(WIN32)
+if(WIN32 OR NOT CMAKE_CROSSCOMPILING)
     add_custom_target(more ALL)
     add_dependencies(more peerkit_registry peerkit_discover)
+endif()
+if(WIN32)
     peerkit_add_program(child SOURCES child.cpp)
     # Every header after those of COM, which make macros of words such as `interface`.
     file(GLOB_RECURSE headers RELATIVE "${peerkit_SOURCE_DIR}/include" "${peerkit_SOURCE_DIR}/include/*.hpp")
@@ -86,6 +88,7 @@ foreach(source IN LISTS sources)
     if(name STREQUAL "sim.determinism")
         set(only "--test-case=*on record*") # the others take minutes without optimisation
     endif()
-    add_test(NAME ${name} COMMAND platform_tests "--source-file=*/${relative}" ${only})
+    string(REPLACE "/" "?" pattern "*/${relative}") # MSVC's __FILE__ mixes slashes and backslashes
+    add_test(NAME ${name} COMMAND platform_tests "--source-file=${pattern}" ${only})
     set_tests_properties(${name} PROPERTIES LABELS portable TIMEOUT 900 SKIP_RETURN_CODE 77)
 endforeach()

@@ -6,10 +6,14 @@ set -euo pipefail
 usage() {
     cat <<'USAGE'
 usage: tests/platforms/headers.sh FOLDER TARGET
+       tests/platforms/headers.sh FOLDER macos TREE
        tests/platforms/headers.sh FOLDER msvc STL [SOURCE...]
 
-TARGET is a target of Zig's clang, such as aarch64-macos. That compiler has the headers of many systems; it is installed
+TARGET is a target of Zig's clang, such as x86_64-freebsd. That compiler has the headers of many systems; it is installed
 from PyPI into FOLDER, in the version of tests/requirements.txt. The headers of the dependencies are Debian's.
+
+macos also checks every source file that the build tree TREE would compile, with its flags, JOBS at a time. Configure TREE
+for Ninja and g++. This uses an older Zig, whose libc++ lacks what that of macOS 15 lacks, such as from_chars for double.
 
 msvc compiles for Microsoft's target and with Microsoft's standard library; with SOURCE, those files instead of the headers.
 STL is a checkout of the repository microsoft/STL, which supports one version of clang at a time: its commit 2a62bf7b fits.
@@ -20,7 +24,8 @@ USAGE
 }
 
 case ${2:-}:$# in
-    msvc:2 | :*) usage >&2 ;;
+    msvc:2 | macos:2 | :*) usage >&2 ;;
+    macos:3) tree=$(realpath "$3") zig_version=0.14.1 ;;
     msvc:*) library=$(realpath -m "$3")/stl/inc ;;
     *:2) ;;
     *) usage >&2 ;;
@@ -28,12 +33,12 @@ esac
 folder=$(realpath -m "$1") target=$2
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . tests/run/pypi.sh
-use_zig "$folder"
+use_zig "$folder" "${zig_version:-}"
 
 # The rest of /usr/include belongs to this system.
 dependencies=$folder/include-$target
 mkdir -p "$dependencies/openssl"
-ln -sf /usr/include/{asio,sodium,sodium.h,simdjson.h,tl,lz4.h,sqlite3.h,ares*.h} "$dependencies"
+ln -sf /usr/include/{asio,doctest,sodium,sodium.h,simdjson.h,tl,lz4.h,sqlite3.h,ares*.h} "$dependencies"
 ln -sf /usr/include/openssl/* /usr/include/*/openssl/* "$dependencies/openssl"
 
 source=$folder/$target.cpp
@@ -41,6 +46,21 @@ source=$folder/$target.cpp
 cat examples/hello.cpp >>"$source"
 flags=(-std=c++20 -Wall -Wextra -Wconversion -Wshadow -Werror -I include -isystem "$dependencies" -DASIO_STANDALONE
     -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE)
+
+if [ "$target" = macos ]; then
+    # `zig c++` would set these paths and macros, but it cannot skip code generation.
+    compiler=("$zig/zig" clang --target=arm64-apple-macos15 -fsyntax-only -nostdinc -isystem "$dependencies"
+        "-isystem$zig/lib/"{libcxx/include,libcxxabi/include,include,libc/include/any-macos-any}
+        -D_LIBCPP_{ABI_VERSION=1,ABI_NAMESPACE=__1,PSTL_BACKEND_SERIAL,HARDENING_MODE=_LIBCPP_HARDENING_MODE_NONE}
+        -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE)
+    "${compiler[@]}" "${flags[@]}" "$source"
+    only_gcc='-f\S+|--param=\S+|-Wno-subobject-linkage'
+    ninja -C "$tree" -t commands all | grep -e ' -c ' |
+        sed -E "s/^\S+ //; s/ -MD .* -c / /; s/ ($only_gcc)//g" >"$folder/macos-arguments"
+    xargs -L 1 -P "${JOBS:-1}" "${compiler[@]}" <"$folder/macos-arguments"
+    echo "$(wc -l <"$folder/macos-arguments") translation units compile"
+    exit
+fi
 
 if [ "$target" != msvc ]; then
     "$zig/zig" c++ -target "$target" -O0 -g0 -fno-sanitize=all "${flags[@]}" -c "$source" -o "$folder/$target.o"

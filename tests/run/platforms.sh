@@ -23,8 +23,11 @@ job_mixed() { # the programs of these four platforms in one cluster
     check "one cluster" "${within[@]}" python3 -B tests/platforms/mixed_cluster.py windows arm64 s390x musl
 }
 
-job_macos() { # all headers compile for macOS
-    compile_headers aarch64-macos
+job_macos() { # all headers, and the programs and tests of the job native, compile for macOS 15
+    install_basics python3-venv
+    tree=$platforms/macos
+    cmake -S tests/platforms -B "$tree" -G Ninja --log-level=WARNING -DCMAKE_CXX_COMPILER=g++ -DCMAKE_CXX_COMPILER_LAUNCHER=
+    check "headers, programs and tests" env "JOBS=$JOBS" bash tests/platforms/headers.sh "$platforms" macos "$tree"
 }
 
 job_freebsd() { # all headers compile for FreeBSD

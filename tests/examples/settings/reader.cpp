@@ -257,7 +257,8 @@ TEST_CASE("a number may have its unit") {
     CHECK(read("--loss", "5 %").empty());
     CHECK(read("--precise", "250ms").empty());
     CHECK(precise == std::chrono::milliseconds{250});
-    for (char const* const text : {"500ms", "2d", "5G", "1m30", "-5", "inf", "0x5", "s", "1e3", "5 apples"})
+    for (char const* const text :
+         {"500ms", "2d", "5G", "1m30", "-5", "inf", "0x5", "s", "1e3", "5 apples", "5.5.5", "5-1", "."})
         CHECK(read("--time", text) == "--time '" + std::string{text} +
                                           "': takes a number of seconds from 1 to 86400, also written as 30s or 5m");
     CHECK(read("--size", "64s").find("a number of MiB from 1 to 4096") != std::string::npos);

@@ -160,7 +160,7 @@ TEST_CASE("of many that create an identity at once all get the same") {
 
 TEST_CASE("a file others can get at is refused, and not replaced") {
     scratch const dir;
-    for (mode_t const open : {0604U, 0601U, 0602U, 0644U, 0666U, 0777U}) {
+    for (mode_t const open : std::initializer_list<mode_t>{0604U, 0601U, 0602U, 0644U, 0666U, 0777U}) {
         fs::remove(dir / "id");
         write(dir / "id", golden_text, open);
         check_refused(crypto::load_identity(dir / "id"), crypto_error::key_file_permissions, 0);
@@ -169,7 +169,7 @@ TEST_CASE("a file others can get at is refused, and not replaced") {
         CHECK(read(dir / "id") == golden_text);
     }
     // 0440 and 0660 are what a Kubernetes volume with fsGroup has.
-    for (mode_t const closed : {0600U, 0400U, 0700U, 0440U, 0640U, 0660U}) {
+    for (mode_t const closed : std::initializer_list<mode_t>{0600U, 0400U, 0700U, 0440U, 0640U, 0660U}) {
         fs::remove(dir / "id");
         write(dir / "id", golden_text, closed);
         CHECK(crypto::load_identity(dir / "id"));
@@ -186,7 +186,7 @@ TEST_CASE("whose file it is and what kind decides before its content") {
     CHECK(crypto::detail::check_key_file(status, {1001, {}}).error() == crypto_error::key_file_owner);
     status.st_mode = S_IFREG | 0644;
     CHECK(crypto::detail::check_key_file(status, root).error() == crypto_error::key_file_permissions);
-    for (mode_t const kind : {mode_t{S_IFDIR}, mode_t{S_IFCHR}, mode_t{S_IFSOCK}}) {
+    for (mode_t const kind : std::initializer_list<mode_t>{mode_t{S_IFDIR}, mode_t{S_IFCHR}, mode_t{S_IFSOCK}}) {
         status.st_mode = kind | 0600;
         CHECK(crypto::detail::check_key_file(status, mine).error() == crypto_error::key_file_not_regular);
     }
