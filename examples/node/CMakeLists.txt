@@ -25,7 +25,8 @@ peerkit_add_program_library(peerkit_node_settings
     compose/compose_file.cpp
     compose/json_fields.cpp
     compose/json_line.cpp
-    compose/network_file.cpp)
+    compose/network_file.cpp
+    daemon/service_changes.cpp)
 target_link_libraries(peerkit_node_settings PUBLIC peerkit_settings peerkit::api)
 
 if(NOT PEERKIT_BUILD_PROGRAMS)

@@ -107,8 +107,10 @@ std::string read_secret(std::string const& path, std::string const& where) {
 }
 
 bool is_there(std::string const& path) {
-    std::error_code ignored;
-    return std::filesystem::exists(process::path_of(path), ignored);
+    std::error_code failure;
+    bool const exists = std::filesystem::exists(process::path_of(path), failure);
+    if (failure == std::errc::io_error) throw refusal{shown(path) + ": " + failure.message()};
+    return exists;
 }
 
 std::string at_home(std::string const& path) {

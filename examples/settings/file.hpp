@@ -34,7 +34,7 @@ std::string read_secret(std::string const& path, std::string const& where);
 /// @throws refusal if the text is not UTF-8
 std::string_view as_utf8(std::string_view text, std::string const& path);
 
-/// Whether a file or directory exists.
+/// Whether a file or directory exists. @throws refusal on an I/O error
 bool is_there(std::string const& path);
 
 /// The path with the home directory in place of ~ and $HOME, which no shell has replaced. The path stays as it is if

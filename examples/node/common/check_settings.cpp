@@ -207,8 +207,11 @@ void make_state_directory(run_settings const& s, reader const& given, bool makes
     std::error_code ec{program_settings::why_not_made(s.state_directory, true), std::generic_category()};
     if (!ec && makes_files) {
         std::filesystem::path const whole = std::filesystem::absolute(process::path_of(s.state_directory), ec) / "";
-        std::filesystem::create_directories(whole.parent_path().parent_path(), ec);
+        bool const has_new_parents = std::filesystem::create_directories(whole.parent_path().parent_path(), ec);
         if (!ec) ec.assign(peerkit::sys::directory::make(s.state_directory), std::generic_category());
+        std::string ancestor = s.state_directory;
+        for (auto levels = has_new_parents ? std::distance(whole.begin(), whole.end()) : 1; !ec && levels > 0; --levels)
+            ec.assign(peerkit::sys::sync_directory(ancestor += "/.."), std::generic_category());
     }
     if (ec) throw refusal{code_of(ec.value()), given.named("--state-dir", s.state_directory) + ": " + ec.message()};
 }

@@ -37,8 +37,8 @@ crypto::ed25519_identity load_identity(std::string const& file, std::string cons
 }
 
 bool is_kept(std::string const& file) {
-    std::error_code ignored;
-    return std::filesystem::is_regular_file(process::path_of(file), ignored);
+    std::error_code failure; // must not turn off the saving of key changes
+    return std::filesystem::is_regular_file(process::path_of(file), failure) || failure == std::errc::io_error;
 }
 
 std::optional<crypto::network_keys> load_network_keys(std::string const& file, bool open_network,

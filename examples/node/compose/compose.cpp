@@ -40,8 +40,7 @@ constexpr char const* name_of_compose_file = "compose.yaml";
 
 /// @throws refusal if there is a Compose file that this program has not written
 void check_compose_file(std::string const& path) {
-    std::error_code ec;
-    if (!std::filesystem::exists(path, ec)) return;
+    if (!program_settings::is_there(path)) return;
     if (program_settings::read_file(path, "--out").find(compose_marker) == std::string::npos)
         refuse("--out: " + program_settings::shown(path) +
                " is not from `peerkit-node compose`; name another directory");

@@ -81,31 +81,38 @@ maintenance const* service_changes::maintenance_of(std::string const& service) c
     return of_node && !exempt.contains(service) ? &*of_node : nullptr;
 }
 
-service_changes kept_services::load() {
+std::optional<std::string> kept_services::read() const {
     std::string const path = directory_ + "/" + file_name;
-    std::error_code unknown;
-    if (directory_.empty() || !std::filesystem::exists(process::path_of(path), unknown)) return {};
-    std::string const text = program_settings::read_file(path, "--state-dir");
+    std::error_code failure;
+    if (directory_.empty() || (!std::filesystem::exists(process::path_of(path), failure) && !failure))
+        return std::nullopt;
+    return program_settings::read_file(path, "--state-dir");
+}
+
+service_changes kept_services::load() {
+    auto const text = read();
+    if (!text) return {};
     try {
         simdjson::dom::parser parser;
-        service_changes all = read_kept(parser.parse(std::string{program_settings::as_utf8(text, "the file")}));
+        service_changes all = read_kept(parser.parse(std::string{program_settings::as_utf8(*text, "the file")}));
         text_ = kept_text(all);
         return all;
     } catch (std::exception const& why) {
-        throw refusal{exit_failed, path + " cannot be used: " + why.what() +
+        throw refusal{exit_failed, directory_ + "/" + file_name + " cannot be used: " + why.what() +
                                        "; correct it, or delete it to end all that --keep has kept"};
     }
 }
 
 void kept_services::save(service_changes const& all) {
     std::string text = kept_text(all);
-    if (text == text_) return;
+    if (text == text_ && (!last_save_failed_ || read().value_or("") == text)) return;
     if (directory_.empty()) refuse("the node has no --state-dir, so it cannot keep this change");
     if (find_invalid_utf8(text)) refuse("a text that the node keeps has to be UTF-8");
     auto const place = store::state_directory::open(directory_, "services.lock");
     result<void> done = place ? result<void>{} : fail(place.error());
     if (done) done = text.empty() ? place->remove(file_name) : place->replace(file_name, file_name, text);
     if (done) done = place->sync();
+    last_save_failed_ = !done;
     if (!done) throw refusal{exit_failed, directory_ + "/" + file_name + ": " + done.error().message()};
     text_ = std::move(text);
 }

@@ -47,8 +47,12 @@ public:
     void save(service_changes const& all);
 
 private:
+    /// Returns nothing only if the file does not exist. @throws refusal
+    [[nodiscard]] std::optional<std::string> read() const;
+
     std::string directory_;
-    std::string text_; ///< of the file; empty: there is none
+    std::string text_;              ///< of the file; empty: there is none
+    bool last_save_failed_ = false; ///< it may have changed the file nevertheless
 };
 
 } // namespace node_program

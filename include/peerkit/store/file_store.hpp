@@ -96,7 +96,8 @@ public:
         return found;
     }
 
-    /// Replaces the stored state. It is on disk when the function returns. An error changes nothing.
+    /// Replaces the stored state. It is on disk when the function returns. After an error, the store holds either
+    /// the old state or the new one.
     /// @par Errors
     /// Those of `check_bounds` and `check_successor`; `unusable`, `read_only`, `full`. If nothing was loaded before,
     /// also those of `load`.

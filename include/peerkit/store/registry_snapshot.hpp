@@ -96,7 +96,8 @@ inline constexpr sqlite_schema registry_schema{0x706b7267, detail::registry_sche
 /// @par Errors
 /// For the copy `unusable`, `damaged`, `newer_format`, and `not_ours` (also if it belongs to another network); for the
 /// database `in_use` (the registry runs) and the others of `registry_database::open`. After an error, the database is
-/// as it was before. If the file system does not support hard links, it may have its new name.
+/// as it was before, or already replaced if only the final sync failed. If the file system does not support hard
+/// links, it may have its new name.
 [[nodiscard]] PEERKIT_DECL result<void> restore_registry(std::string const& snapshot, std::string const& database,
                                                          network_id const& network);
 

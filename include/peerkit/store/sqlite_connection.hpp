@@ -265,6 +265,10 @@ namespace detail {
 [[nodiscard]] PEERKIT_DECL result<sqlite_connection> open_database(std::string const& path, sqlite_schema const& schema,
                                                                    char const* pragmas);
 
+/// Runs an integrity check, a query that yields 0 for a damaged database.
+/// @par Errors `damaged`; `unusable` if the check failed because of a read error; those of `sqlite_connection::integer`
+[[nodiscard]] PEERKIT_DECL result<void> check_integrity(sqlite_connection& db, std::string_view sql, char const* doing);
+
 /// Runs a statement with these values as its parameters. Integers of any type are stored with 64 bits.
 template <typename... Values>
 [[nodiscard]] result<void> run_with(sqlite_statement& statement, Values const&... values) {

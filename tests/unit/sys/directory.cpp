@@ -29,9 +29,10 @@ TEST_CASE("a symbolic link that leads nowhere occupies its name") {
     tests::scratch_directory const folder;
     REQUIRE(::symlink("nowhere", folder.path("link").c_str()) == 0);
     sys::directory directory;
-    REQUIRE(directory.open_around(folder.path("link")) == 0);
-    CHECK(directory.has("link"));
-    CHECK_FALSE(directory.has("nowhere"));
+    REQUIRE(directory.open(folder.path()) == 0);
+    CHECK(directory.look_up("link") == 0);
+    CHECK(directory.look_up("nowhere") == ENOENT);
+    CHECK(directory.look_up(std::string(5000, 'x')) == ENAMETOOLONG);
 }
 #endif
 
@@ -45,6 +46,8 @@ TEST_CASE("a file replaces another in one step, and gets a second name only if t
     CHECK(directory.link("a", "c") == 0);
     CHECK(directory.rename("b", "a") == 0);
     CHECK(directory.rename("b", "a") == ENOENT);
+    CHECK(directory.look_up("a") == 0);
+    CHECK(directory.look_up("b") == ENOENT);
     CHECK(folder.read("a") == "second");
     CHECK(folder.read("c") == "first");
     CHECK(directory.open(folder.path("a")) == ENOTDIR);

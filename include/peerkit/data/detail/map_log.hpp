@@ -24,6 +24,9 @@ namespace data::detail {
 
 /// One write to the disk. It may be repeated after a failure.
 struct disk_order {
+    /// The field of the error for a file that was deleted or truncated. Repeating the order cannot help.
+    static constexpr char const* file_lost = "map file";
+
     bool is_for_next = false; ///< the file that takes a snapshot, and not the current one
     bytes header{};           ///< if it is not empty, the file is made anew with it
     std::uint64_t offset = 0; ///< the file is cut off here, and `frames` follow
@@ -58,6 +61,10 @@ public:
     /// True until the snapshot has replaced the current file.
     [[nodiscard]] bool has_snapshot() const noexcept { return file_.is_next; }
 
+    /// Abandons a lost file and all pending changes. Begin a snapshot next: nothing more is confirmed until it ends.
+    PEERKIT_DECL void begin_rewrite();
+    [[nodiscard]] bool is_rewriting() const noexcept { return is_rewriting_; }
+
     /// How many changes were logged, and how many of them are safe on the disk.
     /// @{
     [[nodiscard]] std::uint64_t logged() const noexcept { return logged_; }
@@ -68,7 +75,10 @@ public:
 
     /// Returns none if there is nothing to write. Call `on_written` before the next call.
     [[nodiscard]] PEERKIT_DECL std::optional<disk_order> next_order();
-    void on_written() noexcept { stored_ = ordered_; }
+    void on_written() noexcept {
+        is_rewriting_ = is_rewriting_ && has_snapshot();
+        if (!is_rewriting_) stored_ = ordered_;
+    }
 
 private:
     static constexpr std::size_t frame_size = std::size_t{32} << 10U;
@@ -89,6 +99,7 @@ private:
     std::deque<frame> closed_;
     std::size_t waiting_bytes_ = 0;
     std::uint64_t logged_ = 0, ordered_ = 0, stored_ = 0;
+    bool is_rewriting_ = false;
 };
 
 } // namespace data::detail

@@ -73,7 +73,7 @@ PEERKIT_DECL void holdings::on_refused(error const& why) {
 }
 
 PEERKIT_DECL void holdings::on_tick() {
-    if (order_ && !is_writing_) node_.wake_at(repeat_at_);
+    if (disk_error_ && !is_writing_) node_.wake_at(repeat_at_);
     if (next_expiry_ != 0) free_due(false, clock_.now());
     if (next_erasure_ != 0) free_due(true, age());
 }
@@ -103,9 +103,9 @@ PEERKIT_DECL void holdings::begin_log(map_log::start const& from, bool is_damage
 }
 
 PEERKIT_DECL std::shared_ptr<disk_order const> holdings::next_order(bool is_last) {
-    if (!log_ || is_writing_ || (order_ && !is_last && node_.now() < repeat_at_)) return nullptr;
+    if (!log_ || is_writing_ || (disk_error_ && !is_last && node_.now() < repeat_at_)) return nullptr;
     if (!order_) {
-        if (!is_last || needs_snapshot_) go_on_with_snapshot();
+        if (!is_last || needs_snapshot_ || log_->is_rewriting()) go_on_with_snapshot();
         if (auto made = log_->next_order()) order_ = std::make_shared<disk_order const>(std::move(*made));
     }
     is_writing_ = order_ != nullptr;
@@ -119,6 +119,17 @@ PEERKIT_DECL void holdings::on_written(result<void> const& outcome) {
         order_.reset();
         disk_error_.reset();
         return;
+    }
+    if (outcome.error().field() == disk_order::file_lost) {
+        bool const is_lost_again = log_->is_rewriting(); // then back off, as for any other error
+        log_->begin_rewrite();
+        needs_snapshot_ = true;
+        order_.reset();
+        if (!is_lost_again) {
+            disk_error_.reset();
+            return node_.notify(outcome.error(),
+                                "the file of " + node_.topic() + " was deleted or truncated; rewriting it from memory");
+        }
     }
     if (!std::exchange(disk_error_, outcome.error())) {
         node_.notify(outcome.error(), node_.topic() + " cannot be stored, and confirms no write until it can: " +

@@ -49,6 +49,14 @@ PEERKIT_DECL void map_log::end_snapshot(std::function<void()> const& write_seen)
     closed_.back().ends_snapshot = true;
 }
 
+PEERKIT_DECL void map_log::begin_rewrite() {
+    close_frame();
+    closed_.clear();
+    waiting_bytes_ = 0;
+    file_.is_next = false;
+    is_rewriting_ = true;
+}
+
 PEERKIT_DECL std::optional<disk_order> map_log::next_order() {
     close_frame();
     if (closed_.empty()) return std::nullopt;

@@ -27,14 +27,18 @@ public:
     /// @par Errors
     /// `bad_checksum` if a header is damaged; `newer_format`; `not_ours`; those of `state_directory::read`
     [[nodiscard]] PEERKIT_DECL result<bool> load(data::detail::holdings& into) const;
-    [[nodiscard]] PEERKIT_DECL result<void> write(data::detail::disk_order const& order) const;
+    /// After an error, the next call must repeat the order, unless the error's field is `disk_order::file_lost`.
+    [[nodiscard]] PEERKIT_DECL result<void> write(data::detail::disk_order const& order);
 
 private:
     map_files(state_directory place, std::string const& name)
         : place_{std::move(place)}, current_{name}, next_{name + "-next"} {}
 
+    [[nodiscard]] PEERKIT_DECL result<void> sync_rename();
+
     state_directory place_;
     std::string current_, next_;
+    bool has_unsynced_rename_ = false;
 };
 
 } // namespace store

@@ -37,19 +37,26 @@ PEERKIT_DECL result<bool> map_files::load(data::detail::holdings& into) const {
     return loader.finish();
 }
 
-PEERKIT_DECL result<void> map_files::write(data::detail::disk_order const& order) const {
+PEERKIT_DECL result<void> map_files::write(data::detail::disk_order const& order) {
+    if (has_unsynced_rename_) return sync_rename();
     std::string const& name = order.is_for_next ? next_ : current_;
     if (!order.header.empty()) {
         // In one step, so that a power loss leaves no file with half a header.
         if (auto const removed = place_.remove(name); !removed) return removed;
         if (auto const made = place_.replace(name.c_str(), name.c_str(), as_text(order.header)); !made) return made;
     }
-    if (!place_.has(name.c_str())) // an earlier attempt has renamed it, or a user has removed it
-        return order.then_replace ? place_.sync() : fail(store_error::unusable, ENOENT, "write");
-    if (auto const written = place_.append(name, order.offset, order.frames); !written || !order.then_replace)
-        return written;
+    auto const appended = place_.append(name, order.offset, order.frames);
+    if (!appended) return fail(appended.error());
+    if (!*appended) return fail(store_error::unusable, ENOENT, data::detail::disk_order::file_lost);
+    if (!order.then_replace) return {};
     if (auto const renamed = place_.rename(next_, current_); !renamed) return renamed;
-    return place_.sync();
+    return sync_rename();
+}
+
+PEERKIT_DECL result<void> map_files::sync_rename() {
+    auto const synced = place_.sync();
+    has_unsynced_rename_ = !synced;
+    return synced;
 }
 
 } // namespace store

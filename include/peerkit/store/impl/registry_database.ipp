@@ -127,6 +127,7 @@ PEERKIT_DECL result<registry_database> registry_database::open(std::string const
     if (!db) return fail(db.error());
     auto const named = detail::check_network(*db, network);
     if (!named) return fail(named.error());
+    if (auto const synced = place->sync(); !synced) return fail(synced.error()); // SQLite ignores a failed one
     return registry_database{std::move(*place), name, std::move(*db), network, *named};
 }
 

@@ -33,12 +33,41 @@ PEERKIT_DECL std::pair<std::string, std::string> split_path(std::string const& p
 }
 
 /// `name`, or `name-2` and so on: the first that no database has, nor its log.
-[[nodiscard]] inline std::string unused_name(state_directory const& in, std::string const& name) {
-    std::string one = name;
-    for (unsigned i = 2; in.has(one.c_str()) || in.has((one + "-wal").c_str()); ++i) {
-        one = name + "-" + std::to_string(i);
+[[nodiscard]] inline result<std::string> unused_name(state_directory const& in, std::string const& name) {
+    for (unsigned i = 1;; ++i) {
+        std::string candidate = i == 1 ? name : name + "-" + std::to_string(i);
+        auto is_taken = in.exists(candidate);
+        if (is_taken && !*is_taken) is_taken = in.exists(candidate + "-wal");
+        if (!is_taken) return fail(is_taken.error());
+        if (!*is_taken) return candidate;
     }
-    return one;
+}
+
+/// Moves the transactions in a database's log into its main file.
+[[nodiscard]] inline result<void> checkpoint(std::string const& path) {
+    auto db = sqlite_connection::open(path, {.create = false});
+    if (!db) return fail(db.error());
+    return db->execute("PRAGMA wal_checkpoint(TRUNCATE)", "checkpoint");
+}
+
+/// Preserves a database that is about to be replaced, and moves its log out of the way.
+[[nodiscard]] inline result<void> keep_replaced(state_directory const& place, std::string const& name) {
+    std::string const log = name + "-wal";
+    auto const kept = unused_name(place, name + ".replaced");
+    if (!kept) return fail(kept.error());
+    auto const has_database = place.exists(name);
+    if (!has_database) return fail(has_database.error());
+    auto const merged = *has_database ? checkpoint(place.path(name)) : result<void>{};
+    auto const has_log = place.exists(log);
+    if (!has_log) return fail(has_log.error());
+    // If a later step failed too, an intact database would stay in use without the transactions in its log.
+    if (*has_log && !merged && merged.error() != store_error::damaged) return merged;
+    // Without its name for a moment, it would be taken for a registry that never was, if the process ended then.
+    if (*has_database && !place.link(name, *kept)) {
+        if (auto const done = place.rename(name, *kept); !done) return done;
+    }
+    if (auto const done = place.remove(name + "-shm"); !done) return done;
+    return *has_log ? place.rename(log, *kept + "-wal") : result<void>{};
 }
 
 /// The number in "registry-<number>.sqlite"; 0 for any other name.
@@ -67,9 +96,7 @@ PEERKIT_DECL result<bool> check_network(sqlite_connection& db, network_id const&
     return true;
 }
 
-} // namespace detail
-
-PEERKIT_DECL std::vector<std::string> registry_snapshots(std::string const& directory) {
+[[nodiscard]] inline result<std::vector<std::string>> list_snapshots(std::string const& directory) {
     std::vector<std::uint64_t> numbers;
     std::error_code wrong;
     for (std::filesystem::directory_iterator at{as_u8string(directory), wrong}, end; !wrong && at != end;
@@ -78,19 +105,29 @@ PEERKIT_DECL std::vector<std::string> registry_snapshots(std::string const& dire
         if (auto const number = detail::snapshot_number(std::string(name.begin(), name.end())); number != 0)
             numbers.push_back(number);
     }
+    if (wrong)
+        return fail(store_error::unusable, static_cast<std::uint64_t>(wrong.default_error_condition().value()), "list");
     std::sort(numbers.begin(), numbers.end());
     std::vector<std::string> names;
     for (std::uint64_t const number : numbers) names.push_back(directory + "/" + detail::snapshot_name(number));
     return names;
 }
 
+} // namespace detail
+
+PEERKIT_DECL std::vector<std::string> registry_snapshots(std::string const& directory) {
+    return detail::list_snapshots(directory).value_or(std::vector<std::string>{});
+}
+
 PEERKIT_DECL result<std::string> write_registry_snapshot(sqlite_connection& db, std::string const& directory,
                                                          std::size_t keep) {
     auto const place = state_directory::open(directory, "snapshots.lock");
     if (!place) return fail(place.error());
+    auto listed = detail::list_snapshots(directory);
+    if (!listed) return fail(listed.error());
+    std::vector<std::string>& all = *listed;
     std::string const draft = "registry.new";
     if (auto const done = detail::copy_database(db, *place, draft); !done) return fail(done.error());
-    std::vector<std::string> all = registry_snapshots(directory);
     std::uint64_t const last = all.empty() ? 0 : detail::snapshot_number(detail::split_path(all.back()).second);
     std::string const name = detail::snapshot_name(last + 1);
     if (auto const done = place->rename(draft, name); !done) return fail(done.error());
@@ -112,30 +149,16 @@ PEERKIT_DECL result<void> restore_registry(std::string const& snapshot, std::str
     if (*version >= detail::registry_schema_with_network) {
         if (auto const ours = detail::check_network(*from, network); !ours) return fail(ours.error());
     }
-    auto const sound = from->integer("SELECT integrity_check = 'ok' FROM pragma_integrity_check");
+    auto const sound =
+        detail::check_integrity(*from, "SELECT integrity_check = 'ok' FROM pragma_integrity_check", "snapshot");
     if (!sound) return fail(sound.error());
-    if (*sound == 0) return fail(store_error::damaged, 0, "snapshot");
 
     auto const [directory, name] = detail::split_path(database);
     auto const place = state_directory::open(directory, name + ".lock");
     if (!place) return fail(place.error());
-    std::string const draft = name + ".restore", log = name + "-wal",
-                      kept = detail::unused_name(*place, name + ".replaced");
+    std::string const draft = name + ".restore";
     if (auto const done = detail::copy_database(*from, *place, draft); !done) return done;
-    if (place->has(name.c_str())) {
-        // What is only in its log goes into the database first, if it can be read at all.
-        if (auto old = sqlite_connection::open(place->path(name), {.create = false})) {
-            (void)old->execute("PRAGMA wal_checkpoint(TRUNCATE)");
-        }
-        // Without its name for a moment, it would be taken for a registry that never was, if the process ended then.
-        if (!place->link(name, kept)) {
-            if (auto const done = place->rename(name, kept); !done) return done;
-        }
-        if (auto const done = place->remove(name + "-shm"); !done) return done;
-        if (place->has(log.c_str())) {
-            if (auto const done = place->rename(log, kept + "-wal"); !done) return done;
-        }
-    }
+    if (auto const done = detail::keep_replaced(*place, name); !done) return done;
     if (auto const done = place->rename(draft, name); !done) return done;
     return place->sync();
 }

@@ -7,6 +7,36 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace store {
+namespace detail {
+
+/// Returns the last I/O error on the database file or its log, or else `damage`. SQLite reports a read that fails with
+/// EIO as corruption, and an intact database must not be quarantined for that.
+[[nodiscard]] inline error io_error_or(sqlite3* db, error const& damage) noexcept {
+    for (int const request : {SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER}) {
+        sqlite3_file* file = nullptr;
+        ::sqlite3_file_control(db, "main", request, static_cast<void*>(&file));
+        if (file == nullptr || file->pMethods == nullptr || file->pMethods->xFileControl == nullptr) continue;
+        int code = 0;
+        file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &code);
+        if (code != 0) return sqlite_failure(SQLITE_IOERR, sys::errno_of(code), "read");
+    }
+    return damage;
+}
+
+[[nodiscard]] inline error last_failure(sqlite3* db, char const* doing) noexcept {
+    error const reported =
+        sqlite_failure(::sqlite3_extended_errcode(db), sys::errno_of(::sqlite3_system_errno(db)), doing);
+    return reported == store_error::damaged ? io_error_or(db, reported) : reported;
+}
+
+PEERKIT_DECL result<void> check_integrity(sqlite_connection& db, std::string_view sql, char const* doing) {
+    auto const is_intact = db.integer(sql);
+    if (!is_intact) return fail(is_intact.error());
+    if (*is_intact == 0) return fail(io_error_or(db.get(), {store_error::damaged, 0, doing}));
+    return {};
+}
+
+} // namespace detail
 
 PEERKIT_DECL void sqlite_statement::bind(int index, std::int64_t value) noexcept {
     note(::sqlite3_bind_int64(get(), index, value));
@@ -35,8 +65,7 @@ PEERKIT_DECL result<bool> sqlite_statement::step() noexcept {
     if (code == SQLITE_ROW) return true;
     sqlite3* const of = ::sqlite3_db_handle(get());
     std::optional<error> why;
-    if (code != SQLITE_DONE)
-        why = sqlite_failure(::sqlite3_extended_errcode(of), sys::errno_of(::sqlite3_system_errno(of)), "step");
+    if (code != SQLITE_DONE) why = detail::last_failure(of, "step");
     ::sqlite3_reset(get());
     if (why) return tl::unexpected{*why};
     return false;
@@ -120,7 +149,7 @@ PEERKIT_DECL result<std::int64_t> sqlite_connection::integer(std::string_view sq
 }
 
 PEERKIT_DECL error sqlite_connection::failure(char const* doing) const noexcept {
-    return sqlite_failure(::sqlite3_extended_errcode(get()), sys::errno_of(::sqlite3_system_errno(get())), doing);
+    return detail::last_failure(get(), doing);
 }
 
 PEERKIT_DECL result<sqlite_transaction> sqlite_transaction::begin(sqlite_connection& on) {

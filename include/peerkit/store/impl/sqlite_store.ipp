@@ -141,7 +141,7 @@ PEERKIT_DECL result<loaded_state> sqlite_store::load() {
 }
 
 PEERKIT_DECL result<void> sqlite_store::save(stored_state const& state) {
-    if (!held_) {
+    if (!held_ || !db_) {
         if (auto const found = load(); !found) return fail(found.error());
     }
     if (auto const later = check_successor(*held_, state); !later) return later;
@@ -161,6 +161,7 @@ PEERKIT_DECL result<void> sqlite_store::open() {
     char const* const pragmas = "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL";
     auto opened = detail::open_database(place_->path(file_name), node_schema, pragmas);
     if (!opened) return fail(opened.error());
+    if (auto const synced = place_->sync(); !synced) return synced; // SQLite ignores a failed directory sync
     db_ = std::move(*opened);
     return {};
 }
@@ -168,19 +169,22 @@ PEERKIT_DECL result<void> sqlite_store::open() {
 PEERKIT_DECL result<void> sqlite_store::set_aside(error why) {
     db_.reset();
     if (auto const done = place_->quarantine(file_name); !done) return done;
-    // What they hold belongs to the database that is gone.
-    for (char const* const rest : {"peerkit.sqlite-wal", "peerkit.sqlite-shm"}) {
-        if (place_->has(rest)) (void)place_->quarantine(rest);
-    }
     ++quarantined_;
     if (!damage_) damage_ = why;
+    // What they hold belongs to the database that is gone.
+    for (char const* const rest : {"peerkit.sqlite-wal", "peerkit.sqlite-shm"}) {
+        auto const exists = place_->exists(rest);
+        if (!exists) return fail(exists.error());
+        if (!*exists) continue;
+        if (auto const done = place_->quarantine(rest); !done) return done;
+    }
     return {};
 }
 
 PEERKIT_DECL result<loaded_state> sqlite_store::read() {
-    auto const sound = db_->integer("SELECT quick_check = 'ok' FROM pragma_quick_check");
+    auto const sound =
+        detail::check_integrity(*db_, "SELECT quick_check = 'ok' FROM pragma_quick_check", "quick check");
     if (!sound) return fail(sound.error());
-    if (*sound == 0) return fail(store_error::damaged, 0, "quick check");
     loaded_state found;
     auto const rows = [&](std::string_view sql, auto take) {
         return db_->each(sql, [&](sqlite_statement const& row) { return take(row, found); });

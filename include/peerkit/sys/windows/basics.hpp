@@ -33,8 +33,8 @@ namespace sys {
 [[nodiscard]] constexpr int errno_of(int code) noexcept {
     constexpr std::pair<long, int> same[] = {{ERROR_FILE_NOT_FOUND, ENOENT},
                                              {ERROR_PATH_NOT_FOUND, ENOENT},
-                                             {ERROR_INVALID_DRIVE, ENOENT},
-                                             {ERROR_BAD_NETPATH, ENOENT},
+                                             {ERROR_INVALID_DRIVE, ENODEV},
+                                             {ERROR_BAD_NETPATH, EHOSTUNREACH},
                                              {ERROR_BAD_PATHNAME, ENOENT},
                                              {ERROR_INVALID_NAME, EINVAL},
                                              {ERROR_INVALID_FUNCTION, EINVAL},

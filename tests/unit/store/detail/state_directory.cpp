@@ -191,9 +191,9 @@ TEST_CASE("a file is made for this user alone, once") {
     auto const place = state_directory::open(scratch.path("state") + "/");
     REQUIRE(place);
     CHECK(place->path("a") == scratch.path("state/a"));
-    CHECK_FALSE(place->has("a"));
+    CHECK_FALSE(place->exists("a").value());
     REQUIRE(place->make("a"));
-    CHECK(place->has("a"));
+    CHECK(place->exists("a").value());
     CHECK(mode_of(place->path("a")) == 0600);
     scratch.write("state/a", "kept");
     REQUIRE(place->make("a"));
@@ -201,9 +201,9 @@ TEST_CASE("a file is made for this user alone, once") {
     std::filesystem::create_directory(scratch.path("state/d"));
     CHECK(place->make("d").error() == store_error::not_regular);
     std::filesystem::create_symlink(scratch.path("state/b"), scratch.path("state/l"));
-    CHECK(place->has("l"));
+    CHECK(place->exists("l").value());
     CHECK(place->make("l").error() == store_error::not_regular);
-    CHECK_FALSE(place->has("b"));
+    CHECK_FALSE(place->exists("b").value());
 }
 
 TEST_CASE("files are renamed, taken away and synced by name") {

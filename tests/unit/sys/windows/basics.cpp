@@ -11,6 +11,8 @@ using namespace peerkit;
 TEST_CASE("a code of Windows becomes the errno with its meaning, and stays if there is none") {
     CHECK(sys::errno_of(WSAECONNREFUSED) == ECONNREFUSED);
     CHECK(sys::errno_of(ERROR_PATH_NOT_FOUND) == ENOENT);
+    CHECK(sys::errno_of(ERROR_BAD_NETPATH) == EHOSTUNREACH); // the file may well exist
+    CHECK(sys::errno_of(ERROR_INVALID_DRIVE) == ENODEV);
     CHECK(sys::errno_of(0) == 0);
     CHECK(sys::errno_of(ERROR_PRINTER_DELETED) == ERROR_PRINTER_DELETED);
 }

@@ -40,7 +40,7 @@ TEST_CASE("a write that cannot be stored is not confirmed, and causes a notice")
     auto map = replicated_map::open(s.a, "m", {.directory = place}).value();
     REQUIRE(map.set("first", "v"));
     REQUIRE(result_of(s.loop, map.confirm(0, 1min)));
-    std::filesystem::remove(place + "/m.map");
+    std::filesystem::remove_all(place);
     REQUIRE(map.set("second", "v"));
     REQUIRE(eventually(s.loop, [&] { return noticed == peerkit::store::store_error::unusable; }));
     CHECK(result_of(s.loop, map.confirm(0, 10ms)).error() == peerkit::store::store_error::unusable);
