@@ -96,7 +96,7 @@ public:
         return call_if_running(call);
     }
 
-    /// The network keys may change in this turn of the event loop. The tick after it ends whatever depends on a removed one.
+    /// Schedules a tick, which closes the connections of any network key that is removed in this turn.
     void recheck_keys() {
         if (running()) tick_soon();
     }
