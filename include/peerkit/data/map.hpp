@@ -52,8 +52,7 @@ struct map_options {
 struct partition_options {
     /// So many holders own each key: 1 to 8.
     std::size_t copies = 2;
-    /// So many of them must have a write before it succeeds: 1 to `copies`. The default is 2, or 1 with `{.copies =
-    /// 1}`.
+    /// The write quorum, from 1 to `copies`. The default is 2, or 1 with `{.copies = 1}`.
     std::size_t confirmations = copies == 1 ? 1 : 2;
     /// With fewer live holders than `confirmations`, a write succeeds when all of them have it. Otherwise it fails.
     bool allow_fewer = false;
