@@ -525,6 +525,11 @@ private:
     void tell_closed(node_index i, gossip::stream_id stream, std::optional<error> why);
 
     // impl/world_discovery.hpp
+    struct search_state {
+        bool answered_partially = false; ///< in the current search, so the node may ask for the next one early
+        bool search_again = false;       ///< the node did so
+        std::vector<discovery::candidate> last_answer; ///< of its source, since the node started
+    };
     void request_discovery(node_index i);
     void begin_discovery(node_index i);
     void deliver_candidates(node_index i, std::vector<discovery::candidate> const& found);
@@ -563,6 +568,7 @@ private:
     time_point now_{};
     membership::shared_records shared_; // outlives the nodes
     population<Node> residents_;
+    std::vector<search_state> searches_; ///< by node index
     audit<Node> audit_;
     std::size_t running_ = 0;
     std::vector<parcel> parcels_;
