@@ -455,6 +455,7 @@ set(peerkit_net_headers
     peerkit/net/detail/http/http_syntax.hpp
     peerkit/net/detail/io/braced.hpp
     peerkit/net/detail/io/coroutine_handler.hpp
+    peerkit/net/detail/io/executor_copies.hpp
     peerkit/net/detail/io/file_read.hpp
     peerkit/net/detail/io/framed_stream.hpp
     peerkit/net/detail/io/handler_queue.hpp

@@ -14,6 +14,7 @@
 #include <peerkit/gossip/member_query.hpp>
 #include <peerkit/net/async_run.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/io/executor_copies.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/node_base.hpp>
@@ -193,7 +194,7 @@ public:
         auto make = [members = members_, key = std::string{key}, topic = std::string{topic},
                      bytes = std::vector<std::byte>{payload.begin(), payload.end()}, timeout,
                      often] { return ask(members, key, topic, bytes, timeout, often); };
-        return async_run(members_->executor, std::move(make), std::forward<Token>(token),
+        return async_run(*members_->executor, std::move(make), std::forward<Token>(token),
                          asio::cancellation_type::terminal);
     }
     /// Does the same with `handled::at_most_once`.
@@ -262,8 +263,8 @@ private:
     class followed : public std::enable_shared_from_this<followed> {
     public:
         followed(node_base& of, gossip::member_query which, owner_options by)
-            : node{of.ref()}, executor{of.executor()}, stop{of.stopping()}, which_{std::move(which)},
-              by_{std::move(by)} {}
+            : node{of.ref()}, executor{detail::copy_until_shutdown(of.executor())}, stop{of.stopping()},
+              which_{std::move(which)}, by_{std::move(by)} {}
 
         void on_event(gossip::event const& e) {
             bool const entry =
@@ -291,8 +292,8 @@ private:
         }
 
         node_ref node;
-        asio::any_io_executor executor;
-        std::shared_ptr<stop_state> stop; ///< of the node
+        std::shared_ptr<asio::any_io_executor const> executor; ///< completes requests even after the node is gone
+        std::shared_ptr<stop_state> stop;                      ///< of the node
 
     private:
         /// A member that has gone may be back before the next report, which then finds the same members.
