@@ -80,8 +80,8 @@ public:
     /// Looks up a name, SRV records, TXT records or an address.
     /// @{
     template <std::convertible_to<discovery::resolve_name> Request = detail::braced<discovery::resolve_name>>
-    [[nodiscard]] lookup_of<discovery::resolve_name> resolve(std::shared_ptr<stop_state> stop, Request&& request) {
-        return resolve_host(std::move(stop), std::forward<Request>(request));
+    [[nodiscard]] lookup_of<discovery::resolve_name> resolve(std::shared_ptr<stop_state> stop, Request request) {
+        return resolve_host(std::move(stop), std::move(request));
     }
     [[nodiscard]] PEERKIT_DECL lookup_of<discovery::resolve_service> resolve(std::shared_ptr<stop_state> stop,
                                                                              discovery::resolve_service request);

@@ -57,8 +57,8 @@ public:
 
     /// Makes a request and waits for the reply. Ends at once when `stop` is called.
     template <std::convertible_to<discovery::http_request> Request = detail::braced<discovery::http_request>>
-    [[nodiscard]] http_answer request(std::shared_ptr<stop_state> stop, Request&& what) {
-        return ask(shared_, std::move(stop), std::forward<Request>(what));
+    [[nodiscard]] http_answer request(std::shared_ptr<stop_state> stop, Request what) {
+        return ask(shared_, std::move(stop), std::move(what));
     }
 
     /// Returns the number of requests that run or wait for their turn.

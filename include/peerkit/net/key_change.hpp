@@ -69,8 +69,8 @@ namespace detail {
 template <std::convertible_to<key_change_options> Options = detail::braced<key_change_options>>
 [[nodiscard]] asio::awaitable<result<peerkit::node::key_rotation>> change_network_key(node_base& by,
                                                                                       crypto::network_keys keys,
-                                                                                      Options&& options = {}) {
-    return detail::rotate_keys(by.ref(), std::move(keys), std::forward<Options>(options));
+                                                                                      Options options = {}) {
+    return detail::rotate_keys(by.ref(), std::move(keys), std::move(options));
 }
 
 } // namespace net

@@ -164,8 +164,8 @@ public:
     /// those of `get`
     template <typename Token = asio::use_awaitable_t<>,
               std::convertible_to<data::list_options> Options = detail::braced<data::list_options>>
-    auto list(std::string_view prefix, Options&& page = {}, Token&& token = {}) {
-        data::list_options options = std::forward<Options>(page);
+    auto list(std::string_view prefix, Options page = {}, Token&& token = {}) {
+        data::list_options options = std::move(page);
         auto begin = [state = state_, prefix = std::string{prefix}, options = std::move(options)](
                          completer<values> const& done) { begin_listing(*state, prefix, options, done); };
         return async_call<values>(executor_, std::move(begin), std::forward<Token>(token));

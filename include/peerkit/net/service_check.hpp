@@ -123,9 +123,9 @@ namespace detail {
 /// Carries out a check over https once, in the same way.
 /// @param client must outlive the coroutine
 template <std::convertible_to<https_check> Check = detail::braced<https_check>>
-[[nodiscard]] asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, Check&& what,
+[[nodiscard]] asio::awaitable<check_result> run_check(std::shared_ptr<stop_state> stop, Check what,
                                                       std::chrono::milliseconds timeout, any_http_client& client) {
-    return detail::run_https_check(std::move(stop), std::forward<Check>(what), timeout, client);
+    return detail::run_https_check(std::move(stop), std::move(what), timeout, client);
 }
 
 } // namespace net

@@ -12,8 +12,9 @@ namespace net::detail {
 ///
 /// If an aggregate is initialized inside a `co_await` expression, g++ 12 copies its members bitwise and destroys both
 /// copies. A specialization has the same fields as references, so it accepts the same initializers and owns nothing.
-/// An asynchronous function declares `template <std::convertible_to<T> Argument = braced<T>>` and takes `Argument&&`:
-/// braces select the default. It must convert the argument before it returns. tests/lint/awaited.py enforces this.
+/// An asynchronous function declares `template <std::convertible_to<T> Argument = braced<T>>`, so braces select the
+/// default. It takes `Argument` by value, which lets it bind to a pointer to a function of `T`, and must convert it
+/// before returning. tests/lint/awaited.py finds the functions that need this.
 template <typename T>
 struct braced;
 
