@@ -19,7 +19,9 @@ endif()
 peerkit_add_program_library(peerkit_node_settings
     commands.cpp
     common/check_values.cpp
+    common/exit_codes.cpp
     common/interpreters.cpp
+    common/keys.cpp
     common/settings.cpp
     common/values.cpp
     compose/compose_file.cpp
