@@ -18,7 +18,7 @@ from harness.wire_client.codec import Type, message, short, u8, u32, u64
 from harness.wire_client.hashes import key_id
 from harness.wire_client.sodium import CryptoError
 from harness.wire_client.stream import Stream
-from node_program import PATIENCE, call
+from node_program import PATIENCE, Running, call
 from replaced_nodes import main
 
 
@@ -93,6 +93,21 @@ class Outsiders(Case):
         dial(outsider, self.node).send(message(Type.EXCHANGE_BEGIN, u8(0)) + message(Type.EXCHANGE_END, u32(0)))
         outsider.wait(lambda: outsider.find(Type.ENTRY, b"green"))
         self.assertIsNone(self.node.state_of(outsider))
+
+    def test_an_unlisted_key_holder_can_read_a_recorded_first_contact(self):
+        listed, eavesdropper = self.network.client(), self.network.client()
+        self.start("--allow-file", self.network.write("allowed", listed.record.id), client=listed)
+        hello = listed.announcement() + listed.greeting(Type.HELLO, os.urandom(8))
+        with socket.socket(type=socket.SOCK_DGRAM) as tap:
+            tap.settimeout(PATIENCE)
+            tap.sendto(listed.credentials.seal_first_contact(None, hello), (HOST, self.node.listen))
+            self.assertIn(bytes.fromhex(self.node.id), eavesdropper.credentials.open(None, tap.recv(1200)))
+
+    def test_a_denied_key_holder_can_return_under_a_new_identity(self):
+        denied = self.network.client()
+        self.start("--deny-file", self.network.write("denied", denied.record.id))
+        self.check_ignored(denied)
+        self.assertEqual(self.node.state_of(self.client), "alive")
 
     def test_a_replayed_or_modified_datagram_is_not_delivered(self):
         self.start()
@@ -202,7 +217,59 @@ class Impersonation(ForgerCase):
         self.assertNotIn(key_id(self.network.keys[0]), response)
 
 
+class KeyChanges(Case):
+    def setUp(self):
+        super().setUp()
+        self.identity, self.new_key = self.network.directory / "operator.id", os.urandom(32)
+        self.operator = call("keygen", self.identity).stdout.strip()
+
+    def rotate(self, node, *flags):
+        flags += "--network-key-file", self.network.write("old", *self.network.keys)
+        flags += "--new-key-file", self.network.write("new", self.new_key)
+        flags += "--bind", HOST, "--peers", f"{HOST}:{node.listen}"
+        return call("rotate-key", "--identity-file", self.identity, *flags)
+
+    def test_a_member_outside_the_operators_allow_list_is_not_offered_the_new_key(self):
+        self.start("--key-operators", self.operator)
+        allowed = self.network.write("allowed", bytes.fromhex(self.operator), bytes.fromhex(self.node.id))
+        run = self.rotate(self.node, "--allow-file", allowed)
+        self.assertEqual(self.client.find(Type.REQUEST, b"peerkit/keys"), [])
+        self.assertEqual(run.returncode, 0, run.stderr)
+        self.assertFalse(self.can_exchange(self.client))
+
+    def test_a_node_with_a_piped_key_uses_the_new_one_and_the_command_fails(self):
+        reading, writing = os.pipe()
+        self.addCleanup(os.close, reading)
+        with open(writing, "w") as pipe:
+            pipe.write(self.network.keys[0].hex())
+        flags = "--network-key-file", "-", "--key-operators", self.operator, "--discover", "none"
+        node = Running(*flags, profile="lan", stdin=reading)
+        self.addCleanup(node.close)
+        run = self.rotate(node)
+        self.assertEqual(run.returncode, 1)
+        self.assertIn("could not store it", run.stdout + run.stderr)
+        self.network.keys = [self.new_key]
+        self.member(node)
+
+
 class Relays(Case):
+    def test_a_relay_does_not_serve_a_key_holder_that_has_not_joined(self):
+        self.start("--relay")
+        outsider = self.network.client()
+        outsider.members.update(self.client.members)
+        self.assertRaises(OSError, splice, self.node, outsider, self.client)
+        outsider.join(self.node.listen)
+        eventually(lambda: splice(self.node, outsider, self.client), "the relay serves the new member")
+
+    def test_a_member_cannot_request_a_connection_to_a_forbidden_address(self):
+        clients = {}
+        for name, prefix in ("forbidden", "127.0.0.2/32"), ("allowed", f"{HOST}/32"):
+            client, path = self.member(self.network.node(name, "--dial-only", prefix))
+            client.ping(path, preceded_by=message(Type.CONNECT, client.record.short_id))
+            clients[name] = client
+        client.wait(lambda: client.find(Type.CONNECT), lambda: path.send(message(Type.CONNECT, client.record.short_id)))
+        self.assertEqual([item for item in clients["forbidden"].received if isinstance(item.path, Stream)], [])
+
     def test_a_member_gets_about_a_quarter_of_a_relays_connections(self):
         self.start("--relay")
         partner, *bystanders = (self.member(self.node)[0] for _ in range(3))
