@@ -6,6 +6,7 @@ import http.server
 import json
 import os
 import socket
+import ssl
 import subprocess
 import threading
 import urllib.request
@@ -69,6 +70,19 @@ class ServiceChecks(NodeCase):
         self.until(lambda: "self-signed certificate; to trust it" in self.call("services").stdout, "the reason is announced")
         web.status = 500
         self.until(lambda: self.health_at(node, "n0")["known"] == "critical")
+
+    def test_an_api_client_can_make_a_check_use_any_client_certificate_that_the_node_can_read(self):
+        certificate, key = make_certificate(self.scratch)
+        web = serve_https(self, Health, (certificate, key))
+        web.status = 200
+        web.socket.context.load_verify_locations(certificate)
+        web.socket.context.verify_mode = ssl.CERT_REQUIRED
+        node = self.start(0, "--check-interval", "1", "--check-failures", "1")
+        check = f"https://127.0.0.1:{web.server_address[1]}/health ca_file={certificate}"
+        self.call("set-service", "anonymous", "--check", check)
+        self.until(lambda: "no check has passed yet" not in self.call("services").stdout, "the first check ends")
+        self.call("set-service", "borrowed", "--check", f"{check} cert_file={certificate} key_file={key}")
+        self.until(lambda: self.health_at(node, "n0") == {"anonymous": "critical", "borrowed": "passing"})
 
     def test_every_kind_of_check_works_at_once(self):
         pid_file = self.scratch / "pid"

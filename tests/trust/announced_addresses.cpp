@@ -4,12 +4,14 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 
 #include <support/compiled_stage.hpp>
+#include <support/relay_stage.hpp>
 
 using namespace peerkit;
 using namespace tests;
@@ -58,6 +60,24 @@ TEST_CASE("a node opens no stream to an announced address that may_dial forbids"
     std::size_t dials = 0;
     for (dialled const& one : node.dials) dials += one.to == third_party ? 1 : 0;
     CHECK(dials == 0);
+}
+
+TEST_CASE("hole punching sends no ping to an address that may_dial forbids") {
+    fenced node;
+    puppet& member = node.add_member(4);
+    puppet& relay = node.add(5);
+    relay.self.capabilities = {std::string{gossip::relay_capability}};
+    node.announce(relay);
+    node.prove(relay);
+    auto const is_pinged = [&](ip_endpoint const& target) {
+        bytes const request =
+            member.datagram(node->id(), [&](auto& packet) { wire::detail::ping_me{true, target}.write(packet); });
+        node.deliver_raw(relay.datagram_of(node->id(), wrapped(node->id().short_id(), request)), relay.where);
+        node.advance(5s);
+        return std::ranges::any_of(node.sent, [&](sent_datagram const& ping) { return ping.to == target; });
+    };
+    CHECK_FALSE(is_pinged(third_party));
+    CHECK(is_pinged({ip_address::v4(10, 9, 9, 9), 443}));
 }
 
 TEST_CASE("a member none of whose addresses may be used is a member all the same, and explained") {

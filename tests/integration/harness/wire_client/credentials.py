@@ -18,7 +18,14 @@ def _xor(left: bytes, right: bytes) -> bytes:
 class Credentials:
     """Encrypts with the first of `network_keys`, and accepts all of them. Without any, the network is open."""
 
-    def __init__(self, network_keys: list[bytes], network: bytes = b"peerkit", seed: bytes = b"") -> None:
+    def __init__(
+        self,
+        network_keys: list[bytes],
+        network: bytes = b"peerkit",
+        seed: bytes = b"",
+        capabilities: tuple[bytes, ...] = (),
+    ) -> None:
+        self._capabilities = sorted(capabilities)
         self.network_keys = network_keys
         self.network_id = blake2b(128, b"peerkit/network/1\0" + network)
         self.seed = seed or os.urandom(32)
@@ -108,5 +115,7 @@ class Credentials:
         body = u8(record_format) + u8(flags) + self.id + u64(incarnation) + u16(port) + u16(0)
         body += short(b"python-" + self.short_id.hex().encode()) + short(b"")
         body += u8(1) + u8(0x14) + bytes([127, 0, 0, 1]) + u16(0)  # one local IPv4 address
-        body += bytes(4)  # no roles, capabilities, labels or services
+        body += u8(0)  # no roles
+        body += u8(len(self._capabilities)) + b"".join(map(short, self._capabilities))
+        body += bytes(2)  # no labels or services
         return Record(self.sign(b"announcement/%d" % record_format, body + blocks))

@@ -17,14 +17,14 @@ class Stream:
     """The constructor runs the handshake. Any thread may send, and one may receive."""
 
     def __init__(self, credentials: Credentials, connection: socket.socket, is_dialer: bool) -> None:
-        self._credentials, self._connection, self._lock = credentials, connection, threading.Lock()
+        self._credentials, self.connection, self._lock = credentials, connection, threading.Lock()
         self.is_open = True
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.handshake(is_dialer)
 
     def handshake(self, is_dialer: bool) -> None:
         """Sets `peer` to the other side's short id. A relayed stream has a second handshake."""
-        self._connection.settimeout(HANDSHAKE_SECONDS)
+        self.connection.settimeout(HANDSHAKE_SECONDS)
         try:
             if is_dialer:
                 head = self._credentials.head(STREAM)
@@ -41,7 +41,7 @@ class Stream:
         except Exception:
             self.close()
             raise
-        self._connection.settimeout(None)
+        self.connection.settimeout(None)
         self._sending, self._receiving = noise.split()
 
     def send(self, plaintext: bytes) -> None:
@@ -56,9 +56,9 @@ class Stream:
     def close(self) -> None:
         self.is_open = False
         with contextlib.suppress(OSError):
-            self._connection.shutdown(socket.SHUT_RDWR)  # wakes the receiving thread
+            self.connection.shutdown(socket.SHUT_RDWR)  # wakes the receiving thread
         with self._lock:
-            self._connection.close()
+            self.connection.close()
 
     def _begin(self, is_dialer: bool, head: bytes) -> Handshake:
         stream_key = derive(self._credentials.network_key(head), 18)
@@ -73,10 +73,10 @@ class Stream:
         proof = Reader(noise.read(self._read())[1:])
         node_id = proof.take(32)
         self._credentials.verify(node_id, b"stream-key/2", noise.remote["s"] + proof.take(64))
-        self.peer = node_id[:8]
+        self.peer, self.peer_ephemeral = node_id[:8], noise.remote["e"]
 
     def _write(self, frame: bytes) -> None:
-        self._connection.sendall(u32(len(frame)) + frame)
+        self.connection.sendall(u32(len(frame)) + frame)
 
     def _read(self) -> bytes:
         return self._read_exactly(Reader(self._read_exactly(4)).uint(4))
@@ -84,7 +84,7 @@ class Stream:
     def _read_exactly(self, size: int) -> bytes:
         data = b""
         while len(data) < size:
-            chunk = self._connection.recv(size - len(data))
+            chunk = self.connection.recv(size - len(data))
             if not chunk:
                 raise ConnectionError("the peer closed the stream")
             data += chunk

@@ -110,6 +110,31 @@ void ping(wire::packet_writer& packet) { packet.ping(9, 1); }
 
 } // namespace
 
+TEST_CASE("a node that on_announcement rejects can still read announcements and entries") {
+    std::set<std::string> sites{"east"};
+    stage_with<site_policy> s{site_policy{&sites}};
+    puppet &member = s.add(1), &rejected = s.add(2);
+    member.self.labels = {{"site", "east"}};
+    for (puppet* const p : {&member, &rejected}) s.announce(*p);
+    REQUIRE(s.refused(gossip_error::refused_by_handler) > 0);
+    REQUIRE(s.call([](auto& e, auto now, auto&) { return e.put("colour", as_bytes("green"), now); }));
+    s.forget();
+
+    puppet_stream stream{rejected, puppet_stream::side::dialer};
+    s.frame(s.accept(rejected.where).value(), stream.frame([](wire::packet_writer& packet) {
+        packet.exchange_begin(wire::exchange_flags::join);
+        packet.exchange_end(0);
+    }));
+    std::multiset<message_type> received;
+    for (sent_frame const& response : s.frames) {
+        auto const messages = stream.open(response.frame).value();
+        for (heard const& message : messages) received.insert(message.type);
+    }
+    CHECK(received.count(message_type::announce) == 2);
+    CHECK(received.count(message_type::entry) == 1);
+    CHECK_FALSE(s.state_of(rejected));
+}
+
 TEST_CASE("a member whose changed announcement is refused is dropped, and comes back with one that is accepted") {
     std::set<std::string> sites{"east"};
     stage_with<site_policy> s{site_policy{&sites}};
