@@ -95,6 +95,7 @@ void fail_each_map_call(std::size_t partitions, bool compacts) {
         if (disk_error) return false;
         CHECK(confirmed.size() == 4); // a transient error only delays
         CHECK(size < 1'000'000);
+        for (error const& notice : map.host.notices) CHECK(notice.field() != data::detail::disk_order::file_lost);
         return true;
     };
     tests::fail_each_io_call(initial, workload, [&](std::string const& directory) {
