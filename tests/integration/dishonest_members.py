@@ -14,7 +14,7 @@ import socket
 from harness.wire_case import WireCase, dial, discover, eventually, splice
 from harness.wire_client import data
 from harness.wire_client.client import ANSWERED, HOST, Datagrams
-from harness.wire_client.codec import Type, message, short, u8, u32, u64
+from harness.wire_client.codec import Reader, Type, message, short, text, u8, u32, u64
 from harness.wire_client.hashes import key_id
 from harness.wire_client.sodium import CryptoError
 from harness.wire_client.stream import Stream
@@ -71,7 +71,7 @@ class Outsiders(Case):
             outsider.hello(self.node.listen, os.urandom(8), receiver)
         self.assertFalse(self.can_exchange(outsider))
         eventually(lambda: self.can_exchange(self.client), "a member is served")
-        self.assertEqual((outsider.received, self.node.state_of(outsider)), ([], None))
+        self.assertEqual((outsider.received, outsider.undecryptable, self.node.state_of(outsider)), ([], [], None))
 
     def test_a_wrong_key_or_network_name_gets_nothing(self):
         self.start()
@@ -318,6 +318,11 @@ class TopicsAndMaps(Case):
             for size in range(len(body)):
                 with self.subTest(kind=kind, size=size):
                     self.assertRaises(data.DataError, group.call, self.path, (kind, body[:size]))
+        kind, batch = shards.write(b"k", b"v")
+        write = Reader(batch).text()
+        for size in range(len(write)):
+            with self.subTest("inside a well-formed batch", size=size):
+                self.assertRaises(data.DataError, shards.call_bundle, self.path, (kind, text(write[:size])))
 
 
 class Revocations(Case):

@@ -70,6 +70,7 @@ class Client:
         self.entries: dict[tuple[bytes, bytes], Entry] = {}  # by owner and key
         self.handlers: dict[bytes, Callable[[bytes], bytes]] = {}  # by request topic
         self.received: list[Received] = []
+        self.undecryptable: list[bytes] = []
         self.lock = threading.Condition()
         self._requests: dict[bytes, dict[int, Request]] = defaultdict(dict)  # in flight, by peer and id
         self._request_ids: dict[bytes, Iterator[int]] = defaultdict(lambda: itertools.count(random.getrandbits(62)))
@@ -197,6 +198,7 @@ class Client:
         try:
             plaintext = self.credentials.open(self.members.get(sender), frame)
         except CryptoError:
+            self.undecryptable.append(frame)
             return
         if plaintext[0] == Type.RELAYED and frame[1] & PAIRED:
             self._on_datagram(plaintext[12:], relay=sender)
