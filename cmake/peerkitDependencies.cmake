@@ -19,7 +19,7 @@
 # macro _peerkit_find_<name>. Its target, export set, install rules and package logic follow.
 
 # Lowest layer first: a component may only require components named before it.
-set(peerkit_components engine keys node core crypto json net api dns http lz4 sqlite peerkit)
+set(peerkit_components engine keys node core crypto json net api dns http lz4 sqlite simnet peerkit)
 
 set(peerkit_engine_requires)
 set(peerkit_engine_dependencies expected system)
@@ -48,7 +48,7 @@ set(peerkit_net_requires core crypto node)
 set(peerkit_net_dependencies asio)
 set(peerkit_net_sources peerkit/src/net.cpp peerkit/src/data_on_node.cpp)
 
-# These five are not part of peerkit::peerkit.
+# These six are not part of peerkit::peerkit.
 set(peerkit_api_requires core crypto net)
 set(peerkit_api_dependencies)
 set(peerkit_api_sources peerkit/src/api.cpp)
@@ -67,6 +67,10 @@ set(peerkit_lz4_dependencies lz4)
 set(peerkit_sqlite_requires core)
 set(peerkit_sqlite_dependencies sqlite3)
 set(peerkit_sqlite_sources peerkit/src/sqlite.cpp)
+
+set(peerkit_simnet_requires core crypto net)
+set(peerkit_simnet_dependencies)
+set(peerkit_simnet_sources peerkit/src/simnet.cpp)
 
 set(peerkit_peerkit_requires core crypto json net)
 set(peerkit_peerkit_dependencies)

@@ -353,6 +353,7 @@ set(peerkit_core_headers
     peerkit/sim/world_options.hpp
     peerkit/store/any_store.hpp
     peerkit/store/detail/checksum.hpp
+    peerkit/store/detail/map_directory.hpp
     peerkit/store/detail/map_files.hpp
     peerkit/store/detail/node_memory.hpp
     peerkit/store/detail/state_directory.hpp
@@ -360,6 +361,7 @@ set(peerkit_core_headers
     peerkit/store/memory_store.hpp
     peerkit/store/store.hpp
     peerkit/store/stored_state.hpp
+    peerkit/sys/command_line.hpp
     peerkit/sys/descriptor.hpp
     peerkit/sys/directory.hpp
     peerkit/sys/file.hpp
@@ -469,6 +471,8 @@ set(peerkit_net_headers
     peerkit/net/detail/io/interface_monitor.hpp
     peerkit/net/detail/io/port_pair.hpp
     peerkit/net/detail/io/unanswered_dials.hpp
+    peerkit/net/detail/io/virtual_host.hpp
+    peerkit/net/detail/io/virtual_time.hpp
     peerkit/net/detail/node/access_files.hpp
     peerkit/net/detail/node/address_follower.hpp
     peerkit/net/detail/node/change_feed.hpp
@@ -530,6 +534,7 @@ set(peerkit_net_headers
     peerkit/net/node_metrics.hpp
     peerkit/net/node_ref.hpp
     peerkit/net/node_thread.hpp
+    peerkit/net/node_timer.hpp
     peerkit/net/or_throw.hpp
     peerkit/net/partitioned_map.hpp
     peerkit/net/pem_file.hpp
@@ -598,6 +603,20 @@ set(peerkit_sqlite_headers
     peerkit/store/registry_snapshot.hpp
     peerkit/store/sqlite_connection.hpp
     peerkit/store/sqlite_store.hpp
+)
+
+# Applications in the simulator.
+set(peerkit_simnet_headers
+    peerkit/simnet/app_options.hpp
+    peerkit/simnet/cluster.hpp
+    peerkit/simnet/detail/event_loop.hpp
+    peerkit/simnet/detail/machine.hpp
+    peerkit/simnet/detail/mounted_disk.hpp
+    peerkit/simnet/detail/process.hpp
+    peerkit/simnet/detail/process_host.hpp
+    peerkit/simnet/disk.hpp
+    peerkit/simnet/impl/simulated_services.hpp
+    peerkit/simnet/seeds.hpp
 )
 
 # The umbrella for hosts.

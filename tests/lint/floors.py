@@ -8,7 +8,7 @@ import tree
 
 LAYERS = [
     "detail", "core", "sys", "wire", "crypto", "membership", "gossip", "discovery", "registry", "node", "data", "sim",
-    "store", "net",
+    "store", "net", "simnet",
 ]
 # Besides everything above it, a layer may not touch these lower ones.
 NOT = {
@@ -36,7 +36,7 @@ NET_SUBJECTS = {
 # The subject of each public header of net/. Others belong to "node".
 NET_HEADERS = {
     "io": "any_resolver cancellation convert datagram_transport error file_read framed_stream interface_monitor "
-    "interfaces listen_options port_pair resolver system system_resolver traffic udp_transport",
+    "interfaces listen_options node_timer port_pair resolver system system_resolver traffic udp_transport",
     "http": "any_http_client http_client http_get http_server_options pem_file",
     "discovery": "cares_options cares_resolver child_input command coroutine_strategy discovery_driver local_link "
     "mdns mdns_local_link mdns_sockets",
@@ -47,7 +47,7 @@ NET_HEADERS = {
 }
 # First path component of an include -> layers that may have it. The component lists are headers.py's business.
 THIRD_PARTY = {
-    "asio": {"sys", "net"},
+    "asio": {"sys", "net", "simnet"},
     "asio.hpp": set(),
     "sodium": {"crypto"},
     "sodium.h": {"crypto"},
@@ -67,7 +67,7 @@ RULES = {
     "subject": "a file of net/ uses only the subjects below its own, and only the node uses the node's private files",
     "unknown-layer": "every header lies in one of the folders " + ", ".join(LAYERS),
     "umbrella": "peerkit.hpp is for hosts and never included by our own headers",
-    "third-party": "Asio only in sys and net (its parts, never <asio.hpp>), libsodium only in crypto, simdjson only in "
+    "third-party": "Asio only in sys, net and simnet (its parts, never <asio.hpp>), libsodium only in crypto, simdjson only in "
     "discovery, registry and store",
     "own-include": "our own headers are included as <peerkit/layer/name.hpp>",
     "missing": "an included header of ours exists",

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/node_timer.hpp>
 
 #include <asio/any_io_executor.hpp>
 // `net/node.hpp` includes this header before all others that use coroutines, so the error comes from here.
@@ -125,7 +126,7 @@ public:
 
     /// Starts the timeout again, with a new limit.
     void extend(duration limit) {
-        until_ = saturating_add(time_point{steady::now().time_since_epoch()}, limit);
+        until_ = saturating_add(timer_.now(), limit);
         // Streams call this for each read and write. A timer that fires early costs less than setting it each time.
         if (until_ < armed_) arm();
     }
@@ -138,11 +139,9 @@ public:
     [[nodiscard]] bool fired() const noexcept { return timed_out() || stopped(); }
 
 private:
-    using steady = std::chrono::steady_clock;
-
     void arm() {
         armed_ = until_;
-        timer_.expires_at(steady::time_point{std::chrono::duration_cast<steady::duration>(until_.time_since_epoch())});
+        timer_.expires_at(until_);
         timer_.async_wait([this, s = shared_, set_for = armed_](asio::error_code ec) {
             if (ec || !s->end) return; // without `end`, this object may be gone
             if (until_ > set_for) return arm();
@@ -164,7 +163,7 @@ private:
     };
 
     std::shared_ptr<shared> shared_;
-    timer_of<Executor> timer_;
+    node_timer timer_;
     time_point until_ = never;
     time_point armed_ = never; ///< when the timer fires
     stop_state::hook hook_;
@@ -185,7 +184,7 @@ template <typename Executor>
 class basic_gate {
 public:
     /// Makes a closed gate.
-    explicit basic_gate(Executor const& executor) : timer_{executor, std::chrono::steady_clock::time_point::max()} {}
+    explicit basic_gate(Executor const& executor) : timer_{executor} {}
 
     /// Opens the gate for good, and resumes the coroutines that wait.
     void open() {
@@ -204,7 +203,7 @@ public:
     }
 
 private:
-    timer_of<Executor> timer_;
+    node_timer timer_;
     bool open_ = false;
 };
 /// A gate for any executor.
@@ -238,7 +237,7 @@ template <typename Executor>
                                                        std::shared_ptr<stop_state> other,
                                                        std::chrono::steady_clock::time_point until) {
     if (stop->stopped() || other->stopped()) co_return;
-    timer_of<Executor> timer{executor, until};
+    node_timer timer{executor, time_point{until.time_since_epoch()}};
     auto const wake = [&timer] { timer.cancel(); };
     stop_state::hook const at_stop{stop, wake};
     stop_state::hook const at_other{other, wake};
@@ -258,7 +257,8 @@ template <typename Executor>
 template <typename Executor>
 [[nodiscard]] asio::awaitable<void> pause_for(Executor executor, std::shared_ptr<stop_state> stop,
                                               std::chrono::milliseconds time) {
-    return pause_until(std::move(executor), std::move(stop), std::chrono::steady_clock::now() + time);
+    std::chrono::steady_clock::time_point const now{detail::executor_clock::of(executor).now().time_since_epoch()};
+    return pause_until(std::move(executor), std::move(stop), now + time);
 }
 
 } // namespace net

@@ -20,6 +20,7 @@
 #include <peerkit/net/detail/discovery/file_watch.hpp>
 #include <peerkit/net/detail/http/http_exchange.hpp>
 #include <peerkit/net/detail/io/file_read.hpp>
+#include <peerkit/net/detail/io/virtual_host.hpp>
 #include <peerkit/net/resolver.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/net/system_resolver.hpp>
@@ -32,7 +33,6 @@
 #include <asio/error_code.hpp>
 #include <asio/post.hpp>
 #include <asio/redirect_error.hpp>
-#include <asio/steady_timer.hpp>
 #include <asio/use_awaitable.hpp>
 
 #include <cerrno>
@@ -172,7 +172,7 @@ private:
     std::shared_ptr<stop_state> announced_ = std::make_shared<stop_state>(); ///< comes with another announcement
     std::shared_ptr<stop_state> abandoned_ = std::make_shared<stop_state>(); ///< ends the runs that have begun
     std::shared_ptr<stop_state> watching_;
-    system_steady_clock clock_;
+    detail::executor_clock clock_ = detail::executor_clock::of(executor_);
 };
 
 /// The driver that nodes use.
@@ -207,8 +207,7 @@ struct basic_discovery_driver<Lookup>::running {
     };
 
     /// Nothing is under way yet.
-    explicit running(asio::any_io_executor const& executor)
-        : wake{executor, std::chrono::steady_clock::time_point::max()} {}
+    explicit running(asio::any_io_executor const& executor) : wake{executor} {}
 
     /// Returns the effect with this ticket that is under way, or the end of the list.
     [[nodiscard]] auto find(discovery::ticket id) {
@@ -232,7 +231,7 @@ struct basic_discovery_driver<Lookup>::running {
 
     std::list<task> under_way;
     std::list<task> done;
-    asio::steady_timer wake;
+    node_timer wake;
 };
 
 template <Resolver Lookup>
@@ -363,6 +362,13 @@ asio::awaitable<discovery::outcome> basic_discovery_driver<Lookup>::carry_out(st
     if (stop_->stopped() || stop->stopped()) co_return error{discovery_error::unavailable, ECANCELED, "discovery"};
     stop_state::hook const both{stop_, [stop] { stop->stop(); }};
 
+    if (auto* const simulation = detail::virtual_host::of(executor_)) {
+        if (auto reply = simulation->perform(what)) {
+            co_await pause_until(executor_, stop, to_steady(saturating_add(clock_.now(), reply->second)));
+            if (stop->stopped()) co_return error{discovery_error::unavailable, ECANCELED, "discovery"};
+            co_return std::move(reply->first);
+        }
+    }
     if (auto const* const wait = std::get_if<discovery::wait_until>(&what)) {
         if (wait->task)
             co_await wait->task->run(stop, wait->at);

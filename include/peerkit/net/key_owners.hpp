@@ -212,7 +212,7 @@ private:
                                                                              std::vector<std::byte> payload,
                                                                              duration timeout, handled often) {
         constexpr std::size_t most_owners = 3;
-        system_steady_clock const clock;
+        detail::executor_clock const clock = members->clock;
         time_point const end = saturating_add(clock.now(), timeout);
         if (auto const known = co_await until_ready(members, end); !known) co_return fail(known.error());
         result<std::vector<std::byte>> answer = fail(gossip::gossip_error::unknown_subject, 0, "key");
@@ -240,7 +240,7 @@ private:
     [[nodiscard]] static asio::awaitable<result<void>> until_ready(std::shared_ptr<followed> members, time_point end) {
         try {
             while (!members->stop->stopped() && members->node->running() && !members->node->knows_members()) {
-                if (system_steady_clock{}.now() >= end) co_return fail(net_error::not_joined);
+                if (members->clock.now() >= end) co_return fail(net_error::not_joined);
                 co_await pause_for(members->node->executor(), members->stop, std::chrono::milliseconds{5});
             }
         } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
@@ -264,7 +264,7 @@ private:
     public:
         followed(node_base& of, gossip::member_query which, owner_options by)
             : node{of.ref()}, executor{detail::copy_until_shutdown(of.executor())}, stop{of.stopping()},
-              which_{std::move(which)}, by_{std::move(by)} {}
+              clock{detail::executor_clock::of(of.executor())}, which_{std::move(which)}, by_{std::move(by)} {}
 
         void on_event(gossip::event const& e) {
             bool const entry =
@@ -294,6 +294,7 @@ private:
         node_ref node;
         std::shared_ptr<asio::any_io_executor const> executor; ///< completes requests even after the node is gone
         std::shared_ptr<stop_state> stop;                      ///< of the node
+        detail::executor_clock clock;
 
     private:
         /// A member that has gone may be back before the next report, which then finds the same members.

@@ -39,7 +39,7 @@ namespace net {
 /// @par Example
 /// @code
 /// auto const answer_later = [](net::message m) -> asio::awaitable<std::string> {
-///     asio::steady_timer timer{co_await asio::this_coro::executor, 1s};
+///     net::node_timer timer{co_await asio::this_coro::executor, 1s};
 ///     co_await timer.async_wait(asio::use_awaitable);
 ///     co_return "you sent " + std::string{m.text()};
 /// };

@@ -188,7 +188,7 @@ private:
         handler callback;
 
     private:
-        [[nodiscard]] static time_point now() noexcept { return system_steady_clock{}.now(); }
+        [[nodiscard]] time_point now() const noexcept { return clock_.now(); }
 
         /// The caller keeps this object alive.
         void report() {
@@ -251,12 +251,13 @@ private:
             return used;
         }
         [[nodiscard]] std::uint64_t wall_clock() const override {
-            auto const since_1970 = std::chrono::system_clock::now().time_since_epoch();
+            auto const since_1970 = clock_.wall_time().time_since_epoch();
             return static_cast<std::uint64_t>(since_1970 / std::chrono::microseconds{1});
         }
 
         node_ref node_;
         node_id id_ = node_->id();
+        detail::executor_clock clock_ = detail::executor_clock::of(node_->executor());
         std::shared_ptr<stop_state> stop_; ///< shared, because the node may be destroyed first
         bool is_watching_ = false;
     };

@@ -71,6 +71,7 @@ template <typename World>
 class hosts {
     using node_type = typename World::node_type;
     static constexpr bool served = NodeServesHosts<node_type>;
+    static constexpr bool announces = served || NodeIsProcess<node_type>;
 
 public:
     /// Creates the host programs of `of`. They take its `on_deliver` handler.
@@ -123,7 +124,7 @@ public:
     /// Exchanges the addresses of the machines of two running nodes, as when DHCP leases end. Both nodes announce their
     /// new address.
     void trade_addresses(node_index one, node_index two) {
-        if constexpr (served) {
+        if constexpr (announces) {
             if (!world_.swap_addresses(one, two)) return;
             for (node_index const who : {one, two}) announce_first(who);
         }
@@ -269,7 +270,7 @@ private:
     template <typename Edit>
     bool update(node_index who, Edit&& edit) {
         bool done = false;
-        if constexpr (served) {
+        if constexpr (announces) {
             world_.call(who, [&](node_type& n, time_point now, gossip::outbox& out) {
                 description d = n.engine().self();
                 edit(d);

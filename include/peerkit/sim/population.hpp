@@ -144,6 +144,7 @@ public:
     [[nodiscard]] Node const* running(node_index i) const noexcept { return places_[i].running; }
     /// Sets the id by which `index_of` finds node `i`.
     void set_id(node_index i, node_id const& id) {
+        if constexpr (NodeIsProcess<Node>) track_identity(i, id);
         (*this)[i].id = id;
         found_.fill(nobody);
         by_id_.try_emplace(static_cast<std::uint64_t>(id.short_id()), i);
@@ -176,6 +177,13 @@ public:
         if (last < residents_.size() && residents_[last].id == id) return last;
         auto const at = by_id_.find(key);
         return at != by_id_.end() && residents_[at->second].id == id ? last = at->second : nobody;
+    }
+    /// Returns true if the id belongs or belonged to a machine that has changed or passed on its identity. The audit
+    /// tracks members by machine, so it cannot follow such ids.
+    [[nodiscard]] bool is_untracked(node_id const& id) const noexcept {
+        if (!NodeIsProcess<Node> || untracked_.empty()) return false;
+        auto const owner = by_id_.find(static_cast<std::uint64_t>(id.short_id()));
+        return owner != by_id_.end() && untracked_.contains(owner->second);
     }
     /// Returns the node at that address; `nobody` if there is none.
     [[nodiscard]] node_index index_at(ip_endpoint const& where) const noexcept {
@@ -267,6 +275,18 @@ private:
     [[nodiscard]] static node_index number_of(ip_address const& first) noexcept {
         return load_big<std::uint32_t>(first.bytes().data()) & 0xffffffU;
     }
+    void track_identity(node_index i, node_id const& id) {
+        node_index& owner = by_id_.try_emplace(static_cast<std::uint64_t>(id.short_id()), i).first->second;
+        bool const is_new = residents_[i].id && residents_[i].id != id;
+        bool const is_inherited = owner != i && (running(owner) == nullptr || residents_[owner].id != id);
+        if (!is_new && !is_inherited) return;
+        for (node_index const machine : {owner, i}) {
+            untracked_.insert(machine);
+            for (resident<Node>& observer : residents_)
+                static_cast<void>(observer.views.on_event(machine, gossip::event_kind::member_removed, 0));
+        }
+        if (is_inherited) owner = i;
+    }
     struct place {
         resident<Node>* who;
         Node const* running = nullptr;
@@ -281,6 +301,7 @@ private:
     std::vector<node_index> holders_;                     // of the first addresses; empty while each node has its own
     std::vector<std::pair<ip_address, node_index>> former_;
     std::vector<ip_address> shared_;
+    std::set<node_index> untracked_;
 };
 
 } // namespace sim

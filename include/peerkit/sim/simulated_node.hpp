@@ -122,6 +122,14 @@ concept NodeLoadsAhead = requires(N const& n, unsigned step, byte_view datagram,
     { N::steps_ahead } -> std::convertible_to<unsigned>;
 };
 
+/// Optional: the node is a whole process, as in a `cluster`. It runs its own discovery, may start with a new identity,
+/// and decides for itself when it leaves and when it exits.
+template <typename N>
+concept NodeIsProcess = requires(N const& n) {
+    { n.is_leaving() } -> std::same_as<bool>;
+    { n.has_exited() } -> std::same_as<bool>;
+};
+
 /// A node that a `world` can run: `node::node_logic`, or a program of your own around it. It returns its actions in a
 /// `gossip::outbox` and does no I/O. It has no clock, and no random numbers but those that it was made with, so the
 /// same inputs lead to the same actions. If it has a function `int check_invariants() const`, the cluster calls it; a

@@ -227,6 +227,8 @@ public:
     [[nodiscard]] bool paused(node_index i) const noexcept { return residents_[i].paused; }
     /// Returns true if the node was asked to leave in its present run.
     [[nodiscard]] bool leaving(node_index i) const noexcept { return residents_[i].leaving; }
+    /// Returns true if the node was retired or replaced.
+    [[nodiscard]] bool retired(node_index i) const noexcept { return residents_[i].retired; }
     /// Returns the latest node that took the place of `i` through `replace`; `i` itself if there is none.
     [[nodiscard]] node_index successor(node_index i) const noexcept {
         while (residents_[i].successor != nobody) i = residents_[i].successor;
@@ -271,6 +273,8 @@ public:
     }
     /// Sets the addresses that the default discovery finds.
     void set_seed_endpoints(std::vector<ip_endpoint> seeds) { seed_list_ = std::move(seeds); }
+    /// Returns those addresses.
+    [[nodiscard]] std::vector<ip_endpoint> const& seed_endpoints() const noexcept { return seed_list_; }
     /// Replaces the default discovery of node `i` for all its runs; null brings the default back. A search that is
     /// under way starts again.
     void set_discovery(node_index i, std::unique_ptr<discovery_source> source) {
@@ -310,6 +314,8 @@ public:
 
     /// Returns for how long the simulation has run, in virtual time.
     [[nodiscard]] duration elapsed() const noexcept { return now_.time_since_epoch(); }
+    /// Returns the time on the monotonic clock of node `i`.
+    [[nodiscard]] time_point clock_of(node_index i) const noexcept { return residents_[i].clock.to_node(now_); }
     /// Runs the next thing that is due. Returns false if nothing is due before the simulation has run for `limit`; time
     /// then moves on to that point.
     bool step(duration limit);

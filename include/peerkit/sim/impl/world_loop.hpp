@@ -81,6 +81,7 @@ void world<Node>::settle(node_index i, call_reason why) {
     resident_type& r = residents_[i];
     ++r.stats.calls;
     ++stats_.calls;
+    if constexpr (NodeIsProcess<Node>) r.leaving = r.leaving || r.node->is_leaving();
     std::uint64_t const incarnation = r.node->incarnation();
     if (incarnation != r.last_incarnation || r.leaving) {
         note_signed(r, incarnation, r.leaving);
@@ -89,7 +90,9 @@ void world<Node>::settle(node_index i, call_reason why) {
     }
     std::uint32_t const sent = carry_out(i);
     arm(i);
-    if (audit_.enabled()) audit_.after_call(i, why, sent, streams_.count(i), is_relay(i));
+    if constexpr (NodeIsProcess<Node>) r.gone_for_good = r.node->has_exited();
+    bool const has_dropped_events = NodeIsProcess<Node> && r.gone_for_good;
+    if (audit_.enabled() && !has_dropped_events) audit_.after_call(i, why, sent, streams_.count(i), is_relay(i));
     if (r.gone_for_good) {
         --stats_.crashes; // a goodbye is none
         take_down(i, false);

@@ -7,8 +7,10 @@
 #include <peerkit/data/detail/replica/map_store.hpp>
 #include <peerkit/data/detail/storage/map_log.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/store/detail/map_directory.hpp>
 #include <peerkit/store/detail/state_directory.hpp>
 
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -22,6 +24,8 @@ public:
     /// @par Errors
     /// those of `state_directory::open`
     [[nodiscard]] PEERKIT_DECL static result<map_files> open(std::string const& path, std::string const& name);
+    map_files(std::unique_ptr<map_directory> directory, std::string const& name)
+        : directory_{std::move(directory)}, current_name_{name}, snapshot_name_{name + "-next"} {}
 
     /// Replays the files into `target` and starts its log. Returns true if they were damaged.
     /// @par Errors
@@ -32,12 +36,9 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> write(data::detail::disk_write const& request);
 
 private:
-    map_files(state_directory directory, std::string const& name)
-        : directory_{std::move(directory)}, current_name_{name}, snapshot_name_{name + "-next"} {}
-
     [[nodiscard]] PEERKIT_DECL result<void> sync_rename();
 
-    state_directory directory_;
+    std::unique_ptr<map_directory> directory_;
     std::string current_name_, snapshot_name_;
     bool has_unsynced_rename_ = false;
 };

@@ -31,7 +31,7 @@ public:
         : timer_{executor}, tell_{std::move(tell)}, changes_{chosen} {}
 
     void push(gossip::event const& e) {
-        changes_.add(e, clock_.now());
+        changes_.add(e, timer_.now());
         if (changes_.due() != never && !waiting_) wait();
     }
     void close() {
@@ -42,15 +42,14 @@ public:
 private:
     void wait() {
         waiting_ = true;
-        timer_.expires_at(to_steady(changes_.due()));
+        timer_.expires_at(changes_.due());
         timer_.async_wait([self = shared_from_this()](asio::error_code) { self->look(); });
     }
     PEERKIT_DECL void look();
 
-    timer_of<asio::any_io_executor> timer_;
+    node_timer timer_;
     handler tell_;
     gossip::member_changes changes_;
-    system_steady_clock clock_;
     bool waiting_ = false;
 };
 

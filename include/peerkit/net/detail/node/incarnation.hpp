@@ -14,8 +14,9 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 /// Returns the wall clock in microseconds, which is the lowest incarnation that a node starts with.
-[[nodiscard]] inline std::uint64_t wall_clock_incarnation() noexcept {
-    auto const since = std::chrono::system_clock::now().time_since_epoch();
+[[nodiscard]] inline std::uint64_t wall_clock_incarnation(
+    std::chrono::system_clock::time_point now = std::chrono::system_clock::now()) noexcept {
+    auto const since = now.time_since_epoch();
     auto const micros = std::chrono::duration_cast<std::chrono::microseconds>(since).count();
     return micros > 0 ? static_cast<std::uint64_t>(micros) : 1;
 }

@@ -135,7 +135,7 @@ private:
     std::shared_ptr<writer> store_; ///< null after the stop
     std::shared_ptr<mailbox> box_;
     std::vector<std::string> registries_;
-    timer_of<asio::any_io_executor> timer_;
+    node_timer timer_;
     stop_state::hook hook_;
     memory_status status_;
     std::optional<error> damage_; ///< of the state that was read at the start

@@ -9,6 +9,7 @@
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/io/virtual_host.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/system.hpp>
 #include <peerkit/net/traffic.hpp>
@@ -123,6 +124,9 @@ public:
     [[nodiscard]] gossip::tunables const& tunables() const noexcept { return tunables_; }
     [[nodiscard]] std::shared_ptr<traffic> const& counters() const noexcept { return counters_; }
     [[nodiscard]] time_point now() const noexcept { return clock_.now(); }
+    [[nodiscard]] std::chrono::system_clock::time_point wall_time() const noexcept { return clock_.wall_time(); }
+    /// Null on a real executor.
+    [[nodiscard]] detail::virtual_host* simulation() const noexcept { return simulation_; }
 
 protected:
     void set_started() noexcept { started_ = true; }
@@ -131,7 +135,8 @@ private:
     asio::any_io_executor executor_;
     std::shared_ptr<stop_state> stop_ = std::make_shared<stop_state>();
     std::shared_ptr<traffic> counters_ = std::make_shared<traffic>();
-    system_steady_clock clock_;
+    detail::executor_clock clock_ = detail::executor_clock::of(executor_);
+    detail::virtual_host* simulation_ = detail::virtual_host::of(executor_);
     std::unique_ptr<logic_type> logic_;
     gossip::outbox outbox_;
     gossip::tunables tunables_;

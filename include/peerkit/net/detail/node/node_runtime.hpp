@@ -7,6 +7,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
 #include <peerkit/gossip/event.hpp>
@@ -37,13 +38,13 @@
 #include <asio/awaitable.hpp>
 #include <asio/post.hpp>
 #include <asio/redirect_error.hpp>
-#include <asio/steady_timer.hpp>
 #include <asio/use_awaitable.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -59,7 +60,8 @@ namespace net {
 class node_runtime final : public node_context {
 public:
     struct options {
-        port_pair sockets;
+        std::optional<port_pair> sockets; ///< none in a simulation
+        ip_endpoint local;
         any_datagram_transport datagrams; ///< empty: the UDP socket of `sockets`
         std::size_t send_queue;           ///< of that socket
         std::unique_ptr<logic_type> logic;
@@ -70,6 +72,7 @@ public:
         trust_follower::options trust; ///< its ring of keys is the sealing policy of `logic`
         bool wait_for_room;
         std::size_t max_waiting_bytes;
+        crypto::secure_rng random;
     };
 
     PEERKIT_DECL node_runtime(asio::any_io_executor on, options from);
@@ -103,12 +106,13 @@ public:
 
     [[nodiscard]] bool running() const noexcept { return check_running() && (logic().running() || left_); }
     [[nodiscard]] bool knows_members() const noexcept { return knows_members_at_ <= now(); }
-    [[nodiscard]] ip_endpoint const& local() const noexcept { return sockets_.local(); }
+    [[nodiscard]] ip_endpoint const& local() const noexcept { return local_; }
     [[nodiscard]] sys::socket_handle datagram_handle() const noexcept {
         return stopped() ? sys::no_socket : datagram_handle_;
     }
     [[nodiscard]] memory_status store_status() const { return store_ ? store_->status() : memory_status{}; }
 
+    [[nodiscard]] std::uint64_t random() { return simulation() != nullptr ? simulation()->random() : random_(); }
     [[nodiscard]] notice_sink& notices() noexcept { return notices_; }
     [[nodiscard]] subscribers& events() noexcept { return subscribers_; }
     [[nodiscard]] message_handlers& handlers() noexcept { return handlers_; }
@@ -129,9 +133,6 @@ private:
     /// Called when the node stops, for whatever reason.
     PEERKIT_DECL void end();
 
-    [[nodiscard]] any_datagram_transport transport_over_socket(std::size_t queue) {
-        return udp_transport{std::move(sockets_.datagrams()), sockets_.system_family(), queue, counters()};
-    }
     PEERKIT_DECL void listen();
     PEERKIT_DECL void on_datagrams(std::span<arrived_datagram const> arrived);
 
@@ -143,7 +144,8 @@ private:
     /// Lets the logic tick at the end of this turn of the event loop: requests and answers that the application makes
     /// until then share datagrams.
     PEERKIT_DECL void tick_soon();
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> timer_loop(std::shared_ptr<node_runtime> self);
+    PEERKIT_DECL void wait_until(time_point deadline);
+    PEERKIT_DECL void on_timer();
 
     PEERKIT_DECL void empty_outbox();
     PEERKIT_DECL void carry_out_action(std::size_t index);
@@ -162,10 +164,11 @@ private:
     }
 
     stop_state::hook ends_{stopping(), [this] { end(); }}; ///< the first, and so the last to be called
-    port_pair sockets_;
-    asio::steady_timer timer_{executor()};
+    std::optional<port_pair> sockets_; ///< empty in a simulation, like `datagrams_` and `connections_`
+    ip_endpoint local_;
+    node_timer timer_{executor()};
     time_point armed_ = time_point::min(); ///< when the timer fires; the first moment while it does not run
-    sys::socket_handle datagram_handle_;
+    sys::socket_handle datagram_handle_ = sys::no_socket;
     any_datagram_transport datagrams_;
     bool carrying_out_ = false;
     bool ticks_soon_ = false;
@@ -174,12 +177,13 @@ private:
     peer_search search_;
     std::shared_ptr<memory_keeper> store_; ///< null without a store
     address_follower addresses_;
-    stream_connections connections_{*this, addresses_, sockets_};
+    std::unique_ptr<stream_connections> connections_;
     trust_follower trust_;
     message_handlers handlers_{*this, notices_};
     open_requests requests_;
     subscribers subscribers_{*this, notices_};
     std::vector<std::weak_ptr<backlog_source>> backlog_sources_;
+    crypto::secure_rng random_;
 
     time_point knows_members_at_ = never;
     std::vector<std::shared_ptr<pending_operation>> joining_;

@@ -26,7 +26,7 @@ namespace net {
 class event_channel {
 public:
     event_channel(asio::any_io_executor const& executor, std::size_t most)
-        : executor_{executor}, timer_{executor, std::chrono::steady_clock::time_point::max()}, queue_{most} {}
+        : executor_{executor}, timer_{executor}, queue_{most} {}
 
     void push(gossip::event const& e) {
         queue_.push(e);
@@ -43,7 +43,7 @@ public:
 
 private:
     asio::any_io_executor executor_;
-    timer_of<asio::any_io_executor> timer_;
+    node_timer timer_;
     gossip::event_queue queue_;
     bool closed_ = false;
 };

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Runs a pub/sub or map state machine on a real node.
+// Runs a pub/sub or map state machine on a node.
 #ifndef PEERKIT_NET_DETAIL_SERVICES_DATA_LINK_HPP
 #define PEERKIT_NET_DETAIL_SERVICES_DATA_LINK_HPP
 
@@ -10,12 +10,12 @@
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/io/virtual_host.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/message.hpp>
 #include <peerkit/net/node_base.hpp>
 
 #include <asio/any_io_executor.hpp>
-#include <asio/steady_timer.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -31,8 +31,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// The `host` for a real node. Machines are not re-entrant, so anything that could run application code (responses, log
-/// messages and handlers) is deferred until the machine has returned.
+/// The `host` for a `node_base`. Machines are not re-entrant, so anything that could run application code (responses,
+/// log messages and handlers) is deferred until the machine has returned.
 ///
 /// Use it on the node's executor. It closes itself when the node stops, and never touches the node after `close`.
 class data_link final : public data::detail::host, public std::enable_shared_from_this<data_link> {
@@ -87,9 +87,9 @@ public:
 
     [[nodiscard]] std::string const& topic() const override { return topic_; }
     [[nodiscard]] node_id const& id() const override { return id_; }
-    [[nodiscard]] time_point now() const override { return system_steady_clock{}.now(); }
+    [[nodiscard]] time_point now() const override { return clock_.now(); }
     [[nodiscard]] PEERKIT_DECL std::uint64_t wall_clock() const override;
-    [[nodiscard]] std::uint64_t random() override { return random_(); }
+    [[nodiscard]] std::uint64_t random() override { return simulation_ != nullptr ? simulation_->random() : random_(); }
     [[nodiscard]] PEERKIT_DECL data::detail::digest hash(byte_view content) const override;
     [[nodiscard]] PEERKIT_DECL std::size_t cluster_size() const override;
     [[nodiscard]] PEERKIT_DECL std::optional<member> find(node_id const& id) const override;
@@ -109,6 +109,8 @@ private:
 
     node_ref node_;
     asio::any_io_executor executor_;
+    executor_clock clock_ = executor_clock::of(executor_);
+    virtual_host* simulation_ = virtual_host::of(executor_);
     node_id id_;
     std::string topic_;
     crypto::secure_rng random_;
@@ -116,7 +118,7 @@ private:
     stop_state::hook stop_hook_;
     event_listener events_;
     std::shared_ptr<void> backlog_;
-    asio::steady_timer timer_;
+    node_timer timer_;
     time_point timer_deadline_ = never;
     bool is_tick_posted_ = false;
     bool is_in_input_ = false;

@@ -6,6 +6,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/data/detail/replica/map_machine.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/io/virtual_host.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
 #include <peerkit/store/detail/map_files.hpp>
 
@@ -21,8 +22,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 /// Performs one disk write at a time; changes made in the meantime share the next one (group commit). The writer thread
-/// uses the files but never the map.
-class map_writer {
+/// uses the files but never the map. In a simulation there is no thread, and the host schedules each write.
+class map_writer : public std::enable_shared_from_this<map_writer> {
 public:
     /// Loads the map from `directory` and persists its changes until the link closes. Closing flushes the remaining
     /// changes on the caller's thread. Does nothing if `directory` is empty.
@@ -39,6 +40,8 @@ public:
 
 private:
     PEERKIT_DECL void run();
+    /// Performs the pending write and posts its completion. Returns false if there is none.
+    PEERKIT_DECL bool write_pending();
     PEERKIT_DECL void after_input(bool is_closed);
     PEERKIT_DECL void join();
     /// Takes the result of the last write, unless it is unfinished or already taken.
@@ -46,6 +49,7 @@ private:
 
     std::weak_ptr<data_link> link_;
     asio::any_io_executor executor_;
+    virtual_host* simulation_ = virtual_host::of(executor_);
     data::detail::map_machine& map_;
     store::map_files files_;
     std::mutex mutex_; ///< guards `request_`, `outcome_` and `is_stopping_`

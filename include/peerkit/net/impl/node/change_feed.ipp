@@ -11,7 +11,7 @@ namespace net {
 PEERKIT_DECL void change_feed::look() {
     waiting_ = false;
     if (!tell_) return;
-    if (changes_.due() > clock_.now()) return wait();
+    if (changes_.due() > timer_.now()) return wait();
     auto const batch = changes_.take();
     auto const tell = tell_; // it may replace itself
     if (!batch.empty()) tell(batch);

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_NODE_MEMORY_KEEPER_IPP
 #define PEERKIT_NET_IMPL_NODE_MEMORY_KEEPER_IPP
 
+#include <peerkit/net/detail/io/virtual_host.hpp>
 #include <peerkit/net/detail/node/memory_keeper.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -104,7 +105,7 @@ PEERKIT_DECL void memory_keeper::end() {
 }
 
 PEERKIT_DECL void memory_keeper::arm(duration in) {
-    timer_.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(in));
+    timer_.expires_after(in);
     timer_.async_wait([weak = weak_from_this()](asio::error_code ec) {
         auto const self = weak.lock();
         if (!ec && self && self->dirty_ && !self->writing_) stop_on_exception(self->stop_, [&] { self->save_now(); });
@@ -123,12 +124,15 @@ PEERKIT_DECL void memory_keeper::write() {
                 stop_on_exception(self->stop_, [&] { self->written(kept, covers, took); });
         });
     };
-    auto const begun = std::chrono::steady_clock::now();
-    int const failed = run_detached([to = store_, state = std::move(state), report, begun]() mutable {
+    auto const clock = detail::executor_clock::of(executor_);
+    auto save = [to = store_, state = std::move(state), report, clock, begun = clock.now()]() mutable {
         auto const kept = to->save(state);
         to.reset(); // first: a program that stops the node when it gets the result may open the store again
-        report(kept, std::chrono::steady_clock::now() - begun);
-    });
+        report(kept, clock.now() - begun);
+    };
+    if (auto* const simulation = detail::virtual_host::of(executor_))
+        return simulation->schedule_write(std::move(save));
+    int const failed = run_detached(std::move(save));
     if (failed != 0) report(fail(store::store_error::unusable, static_cast<std::uint64_t>(failed), "thread"), {});
 }
 

@@ -78,6 +78,18 @@ inline void complete(description& self, std::uint16_t gossip_port, std::vector<t
     return copy;
 }
 
+inline asio::awaitable<result<void>> sleep_for(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
+                                               duration delay) {
+    if (stop->stopped()) co_return fail(net_error::stopped);
+    node_timer timer{std::move(executor), delay};
+    stop_state::hook const on_stop{stop, [&timer] { timer.cancel(); }};
+    asio::error_code aborted;
+    co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, aborted));
+    if (stop->stopped()) co_return fail(net_error::stopped);
+    if (aborted) co_return fail(net_error::cancelled);
+    co_return result<void>{};
+}
+
 [[nodiscard]] inline discovery::notice lag_notice(std::string const& name, std::size_t dropped) {
     return {discovery::notice::severity::warning,
             {net_error::handler_lagged, dropped},
@@ -111,17 +123,25 @@ PEERKIT_NODE_DECL handler_queue::options queue_options(node_ref const& host, std
 PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, node_config config,
                                                network_id const& network, node_id const& self,
                                                store::record_check verify, logic_maker const& make) {
+    auto generator = crypto::secure_rng::make();
+    if (!generator) return fail(generator.error());
     access_files access{config.allow_file, config.deny_file};
     if (auto const read = access.read(config.access); !read) return read;
     auto memory = open_memory(std::move(config.store), self, network, verify);
     if (!memory) return fail(memory.error());
     config.listen.streams_only = static_cast<bool>(config.datagrams);
-    auto sockets = detail::open_sockets(executor, config.listen, memory->earlier.gossip_port);
-    if (!sockets) return fail(sockets.error());
+    detail::virtual_host* const simulation = detail::virtual_host::of(executor);
+    std::optional<port_pair> sockets;
+    if (simulation == nullptr) {
+        auto opened = detail::open_sockets(executor, config.listen, memory->earlier.gossip_port);
+        if (!opened) return fail(opened.error());
+        sockets = std::move(*opened);
+    }
+    ip_endpoint const listening = sockets ? sockets->local() : ip_endpoint{config.listen.address, config.listen.port};
     if (config.self.name.empty()) config.self.name = memory->earlier.name;
 
-    ip_address const& bound = sockets->local().address;
-    ip_family const only = sockets->dual() ? ip_family::none : bound.family();
+    ip_address const& bound = listening.address;
+    ip_family const only = sockets && sockets->dual() ? ip_family::none : bound.family();
     std::vector<interface_address> interfaces;
     if (bound.is_unspecified()) {
         auto listed = list_interfaces();
@@ -135,7 +155,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         if (!chosen) return fail(chosen.error());
         advertised = std::move(*chosen);
     }
-    gossip_port_ = sockets->local().port;
+    gossip_port_ = listening.port;
     detail::complete(config.self, gossip_port_, advertised);
     if (config.relay) config.self.capabilities.emplace_back(gossip::relay_capability);
 
@@ -144,7 +164,8 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     options.self = std::move(config.self);
     options.tunables = config.tunables;
     options.discovery = config.schedule;
-    options.incarnation = next_incarnation(memory->earlier.incarnation, wall_clock_incarnation());
+    options.incarnation = next_incarnation(memory->earlier.incarnation,
+                                           wall_clock_incarnation(detail::executor_clock::of(executor).wall_time()));
     options.most_remembered = std::min(config.remembered_peers, store::max_peers);
     options.remembered = memory->earlier.peers;
     options.has_store = static_cast<bool>(memory->where);
@@ -153,7 +174,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     options.names = config.names;
     options.may_dial = std::move(config.may_dial);
     options.own.port = gossip_port_;
-    options.own.host_names = {host_label()};
+    options.own.host_names = {simulation != nullptr ? options.self.name : host_label()};
     if (!bound.is_unspecified()) options.own.addresses = {bound};
     options.own.any_loopback = bound.is_unspecified() && only != ip_family::v6;
     for (interface_address const& one : interfaces) options.own.addresses.push_back(one.address);
@@ -167,7 +188,8 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     if (watch) addresses.interfaces = std::move(interfaces);
     addresses.advertises_interfaces = watch && chosen_here;
     node_runtime::options parts{
-        .sockets = std::move(*sockets),
+        .sockets = std::move(sockets),
+        .local = listening,
         .datagrams = std::move(config.datagrams),
         .send_queue = config.send_queue,
         .logic = std::move(logic),
@@ -179,9 +201,12 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         .trust = {std::move(config.access), std::move(access), std::move(keys)},
         .wait_for_room = config.wait_for_room,
         .max_waiting_bytes = config.max_waiting_bytes,
+        .random = std::move(*generator),
     };
     location_ = std::make_shared<node_base*>(this);
     runtime_ = std::make_shared<node_runtime>(std::move(executor), std::move(parts));
+    if (simulation != nullptr && !simulation->attach(runtime_))
+        return fail(net_error::port_in_use, gossip_port_, "udp");
     return {};
 }
 
@@ -503,6 +528,18 @@ PEERKIT_NODE_DECL std::size_t node_base::queued() const noexcept { return runtim
 PEERKIT_NODE_DECL std::uint64_t node_base::count(gossip::event_kind kind) const noexcept {
     return runtime_->events().count(kind);
 }
+
+PEERKIT_NODE_DECL time_point node_base::now() const noexcept { return runtime_->now(); }
+
+PEERKIT_NODE_DECL std::chrono::system_clock::time_point node_base::wall_time() const noexcept {
+    return runtime_->wall_time();
+}
+
+PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::sleep(duration delay) {
+    return detail::sleep_for(executor(), stopping(), delay);
+}
+
+PEERKIT_NODE_DECL std::uint64_t node_base::random() { return runtime_->random(); }
 
 PEERKIT_NODE_DECL node_id const& node_base::id() const noexcept { return runtime_->logic().id(); }
 

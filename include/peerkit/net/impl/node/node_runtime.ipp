@@ -10,13 +10,19 @@ namespace net {
 
 PEERKIT_DECL node_runtime::node_runtime(asio::any_io_executor on, options from)
     : node_context{std::move(on), std::move(from.logic), from.tunables}, sockets_{std::move(from.sockets)},
-      datagram_handle_{sockets_.datagrams().native_handle()},
-      datagrams_{from.datagrams ? std::move(from.datagrams) : transport_over_socket(from.send_queue)},
-      search_{*this, notices_, std::move(from.search)},
+      local_{from.local}, search_{*this, notices_, std::move(from.search)},
       store_{from.store.where ? std::make_shared<memory_keeper>(executor(), stopping(), std::move(from.store))
                               : nullptr},
       addresses_{*this, notices_, std::move(from.addresses)}, trust_{*this, notices_, std::move(from.trust)},
-      requests_{*this, notices_, from.wait_for_room, from.max_waiting_bytes} {}
+      requests_{*this, notices_, from.wait_for_room, from.max_waiting_bytes}, random_{std::move(from.random)} {
+    if (!sockets_) return;
+    datagram_handle_ = sockets_->datagrams().native_handle();
+    datagrams_ = std::move(from.datagrams);
+    if (!datagrams_)
+        datagrams_ =
+            udp_transport{std::move(sockets_->datagrams()), sockets_->system_family(), from.send_queue, counters()};
+    connections_ = std::make_unique<stream_connections>(*this, addresses_, *sockets_);
+}
 
 PEERKIT_DECL result<void> node_runtime::start() {
     if (stopped()) return fail(net_error::stopped);
@@ -84,14 +90,17 @@ PEERKIT_DECL result<void> node_runtime::begin() {
     search_.open_local_link();
     addresses_.begin();
     trust_.follow_files();
-    spawn(timer_loop(share(*this)));
+    wait_until(next_deadline());
     carry_out();
     return {};
 }
 
 PEERKIT_DECL void node_runtime::begin_storing() {
     // The keeper forgets all three functions when the node stops.
-    auto state = [this] { return store::write_down(logic(), store_->registries(), now(), detail::wall_clock_ms()); };
+    auto state = [this] {
+        return store::write_down(logic(), store_->registries(), now(),
+                                 wall_time().time_since_epoch() / std::chrono::milliseconds{1});
+    };
     auto on_written = [this] {
         call_logic([](logic_type& kept, time_point at, gossip::outbox& out) { kept.on_kept(at, out); });
     };
@@ -101,10 +110,12 @@ PEERKIT_DECL void node_runtime::begin_storing() {
 PEERKIT_DECL void node_runtime::end() {
     auto const alive = shared_from_this();
     subscribers_.close();
-    datagrams_.stop();
-    sockets_.close();
     timer_.cancel();
-    connections_.stop();
+    if (sockets_) {
+        datagrams_.stop();
+        sockets_->close();
+        connections_->stop();
+    }
     requests_.stop();
     for (auto const& caller : std::exchange(joining_, {})) caller->finish({fail(net_error::stopped)});
 }
@@ -121,7 +132,7 @@ PEERKIT_DECL void node_runtime::listen() {
         auto const self = weak.lock();
         if (self && !self->stopped()) self->guarded([&] { self->on_datagrams(arrived); });
     });
-    connections_.listen();
+    connections_->listen();
 }
 
 PEERKIT_DECL void node_runtime::on_datagrams(std::span<arrived_datagram const> arrived) {
@@ -142,7 +153,7 @@ PEERKIT_DECL void node_runtime::set_timer() {
     if (due < armed_ && due <= now()) {
         tick_soon();
     } else if (due < armed_ || (armed_ != time_point::min() && due - armed_ > most_early)) {
-        armed_ = time_point::min(); // the timer loop looks again
+        armed_ = time_point::min(); // `on_timer` looks again
         timer_.cancel();
     }
 }
@@ -157,19 +168,20 @@ PEERKIT_DECL void node_runtime::tick_soon() {
     });
 }
 
-PEERKIT_DECL asio::awaitable<void> node_runtime::timer_loop(std::shared_ptr<node_runtime> self) {
-    asio::error_code ignored;
-    while (!self->stopped()) {
-        if (time_point const at = self->now(); self->next_deadline() <= at) {
-            self->logic().on_tick(at, self->outbox());
-            self->carry_out();
-            if (self->stopped()) break;
-        }
-        self->armed_ = self->next_deadline();
-        self->timer_.expires_at(to_steady(self->armed_));
-        co_await self->timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
-        self->armed_ = time_point::min();
+PEERKIT_DECL void node_runtime::wait_until(time_point deadline) {
+    if (stopped()) return;
+    timer_.expires_at(armed_ = deadline);
+    timer_.async_wait([self = share(*this)](asio::error_code) { self->guarded([&] { self->on_timer(); }); });
+}
+
+PEERKIT_DECL void node_runtime::on_timer() {
+    armed_ = time_point::min();
+    if (stopped()) return;
+    if (time_point const at = now(); next_deadline() <= at) {
+        logic().on_tick(at, outbox());
+        carry_out();
     }
+    wait_until(next_deadline());
 }
 
 PEERKIT_DECL void node_runtime::empty_outbox() {
@@ -182,7 +194,7 @@ PEERKIT_DECL void node_runtime::empty_outbox() {
     }};
     guarded([this] {
         for (std::size_t i = 0; i < outbox().size() && !stopped(); ++i) carry_out_action(i);
-        if (!stopped()) datagrams_.flush();
+        if (datagrams_ && !stopped()) datagrams_.flush();
     });
 }
 
@@ -190,11 +202,12 @@ PEERKIT_DECL void node_runtime::carry_out_action(std::size_t index) {
     using enum gossip::action_kind;
     gossip::outbox const& all = outbox();
     gossip::action const action = all[index];
+    if (simulation() != nullptr && simulation()->intercept(action)) return;
     bool const only_sends =
         action.kind == send_datagram && (!addresses_.announces_loopback() || action.to.address.is_loopback());
     if (only_sends) return datagrams_.send(action.to, action.bytes);
     // What is about to happen may grow the outbox, and with it move the bytes that are still to be sent.
-    datagrams_.flush();
+    if (datagrams_) datagrams_.flush();
     switch (action.kind) {
     case send_datagram: // to others, loopback is not this machine
         if (!addresses_.refresh_addresses_for(action.to.address)) datagrams_.send(action.to, all[index].bytes);
@@ -202,10 +215,10 @@ PEERKIT_DECL void node_runtime::carry_out_action(std::size_t index) {
     case send_frame: {
         bool const more =
             index + 1 < all.size() && all[index + 1].kind == send_frame && all[index + 1].stream == action.stream;
-        return connections_.send(action.stream, action.bytes, more);
+        return connections_->send(action.stream, action.bytes, more);
     }
-    case open_stream: return connections_.open(action.stream, action.to);
-    case close_stream: return connections_.close(action.stream);
+    case open_stream: return connections_->open(action.stream, action.to);
+    case close_stream: return connections_->close(action.stream);
     case gossip::action_kind::listen: return this->listen();
     case run_discovery: return search_.search();
     case resolve_address: return search_.find_host_name(action.to.address);

@@ -5,7 +5,6 @@
 
 #include <peerkit/crypto/detail/content_hash.hpp>
 #include <peerkit/data/error.hpp>
-#include <peerkit/net/convert.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
 #include <peerkit/net/system.hpp>
 
@@ -35,6 +34,7 @@ PEERKIT_DECL data_link::data_link(node_base& local_node, std::string topic, cryp
 
 PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> machine, backlog_source source) {
     machine_ = std::move(machine);
+    if (simulation_ != nullptr) simulation_->audit(topic_, machine_);
     events_ =
         node_->add_event_handler([this](gossip::event const& event) { input([&] { machine_->on_event(event); }); });
     auto const on_request = [this](gossip::incoming const& incoming) {
@@ -54,6 +54,7 @@ PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> mach
 PEERKIT_DECL void data_link::close() {
     auto const keep_alive = shared_from_this();
     if (machine_) machine_->on_stop();
+    if (machine_ && simulation_ != nullptr) simulation_->audit(topic_, {});
     if (node_ && machine_) node_->remove_handler(topic_);
     node_ = {};
     events_.reset();
@@ -113,7 +114,7 @@ PEERKIT_DECL void data_link::flush_outputs() {
 }
 
 PEERKIT_DECL std::uint64_t data_link::wall_clock() const {
-    auto const unix_time = std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds{1};
+    auto const unix_time = clock_.wall_time().time_since_epoch() / std::chrono::microseconds{1};
     return unix_time > 0 ? static_cast<std::uint64_t>(unix_time) : 0;
 }
 
@@ -179,7 +180,7 @@ PEERKIT_DECL void data_link::wake_at(time_point when) {
             tick(*self);
         });
     } else if (when < timer_deadline_) {
-        timer_.expires_at(to_steady(timer_deadline_ = when));
+        timer_.expires_at(timer_deadline_ = when);
         timer_.async_wait([weak = weak_from_this(), tick](asio::error_code cancelled) {
             auto const self = weak.lock();
             if (!self || cancelled) return;

@@ -67,6 +67,7 @@ struct health_checks::running {
 struct health_checks::shared {
     node_ref node;
     any_resolver names;
+    detail::executor_clock clock = detail::executor_clock::of(node->executor());
     std::shared_ptr<handler const> tell{};
     std::map<std::string, std::shared_ptr<running>, std::less<>> all{};
     std::unique_ptr<stop_state::hook> on_node_stop{};
@@ -119,7 +120,7 @@ struct health_checks::shared {
     /// Announces what a check has found. The handler may destroy the `health_checks`, so the caller owns both objects.
     result<void> take(running& one, check_result found) const {
         health_change change{one.service, one.schedule.health(), std::move(found)};
-        bool const changed = one.schedule.end(change.now.health, system_steady_clock{}.now());
+        bool const changed = one.schedule.end(change.now.health, clock.now());
         announce_reason(one, change.now);
         if (one.schedule.health() != service_health::unknown) change.announced = announce(one);
         // A handler of the node may have stopped the checks.
@@ -178,7 +179,7 @@ PEERKIT_DECL result<void> health_checks::begin(running wanted) {
 
     bool const has_passed = offered->health == service_health::passing || offered->health == service_health::warning;
     bool const takes_reports = reported != nullptr;
-    time_point const now = system_steady_clock{}.now();
+    time_point const now = shared_->clock.now();
     wanted.schedule = {wanted.how, now + apart * shared_->all.size()};
     if (takes_reports) wanted.expires = now + reported->time_to_live;
     auto const one = std::make_shared<running>(std::move(wanted));
@@ -203,7 +204,7 @@ PEERKIT_DECL result<void> health_checks::report(std::string_view service, servic
     if (health == service_health::unknown) return fail(core_error::out_of_range, 0, "health");
     if (auto const ok = check_text(reason, longest_reason, "reason"); !ok) return ok;
     auto const one = found->second;
-    one->expires = system_steady_clock{}.now() + std::get<ttl_check>(one->what).time_to_live;
+    one->expires = self->clock.now() + std::get<ttl_check>(one->what).time_to_live;
     return self->take(*one, {health, {}, std::string{reason}});
 }
 
@@ -226,7 +227,7 @@ PEERKIT_DECL asio::awaitable<void> health_checks::await_reports(std::shared_ptr<
     for (;;) {
         co_await pause_until(executor, one->stop, to_steady(one->expires));
         if (one->stop->stopped()) co_return;
-        time_point const now = system_steady_clock{}.now();
+        time_point const now = self->clock.now();
         if (now < one->expires) continue;
         one->expires = now + time_to_live;
         error const why{net_error::no_report, static_cast<std::uint64_t>(time_to_live.count())};
@@ -240,7 +241,7 @@ PEERKIT_DECL asio::awaitable<void> health_checks::follow(std::shared_ptr<shared>
     for (;;) {
         co_await pause_until(executor, one->stop, to_steady(one->schedule.due()));
         if (one->stop->stopped()) co_return;
-        one->schedule.begin(system_steady_clock{}.now());
+        one->schedule.begin(self->clock.now());
         check_result found;
         if (auto const* const https = std::get_if<https_check>(&one->what))
             found = co_await run_check(one->stop, *https, one->how.timeout, one->client);

@@ -17,7 +17,9 @@ namespace net::detail {
 PEERKIT_DECL result<void> map_writer::attach(data_link& link, data::detail::map_machine& map,
                                              std::string const& directory, std::string const& file_name) {
     if (directory.empty()) return {};
-    auto files = store::map_files::open(directory, file_name);
+    virtual_host* const simulation = virtual_host::of(link.executor());
+    auto files = simulation != nullptr ? store::map_files{simulation->open_directory(directory), file_name}
+                                       : store::map_files::open(directory, file_name);
     if (!files) return fail(files.error());
     auto const is_damaged = files->load(map.store());
     if (!is_damaged) return fail(is_damaged.error());
@@ -27,27 +29,34 @@ PEERKIT_DECL result<void> map_writer::attach(data_link& link, data::detail::map_
                         " is damaged; the missing records will be restored if another replica has them");
     }
     auto const writer = std::make_shared<map_writer>(link, map, std::move(*files));
-    if (int const failed = start_thread(writer->thread_, [self = writer.get()] { self->run(); }))
-        return fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "map");
+    if (simulation == nullptr) {
+        if (int const failed = start_thread(writer->thread_, [self = writer.get()] { self->run(); }))
+            return fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "map");
+    }
     link.after_input = [writer](bool is_closed) { writer->after_input(is_closed); };
     return {};
 }
 
 PEERKIT_DECL void map_writer::run() {
-    std::unique_lock lock{mutex_};
-    for (;;) {
+    for (bool has_written = true; has_written; has_written = write_pending()) {
+        std::unique_lock lock{mutex_};
         has_work_.wait(lock, [this] { return request_ || is_stopping_; });
-        auto const request = std::exchange(request_, nullptr);
-        if (!request) return;
-        lock.unlock();
-        result<void> const outcome = files_.write(*request);
-        lock.lock();
-        outcome_ = outcome;
-        // Capturing `this` is safe: the link owns the writer, and ignores inputs once it is closed.
-        asio::post(executor_, [this, weak = link_] {
-            if (auto const link = weak.lock()) link->input([this] { map_.on_written(*take_outcome()); });
-        });
     }
+}
+
+PEERKIT_DECL bool map_writer::write_pending() {
+    std::unique_lock lock{mutex_};
+    auto const request = std::exchange(request_, nullptr);
+    if (!request) return false;
+    lock.unlock();
+    result<void> const outcome = files_.write(*request);
+    lock.lock();
+    outcome_ = outcome;
+    // Capturing `this` is safe: the link owns the writer, and ignores inputs once it is closed.
+    asio::post(executor_, [this, weak = link_] {
+        if (auto const link = weak.lock()) link->input([this] { map_.on_written(*take_outcome()); });
+    });
+    return true;
 }
 
 PEERKIT_DECL void map_writer::after_input(bool is_closed) {
@@ -56,10 +65,14 @@ PEERKIT_DECL void map_writer::after_input(bool is_closed) {
         if (!request) return;
         std::lock_guard const lock{mutex_};
         request_ = std::move(request);
-        return has_work_.notify_one();
+        if (simulation_ == nullptr) return has_work_.notify_one();
+        return simulation_->schedule_write([weak = weak_from_this()] {
+            if (auto const self = weak.lock()) self->write_pending();
+        });
     }
     // The closed link ignores the posted completion, so collect the outcome here and flush synchronously.
     join();
+    write_pending();
     if (auto const outcome = take_outcome()) map_.store().on_written(*outcome);
     while (auto const request = map_.store().next_write(/*is_closing=*/true)) {
         map_.store().on_written(files_.write(*request));
