@@ -41,6 +41,7 @@ foreach(script IN LISTS scripts)
     endif()
 endforeach()
 set_tests_properties(servers.two_releases PROPERTIES RUN_SERIAL ON) # compiles an earlier release
+add_integration_test(porcupine map_histories "${python};${CMAKE_CURRENT_SOURCE_DIR}/porcupine/map_histories.py" LONG)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 foreach(source IN LISTS sources)

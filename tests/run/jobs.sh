@@ -68,6 +68,15 @@ job_consul() { # nodes that find each other through a real Consul; needs Go
     run_tests consul
 }
 
+job_porcupine() { # Porcupine checks the map histories of real processes; needs root and Go
+    install_basics iproute2 util-linux
+    command -v go >/dev/null || install_packages golang-go ca-certificates
+    configure test-gcc
+    build_tests porcupine
+    check "building the history checker" bash tests/integration/porcupine/build.sh "$tree/porcupine"
+    run_tests porcupine
+}
+
 job_fuzz() { # 20 seconds of new inputs for each fuzz target
     configure_clang
     tests_per_core=1 build_and_test fuzzing
