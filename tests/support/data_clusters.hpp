@@ -1,11 +1,22 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Small simulated clusters with topics or a map, for tests of one behaviour.
+// Fixtures that run pub/sub or a map on every machine of a simulated cluster.
 #ifndef PEERKIT_TESTS_SUPPORT_DATA_CLUSTERS_HPP
 #define PEERKIT_TESTS_SUPPORT_DATA_CLUSTERS_HPP
+
+#include <peerkit/data/detail/partition/partitioned_machine.hpp>
+#include <peerkit/data/detail/replica/replicated_machine.hpp>
+#include <peerkit/net/node_timer.hpp>
+#include <peerkit/net/or_throw.hpp>
+#include <peerkit/net/partitioned_map.hpp>
+#include <peerkit/net/pubsub.hpp>
+#include <peerkit/net/replicated_map.hpp>
+#include <peerkit/simnet/cluster.hpp>
+#include <peerkit/simnet/detail/process_host.hpp>
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -17,221 +28,262 @@
 #include <utility>
 #include <vector>
 
-#include <support/data_runs.hpp>
-#include <support/default_world.hpp>
-
 namespace tests {
 
 using namespace std::chrono_literals;
 using peerkit::sim::node_index;
 
-template <typename Run>
-struct data_cluster {
-    data_cluster(std::size_t size, typename simulated_runs<Run>::maker make) : runs{world, std::move(make)} {
-        world.spawn_many(size);
-        REQUIRE(eventually([&] { return world.all_see_all(); }));
-        world.run_for(5s);
+/// Chooses each machine's options.
+template <typename Options>
+using per_node = std::function<Options(node_index)>;
+
+template <typename Options>
+[[nodiscard]] per_node<Options> everywhere(Options options) {
+    return [options = std::move(options)](node_index) { return options; };
+}
+
+/// A settled cluster whose nodes join through node 0 and keep their identities across restarts.
+template <typename App>
+struct data_cluster : peerkit::sim::cluster {
+    using app_factory = std::function<std::unique_ptr<App>(peerkit::net::node_base&, node_index)>;
+
+    data_cluster(std::size_t nodes, app_factory make_app)
+        : cluster{without_gossip_audit()}, apps{deploy(0, std::move(make_app), {.configure = store_identity})} {
+        on_deliver([this](node_index to, auto const&, auto payload) { bytes_received[to] += payload.size(); });
+        set_seeds({0});
+        spawn_many(nodes);
+        REQUIRE(eventually([&] { return all_see_all(); }));
+        run_for(5s);
     }
-    [[nodiscard]] bool eventually(std::function<bool()> const& holds, peerkit::duration limit = 1min) {
-        return world.run_until(holds, limit).has_value();
+    [[nodiscard]] bool eventually(std::function<bool()> const& condition, peerkit::duration timeout = 1min) {
+        return run_until(condition, timeout).has_value();
     }
-    [[nodiscard]] bool all(std::function<bool(Run&)> const& holds) {
-        for (node_index i = 0; i < world.size(); ++i) {
-            bool result = true;
-            runs.call(i, [&](Run& run) { result = holds(run); });
-            if (!result) return false;
+    /// Returns whether the condition holds on every machine that is up.
+    [[nodiscard]] bool all(std::function<bool(node_index)> const& condition) const {
+        for (node_index i = 0; i < size(); ++i) {
+            if (up(i) && !condition(i)) return false;
         }
         return true;
     }
 
-    [[nodiscard]] static peerkit::sim::world_options unchecked() {
-        peerkit::sim::world_options options;
-        options.invariants.enabled = false;
+    peerkit::sim::deployment<App> apps;
+    std::map<node_index, std::size_t> bytes_received; ///< request and response payloads
+
+private:
+    [[nodiscard]] static peerkit::sim::world_options without_gossip_audit() {
+        auto options = default_options(peerkit::sim::seeds(1).front());
+        options.invariants.enabled = false; // pub/sub and map invariants are always audited
         return options;
     }
-    peerkit::sim::default_world world{unchecked(), peerkit::sim::default_nodes{}};
-    simulated_runs<Run> runs;
+    static void store_identity(peerkit::net::node_config& config, node_index) { config.identity_file = "node.key"; }
+};
+
+/// Records what its subscriptions receive.
+struct topic_app {
+    topic_app(peerkit::net::node_base& self, peerkit::data::topic_options const& options)
+        : executor{self.executor()}, topics{peerkit::net::or_throw(peerkit::net::pubsub::open(self, options))} {}
+
+    void subscribe(std::string_view prefix) {
+        auto const on_batch = [this](peerkit::net::topic_batch const& batch) {
+            lost += batch.gap().count;
+            batch.for_each([&](peerkit::data::topic_message const& message) { payloads.emplace_back(message.text()); });
+            // Destroying the last copy of the batch acknowledges it.
+            auto const timer = std::make_shared<peerkit::net::node_timer>(executor, time_per_batch);
+            timer->async_wait([timer, batch](asio::error_code) {});
+        };
+        subscriptions.push_back(peerkit::net::or_throw(topics.subscribe_batches(prefix, on_batch)));
+    }
+
+    asio::any_io_executor executor;
+    peerkit::net::pubsub topics;
+    std::vector<peerkit::net::subscription> subscriptions;
+    peerkit::duration time_per_batch{};
+    std::vector<std::string> payloads;
+    std::uint64_t lost = 0;
 };
 
 /// Node 0 publishes, and all others subscribe to "t/".
-struct topic_cluster : data_cluster<topic_run> {
-    explicit topic_cluster(std::size_t size, peerkit::data::topic_options const& options = {})
-        : data_cluster{size, [options](simulated_host& host) {
-                           auto made = std::make_unique<topic_run>(host, options);
-                           if (host.index() != 0) REQUIRE(made->topics->subscribe("t/"));
-                           return made;
+struct topic_cluster : data_cluster<topic_app> {
+    explicit topic_cluster(std::size_t nodes, peerkit::data::topic_options const& options = {})
+        : data_cluster{nodes, [options](peerkit::net::node_base& self, node_index i) {
+                           auto app = std::make_unique<topic_app>(self, options);
+                           if (i != 0) app->subscribe("t/");
+                           return app;
                        }} {
-        REQUIRE(eventually([&] { return runs[0].topics->subscribers("t/a").size() == size - 1; }));
+        REQUIRE(eventually([&] { return topics(0).subscribers("t/a").size() == nodes - 1; }));
     }
-    void publish_now(std::size_t count, std::size_t size = 100) {
-        runs.call(0, [&](topic_run& run) {
-            for (std::size_t i = 0; i < count; ++i)
-                REQUIRE(run.topics->publish_now("t/a", peerkit::as_bytes(next(size))));
-        });
+    [[nodiscard]] peerkit::net::pubsub& topics(node_index i) const { return apps[i].topics; }
+
+    void publish_now(std::size_t count, std::size_t bytes = 100) {
+        for (std::size_t i = 0; i < count; ++i) REQUIRE(topics(0).publish_now("t/a", next_payload(bytes)));
     }
-    /// Publishes one message after the other, and waits for room.
-    void publish(std::size_t count, std::size_t size = 1'000) {
-        for (std::size_t i = 0; i < count; ++i) {
-            std::optional<peerkit::result<void>> done;
-            auto const payload = peerkit::as_bytes(next(size));
-            runs.call(0, [&](topic_run& run) {
-                run.topics->publish("t/a", {payload.begin(), payload.end()}, 30s, [&](auto how) { done = how; });
-            });
-            while (!done && world.step(world.elapsed() + 1min)) {}
-            REQUIRE(done.value());
-        }
+    /// Publishes one message at a time, with backpressure.
+    void publish(std::size_t count, std::size_t bytes = 1'000) {
+        for (std::size_t i = 0; i < count; ++i) REQUIRE(run(0, topics(0).publish("t/a", next_payload(bytes), 30s)));
     }
-    [[nodiscard]] bool has_all(node_index i, peerkit::duration limit = 1min) {
-        return eventually([&] { return runs[i].payloads.size() >= published.size(); }, limit) &&
-               runs[i].payloads == published;
+    /// Waits until a subscriber has received exactly the published messages, in order.
+    [[nodiscard]] bool has_all(node_index i, peerkit::duration timeout = 1min) {
+        return eventually([&] { return apps[i].payloads.size() >= published.size(); }, timeout) &&
+               apps[i].payloads == published;
     }
-    std::string const& next(std::size_t size) {
-        std::string made = std::to_string(published.size());
-        made.resize(std::max(size, made.size()), '.');
-        return published.emplace_back(std::move(made));
+    /// Returns a unique payload and records it as published.
+    std::string const& next_payload(std::size_t bytes) {
+        std::string payload = std::to_string(published.size());
+        payload.resize(std::max(bytes, payload.size()), '.');
+        return published.emplace_back(std::move(payload));
     }
 
     std::vector<std::string> published;
 };
 
-/// Disks are made when a node first runs, and stay.
-using disks = std::map<node_index, memory_disk>;
+/// Key-value pairs, sorted by key.
+using listing = std::vector<std::pair<std::string, std::string>>;
 
-struct replicated_cluster : data_cluster<replicated_run> {
-    using texts = replicated_run::texts;
-
-    explicit replicated_cluster(std::size_t size, peerkit::data::map_options const& options = {}, disks* on = nullptr)
-        : data_cluster{size, [options, on](simulated_host& host) {
-                           return std::make_unique<replicated_run>(host, options, on ? &(*on)[host.index()] : nullptr);
+struct replicated_cluster : data_cluster<peerkit::net::replicated_map> {
+    replicated_cluster(std::size_t nodes, per_node<peerkit::data::map_options> const& options)
+        : data_cluster{nodes, [options](peerkit::net::node_base& self, node_index i) {
+                           return std::make_unique<peerkit::net::replicated_map>(
+                               peerkit::net::or_throw(peerkit::net::replicated_map::open(self, "test", options(i))));
                        }} {}
+    explicit replicated_cluster(std::size_t nodes, peerkit::data::map_options const& options = {})
+        : replicated_cluster{nodes, everywhere(options)} {}
 
-    peerkit::result<void> set(node_index at, std::string_view key, std::string_view value,
-                              peerkit::data::value_options const& options = {}) {
-        peerkit::result<void> done;
-        REQUIRE(runs.call(at, [&](auto& run) { done = run.map->set(key, peerkit::as_bytes(value), options); }));
-        return done;
+    [[nodiscard]] peerkit::net::replicated_map& map(node_index i) const { return apps[i]; }
+    /// White-box access, for tombstones and version vectors.
+    [[nodiscard]] peerkit::data::detail::replica& replica(node_index i) const {
+        auto* const machine = node(i).host().data_machine("peerkit/map/test");
+        return *dynamic_cast<peerkit::data::detail::replicated_machine&>(*machine).store().find(0);
     }
-    void erase(node_index at, std::string_view key) {
-        REQUIRE(runs.call(at, [&](auto& run) { REQUIRE(run.map->erase(key)); }));
+
+    /// Sets the keys "key0", "key1" and so on to 100-byte values.
+    void fill(node_index writer, std::size_t count) const {
+        std::string const value(100, 'v');
+        for (std::size_t i = 0; i < count; ++i) REQUIRE(map(writer).set("key" + std::to_string(i), value));
     }
-    /// Sets the keys "key0", "key1" and so on.
-    void fill(node_index at, std::size_t count, std::string const& value = std::string(100, 'v')) {
-        runs.call(at, [&](auto& run) {
-            for (std::size_t i = 0; i < count; ++i)
-                REQUIRE(run.map->set("key" + std::to_string(i), peerkit::as_bytes(value), {}));
-        });
+    [[nodiscard]] peerkit::result<void> confirm(node_index writer, std::size_t replicas,
+                                                peerkit::duration timeout = 10s) {
+        return run(writer, map(writer).confirm(replicas, timeout), 1min);
     }
-    peerkit::result<void> confirm(node_index at, std::size_t holders, peerkit::duration timeout = 10s) {
-        std::optional<peerkit::result<void>> done;
-        runs.call(at, [&](auto& run) { run.map->confirm(holders, timeout, [&](auto how) { done = how; }); });
-        REQUIRE(eventually([&] { return done.has_value(); }));
-        return *done;
+    /// Waits until every replica lists exactly these values.
+    [[nodiscard]] bool all_have(listing const& wanted) {
+        return eventually([&] { return all([&](node_index i) { return map(i).list("") == wanted; }); });
     }
-    [[nodiscard]] bool all_have(texts const& wanted) {
-        return eventually([&] { return all([&](auto& run) { return run.values() == wanted; }); });
-    }
+    /// Waits until the replicas are identical, including their metadata.
     [[nodiscard]] bool agree() {
         return eventually(
-            [&] { return all([&](auto& run) { return run.own().fingerprint() == runs[0].own().fingerprint(); }); });
+            [&] { return all([&](node_index i) { return replica(i).fingerprint() == replica(0).fingerprint(); }); });
     }
 };
 
-struct partitioned_cluster : data_cluster<partitioned_run> {
-    using value = peerkit::result<std::optional<std::string>>;
-    using pairs = peerkit::data::detail::list_client::values;
-    using division_of = std::function<peerkit::data::partition_options(node_index)>;
+/// Records what its watchers report.
+struct partitioned_app {
+    partitioned_app(peerkit::net::node_base& self, peerkit::data::partition_options const& partitioning,
+                    peerkit::data::map_options const& options)
+        : map{peerkit::net::or_throw(peerkit::net::partitioned_map::open(self, "test", partitioning, options))} {}
 
-    partitioned_cluster(std::size_t size, division_of const& division, peerkit::data::map_options const& options = {},
-                        disks* on = nullptr)
-        : data_cluster{size, [=](simulated_host& host) {
-                           return std::make_unique<partitioned_run>(host, division(host.index()), options,
-                                                                    on ? &(*on)[host.index()] : nullptr);
+    void watch(std::string_view prefix) {
+        auto const on_change = [this](peerkit::net::map_change const& change) {
+            ++reports;
+            if (change.value)
+                watched[change.key] = *change.value;
+            else
+                watched.erase(change.key);
+        };
+        watchers.push_back(peerkit::net::or_throw(map.watch(prefix, on_change)));
+    }
+
+    peerkit::net::partitioned_map map;
+    std::vector<peerkit::net::subscription> watchers;
+    std::map<std::string, std::string> watched;
+    std::size_t reports = 0;
+};
+
+/// Bulk operations use the keys "0", "1" and so on, and start all their calls at once.
+struct partitioned_cluster : data_cluster<partitioned_app> {
+    partitioned_cluster(std::size_t nodes, per_node<peerkit::data::partition_options> const& partitioning,
+                        per_node<peerkit::data::map_options> const& options = everywhere(peerkit::data::map_options{}))
+        : data_cluster{nodes, [partitioning, options](peerkit::net::node_base& self, node_index i) {
+                           return std::make_unique<partitioned_app>(self, partitioning(i), options(i));
                        }} {}
-    explicit partitioned_cluster(std::size_t size, peerkit::data::partition_options const& division = {},
-                                 disks* on = nullptr)
-        : partitioned_cluster{size, [division](node_index) { return division; }, {}, on} {}
+    explicit partitioned_cluster(std::size_t nodes, peerkit::data::partition_options const& partitioning = {},
+                                 peerkit::data::map_options const& options = {})
+        : partitioned_cluster{nodes, everywhere(partitioning), everywhere(options)} {}
 
-    /// Reads the keys "0", "1" and so on, all at the same time.
-    [[nodiscard]] std::vector<value> get(node_index at, std::size_t count) {
-        return for_keys(at, count, [](auto& map, std::string const& key, auto done) { map.get(key, 10s, done); });
-    }
-    std::vector<value> set(node_index at, std::size_t count, std::optional<std::string> const& to,
-                           peerkit::data::value_options const& options = {}) {
-        auto const bytes = to ? std::optional{peerkit::as_bytes(*to)} : std::nullopt;
-        return for_keys(at, count,
-                        [&](auto& map, std::string const& key, auto done) { map.set(key, bytes, options, 10s, done); });
-    }
-    void fill(node_index at, std::size_t count, std::optional<std::string> const& to) {
-        for (value const& done : set(at, count, to)) REQUIRE_MESSAGE(done, (done ? "" : done.error().message()));
-    }
-    /// How many of the keys have that value.
-    [[nodiscard]] std::size_t count_of(node_index at, std::size_t count, std::optional<std::string> const& wanted) {
-        return static_cast<std::size_t>(std::ranges::count(get(at, count), value{wanted}));
-    }
-    /// Adds the amount so many times, all at the same time. Returns how many calls have succeeded.
-    std::size_t add(node_index at, std::size_t times, std::int64_t amount, peerkit::duration time_to_live = {}) {
-        auto const done = for_keys(at, times, [&](auto& map, std::string const&, auto end) {
-            map.add("hits", amount, time_to_live, 10s, end);
-        });
-        return static_cast<std::size_t>(std::ranges::count_if(done, [](value const& one) { return one.has_value(); }));
-    }
-    [[nodiscard]] peerkit::result<std::int64_t> hits(node_index at) {
-        return result_of<std::int64_t>(at, [](auto& map, auto done) { map.count("hits", 10s, done); });
-    }
-    [[nodiscard]] peerkit::result<pairs> list(node_index at, std::string const& prefix, std::string const& first = "",
-                                              std::size_t most = 1'000'000) {
-        return result_of<pairs>(at, [&](auto& map, auto done) { map.list({prefix, first, most}, 10s, done); });
-    }
-    std::uint64_t watch(node_index at, std::string_view prefix) {
-        std::uint64_t number = 0;
-        REQUIRE(runs.call(at, [&](partitioned_run& run) { number = run.watch(prefix); }));
-        return number;
-    }
-    /// Waits until a watcher has exactly so many keys, all with that value.
-    [[nodiscard]] bool watches(node_index at, std::size_t count, std::string const& wanted,
-                               peerkit::duration limit = 1min) {
-        auto const is_wanted = [&](auto const& one) { return one.second == wanted; };
-        return eventually(
-            [&] { return runs[at].watched.size() == count && std::ranges::all_of(runs[at].watched, is_wanted); },
-            limit);
+    /// Partitioning in which node 0 stores nothing.
+    [[nodiscard]] static peerkit::data::partition_options first_is_client(node_index i) {
+        return {.weight = i == 0 ? 0U : 1U};
     }
 
-    /// Waits until nothing moves any more, and returns how many copies of keys there are.
+    [[nodiscard]] peerkit::net::partitioned_map& map(node_index i) const { return apps[i].map; }
+    /// White-box access, for tombstones and per-call timeouts.
+    [[nodiscard]] peerkit::data::detail::partitioned_machine& state_machine(node_index i) const {
+        auto* const machine = node(i).host().data_machine("peerkit/shards/test");
+        return dynamic_cast<peerkit::data::detail::partitioned_machine&>(*machine);
+    }
+
+    void fill(node_index client, std::size_t count, std::string const& value,
+              peerkit::data::value_options const& options = {}) {
+        auto const set = [&](auto const& key, auto done) { map(client).set(key, value, options, done); };
+        for (auto const& outcome : for_keys<void>(count, set)) peerkit::net::or_throw(outcome);
+    }
+    void erase(node_index client, std::size_t count) {
+        auto const erase_key = [&](auto const& key, auto done) { map(client).erase(key, done); };
+        for (auto const& outcome : for_keys<void>(count, erase_key)) peerkit::net::or_throw(outcome);
+    }
+    /// Returns how many of the keys are successfully read as `wanted`.
+    [[nodiscard]] std::size_t count_of(node_index client, std::size_t count, std::optional<std::string> const& wanted) {
+        auto const reads = for_keys<std::optional<std::string>>(
+            count, [&](auto const& key, auto done) { map(client).get(key, done); });
+        return static_cast<std::size_t>(
+            std::ranges::count_if(reads, [&](auto const& read) { return read && *read == wanted; }));
+    }
+    /// Adds `amount` to the counter "hits" several times at once. Returns how many calls succeeded.
+    [[nodiscard]] std::size_t add(node_index client, std::size_t times, std::int64_t amount,
+                                  peerkit::duration time_to_live = {}) {
+        auto const outcomes =
+            for_keys<void>(times, [&](auto const&, auto done) { map(client).add("hits", amount, time_to_live, done); });
+        return static_cast<std::size_t>(
+            std::ranges::count_if(outcomes, [](auto const& outcome) { return outcome.has_value(); }));
+    }
+    [[nodiscard]] peerkit::result<std::int64_t> hits(node_index client) {
+        return run(client, map(client).count("hits"), 1min);
+    }
+    [[nodiscard]] peerkit::result<listing> list(node_index client, std::string_view prefix,
+                                                peerkit::data::list_options const& page = {}) {
+        return run(client, map(client).list(prefix, page), 1min);
+    }
+    /// Waits until a node's watchers know exactly `count` keys, all with the expected value.
+    [[nodiscard]] bool watches(node_index client, std::size_t count, std::string const& wanted,
+                               peerkit::duration timeout = 1min) {
+        auto const& watched = apps[client].watched;
+        auto const is_wanted = [&](auto const& entry) { return entry.second == wanted; };
+        return eventually([&] { return watched.size() == count && std::ranges::all_of(watched, is_wanted); }, timeout);
+    }
+
+    /// Returns the number of keys stored, summed over all machines that are up.
+    [[nodiscard]] std::size_t copies() const {
+        std::size_t total = 0;
+        for (node_index i = 0; i < size(); ++i) total += up(i) ? map(i).status().keys : 0;
+        return total;
+    }
+    /// Does the same once rebalancing has finished.
     [[nodiscard]] std::size_t copies_at_rest() {
-        world.run_for(8s);
-        REQUIRE(eventually([&] { return all([](auto& run) { return run.map->status().lag == 0; }); }, 2min));
+        run_for(8s);
+        REQUIRE(eventually([&] { return all([&](node_index i) { return map(i).status().lag == 0; }); }, 2min));
         return copies();
-    }
-    [[nodiscard]] std::size_t copies() {
-        std::size_t found = 0;
-        for (node_index i = 0; i < world.size(); ++i) found += world.up(i) ? runs[i].map->status().keys : 0;
-        return found;
     }
 
 private:
-    template <typename T, typename Call>
-    peerkit::result<T> result_of(node_index at, Call const& call) {
-        std::optional<peerkit::result<T>> got;
-        REQUIRE(runs.call(at, [&](partitioned_run& run) {
-            call(*run.map, [&](peerkit::result<T> outcome) { got = std::move(outcome); });
-        }));
-        REQUIRE(eventually([&] { return got.has_value(); }));
-        return *got;
-    }
-    template <typename Call>
-    std::vector<value> for_keys(node_index at, std::size_t count, Call const& call) {
-        std::vector<value> results(count);
-        std::size_t left = count;
-        REQUIRE(runs.call(at, [&](partitioned_run& run) {
-            for (std::size_t i = 0; i < count; ++i) {
-                call(*run.map, std::to_string(i), [&, i](value outcome) {
-                    results[i] = std::move(outcome);
-                    --left;
-                });
-            }
-        }));
-        REQUIRE(eventually([&] { return left == 0; }));
-        return results;
+    /// Calls `start(key, handler)` for each key, and returns the results in completion order.
+    template <typename T, typename Start>
+    [[nodiscard]] std::vector<peerkit::result<T>> for_keys(std::size_t count, Start const& start) {
+        std::vector<peerkit::result<T>> outcomes;
+        std::function<void(peerkit::result<T>)> const done = [&](peerkit::result<T> outcome) {
+            outcomes.push_back(std::move(outcome));
+        };
+        for (std::size_t i = 0; i < count; ++i) start(std::to_string(i), done);
+        REQUIRE(eventually([&] { return outcomes.size() == count; }));
+        return outcomes;
     }
 };
 

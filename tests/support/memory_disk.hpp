@@ -18,7 +18,6 @@ struct memory_disk {
     using bytes = peerkit::data::detail::bytes;
 
     std::optional<bytes> current, next;
-    bool is_full = false;
 
     /// Returns true if the files are damaged.
     bool load(peerkit::data::detail::map_store& into) const {

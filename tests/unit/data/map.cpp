@@ -15,16 +15,16 @@ using peerkit::data::most_value;
 TEST_CASE("a maximum-size key and value reach existing and new replicas") {
     tests::replicated_cluster c{2};
     std::string const key(most_key, '\0'), value(most_value, '\xff');
-    REQUIRE(c.set(0, key, value, {.time_to_live = std::chrono::hours{1}}));
-    c.world.spawn();
-    c.world.run_for(std::chrono::seconds{1});
+    REQUIRE(c.map(0).set(key, value, {.time_to_live = std::chrono::hours{1}}));
+    c.spawn();
+    c.run_for(std::chrono::seconds{1});
     CHECK(c.all_have({{key, value}}));
 }
 
 TEST_CASE("a key or a value that is one byte too long is rejected") {
     tests::replicated_cluster c{1};
-    CHECK(c.set(0, std::string(most_key + 1, 'k'), "").error() == peerkit::data::data_error::key_too_long);
-    CHECK(c.set(0, "", std::string(most_value + 1, 'v')).error() == peerkit::data::data_error::value_too_large);
+    CHECK(c.map(0).set(std::string(most_key + 1, 'k'), "").error() == peerkit::data::data_error::key_too_long);
+    CHECK(c.map(0).set("", std::string(most_value + 1, 'v')).error() == peerkit::data::data_error::value_too_large);
 }
 
 TEST_CASE("a map name must be valid as both a topic and a file name") {

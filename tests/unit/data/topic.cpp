@@ -10,9 +10,7 @@
 
 TEST_CASE("a maximum-size message with a maximum-length topic is delivered") {
     tests::topic_cluster c{2};
-    std::string const& payload = c.next(peerkit::data::most_message);
-    c.runs.call(0, [&](auto& run) {
-        REQUIRE(run.topics->publish_now("t/" + std::string(61, 'x'), peerkit::as_bytes(payload)));
-    });
+    std::string const& payload = c.next_payload(peerkit::data::most_message);
+    REQUIRE(c.topics(0).publish_now("t/" + std::string(61, 'x'), payload));
     CHECK(c.has_all(1));
 }

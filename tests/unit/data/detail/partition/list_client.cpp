@@ -15,18 +15,18 @@ TEST_CASE("a multi-page listing returns each key once and in order, even if an o
     partitioned_cluster c{5};
     std::string const value(1'000, 'v');
     c.fill(0, 2'000, value);
-    partitioned_cluster::pairs expected;
+    tests::listing expected;
     for (int i = 0; i < 2'000; ++i) expected.emplace_back(std::to_string(i), value);
     std::ranges::sort(expected);
-    c.world.crash(4);
+    c.crash(4);
     CHECK(c.list(1, "").value() == expected);
 }
 
 TEST_CASE("a listing respects its first key and its limit") {
     partitioned_cluster c{4};
     c.fill(0, 100, "v");
-    CHECK(c.list(1, "", "5", 3).value() == partitioned_cluster::pairs{{"5", "v"}, {"50", "v"}, {"51", "v"}});
-    CHECK(c.list(1, "", "", 0).value().empty());
+    CHECK(c.list(1, "", {.most = 3, .after = "49"}).value() == tests::listing{{"5", "v"}, {"50", "v"}, {"51", "v"}});
+    CHECK(c.list(1, "", {.most = 0}).value().empty());
 }
 
 TEST_CASE("a listing without owners fails with too_few_owners") {

@@ -4,7 +4,6 @@
 
 #include <doctest/doctest.h>
 
-#include <optional>
 #include <string>
 
 #include <support/data_clusters.hpp>
@@ -15,20 +14,19 @@ using tests::partitioned_cluster;
 TEST_CASE("a listing omits erased and expired keys, counters and other prefixes") {
     partitioned_cluster c{3};
     c.fill(0, 20, "v");
-    c.set(0, 17, "v", {.time_to_live = 1s});
-    c.fill(0, 12, std::nullopt);
+    c.fill(0, 17, "v", {.time_to_live = 1s});
+    c.erase(0, 12);
     REQUIRE(c.add(0, 1, 1) == 1);
-    c.world.run_for(2s);
-    CHECK(c.list(1, "").value() == partitioned_cluster::pairs{{"17", "v"}, {"18", "v"}, {"19", "v"}});
-    CHECK(c.list(1, "18").value() == partitioned_cluster::pairs{{"18", "v"}});
+    c.run_for(2s);
+    CHECK(c.list(1, "").value() == tests::listing{{"17", "v"}, {"18", "v"}, {"19", "v"}});
+    CHECK(c.list(1, "18").value() == tests::listing{{"18", "v"}});
 }
 
 TEST_CASE("a listing waits for partitions in transit") {
     partitioned_cluster c{3};
     c.fill(0, 2'000, std::string(500, 'v'));
-    c.world.net().set_stream_rate(500'000);
-    c.world.spawn();
-    c.world.run_for(1ms);
-    REQUIRE(c.eventually([&] { return c.runs[3].map->status().keys != 0; }));
+    c.net().set_stream_rate(500'000);
+    c.spawn();
+    REQUIRE(c.eventually([&] { return c.map(3).status().keys != 0; }));
     CHECK(c.list(0, "1").value().size() == 1'111);
 }

@@ -10,18 +10,17 @@ using namespace std::chrono_literals;
 using tests::partitioned_cluster;
 
 TEST_CASE("a node with weight 0 uses the map without storing any of it") {
-    partitioned_cluster c{
-        3, [](tests::node_index i) { return peerkit::data::partition_options{.weight = i == 0 ? 0U : 1U}; }};
+    partitioned_cluster c{3, partitioned_cluster::first_is_client};
     c.fill(0, 2'560, "v");
     CHECK(c.count_of(0, 2'560, "v") == 2'560);
-    CHECK(c.runs[0].map->status().keys == 0);
+    CHECK(c.map(0).status().keys == 0);
 }
 
 TEST_CASE("a read without owners fails with too_few_owners at its deadline") {
     partitioned_cluster c{2, {.weight = 0}};
-    auto const start = c.world.elapsed();
-    CHECK(c.get(0, 1).at(0).error() == peerkit::data::data_error::too_few_owners);
-    CHECK(c.world.elapsed() - start < 10'100ms);
+    auto const start = c.elapsed();
+    CHECK(c.run(0, c.map(0).get("0")).error() == peerkit::data::data_error::too_few_owners);
+    CHECK(c.elapsed() - start < 10'100ms);
 }
 
 TEST_CASE("reads succeed when their values do not fit in one response") {

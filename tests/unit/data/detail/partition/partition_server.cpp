@@ -9,6 +9,7 @@
 #include <string>
 
 #include <support/data_clusters.hpp>
+#include <support/lone_host.hpp>
 
 using namespace std::chrono_literals;
 using peerkit::data::data_error;
@@ -16,44 +17,40 @@ using tests::partitioned_cluster;
 
 TEST_CASE("a write succeeds only once a quorum has stored it") {
     partitioned_cluster c{5, {.copies = 3, .confirmations = 3}};
-    std::size_t copies = 0;
-    c.runs.call(0, [&](auto& run) {
-        run.map->set("k", peerkit::byte_view{}, {}, 10s, [&](auto const&) { copies = c.copies(); });
-    });
-    c.world.run_for(1s);
-    CHECK(copies == 3);
+    REQUIRE(c.run(0, c.map(0).set("k", ""), 1s));
+    CHECK(c.copies() == 3);
 }
 
 TEST_CASE("a write with fewer owners than the quorum needs allow_fewer") {
-    CHECK(partitioned_cluster{1}.set(0, 1, "v").at(0).error() == data_error::too_few_owners);
-    CHECK(partitioned_cluster(1, {.allow_fewer = true}).set(0, 1, "v").at(0));
+    partitioned_cluster strict{1};
+    CHECK(strict.run(0, strict.map(0).set("0", "v"), 1min).error() == data_error::too_few_owners);
+    partitioned_cluster lenient{1, {.allow_fewer = true}};
+    CHECK(lenient.run(0, lenient.map(0).set("0", "v"), 1min));
 }
 
 TEST_CASE("a new primary serves keys during their handoff") {
     partitioned_cluster c{3};
     std::string const value(5'000, 'v');
     c.fill(0, 2'000, value);
-    c.world.net().set_stream_rate(500'000);
-    c.world.spawn();
-    c.world.run_for(1ms);
-    REQUIRE(c.eventually([&] { return c.runs[3].map->status().keys != 0; }));
+    c.net().set_stream_rate(500'000);
+    c.spawn();
+    REQUIRE(c.eventually([&] { return c.map(3).status().keys != 0; }));
     CHECK(c.count_of(0, 50, value) == 50);
-    CHECK(c.runs[3].map->status().lag != 0);
+    CHECK(c.map(3).status().lag != 0);
 }
 
 TEST_CASE("erased and expired keys have no value") {
     partitioned_cluster c{3};
-    c.set(0, 100, "v", {.time_to_live = 5s});
-    c.fill(1, 40, std::nullopt);
+    c.fill(0, 100, "v", {.time_to_live = 5s});
+    c.erase(1, 40);
     CHECK(c.count_of(2, 100, "v") == 60);
-    c.world.run_for(5s);
+    c.run_for(5s);
     CHECK(c.count_of(2, 100, std::nullopt) == 100);
 }
 
 TEST_CASE("a write to a full map reports the limit") {
-    partitioned_cluster c{
-        2, [](tests::node_index) { return peerkit::data::partition_options{}; }, {.max_bytes = 1'000}};
-    auto const done = c.set(0, 1, std::string(1'000, 'v')).at(0);
+    partitioned_cluster c{2, {}, {.max_bytes = 1'000}};
+    auto const done = c.run(0, c.map(0).set("0", std::string(1'000, 'v')), 1min);
     CHECK(done.error() == data_error::map_full);
     CHECK(done.error().position() == 1'000);
 }
@@ -71,7 +68,7 @@ TEST_CASE("a primary rejects a write that was delayed in the network") {
 
 TEST_CASE("owners accept writes from a node with a wrong clock") {
     partitioned_cluster c{3};
-    c.runs.host(0).clock_error = 8'760h;
+    c.set_wall_clock_offset(0, 8'760h);
     c.fill(0, 200, "first");
     c.fill(1, 200, "second");
     CHECK(c.count_of(2, 200, "second") == 200);

@@ -25,18 +25,18 @@ constexpr std::size_t keys = 200;
 void check_each_fault(peerkit::data::partition_options const& options) {
     partitioned_cluster c{5, options};
     std::vector<std::function<void()>> const faults{
-        [&] { c.world.spawn(); },           [&] { c.world.crash(1); },
-        [&] { c.world.restart(1); },        [&] { c.world.pause_for(2, 2'500ms); },
-        [&] { c.world.pause_for(2, 12s); }, [&] { c.world.crash(3) && c.world.restart(3); },
-        [&] { c.world.power_off(4); },      [&] { c.world.leave(5); },
+        [&] { c.spawn(); },           [&] { c.crash(1); },
+        [&] { c.restart(1); },        [&] { c.pause_for(2, 2'500ms); },
+        [&] { c.pause_for(2, 12s); }, [&] { c.crash(3) && c.restart(3); },
+        [&] { c.power_off(4); },      [&] { c.leave(5); },
     };
     c.fill(0, keys, "0");
     std::size_t round = 0;
     for (std::size_t i = 0; i < faults.size(); ++i) {
         CAPTURE(i);
         faults[i]();
-        for (auto const end = c.world.elapsed() + 15s; c.world.elapsed() < end; c.world.run_for(700ms)) {
-            node_index const reader = c.world.paused(2) || round % 2 == 0 ? 0 : 2;
+        for (auto const end = c.elapsed() + 15s; c.elapsed() < end; c.run_for(700ms)) {
+            node_index const reader = c.paused(2) || round % 2 == 0 ? 0 : 2;
             REQUIRE(c.count_of(reader, keys, std::to_string(round)) == keys);
             c.fill(0, keys, std::to_string(++round));
         }
@@ -57,9 +57,9 @@ TEST_CASE("reads stay fresh through single faults with a quorum of two out of th
 TEST_CASE("an owner does not serve stale values after a pause") {
     partitioned_cluster c{3};
     c.fill(0, keys, "old");
-    c.world.pause(2);
-    c.world.run_for(6s);
+    c.pause(2);
+    c.run_for(6s);
     c.fill(0, keys, "new");
-    c.world.resume(2);
+    c.resume(2);
     CHECK(c.count_of(2, keys, "new") == keys);
 }

@@ -2,11 +2,14 @@
 // Tests of fan-out, backpressure and eviction, including slow and dead subscribers.
 #include <peerkit/data/detail/pubsub/publisher.hpp>
 
+#include <peerkit/data/detail/pubsub/pubsub_machine.hpp>
+
 #include <doctest/doctest.h>
 
 #include <cstddef>
 
 #include <support/data_clusters.hpp>
+#include <support/lone_host.hpp>
 
 using namespace std::chrono_literals;
 using tests::node_index;
@@ -17,31 +20,32 @@ namespace {
 constexpr peerkit::data::topic_options small_queue{.queue_bytes = std::size_t{256} << 10U};
 
 /// The subscriber with the lowest id, which forwards batches to others.
-node_index first_parent(topic_cluster& c) { return c.world.index_of(c.runs[0].topics->subscribers("t/a").front()); }
+node_index first_parent(topic_cluster& c) { return c.index_of(c.topics(0).subscribers("t/a").front()); }
 
 } // namespace
 
 TEST_CASE("a member without a subscription gets no request") {
     topic_cluster c{3};
-    c.runs.call(2, [](auto& run) { run.topics->unsubscribe("t/"); });
-    c.world.run_for(5s);
+    c.apps[2].subscriptions.clear();
+    c.run_for(5s);
     c.publish_now(1'000);
     REQUIRE(c.has_all(1));
-    CHECK(c.runs.host(2).bytes_received == 0);
+    CHECK(c.bytes_received[1] > 1'000 * 100);
+    CHECK(c.bytes_received[2] == 0);
 }
 
 TEST_CASE("the fan-out tree offloads most traffic from the publisher") {
     topic_cluster c{41};
     c.publish(2'000);
     for (node_index i = 1; i <= 40; ++i) REQUIRE(c.has_all(i));
-    CHECK(c.runs[0].topics->counters().sent_bytes < 12 * 2'000'000);
+    CHECK(c.topics(0).counters().sent_bytes < 12 * 2'000'000);
 }
 
 TEST_CASE("children lose nothing when their parent dies") {
     topic_cluster c{25, small_queue};
     node_index const parent = first_parent(c);
     c.publish(500);
-    c.world.power_off(parent);
+    c.power_off(parent);
     c.publish(500);
     for (node_index i = 1; i < 25; ++i) CHECK((i == parent || c.has_all(i)));
 }
@@ -49,15 +53,15 @@ TEST_CASE("children lose nothing when their parent dies") {
 TEST_CASE("children bypass a slow parent") {
     topic_cluster c{25};
     node_index const parent = first_parent(c);
-    c.runs[parent].work = 1s;
+    c.apps[parent].time_per_batch = 1s;
     c.publish_now(2'000, 1'000);
-    c.world.run_for(1s);
+    c.run_for(1s);
     for (node_index i = 1; i < 25; ++i) CHECK((i == parent || c.has_all(i, 0s)));
 }
 
 TEST_CASE("backpressure keeps a slow subscriber from losing messages") {
     topic_cluster c{2, small_queue};
-    c.runs[1].work = 500ms;
+    c.apps[1].time_per_batch = 500ms;
     c.publish(2'560);
     CHECK(c.has_all(1));
 }
@@ -91,7 +95,7 @@ TEST_CASE("backpressure loses nothing when overlapping prefixes reach total_byte
 TEST_CASE("publish_now evicts the oldest messages and reports the exact gap") {
     topic_cluster c{2, small_queue};
     c.publish_now(2'560, 1'000);
-    auto const& received = c.runs[1];
+    auto const& received = c.apps[1];
     REQUIRE(c.eventually([&] { return received.payloads.size() + received.lost == 2'560; }));
     CHECK(received.lost > 2'000);
     CHECK(received.payloads.back() == c.published.back());
@@ -99,59 +103,59 @@ TEST_CASE("publish_now evicts the oldest messages and reports the exact gap") {
 
 TEST_CASE("a stalled subscriber stops exerting backpressure") {
     topic_cluster c{3, small_queue};
-    c.runs[2].work = 1h;
-    auto const start = c.world.elapsed();
+    c.apps[2].time_per_batch = 1h;
+    auto const start = c.elapsed();
     c.publish(2'560);
-    CHECK(c.world.elapsed() - start < 3s);
+    CHECK(c.elapsed() - start < 3s);
     CHECK(c.has_all(1));
 }
 
 TEST_CASE("a subscriber that was declared dead catches up on retained messages") {
     topic_cluster c{3};
-    c.world.net().partition({{2}});
-    c.world.run_for(15s);
+    c.net().partition({{2}});
+    c.run_for(15s);
     c.publish_now(100);
-    c.world.run_for(15s);
-    c.world.net().heal();
+    c.run_for(15s);
+    c.net().heal();
     CHECK(c.has_all(2));
 }
 
 TEST_CASE("a subscriber learns of a trailing gap after a long outage") {
     topic_cluster c{3};
-    c.world.net().partition({{2}});
+    c.net().partition({{2}});
     c.publish_now(100);
-    c.world.run_for(3min);
-    c.world.net().heal();
-    CHECK(c.eventually([&] { return c.runs[2].lost == 100; }));
+    c.run_for(3min);
+    c.net().heal();
+    CHECK(c.eventually([&] { return c.apps[2].lost == 100; }));
 }
 
 TEST_CASE("a restarted subscriber receives no earlier messages") {
     topic_cluster c{2};
-    c.world.crash(1);
+    c.crash(1);
     c.publish_now(5);
-    c.world.restart(1);
-    c.world.run_for(10s);
+    c.restart(1);
+    c.run_for(10s);
     c.published.clear();
     c.publish_now(1, 7);
     CHECK(c.has_all(1));
-    CHECK(c.runs[1].lost == 0);
+    CHECK(c.apps[1].lost == 0);
 }
 
 TEST_CASE("a queue is freed when its last subscriber unsubscribes") {
     topic_cluster c{2};
-    c.runs[1].work = 1h;
+    c.apps[1].time_per_batch = 1h;
     c.publish_now(100);
-    c.world.run_for(1s);
-    REQUIRE(c.runs[0].topics->counters().queued_bytes != 0);
-    c.runs.call(1, [](auto& run) { run.topics->unsubscribe("t/"); });
-    c.world.run_for(5s);
-    CHECK(c.runs[0].topics->counters().queued_bytes == 0);
+    c.run_for(1s);
+    REQUIRE(c.topics(0).counters().queued_bytes != 0);
+    c.apps[1].subscriptions.clear();
+    c.run_for(5s);
+    CHECK(c.topics(0).counters().queued_bytes == 0);
 }
 
 TEST_CASE("total_bytes bounds all queues together") {
     topic_cluster c{2, {.queue_bytes = std::size_t{256} << 10U, .total_bytes = std::size_t{300} << 10U}};
-    c.runs.call(1, [](auto& run) { REQUIRE(run.topics->subscribe("t/a")); });
-    c.world.run_for(5s);
+    c.apps[1].subscribe("t/a");
+    c.run_for(5s);
     c.publish_now(1'000, 1'000);
-    CHECK(c.runs[0].topics->counters().queued_bytes <= std::size_t{301} << 10U);
+    CHECK(c.topics(0).counters().queued_bytes <= std::size_t{301} << 10U);
 }

@@ -5,7 +5,6 @@
 #include <doctest/doctest.h>
 
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,33 +16,33 @@ using peerkit::data::data_error;
 
 TEST_CASE("a subscription receives matching topics in order, even from its own node") {
     tests::topic_cluster c{2};
-    c.runs.call(1, [](auto& run) {
-        for (std::string_view const topic : {"t/b", "u/a", "t/a", "t"})
-            REQUIRE(run.topics->publish_now(topic, peerkit::as_bytes(topic)));
-    });
-    c.world.run_for(1s);
-    CHECK(c.runs[1].payloads == std::vector<std::string>{"t/b", "t/a"});
+    for (std::string_view const topic : {"t/b", "u/a", "t/a", "t"}) REQUIRE(c.topics(1).publish_now(topic, topic));
+    c.run_for(1s);
+    CHECK(c.apps[1].payloads == std::vector<std::string>{"t/b", "t/a"});
 }
 
 TEST_CASE("a message that times out waiting for space is not published") {
     tests::topic_cluster c{2, {.queue_bytes = std::size_t{128} << 10U, .stall_timeout = 1min}};
-    c.runs[1].work = 5s;
+    c.apps[1].time_per_batch = 5s;
     c.publish(2, 60'000);
-    std::optional<peerkit::result<void>> done;
-    c.runs.call(0, [&](auto& run) {
-        run.topics->publish("t/a", std::vector<std::byte>(60'000), 1s, [&](auto outcome) { done = outcome; });
-    });
-    c.world.run_for(1min);
-    CHECK(done.value().error() == data_error::queue_full);
+    auto const outcome = c.run(0, c.topics(0).publish("t/a", std::string(60'000, 'x'), 1s), 1min);
+    c.run_for(1min);
+    CHECK(outcome.error() == data_error::queue_full);
     CHECK(c.has_all(1));
 }
 
 TEST_CASE("the backlog counts the messages that a subscriber has not acknowledged") {
     tests::topic_cluster c{2};
+    // `flush` reports the backlog only once earlier requests have ended, so time out during the second batch.
+    c.apps[1].time_per_batch = 200ms;
+    c.publish_now(1);
+    c.run_for(10ms);
     c.publish_now(30);
-    auto const unacked = c.runs[0].topics->backlog(false);
-    CHECK(unacked() == 30);
-    CHECK(c.eventually([&] { return unacked() == 0; }));
+    auto const flushed = c.run(0, c[0].flush(300ms));
+    REQUIRE_FALSE(flushed);
+    CHECK(flushed.error().field() == "backlog");
+    CHECK(flushed.error().position() == 30);
+    CHECK(c.run(0, c[0].flush(1min)));
 }
 
 TEST_CASE("invalid pub/sub options are rejected") {

@@ -6,11 +6,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <support/data_clusters.hpp>
+#include <support/lone_host.hpp>
 
 using namespace std::chrono_literals;
 using peerkit::data::detail::record;
@@ -19,9 +20,7 @@ using tests::replicated_cluster;
 namespace {
 
 /// Stores a record on node 0 without pushing it, so only anti-entropy can spread it.
-void inject(replicated_cluster& c, record const& version) {
-    c.runs.call(0, [&](auto& run) { REQUIRE(run.map->store().find(0)->merge_in_order(version)); });
-}
+void inject(replicated_cluster& c, record const& version) { REQUIRE(c.replica(0).merge_in_order(version)); }
 
 } // namespace
 
@@ -29,21 +28,20 @@ TEST_CASE("a new replica receives each record once") {
     replicated_cluster c{3};
     c.fill(0, 10'000);
     REQUIRE(c.agree());
-    c.world.spawn();
-    c.world.run_for(1ms);
+    c.spawn();
     REQUIRE(c.agree());
-    CHECK(c.runs.host(3).bytes_received < 10'000 * 132);
+    CHECK(c.bytes_received.at(3) < 10'000 * 132);
 }
 
 TEST_CASE("repairing one key in ten thousand takes under 2 kB") {
     replicated_cluster c{2};
     c.fill(0, 10'000);
     REQUIRE(c.agree());
-    auto const& host = c.runs.host(1);
-    std::uint64_t const before = host.bytes_sent + host.bytes_received;
+    c.run_for(1s); // anti-entropy can overtake the pushes, which may still be in flight
+    c.bytes_received.clear();
     inject(c, {{"one more"}, "v", 1, 9, 1});
     REQUIRE(c.agree());
-    CHECK(host.bytes_sent + host.bytes_received - before < 2'000);
+    CHECK(c.bytes_received.at(0) + c.bytes_received.at(1) < 2'000);
 }
 
 TEST_CASE("version vectors with ten thousand writers converge") {
@@ -57,28 +55,25 @@ TEST_CASE("deleted keys stay deleted after a network partition that outlasts the
     replicated_cluster c{3, {.keep_erasures = 10s}};
     c.fill(0, 1'000);
     REQUIRE(c.agree());
-    c.world.net().partition({{2}});
-    for (int i = 1; i < 1'000; ++i) c.erase(0, "key" + std::to_string(i));
-    REQUIRE(c.set(2, "while away", "v"));
-    c.world.run_for(3min);
-    REQUIRE(c.runs[0].own().records().summary().count == 1);
-    c.world.net().heal();
+    c.net().partition({{2}});
+    for (int i = 1; i < 1'000; ++i) REQUIRE(c.map(0).erase("key" + std::to_string(i)));
+    REQUIRE(c.map(2).set("while away", "v"));
+    c.run_for(3min);
+    REQUIRE(c.replica(0).records().summary().count == 1);
+    c.net().heal();
     CHECK(c.all_have({{"key0", std::string(100, 'v')}, {"while away", "v"}}));
 }
 
 TEST_CASE("a full replica causes no data loss on its peers") {
-    tests::data_cluster<tests::replicated_run> c{
-        2, [](tests::simulated_host& host) {
-            return std::make_unique<tests::replicated_run>(
-                host, peerkit::data::map_options{host.index() == 0 ? 1'000'000U : 10'000U});
-        }};
-    c.runs.call(0, [](auto& run) {
-        for (int i = 0; i < 1'000; ++i) REQUIRE(run.map->set(std::to_string(i), {}, {}));
-    });
-    c.world.run_for(1min);
-    CHECK(c.runs[0].map->status().keys == 1'000);
-    CHECK(c.runs[1].map->status().lag > 800);
-    CHECK(c.runs.host(1).notices.at(0) == peerkit::data::data_error::map_full);
+    std::vector<peerkit::error> notices;
+    replicated_cluster c{2,
+                         [](tests::node_index i) { return peerkit::data::map_options{i == 0 ? 1'000'000U : 10'000U}; }};
+    c[1].on_notice([&](peerkit::discovery::notice const& notice) { notices.push_back(notice.what); });
+    for (int i = 0; i < 1'000; ++i) REQUIRE(c.map(0).set(std::to_string(i), ""));
+    c.run_for(1min);
+    CHECK(c.map(0).status().keys == 1'000);
+    CHECK(c.map(1).status().lag > 800);
+    CHECK(notices.at(0) == peerkit::data::data_error::map_full);
 }
 
 TEST_CASE("garbage responses do not change a stored value") {

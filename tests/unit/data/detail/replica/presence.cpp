@@ -17,11 +17,9 @@ namespace {
 /// Node 0 stores no partitions and has set 50 ephemeral keys.
 struct ephemeral_cluster : partitioned_cluster {
     explicit ephemeral_cluster(std::string const& text = "here")
-        : partitioned_cluster{
-              4,
-              [](tests::node_index i) { return peerkit::data::partition_options{.weight = i == 0 ? 0U : 1U}; },
-              {.keep_erasures = 2min}} {
-        set(0, 50, text, {.with_writer = true});
+        : partitioned_cluster{4, first_is_client,
+                              tests::everywhere(peerkit::data::map_options{.keep_erasures = 2min})} {
+        fill(0, 50, text, {.with_writer = true});
         REQUIRE(count_of(1, 50, text) == 50);
     }
 };
@@ -30,28 +28,28 @@ struct ephemeral_cluster : partitioned_cluster {
 
 TEST_CASE("ephemeral keys are hidden while their writer is unreachable") {
     ephemeral_cluster c;
-    c.world.pause(0);
-    c.world.run_for(40s);
+    c.pause(0);
+    c.run_for(40s);
     CHECK(c.count_of(1, 50, std::nullopt) == 50);
     CHECK(c.copies() == 0);
-    c.world.resume(0);
-    c.world.run_for(20s);
+    c.resume(0);
+    c.run_for(20s);
     CHECK(c.count_of(1, 50, "here") == 50);
 }
 
 TEST_CASE("ephemeral keys disappear when their writer restarts, and are freed later") {
     ephemeral_cluster c{std::string(peerkit::data::most_value, 'v')};
-    REQUIRE((c.world.crash(0) && c.world.restart(0)));
-    c.world.run_for(10s);
+    REQUIRE((c.crash(0) && c.restart(0)));
+    c.run_for(10s);
     CHECK(c.list(1, "").value().empty());
-    CHECK(c.eventually([&] { return c.all([](auto& run) { return run.map->status().bytes == 0; }); }, 3min));
+    CHECK(c.eventually([&] { return c.all([&](tests::node_index i) { return c.map(i).status().bytes == 0; }); }, 3min));
 }
 
 TEST_CASE("an isolated replica keeps the ephemeral keys of the writers that it cannot reach") {
     ephemeral_cluster c;
-    c.world.net().partition({{1}});
-    c.world.run_for(4min);
-    c.world.net().heal();
-    c.world.run_for(2min);
+    c.net().partition({{1}});
+    c.run_for(4min);
+    c.net().heal();
+    c.run_for(2min);
     CHECK(c.count_of(2, 50, "here") == 50);
 }

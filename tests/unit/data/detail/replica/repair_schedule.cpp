@@ -11,19 +11,18 @@ using namespace std::chrono_literals;
 TEST_CASE("replicas that join together become ready only once they have the data") {
     tests::replicated_cluster c{1};
     c.fill(0, 5'000);
-    c.world.spawn_many(4);
-    c.world.run_for(1ms);
+    c.spawn_many(4);
     auto const are_ready = [&] {
-        return c.all([](auto& run) {
-            auto const status = run.map->status();
+        return c.all([&](tests::node_index i) {
+            auto const status = c.map(i).status();
             if (status.is_ready) REQUIRE(status.keys == 5'000);
             return status.is_ready;
         });
     };
-    CHECK(c.world.run_until(are_ready, 1min, 1ms));
+    CHECK(c.run_until(are_ready, 1min, 1ms));
 }
 
 TEST_CASE("replicas that start a new map together become ready") {
     tests::replicated_cluster c{3};
-    CHECK(c.all([](auto& run) { return run.map->status().is_ready; }));
+    CHECK(c.all([&](tests::node_index i) { return c.map(i).status().is_ready; }));
 }

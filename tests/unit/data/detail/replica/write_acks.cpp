@@ -12,10 +12,10 @@ using peerkit::data::data_error;
 TEST_CASE("a paused peer does not block acknowledgements from the others") {
     for (tests::node_index paused = 1; paused < 4; ++paused) {
         tests::replicated_cluster c{4};
-        c.world.pause(paused);
+        c.pause(paused);
         c.fill(0, 2'000);
         REQUIRE(c.confirm(0, 2, 1s));
-        for (tests::node_index i = 1; i < 4; ++i) CHECK(c.runs[i].map->status().keys == (i == paused ? 0 : 2'000));
+        for (tests::node_index i = 1; i < 4; ++i) CHECK(c.map(i).status().keys == (i == paused ? 0 : 2'000));
     }
 }
 
@@ -28,11 +28,10 @@ TEST_CASE("waiting for too many acknowledgements reports how many arrived") {
 }
 
 TEST_CASE("a replica with a full disk acknowledges nothing until space is freed") {
-    tests::disks disks;
-    tests::replicated_cluster c{2, {}, &disks};
-    disks[1].is_full = true;
+    tests::replicated_cluster c{2, peerkit::data::map_options{.directory = "maps"}};
+    c.disk_of(1).fill();
     c.fill(0, 1);
     CHECK_FALSE(c.confirm(0, 1));
-    disks[1].is_full = false;
+    c.disk_of(1).capacity = peerkit::sim::disk::unlimited;
     CHECK(c.confirm(0, 1));
 }
