@@ -129,7 +129,7 @@ foreach(kind IN ITEMS traffic entries sharing topics replicated partitioned)
 endforeach()
 
 set(simulations peerkit_scenarios peerkit_determinism peerkit_canaries peerkit_sweep)
-foreach(target IN LISTS simulations ITEMS peerkit_unit_data peerkit_unit_sim peerkit_trust)
+foreach(target IN LISTS simulations ITEMS peerkit_unit_sim peerkit_trust)
     target_link_libraries(${target} PRIVATE peerkit_default_world)
 endforeach()
 # Thousands of nodes in one process: unoptimised, these tests are all of the waiting. -O2 takes longer than it saves.
