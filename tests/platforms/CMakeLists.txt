@@ -20,7 +20,7 @@ set(CMAKE_UNITY_BUILD ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
 add_subdirectory(../.. peerkit EXCLUDE_FROM_ALL)
 set(CMAKE_UNITY_BUILD OFF)
-foreach(component IN ITEMS engine keys node core json net api dns http sqlite peerkit)
+foreach(component IN ITEMS engine keys node core json net api dns http sqlite simnet peerkit)
     if(TARGET peerkit_${component}_bodies) # with warnings, which other projects do not get
         get_target_property(options peerkit_${component}_bodies COMPILE_OPTIONS)
         list(FILTER options EXCLUDE REGEX ":-w>")
@@ -31,10 +31,11 @@ endforeach()
 target_compile_options(peerkit_development INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>"
     "$<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>") # doctest uses __COUNTER__
 
-# What depends on the order of bytes and the sizes of types.
-file(GLOB sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp")
+# Tests that depend on byte order or type sizes, and those of the application simulator.
+file(GLOB sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp"
+    "${tests}/unit/simnet/*.cpp")
 list(APPEND sources "${tests}/sim/determinism.cpp" "${tests}/unit/data/detail/storage/map_file.cpp")
-set(components core crypto json lz4)
+set(components core crypto json lz4 simnet)
 set(programs example_hello example_cache)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "s390x") # which is here for its order of bytes
     list(APPEND programs peerkit_node example_job_queue example_lobby example_rate_limiter)
@@ -55,7 +56,10 @@ peerkit_add_program(platform_tests COMPONENTS ${components}
     SOURCES ${batches} ../main.cpp ../support/allocations.cpp ../support/default_world.cpp)
 target_link_libraries(platform_tests PRIVATE doctest::doctest)
 target_include_directories(platform_tests PRIVATE "${tests}")
-target_compile_definitions(platform_tests PRIVATE PEERKIT_TEST_DATA="data" PEERKIT_SEPARATE_COMPILATION)
+target_compile_definitions(platform_tests PRIVATE PEERKIT_TEST_DATA="data")
+# The simnet tests create a node with custom policies, which needs the templates that this macro hides.
+list(FILTER batches EXCLUDE REGEX "/tests_simnet_[0-9]+\\.cpp$")
+set_source_files_properties(${batches} PROPERTIES COMPILE_DEFINITIONS PEERKIT_SEPARATE_COMPILATION)
 file(CREATE_LINK "${tests}/data" "${PROJECT_BINARY_DIR}/data" SYMBOLIC)
 add_custom_target(programs ALL)
 add_dependencies(programs ${programs})
