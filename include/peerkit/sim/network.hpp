@@ -7,6 +7,7 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/trace.hpp>
+#include <peerkit/sim/uplink.hpp>
 
 #include <algorithm>
 #include <array>
@@ -14,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
+#include <optional>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -123,6 +125,43 @@ public:
     /// Returns that limit.
     [[nodiscard]] std::uint64_t stream_rate() const noexcept { return stream_rate_; }
 
+    /// Limits the bandwidth of every machine that has no uplink of its own. `set_stream_rate` applies in addition.
+    void set_default_uplink(uplink const& link) noexcept {
+        default_uplink_ = link;
+        ++changes_;
+    }
+    /// Limits the bandwidth of one machine, which need not exist yet.
+    void set_uplink(node_index node, uplink const& link) {
+        if (uplinks_.size() <= node) uplinks_.resize(std::size_t{node} + 1);
+        uplinks_[node] = link;
+        ++changes_;
+    }
+    /// Returns the uplink that applies to a machine.
+    [[nodiscard]] uplink uplink_of(node_index node) const noexcept {
+        return node < uplinks_.size() ? uplinks_[node].value_or(default_uplink_) : default_uplink_;
+    }
+    /// Sets the default latency and the default uplink. Loss and other faults stay.
+    void set_profile(link_profile profile) noexcept {
+        using namespace std::chrono_literals;
+        auto const set = [this](duration latency_min, duration latency_max, uplink const& link) {
+            default_.latency_min = latency_min;
+            default_.latency_max = latency_max;
+            set_default_uplink(link);
+        };
+        switch (profile) {
+        case link_profile::unlimited: return set(link_conditions{}.latency_min, link_conditions{}.latency_max, {});
+        case link_profile::lan: return set(200us, 300us, {1'000'000'000, 1'250'000});
+        case link_profile::regional: return set(14500us, 15500us, {200'000'000, 750'000});
+        case link_profile::intercontinental: return set(49ms, 51ms, {50'000'000, 625'000});
+        case link_profile::home: return set(18ms, 22ms, {10'000'000, 250'000});
+        }
+    }
+    /// Returns how many datagrams a machine's full queue has dropped since `restore`. They also count as
+    /// `world_statistics::lost`.
+    [[nodiscard]] std::uint64_t queue_drops(node_index node) const noexcept {
+        return node < nodes_.size() ? nodes_[node].queue.drops() : 0;
+    }
+
     /// Cuts one direction: nothing gets from `from` to `to`. Streams between the two nodes stall.
     void cut(node_index from, node_index to) {
         auto const where = std::lower_bound(cuts_.begin(), cuts_.end(), key(from, to));
@@ -156,7 +195,7 @@ public:
         cuts_.clear();
         ++changes_;
     }
-    /// Ends every fault. Links have the default latency of `link_conditions` again.
+    /// Ends every fault. Links have the default latency of `link_conditions` again, and unlimited bandwidth.
     void restore() { *this = network{changes_ + 1, nodes_.size()}; }
 
     /// Returns true if nothing gets from `from` to `to` because of a cut or a partition.
@@ -203,6 +242,9 @@ public:
         if (nodes_.size() <= node) nodes_.resize(std::size_t{node} + 1);
     }
 
+    /// Returns the queue of a machine's uplink. `world` calls it.
+    [[nodiscard]] detail::uplink_queue& queue_of(node_index node) noexcept { return nodes_[node].queue; }
+
     /// Draws how long something takes from `from` to `to`.
     template <Rng R>
     [[nodiscard]] duration draw_latency(node_index from, node_index to, R& rng) const noexcept {
@@ -247,6 +289,7 @@ private:
         std::uint32_t egress_loss = 0;
         bool datagrams_blocked = false;
         bool streams_refused = false;
+        detail::uplink_queue queue{};
     };
 
     network(std::uint64_t changes, std::size_t nodes) : nodes_(nodes), changes_{changes} {}
@@ -271,6 +314,8 @@ private:
     std::vector<per_node> nodes_;
     std::uint64_t changes_ = 0;
     std::uint64_t stream_rate_ = 0;
+    uplink default_uplink_{};
+    std::vector<std::optional<uplink>> uplinks_; // by node
 };
 
 } // namespace sim

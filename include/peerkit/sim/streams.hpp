@@ -13,6 +13,7 @@
 #include <peerkit/sim/error.hpp>
 #include <peerkit/sim/network.hpp>
 #include <peerkit/sim/trace.hpp>
+#include <peerkit/sim/uplink.hpp>
 
 #include <algorithm>
 #include <array>
@@ -210,7 +211,7 @@ public:
         half& from = c.halves[sending];
         half& to = c.halves[1U - sending];
         from.pumping = false;
-        if (from.first == none) return;
+        if (from.first == none || from.first == from.first_unsent) return;
         if (to.state == half_state::closed) return drop_queue(from);
         bool const gone = !host_.process_up(to.node) || host_.life(to.node) != to.life;
         if (c.silenced || cut_off(from.node, to.node) || !host_.machine_up(to.node) || !host_.machine_up(from.node)) {
@@ -246,9 +247,24 @@ public:
             return;
         }
         }
-        if (c.generation == generation && from.first != none && !from.pumping) {
+        if (c.generation == generation && from.first != none && from.first != from.first_unsent && !from.pumping) {
             pump_at(index, sending, std::max(host_.now(), items_[from.first].ready));
         }
+    }
+
+    void on_uplink(node_index node) {
+        // One round of round-robin scheduling. The next begins when this one's last byte has left.
+        std::vector<sender>& senders = senders_[node];
+        std::erase_if(senders, [this, node](sender const& s) {
+            half const& from = connections_[s.connection].halves[s.half];
+            return from.node != node || from.first_unsent == none;
+        });
+        if (senders.empty()) return;
+        std::uint32_t const window = host_.net().queue_of(node).stream_window(host_.net().uplink_of(node), host_.now());
+        auto const share = static_cast<std::uint32_t>(std::max<std::size_t>(window / senders.size(), 1));
+        time_point round_end = host_.now();
+        for (sender const& s : senders) round_end = send_share(s, share);
+        host_.schedule(round_end, {occurrence_kind::uplink, node, 0});
     }
 
     void on_broken(occurrence const& what) {
@@ -282,6 +298,8 @@ private:
         std::uint32_t size = 0;
         time_point ready{};
         std::uint32_t next = none;
+        std::uint32_t unsent = 0; ///< bytes that have yet to enter the uplink's queue
+        duration delay{};         ///< from leaving the uplink to arriving
     };
     /// One end, and the queue of what it sent.
     struct half {
@@ -292,6 +310,7 @@ private:
         bool pumping = false;
         std::uint32_t first = none;
         std::uint32_t last = none;
+        std::uint32_t first_unsent = none; ///< this item and all later ones wait for the uplink
         time_point ready{};
         time_point stalled = never;
     };
@@ -302,6 +321,12 @@ private:
         time_point deadline{};
         duration retry{};
         bool silenced = false;
+    };
+    struct sender {
+        std::uint32_t connection;
+        std::uint32_t half;
+
+        [[nodiscard]] bool operator==(sender const&) const noexcept = default;
     };
     struct end_of {
         gossip::stream_id id;
@@ -352,7 +377,39 @@ private:
             items_[from.last].next = slot;
         }
         from.last = slot;
+        if (from.first_unsent != none || host_.net().uplink_of(from.node).bits_per_second != 0) {
+            items_[slot].unsent = detail::uplink_queue::frame_on_wire(what.size);
+            items_[slot].delay = delay;
+            if (from.first_unsent != none) return;
+            from.first_unsent = slot;
+            return wait_for_uplink(from.node, {index, sending});
+        }
         if (!from.pumping) pump_at(index, sending, from.ready);
+    }
+    /// A stream that was idle goes first, so that it waits only for what is already in the queue.
+    void wait_for_uplink(node_index node, sender const& stream) {
+        std::vector<sender>& senders = senders_[node];
+        bool const was_idle = senders.empty();
+        std::erase(senders, stream);
+        senders.insert(senders.begin(), stream);
+        if (was_idle) on_uplink(node);
+    }
+    /// Moves up to `share` bytes of a stream into the uplink's queue, and returns when the last of them leaves.
+    time_point send_share(sender const& stream, std::uint32_t share) {
+        half& from = connections_[stream.connection].halves[stream.half];
+        time_point departure = host_.now();
+        while (share != 0 && from.first_unsent != none) {
+            item& next = items_[from.first_unsent];
+            std::uint32_t const bytes = std::min(share, next.unsent);
+            departure = host_.net().queue_of(from.node).append(host_.net().uplink_of(from.node), bytes, host_.now());
+            share -= bytes;
+            next.unsent -= bytes;
+            if (next.unsent != 0) break;
+            next.ready = std::max(next.ready, saturating_add(departure, next.delay));
+            bool const is_head = from.first == std::exchange(from.first_unsent, next.next);
+            if (is_head && !from.pumping) pump_at(stream.connection, stream.half, next.ready);
+        }
+        return departure;
     }
     void pump_at(std::uint32_t index, std::uint32_t sending, time_point when) {
         connection& c = connections_[index];
@@ -366,6 +423,7 @@ private:
         return taken;
     }
     void drop_queue(half& from) noexcept {
+        from.first_unsent = none;
         while (from.first != none) {
             if (item const taken = pop(from); taken.kind == item_kind::frame) pool_.give_back(taken.bytes);
         }
@@ -426,6 +484,7 @@ private:
     std::vector<std::uint32_t> free_items_;
     std::vector<std::vector<end_of>> ends_; // per node
     std::map<std::pair<node_index, node_index>, time_point> busy_until_;
+    std::map<node_index, std::vector<sender>> senders_; // a round is scheduled for every list that is not empty
     std::uint64_t broken_ = 0;
 };
 

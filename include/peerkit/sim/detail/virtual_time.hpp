@@ -26,6 +26,7 @@ enum class occurrence_kind : std::uint8_t {
     script,    ///< a function given to `at` or `after` is called; a: its slot
     noise,     ///< the intruder sends
     report,    ///< a machine reports that no node received a datagram; a: its parcel
+    uplink,    ///< an uplink has room for more stream data; a: node
 };
 
 /// Something that will happen, for an `event_queue`.

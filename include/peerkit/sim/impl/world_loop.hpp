@@ -210,6 +210,7 @@ void world<Node>::happen(occurrence const& what) {
     case occurrence_kind::dial: streams_.on_dial(what); break;
     case occurrence_kind::pump: streams_.on_pump(what); break;
     case occurrence_kind::broken: streams_.on_broken(what); break;
+    case occurrence_kind::uplink: streams_.on_uplink(what.a); break;
     case occurrence_kind::discovery: on_discovery(what); break;
     case occurrence_kind::noise: make_noise(); break;
     case occurrence_kind::report: deliver_report(what); break;

@@ -61,6 +61,13 @@ void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_
     if (routers_.at(where.address) == no_router) audit_.check_destination(from, where);
     audit_.check_datagram(from, bytes.size());
     if (send_handler_) send_handler_(from, to, bytes);
+    time_point const departure = net_.queue_of(from).offer_datagram(net_.uplink_of(from), bytes.size(), now_);
+    if (departure == never) {
+        ++stats_.lost;
+        audit_.disturb(); // a congested network is not fault-free
+        audit_.impair();
+        return;
+    }
     if (to == nobody || bytes.size() > byte_pool::max_size) {
         ++stats_.nobody_there;
         return;
@@ -86,7 +93,7 @@ void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_
             p.corrupted = true;
             ++stats_.corrupted;
         }
-        schedule(now_ + fate.delay[copy], {occurrence_kind::datagram, slot, 0});
+        schedule(departure + fate.delay[copy], {occurrence_kind::datagram, slot, 0});
         expect(to, slot);
     }
 }
