@@ -70,7 +70,7 @@ set(peerkit_sqlite_sources peerkit/src/sqlite.cpp)
 
 set(peerkit_simnet_requires core crypto net)
 set(peerkit_simnet_dependencies)
-set(peerkit_simnet_sources peerkit/src/simnet.cpp)
+set(peerkit_simnet_sources peerkit/src/simnet.cpp peerkit/src/simnet_operations.cpp)
 
 set(peerkit_peerkit_requires core crypto json net)
 set(peerkit_peerkit_dependencies)

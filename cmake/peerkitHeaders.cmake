@@ -349,6 +349,7 @@ set(peerkit_core_headers
     peerkit/sim/statistics.hpp
     peerkit/sim/streams.hpp
     peerkit/sim/trace.hpp
+    peerkit/sim/uplink.hpp
     peerkit/sim/world.hpp
     peerkit/sim/world_options.hpp
     peerkit/store/any_store.hpp
@@ -610,12 +611,17 @@ set(peerkit_simnet_headers
     peerkit/simnet/app_options.hpp
     peerkit/simnet/cluster.hpp
     peerkit/simnet/detail/event_loop.hpp
+    peerkit/simnet/detail/fault_injector.hpp
+    peerkit/simnet/detail/inventory.hpp
     peerkit/simnet/detail/machine.hpp
     peerkit/simnet/detail/mounted_disk.hpp
+    peerkit/simnet/detail/procedure.hpp
     peerkit/simnet/detail/process.hpp
     peerkit/simnet/detail/process_host.hpp
     peerkit/simnet/disk.hpp
     peerkit/simnet/impl/simulated_services.hpp
+    peerkit/simnet/operation.hpp
+    peerkit/simnet/operations.hpp
     peerkit/simnet/seeds.hpp
 )
 
