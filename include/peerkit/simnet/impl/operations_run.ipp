@@ -8,7 +8,7 @@
 #include <peerkit/simnet/detail/inventory.hpp>
 #include <peerkit/simnet/detail/procedure.hpp>
 #include <peerkit/simnet/operations.hpp>
-#include <peerkit/store/file_store.hpp>
+#include <peerkit/store/store.hpp>
 
 #include <algorithm>
 #include <deque>
@@ -19,6 +19,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 namespace detail {
+
+/// The cluster replaces a store of this name with the simulated disk. A real `file_store` would need `peerkit::json`.
+struct file_store_marker {
+    [[nodiscard]] static std::string_view name() noexcept { return "file"; }
+    [[nodiscard]] static result<void> claim() { return {}; }
+    [[nodiscard]] static result<store::loaded_state> load() { return store::loaded_state{}; }
+    [[nodiscard]] static result<void> save(store::stored_state const&) { return {}; }
+};
 
 [[nodiscard]] inline inventory inventory_of(cluster const& target) {
     inventory machines{target.size()};
@@ -146,7 +154,7 @@ PEERKIT_DECL app_options cluster_setup::apply(cluster& target, app_options optio
     if (stored_identities) {
         options.configure = [configure = std::move(options.configure)](net::node_config& config, node_index machine) {
             config.identity_file = "state/identity.key";
-            config.store = store::file_store{"state"};
+            config.store = detail::file_store_marker{};
             if (configure) configure(config, machine);
         };
     }
