@@ -14,6 +14,8 @@ if(PEERKIT_BUILD_EXAMPLES)
     set(example_composed_node_components node json http)
     set(example_replay_components keys)
     set(example_sans_io_components keys)
+    set(example_simulate_cache_components simnet)
+    set(example_simulate_job_queue_components simnet)
     set(example_simulate_partition_components engine)
 
     file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")

@@ -145,6 +145,12 @@ if(optimised AND TARGET peerkit_engine_bodies)
         "$<TARGET_OBJECTS:peerkit_engine_bodies>" "$<TARGET_OBJECTS:peerkit_core_bodies>")
 endif()
 
+if(PEERKIT_BUILD_EXAMPLES)
+    foreach(name IN ITEMS simulate_cache simulate_job_queue)
+        peerkit_add_test(examples.${name} LABELS simulations NEEDS example_${name} COMMAND example_${name})
+    endforeach()
+endif()
+
 # How the tests that start the programs of examples/ find them.
 set(with_programs NEEDS peerkit_examples
     ENVIRONMENT "PEERKIT_BUILD_DIR=${PROJECT_BINARY_DIR}" "PEERKIT_EXAMPLES_DIR=${PROJECT_BINARY_DIR}/examples")
