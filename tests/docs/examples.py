@@ -4,7 +4,8 @@
 """Compiles the ```cpp blocks of README.md and the pages in docs/, and the @code blocks of public headers.
 
 How to write an example:
-- A block with `int main` is a whole program. It is compiled alone, exactly as it is.
+- A block with `int main` is a whole program. It is compiled alone, exactly as it is. It may `#include "NAME.hpp"` if
+  a block is marked `<!-- file: NAME.hpp -->`.
 - In other blocks, these stand outside of any function: functions, and everything that begins with `#`, template, struct,
   class, enum, namespace, using, inline or extern. They can use each other, but no local variables.
 - The rest are statements of one function. It may return any value, and may use co_await.
@@ -35,6 +36,7 @@ FLAGS += ["-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE"]  # clang with Asio 
 FLAGS += ["--param=ggc-min-heapsize=1500000"]  # g++ collects no garbage; clang ignores it
 CODE = re.compile(r"@code(?:\{\.cpp\})?(?!\{)(.*?)@endcode", re.DOTALL)
 INCLUDE = re.compile(r"^\s*#include <(.+)>", re.MULTILINE)
+SAVED_HEADER = re.compile(r"^<!-- file: (\w+\.hpp) -->\n```cpp\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 DEFINITION = re.compile(r"\s*(?:#|(?:template|struct|class|enum|union|namespace|using|inline|extern)\b)")
 CONTROL = re.compile(r"\s*(?:\{|(?:if|else|for|while|do|switch|try|catch)\b)")
 LAMBDA = re.compile(r"\]\s*(?:\((?:[^()]|\([^()]*\))*\))?\s*(?:mutable\b|noexcept\b|->[\s\w:<>,&*]+|\s)*\{")
@@ -189,6 +191,13 @@ def sources(examples: Iterable[tuple[str, Example]]) -> list[Source]:
     return list(found.values())
 
 
+def save_headers(folder: pathlib.Path) -> None:
+    """Writes the headers that the manual tells its readers to save, so that its programs can include them."""
+    for page in (ROOT / "docs").rglob("*.md"):
+        for name, text in SAVED_HEADER.findall(page.read_text(encoding="utf-8")):
+            (folder / name).write_text(text, encoding="utf-8")
+
+
 def failures(source: Source, compiler: str, folder: pathlib.Path, launcher: str = "") -> tuple[list[Example], str]:
     """The examples that do not compile, and what the compiler writes about them."""
     broken, sound, output = [], [], ""
@@ -227,6 +236,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as scratch, concurrent.futures.ThreadPoolExecutor(given.jobs) as pool:
         folder = given.folder or pathlib.Path(scratch)
         folder.mkdir(parents=True, exist_ok=True)
+        save_headers(folder)
         for examples, output in pool.map(lambda s: failures(s, given.compiler, folder, given.launcher), found):
             broken += examples
             print(output, end="")

@@ -86,6 +86,6 @@ def add_block(section: Section, line: int, language: str, text: str, marker: str
 def check_files(section: Section) -> None:
     """What a reader writes has a use: else a script could be saved and never run."""
     for i, step in enumerate(section.steps):
-        user = "cmake " if step.name == "CMakeLists.txt" or step.name.endswith(".cpp") else step.name
+        user = "cmake " if step.name == "CMakeLists.txt" or step.name.endswith((".cpp", ".hpp")) else step.name
         if step.order == "file" and not any(user in later.text for later in section.steps[i + 1 :]):
             raise Wrong(section.page, step.line, f"no later block of this section uses {step.name}")
