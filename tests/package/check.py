@@ -37,6 +37,7 @@ TELLING = {
     "http": "peerkit/net/detail/http/http_client_connection.hpp",
     "lz4": "peerkit/wire/lz4.hpp",
     "sqlite": "peerkit/store/sqlite_connection.hpp",
+    "simnet": "peerkit/simnet/detail/event_loop.hpp",
 }
 # For those who compile the library by hand. (Headers in impl/ belong to others, which include them.)
 BY_HAND = ("peerkit/net/src.hpp", "peerkit/src.hpp")
@@ -314,6 +315,7 @@ def case_each_component(world):
         "http": ["expected", "sodium", "asio", "openssl"],
         "lz4": ["expected", "lz4"],
         "sqlite": ["expected", "sqlite3"],
+        "simnet": ["expected", "sodium", "asio"],
     }
     for component, dependencies in needs.items():
         world.consume(
@@ -385,7 +387,7 @@ def case_missing_is_named(world):
 
 def case_unknown_component(world):
     output = world.consume("unknown", components="core;telepathy", fails=True)
-    expect(output, "unknown component 'telepathy' (there are: engine, keys, node, core, crypto, json, net, api, dns, http, lz4, sqlite, peerkit)")
+    expect(output, "unknown component 'telepathy' (there are: engine, keys, node, core, crypto, json, net, api, dns, http, lz4, sqlite, simnet, peerkit)")
 
 
 def case_wrong_version(world):
@@ -458,7 +460,7 @@ def case_vcpkg(world):
     imitate_package(world, installed, "unofficial-sqlite3", "unofficial::sqlite3::sqlite3", "sqlite3")
     where = world.own / "consumer"
     # The bodies are found as well: CMake stops at a source file that is not there.
-    extras = [f"peerkit::{component}_header_only" for component in ("api", "dns", "http", "lz4", "sqlite")]
+    extras = [f"peerkit::{component}_header_only" for component in ("api", "dns", "http", "lz4", "sqlite", "simnet")]
     world.consume("consumer", prefix=installed, link=extras, whole=False)
     found = dict(re.findall(r"^([\w-]+_DIR):[A-Z]+=(.*)$", (where / "CMakeCache.txt").read_text(), re.MULTILINE))
     for package in ("peerkit", "asio", "unofficial-sodium", "c-ares", "lz4", "unofficial-sqlite3"):

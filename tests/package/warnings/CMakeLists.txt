@@ -11,5 +11,6 @@ FetchContent_Declare(peerkit SOURCE_DIR "${checkout}")
 FetchContent_MakeAvailable(peerkit)
 
 add_executable(cache "${checkout}/examples/cache.cpp")
-target_link_libraries(cache PRIVATE peerkit::peerkit peerkit::api peerkit::dns peerkit::http peerkit::lz4 peerkit::sqlite)
+target_link_libraries(cache PRIVATE peerkit::peerkit peerkit::api peerkit::dns peerkit::http peerkit::lz4 peerkit::sqlite
+    peerkit::simnet)
 add_subdirectory("${checkout}/examples/boost_asio" boost_asio)
