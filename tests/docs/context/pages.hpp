@@ -4,6 +4,7 @@
 #define PEERKIT_TESTS_DOCS_CONTEXT_PAGES_HPP
 
 #include <context/host.hpp>
+#include <context/simnet.hpp>
 #include <peerkit/discovery/make_strategy.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/lifeguard.hpp>
