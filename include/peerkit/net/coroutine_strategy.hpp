@@ -142,7 +142,8 @@ struct coroutine_strategy_options {
 ///
 /// If the coroutine returns an error or throws, the run fails, the peers of the run before stay in use, and the node
 /// goes on. When its time is over or the node stops, the coroutine is cancelled as Asio does it: its next `co_await`
-/// throws. The next call begins only after that call has ended. The simulator has no Asio, so there each run times out.
+/// throws. The next call begins only after that call has ended. It runs in a `sim::cluster`, but times out in a plain
+/// `sim::world`, which has no Asio.
 /// @par Example
 /// @code
 /// config.discovery = net::coroutine_strategy{"inventory", []() -> asio::awaitable<std::string> {

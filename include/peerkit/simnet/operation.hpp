@@ -118,11 +118,8 @@ struct downtime {
 ///
 /// @par Example
 /// @code
-/// auto const roll_out = [](sim::cluster& cluster) {
-///     sim::operation_record const record = sim::perform(cluster, {.kind = sim::operation_kind::rolling_restart});
-///     cluster.check(!record.gate_timed_out, "the rollout stalled");
-/// };
-/// log(roll_out);
+/// sim::operation_record const record = sim::perform(cluster, {.kind = sim::operation_kind::rolling_restart});
+/// cluster.check(!record.gate_timed_out, "the rollout stalled");
 /// @endcode
 struct operation_record {
     operation performed{};                  ///< as it was requested

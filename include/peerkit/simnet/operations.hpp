@@ -32,7 +32,7 @@ PEERKIT_DECL operation_record perform(cluster& target, operation const& requeste
 /// @code
 /// sim::cluster_setup const setup{.nodes = 5, .links = sim::link_profile::regional};
 /// sim::cluster cluster{42};
-/// cluster.deploy(setup.nodes, [](net::node_base&) { return std::make_unique<int>(); }, setup.apply(cluster));
+/// cluster.deploy<my_app>(setup.nodes, setup.apply(cluster));
 /// @endcode
 struct cluster_setup {
     std::uint32_t nodes = 3;                ///< how many machines to deploy
@@ -76,8 +76,7 @@ struct operations_bounds {
 /// @code
 /// auto const plan = sim::operations_plan::draw(42);
 /// sim::cluster cluster{plan.seed};
-/// auto const make_app = [](net::node_base&) { return std::make_unique<int>(); };
-/// cluster.deploy(plan.setup.nodes, make_app, plan.setup.apply(cluster));
+/// cluster.deploy<my_app>(plan.setup.nodes, plan.setup.apply(cluster));
 /// cluster.run_until_ready();
 /// for (auto const& record : plan.run(cluster)) cluster.check(record.recovered.has_value(), record.text());
 /// @endcode
