@@ -95,6 +95,8 @@ PEERKIT_DECL asio::awaitable<void> process::shut_down() {
 }
 
 PEERKIT_DECL result<void> process::update(description changed, time_point now, gossip::outbox& out) {
+    // After an address swap, a real node learns from its interfaces that the old address is no longer its own.
+    logic_.moved({}, {cluster_.endpoint_of(index_).address});
     result<void> outcome;
     turn(now, out, [&] { outcome = node_->update(std::move(changed)); });
     return outcome;
