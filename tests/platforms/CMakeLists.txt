@@ -33,7 +33,8 @@ target_compile_options(peerkit_development INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-
 
 # Tests that depend on byte order or type sizes, and those of the application simulator.
 file(GLOB sources "${tests}/unit/core/*.cpp" "${tests}/unit/wire/*.cpp" "${tests}/unit/crypto/*.cpp"
-    "${tests}/unit/simnet/*.cpp")
+    "${tests}/unit/simnet/*.cpp" "${tests}/unit/simnet/cluster/*.cpp")
+list(FILTER sources EXCLUDE REGEX "/simnet/seeds\\.cpp$") # needs setenv and /proc
 list(APPEND sources "${tests}/sim/determinism.cpp" "${tests}/unit/data/detail/storage/map_file.cpp")
 set(components core crypto json lz4 simnet)
 set(programs example_hello example_cache)

@@ -1,11 +1,12 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Timers and clocks behave alike on real and simulated executors.
-#include <peerkit/net/node_timer.hpp>
-
-#include <peerkit/net/health_checks.hpp>
 #include <peerkit/simnet/cluster.hpp>
 
+#include <peerkit/net/health_checks.hpp>
+#include <peerkit/net/node_timer.hpp>
+
 #include <asio/bind_cancellation_slot.hpp>
+#include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
 #include <doctest/doctest.h>
@@ -75,6 +76,21 @@ TEST_CASE_FIXTURE(one_machine, "a node's clocks follow virtual time and injected
     cluster.leap_clock(0, 10s);
     CHECK(cluster[0].now() - start == 100s);
     CHECK(cluster[0].wall_time() == sim::cluster::start_time + 100s - 1h);
+}
+
+TEST_CASE("a real node uses the system's clocks and random numbers") {
+    asio::io_context loop;
+    net::node_config config;
+    config.listen = {ip_address::v4(127, 0, 0, 1), 0};
+    auto real = net::or_throw(net::open_node::create(loop.get_executor(), std::move(config)));
+    time_point const start = system_steady_clock{}.now();
+    result<void> slept = fail(net::net_error::not_started);
+    asio::co_spawn(loop, real.sleep(20ms), [&](std::exception_ptr const&, result<void> outcome) { slept = outcome; });
+    loop.run();
+    CHECK(slept);
+    CHECK(real.now() >= start + 20ms);
+    CHECK(std::chrono::abs(real.wall_time() - std::chrono::system_clock::now()) < 1min);
+    CHECK(real.random() != real.random());
 }
 
 TEST_CASE_FIXTURE(one_machine, "sleep ends when the node stops") {
