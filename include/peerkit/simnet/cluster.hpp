@@ -157,6 +157,31 @@ public:
     /// Advances time until the running machines all see each other and are `ready`. Throws `test_failure` on timeout.
     PEERKIT_DECL void run_until_ready(duration timeout = std::chrono::minutes{10});
 
+    /// As in `world`, but these throw `test_failure` if the machine does not exist or an application calls them.
+    /// @{
+    bool crash(node_index machine) { return world::crash(fault_target(machine)); }
+    bool power_off(node_index machine) { return world::power_off(fault_target(machine)); }
+    bool leave(node_index machine) { return world::leave(fault_target(machine)); }
+    bool restart(node_index machine, memory state = memory::kept) {
+        bool const has_started = world::restart(fault_target(machine), state);
+        throw_if_failed();
+        return has_started;
+    }
+    node_index replace(node_index machine) { return world::replace(fault_target(machine)); }
+    void retire(node_index machine) { world::retire(fault_target(machine)); }
+    bool pause(node_index machine) { return world::pause(fault_target(machine)); }
+    bool pause_for(node_index machine, duration length) { return world::pause_for(fault_target(machine), length); }
+    bool resume(node_index machine) { return world::resume(fault_target(machine)); }
+    void leap_clock(node_index machine, duration ahead) { world::leap_clock(fault_target(machine), ahead); }
+    void set_drift(node_index machine, std::int32_t ppm) { world::set_drift(fault_target(machine), ppm); }
+    void run_for(duration length) {
+        require_test_code();
+        world::run_for(length);
+    }
+    /// @}
+    /// Returns true if the machine exists and its process is running or paused.
+    [[nodiscard]] bool up(node_index machine) const noexcept { return machine < size() && world::up(machine); }
+
     /// Returns a machine's node, which is valid until the process ends. Throws `test_failure` if the machine is down.
     [[nodiscard]] net::node_base& operator[](node_index machine) const { return process_on(machine).local_node(); }
     /// The readiness probe: the machine is up and neither paused nor leaving, and its node and application are ready.
@@ -166,7 +191,8 @@ public:
     /// Makes a machine's wall clock wrong by `offset`, across restarts. The machine need not exist yet.
     void set_wall_clock_offset(node_index machine, duration offset) { machines[machine].wall_clock_offset = offset; }
 
-    /// Throws a `test_failure` with this message unless the condition holds.
+    /// Throws a `test_failure` with this message unless the condition holds. Within an application, the test fails even
+    /// if the exception is caught.
     PEERKIT_DECL void check(bool condition, std::string_view message) const;
 
 private:
@@ -179,13 +205,20 @@ private:
                                                                                        detail::application erased);
     [[nodiscard]] PEERKIT_DECL std::unique_ptr<detail::process> start_process(birth const& boot);
     [[nodiscard]] PEERKIT_DECL detail::process const& process_on(node_index machine) const;
+    [[nodiscard]] PEERKIT_DECL node_index fault_target(node_index machine) const;
+    PEERKIT_DECL void require_machine(node_index machine) const;
+    PEERKIT_DECL void require_test_code() const;
     PEERKIT_DECL void run_to_completion(node_index machine, asio::awaitable<void> work, duration timeout);
-    /// Fails the test at the next step, when the world is in a consistent state.
-    PEERKIT_DECL void report_exception(node_index machine, std::exception_ptr const& thrown);
+    PEERKIT_DECL void begin_turn(node_index machine);
+    /// If the turn has failed, fails the test at the next step, when the world is in a consistent state.
+    PEERKIT_DECL void end_turn();
+    /// Keeps the first failure of a turn. Does nothing outside one.
+    PEERKIT_DECL void record_failure(std::string_view message) const;
     PEERKIT_DECL void throw_if_failed();
 
-    std::optional<std::string> pending_failure_;
+    mutable std::optional<std::string> pending_failure_;
     int exceptions_at_start_ = std::uncaught_exceptions();
+    node_index in_turn_ = nobody; ///< the machine whose process is running
     mutable bool has_thrown_ = false;
 };
 

@@ -7,6 +7,7 @@
 #include <peerkit/net/replicated_map.hpp>
 #include <peerkit/sim/scenarios.hpp>
 
+#include <asio/post.hpp>
 #include <doctest/doctest.h>
 
 #include <cstdint>
@@ -171,6 +172,8 @@ TEST_CASE_FIXTURE(three_servers, "mistakes in a test are reported by name") {
     auto const sleep_on = [&](sim::node_index i) {
         return failure_of([&] { static_cast<void>(cluster.run(i, cluster[i].sleep(1h), 5s)); });
     };
+    CHECK(failure_of([&] { cluster.crash(3); }).starts_with("there is no machine 3"));
+    CHECK(failure_of([&] { cluster.restart(99); }).starts_with("there is no machine 99"));
     CHECK(sleep_on(3).starts_with("there is no machine 3"));
     CHECK(sleep_on(0).starts_with("the coroutine on n0 timed out"));
     cluster.after(1s, [&] { cluster.crash(0); });
@@ -184,4 +187,34 @@ TEST_CASE_FIXTURE(three_servers, "mistakes in a test are reported by name") {
     CHECK(failure_of([&] { cluster.deploy<server>(1, bad_period); }).starts_with("n3 failed"));
     auto const no_app = [](net::node_base&) { return std::unique_ptr<server>{}; };
     CHECK(failure_of([&] { cluster.deploy(1, no_app); }).starts_with("n4 failed"));
+}
+
+TEST_CASE_FIXTURE(three_servers, "a handler may schedule a fault, but not control the cluster directly") {
+    auto const in_handler = [&](std::function<void()> const& action) {
+        cluster.restart(0);
+        asio::post(cluster[0].executor(), action);
+        return failure_of([&] { cluster.run_for(1s); });
+    };
+    std::string const refusal = "n0 failed: an application cannot advance time";
+    CHECK(in_handler([&] { cluster.crash(0); }).starts_with(refusal));
+    CHECK(in_handler([&] { cluster.run_for(5s); }).starts_with(refusal));
+    CHECK(in_handler([&] { cluster.run(1, cluster[1].leave()); }).starts_with(refusal));
+    CHECK(in_handler([&] { cluster.after({}, [&] { cluster.crash(0); }); }) == "no failure");
+    CHECK_FALSE(cluster.up(0));
+}
+
+TEST_CASE_FIXTURE(three_servers, "a failed check in a message handler fails the test") {
+    cluster[1].on_topic("news", [&](gossip::incoming const&) { cluster.check(false, "unexpected news"); });
+    REQUIRE(cluster[0].broadcast("news", ""));
+    CHECK(failure_of([&] { cluster.run_for(5s); }).starts_with("n1 failed: unexpected news"));
+}
+
+TEST_CASE_FIXTURE(three_servers, "a busy loop fails the test instead of hanging it") {
+    net::node_timer timer{cluster[0].executor()};
+    std::function<void()> const spin = [&] {
+        timer.expires_after(0s);
+        timer.async_wait([&](asio::error_code) { spin(); });
+    };
+    spin();
+    CHECK(failure_of([&] { cluster.run_for(1s); }).starts_with("n0 failed: a million handlers ran"));
 }

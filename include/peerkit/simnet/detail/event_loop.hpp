@@ -61,7 +61,7 @@ private:
     using handler = std::unique_ptr<net::detail::wait_handler>;
     using wait_id = std::pair<time_point, std::uint64_t>;
 
-    static constexpr std::size_t max_handlers_per_instant = 10'000'000;
+    static constexpr std::size_t max_handlers_per_instant = 1'000'000;
 
     /// Called when a handler or a wait is added outside `run`.
     virtual void on_work_added() = 0;

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_SIMNET_IMPL_CLUSTER_IPP
 #define PEERKIT_SIMNET_IMPL_CLUSTER_IPP
 
+#include <peerkit/sim/plan.hpp>
 #include <peerkit/simnet/cluster.hpp>
 #include <peerkit/simnet/detail/process_host.hpp>
 
@@ -31,18 +32,19 @@ PEERKIT_DECL cluster::cluster(world_options const& options)
 PEERKIT_DECL cluster::~cluster() {
     if (std::uncaught_exceptions() > exceptions_at_start_ && !has_thrown_)
         static_cast<void>(std::fputs(("Replay with: " + replay_command(seed()) + '\n').c_str(), stderr));
-    for (node_index i = 0; i < size(); ++i) crash(i);
+    for (node_index i = 0; i < size(); ++i) world::crash(i);
 }
 
 PEERKIT_DECL void cluster::check(bool condition, std::string_view message) const {
     if (condition) return;
+    record_failure(message);
     has_thrown_ = true;
     throw test_failure{std::string{message} + " (at " + trace::seconds(elapsed()) +
                        " s)\nReplay with: " + replay_command(seed())};
 }
 
 PEERKIT_DECL bool cluster::ready(node_index machine) const {
-    return machine < size() && up(machine) && !paused(machine) && node(machine).is_ready();
+    return up(machine) && !paused(machine) && node(machine).is_ready();
 }
 
 PEERKIT_DECL void cluster::run_until_ready(duration timeout) {
@@ -54,7 +56,8 @@ PEERKIT_DECL void cluster::run_until_ready(duration timeout) {
     throw_if_failed();
     if (run_until([&] { return first_unready() == size() && all_see_all(); }, timeout)) return;
     node_index const unready = first_unready();
-    check(false, unready < size() ? name_of(unready) + " did not become ready" : "the member lists did not converge");
+    check(false, unready < size() ? name_of(unready) + " did not become ready"
+                                  : "the member lists did not converge: " + wrong_view(*this).second);
 }
 
 PEERKIT_DECL std::shared_ptr<detail::application const> cluster::add_machines(std::size_t count,
@@ -68,6 +71,7 @@ PEERKIT_DECL std::shared_ptr<detail::application const> cluster::add_machines(st
 }
 
 PEERKIT_DECL std::unique_ptr<detail::process> cluster::start_process(birth const& boot) {
+    require_test_code();
     detail::machine& machine = machines[boot.index];
     for (node_index replaced = 0; !machine.deployed && replaced < boot.index; ++replaced) {
         if (successor(replaced) == boot.index) machine.deployed = machines[replaced].deployed;
@@ -84,12 +88,28 @@ PEERKIT_DECL std::unique_ptr<detail::process> cluster::start_process(birth const
 }
 
 PEERKIT_DECL detail::process const& cluster::process_on(node_index machine) const {
-    if (machine >= size()) check(false, "there is no machine " + std::to_string(machine));
+    require_machine(machine);
     if (!up(machine)) check(false, pending_failure_.value_or(name_of(machine) + " is down"));
     return node(machine);
 }
 
+PEERKIT_DECL node_index cluster::fault_target(node_index machine) const {
+    require_machine(machine);
+    require_test_code();
+    return machine;
+}
+
+PEERKIT_DECL void cluster::require_machine(node_index machine) const {
+    if (machine >= size()) check(false, "there is no machine " + std::to_string(machine));
+}
+
+PEERKIT_DECL void cluster::require_test_code() const {
+    check(in_turn_ == nobody,
+          "an application cannot advance time or start and stop machines; defer the call with cluster.after");
+}
+
 PEERKIT_DECL void cluster::run_to_completion(node_index machine, asio::awaitable<void> work, duration timeout) {
+    require_test_code();
     auto const outcome = std::make_shared<std::optional<std::exception_ptr>>();
     asio::co_spawn((*this)[machine].executor(), std::move(work),
                    [outcome](std::exception_ptr const& thrown) { *outcome = thrown; });
@@ -106,16 +126,18 @@ PEERKIT_DECL void cluster::run_to_completion(node_index machine, asio::awaitable
                      " timed out; if it waits for an asio::steady_timer, use net::node_timer instead");
 }
 
-PEERKIT_DECL void cluster::report_exception(node_index machine, std::exception_ptr const& thrown) {
-    if (pending_failure_) return;
-    try {
-        std::rethrow_exception(thrown);
-    } catch (std::exception const& problem) {
-        pending_failure_ = name_of(machine) + " failed: " + problem.what();
-    } catch (...) {
-        pending_failure_ = name_of(machine) + " failed with an unknown exception";
-    }
-    after({}, [this] { throw_if_failed(); });
+PEERKIT_DECL void cluster::begin_turn(node_index machine) {
+    require_test_code();
+    in_turn_ = machine;
+}
+
+PEERKIT_DECL void cluster::end_turn() {
+    in_turn_ = nobody;
+    if (pending_failure_) after({}, [this] { throw_if_failed(); });
+}
+
+PEERKIT_DECL void cluster::record_failure(std::string_view message) const {
+    if (in_turn_ != nobody && !pending_failure_) pending_failure_ = (name_of(in_turn_) + " failed: ").append(message);
 }
 
 PEERKIT_DECL void cluster::throw_if_failed() {

@@ -115,8 +115,8 @@ PEERKIT_DECL void event_loop::drain(time_point time) {
         ready_.pop_front();
         work->complete(outcome);
     }
-    throw std::logic_error{"ten million handlers ran without any time passing; a loop that polls or retries must "
-                           "wait, for example with node.sleep"};
+    throw std::logic_error{"a million handlers ran without any time passing; a loop that polls or retries must "
+                           "wait, for example with node.sleep, and end when that fails"};
 }
 
 PEERKIT_DECL void event_loop::discard_handlers() {

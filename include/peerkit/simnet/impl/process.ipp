@@ -39,14 +39,19 @@ PEERKIT_DECL std::unique_ptr<net::node_base> process::make_node(birth const& boo
 
 template <typename Input>
 void process::turn(time_point now, gossip::outbox& out, Input const& input, std::optional<gossip::stream_id> closed) {
+    cluster_.begin_turn(index_);
     try {
         host_.run(now, input);
         host_.check_data_invariants();
         has_exited_ = host_.context()->stopped();
+    } catch (std::exception const& problem) {
+        has_exited_ = true;
+        cluster_.record_failure(problem.what());
     } catch (...) {
         has_exited_ = true;
-        cluster_.report_exception(index_, std::current_exception());
+        cluster_.record_failure("unknown exception");
     }
+    cluster_.end_turn();
     host_.take_actions(out, closed);
     for (std::size_t i = 0; i < out.size(); ++i) {
         gossip::action const action = out[i];

@@ -80,7 +80,10 @@ inline void complete(description& self, std::uint16_t gossip_port, std::vector<t
 
 inline asio::awaitable<result<void>> sleep_for(asio::any_io_executor executor, std::shared_ptr<stop_state> stop,
                                                duration delay) {
-    if (stop->stopped()) co_return fail(net_error::stopped);
+    if (stop->stopped()) {
+        co_await asio::post(executor, asio::use_awaitable); // a loop that ignores the error must not block the executor
+        co_return fail(net_error::stopped);
+    }
     node_timer timer{std::move(executor), delay};
     stop_state::hook const on_stop{stop, [&timer] { timer.cancel(); }};
     asio::error_code aborted;
