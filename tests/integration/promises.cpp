@@ -32,6 +32,18 @@ void reach_served(recorded_nodes& nodes, std::size_t size) {
 
 } // namespace
 
+TEST_CASE("every kind of request succeeds without faults or overload") {
+    using enum tests::group_kind;
+    recorded_nodes nodes;
+    nodes.history.stable.end_by_start = {{0s, 1h}};
+    for (auto const kind : {all, first_answer, owner_at_most_once, owner_at_least_once})
+        nodes.call_group(kind, {.timeout = 30s}, {});
+    for (auto const kind : {tests::call_kind::request, tests::call_kind::reliable_message}) {
+        for (unsigned const to : {1U, 2U}) nodes.call(to, {.kind = kind, .timeout = 30s});
+    }
+    CHECK(nodes.broken_promises() == "");
+}
+
 TEST_CASE("all promises hold while one owner is slow and the other declines") {
     using enum tests::group_kind;
     recorded_nodes nodes;

@@ -33,9 +33,9 @@ struct hidden_layout {
 };
 
 /// The nodes start with `start`, so that a test can place them otherwise before.
-struct hidden_cluster : cluster {
+struct hidden_cluster : recorded_cluster {
     explicit hidden_cluster(hidden_layout const& chosen)
-        : cluster{0, chosen.seed, chosen.nodes, allow_any_traffic}, count_{chosen.open + chosen.hidden} {
+        : recorded_cluster{chosen.seed, chosen.nodes}, count_{chosen.open + chosen.hidden} {
         std::vector<node_index> seeds;
         for (node_index i = 0; i < chosen.open; ++i) seeds.push_back(i);
         set_seeds(seeds);
@@ -52,15 +52,15 @@ struct hidden_cluster : cluster {
     }
 
     [[nodiscard]] peerkit::gossip::member_path path(node_index from, node_index to) const {
-        return node(from).engine().path_to(id_of(to).short_id()).value();
+        return (*this)[from].find(id_of(to)).value().path;
     }
     /// The relay through which one node reaches another now.
     [[nodiscard]] node_index relay_between(node_index from, node_index to) const {
-        return index_of(node(from).find(path(from, to).relay).value().id());
+        return index_of(node(from).engine().find(path(from, to).relay).value().id());
     }
     [[nodiscard]] std::uint64_t bytes_relayed() const {
         std::uint64_t sum = 0;
-        for (node_index i = 0; i < size(); ++i) sum += up(i) ? node(i).counters().bytes_relayed : 0;
+        for (node_index i = 0; i < size(); ++i) sum += up(i) ? (*this)[i].counters().bytes_relayed : 0;
         return sum;
     }
 
@@ -83,7 +83,6 @@ struct hidden_cluster : cluster {
 
     /// Runs until everything has ended, and checks all promises.
     void finish() {
-        apps.expect_all_results();
         run_for(2min);
         CHECK(tests::describe_broken_promises(apps.history()) == "");
         PEERKIT_CHECK_WORLD(*this);
@@ -107,8 +106,7 @@ struct hidden_cluster : cluster {
         return apps.history().broadcasts.size() * (size() - 1) - delivered;
     }
     [[nodiscard]] std::uint64_t suspicions() const { return statistics().count(event_kind::member_suspected); }
-
-    applications apps{*this};
+    [[nodiscard]] std::uint64_t deaths() const { return statistics().count(event_kind::member_dead); }
 
 private:
     node_index count_;

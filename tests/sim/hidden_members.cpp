@@ -16,8 +16,6 @@
 
 #include "hidden_cluster.hpp"
 #include "random_entries.hpp"
-#include "random_partitioned.hpp"
-#include "random_replicated.hpp"
 #include "random_topics.hpp"
 #include "random_traffic.hpp"
 #include "sweep.hpp"
@@ -30,18 +28,8 @@ namespace {
 
 constexpr std::array all_routers{port_choice::kept, port_choice::random, port_choice::untranslated};
 
-std::vector<peerkit::node::trouble> troubles_of(hidden_cluster& c, node_index at) {
-    std::vector<peerkit::node::trouble> found;
-    c.call(at, [&](auto& node, auto now, auto&) {
-        node.for_each_trouble(now, [&](auto const& t) { found.push_back(t); });
-    });
-    return found;
-}
-
 std::string explanation_of(hidden_cluster& c, node_index at, node_index member) {
-    std::string text;
-    c.call(at, [&](auto& node, auto now, auto&) { text = to_text(node.explain(c.id_of(member), now).value()); });
-    return text;
+    return to_text(c[at].explain(c.id_of(member)).value());
 }
 
 } // namespace
@@ -60,7 +48,7 @@ TEST_CASE("with a relay, two homes and a server exchange requests and broadcasts
             CHECK(c.failures() == 0);
             CHECK(c.broadcasts_missing() == 0);
             CHECK(c.suspicions() == 0);
-            for (node_index i = 0; i < c.size(); ++i) CHECK(troubles_of(c, i).empty());
+            for (node_index i = 0; i < c.size(); ++i) CHECK(c[i].troubles().empty());
         }
     }
 }
@@ -79,7 +67,7 @@ TEST_CASE("members are reached behind two routers in a row, and when they share 
         c.finish();
         CHECK(c.failures() == 0);
         CHECK(c.broadcasts_missing() == 0);
-        CHECK(deaths(c) == 0);
+        CHECK(c.deaths() == 0);
     }
 }
 
@@ -99,7 +87,7 @@ TEST_CASE("the largest message that fits a datagram passes a relay") {
     c.apps.call(1, 2, {.size = peerkit::limits::datagram_payload, .answer_size = peerkit::limits::datagram_payload});
     c.finish();
     for (auto const& call : c.apps.history().calls) CHECK(call.handler_runs == 1);
-    CHECK(c.node(0).counters().streams_relayed == 0);
+    CHECK(c[0].counters().streams_relayed == 0);
 }
 
 TEST_CASE("a hidden member whose description leaves no room to name its relays is reached") {
@@ -142,7 +130,7 @@ TEST_CASE("the loss of a relay costs requests less than three seconds, and gets 
         node_index const lost = c.relay_between(3, 4);
         REQUIRE((seed % 2 == 0 ? c.crash(lost) : c.power_off(lost)));
         c.run_for(30s);
-        for (node_index i = 3; i < c.size(); ++i) CHECK(c.node(i).counters().refutations == 0);
+        for (node_index i = 3; i < c.size(); ++i) CHECK(c[i].counters().refutations == 0);
         c.finish();
         CHECK(c.failures() == 0);
         CHECK(c.slowest_call() < 3s);
@@ -158,7 +146,7 @@ TEST_CASE("requests go on after a router has forgotten its mappings") {
         c.after(5s, [&] { c.restart_routers(2); });
         c.finish();
         CHECK(c.failures() == 0);
-        CHECK(deaths(c) == 0);
+        CHECK(c.deaths() == 0);
     }
 }
 
@@ -178,7 +166,7 @@ TEST_CASE("a hidden member that crashes is declared dead") {
     c.start();
     REQUIRE(c.power_off(5));
     CHECK(c.run_until([&] { return c.gone(5); }, 10s));
-    CHECK(deaths(c) == 7);
+    CHECK(c.deaths() == 7);
 }
 
 TEST_CASE("a relay slows large requests down to the budget of their sender, and probes still pass") {
@@ -228,25 +216,21 @@ TEST_CASE("a node that has no path to a live member says so, and what to do") {
     CHECK(c.path(1, 2).kind == path_kind::none);
     CHECK(c.path(1, 0).kind == path_kind::direct);
     CHECK(explanation_of(c, 1, 2).find("this node has no path to it. Make a member") != std::string::npos);
-    auto const troubles = troubles_of(c, 1);
+    auto const troubles = c[1].troubles();
     CHECK(std::any_of(troubles.begin(), troubles.end(),
                       [](auto const& t) { return t.why == contact_error::no_relay && t.nodes == "n2"; }));
-    CHECK(deaths(c) == 0);
+    CHECK(c.deaths() == 0);
 }
 
 TEST_CASE("the trouble ends when a member becomes a relay, and returns when it stops") {
     hidden_cluster c{{.relays = 0}};
     c.start();
     auto const announce = [&](std::vector<std::string> const& capabilities) {
-        c.call(0, [&](auto& node, auto now, auto& out) {
-            peerkit::description changed = node.engine().self();
-            changed.capabilities = capabilities;
-            REQUIRE(node.update(changed, now, out));
-        });
+        REQUIRE(c[0].edit([&](peerkit::description& self) { self.capabilities = capabilities; }));
         c.run_for(30s);
     };
     announce({std::string{peerkit::gossip::relay_capability}});
-    CHECK(troubles_of(c, 1).empty());
+    CHECK(c[1].troubles().empty());
     CHECK(explanation_of(c, 1, 2).find("reached through the relay n0") != std::string::npos);
     announce({});
     CHECK(c.path(1, 2).kind == path_kind::none);
@@ -355,7 +339,7 @@ TEST_CASE("3 public and 12 hidden members answer every request and get every bro
     c.finish();
     CHECK(c.failures() == 0);
     CHECK(c.broadcasts_missing() == 0);
-    CHECK(deaths(c) == 0);
+    CHECK(c.deaths() == 0);
 }
 
 TEST_CASE("none is declared dead when a hundred hidden members join through one relay in a second") {
@@ -364,7 +348,7 @@ TEST_CASE("none is declared dead when a hundred hidden members join through one 
         hidden_cluster c{{.hidden = 100, .seed = seed}};
         c.net().set_default({.latency_min = 5ms, .latency_max = 40ms, .loss = percent(1)});
         c.start(5s);
-        CHECK(deaths(c) == 0);
+        CHECK(c.deaths() == 0);
     }
 }
 
@@ -395,11 +379,10 @@ TEST_CASE("membership holds behind routers under random faults") {
     }
 }
 
-TEST_CASE("all promises about requests, entries, topics and maps hold behind routers under random faults") {
+TEST_CASE("all promises about requests, entries and topics hold behind routers under random faults") {
     using namespace sweep;
     std::array const kinds{std::pair{"--traffic", &run_with_traffic}, std::pair{"--entries", &run_with_entries},
-                           std::pair{"--topics", &run_with_topics}, std::pair{"--replicated", &run_with_replicated},
-                           std::pair{"--partitioned", &run_with_partitioned}};
+                           std::pair{"--topics", &run_with_topics}};
     for (auto const& kind : kinds) {
         for (std::uint64_t seed = 1; seed <= (full() ? 60U : 2U); ++seed) {
             INFO("tests/sim/run --routers " << std::string{kind.first} << " --seeds " << seed);

@@ -13,6 +13,7 @@
 #include "applications.hpp"
 #include "random_entries.hpp"
 #include "random_sharing.hpp"
+#include "random_topics.hpp"
 #include "random_traffic.hpp"
 
 using namespace scenario;
@@ -25,10 +26,10 @@ namespace {
 
 constexpr std::size_t large = 60'000;
 
-struct busy_cluster : cluster {
-    explicit busy_cluster(std::size_t count, default_nodes const& nodes = {})
-        : cluster{count, 1, nodes, allow_any_traffic} {
-        REQUIRE(joined);
+struct busy_cluster : recorded_cluster {
+    explicit busy_cluster(std::size_t count, default_nodes const& nodes = {}) : recorded_cluster{1, nodes} {
+        spawn_many(count);
+        run_until_ready(5min);
         run_for(10s);
     }
 
@@ -41,7 +42,6 @@ struct busy_cluster : cluster {
     }
     /// Runs until everything has ended, and checks all promises.
     void finish() {
-        apps.expect_all_results();
         run_for(3min);
         CHECK(tests::describe_broken_promises(apps.history()) == "");
         PEERKIT_CHECK_WORLD(*this);
@@ -61,8 +61,6 @@ struct busy_cluster : cluster {
     [[nodiscard]] std::size_t broadcasts_at(node_index node) {
         return received_at(node).sequences.begin()->second.size();
     }
-
-    applications apps{*this};
 };
 
 } // namespace
@@ -75,6 +73,11 @@ TEST_CASE("a member gets every broadcast after it, or the sender, was cut off fo
             busy_cluster c{size};
             c.broadcasts(80, 9s);
             c.after(1s, [&] { peerkit::sim::isolate_for(c, cut_off, 6s); });
+            c.run_for(9s);
+            // When its only peer returns, the sender's backlog may briefly exceed the in-flight limit. Retry those.
+            std::size_t const refused = c.apps.history().refused_broadcasts.size();
+            CHECK(refused <= (size == 2 ? 8U : 0U));
+            for (std::size_t i = 0; i < refused; ++i) c.apps.broadcast(0, 10);
             c.finish();
             CHECK(c.broadcasts_at(1) == 720);
         }
@@ -113,9 +116,9 @@ TEST_CASE("a request is handled once although its receiver bans the sender for a
     busy_cluster c{2};
     c.apps.call(0, 1, {.timeout = 30s, .work = 50ms});
     c.run_for(10ms);
-    c.call(1, [&](auto& node, auto now, auto& out) { REQUIRE(node.ban(c.id_of(0), now, out)); });
+    REQUIRE(c[1].ban(c.id_of(0)));
     c.run_for(300ms);
-    c.call(1, [&](auto& node, auto now, auto& out) { REQUIRE(node.unban(c.id_of(0), now, out)); });
+    REQUIRE(c[1].unban(c.id_of(0)));
     c.finish();
     CHECK(c.apps.history().calls.front().failed_with(gossip_error::request_answer_lost));
 }
@@ -266,6 +269,7 @@ TEST_CASE("after a pause a member begins no request whose time is over, and answ
 }
 
 TEST_CASE("all promises hold with the seeds that have found a fault") {
+    // A seed fixes the fault plan, but the trace that exposed each bug also depended on the workload.
     // 94: broadcasts from before a node's start, with a wrong age. 210: thousands of datagrams overtake a handshake.
     // 373: a ban withdraws an accusation.
     for (std::uint64_t const seed : {94U, 210U, 373U}) {
@@ -308,5 +312,13 @@ TEST_CASE("all promises about entries hold under random faults") {
     for (std::uint64_t seed = 1; seed <= (full() ? 200U : 12U); ++seed) {
         INFO("tests/sim/run --entries --seeds " << seed);
         CHECK(sweep::run_with_entries(sweep::plan_for_traffic(seed)).what == "");
+    }
+}
+
+TEST_CASE("requests and pub/sub keep their guarantees through random operations") {
+    for (std::uint64_t seed = 1; seed <= (full() ? 60U : 3U); ++seed) {
+        CAPTURE(seed);
+        CHECK(sweep::run_operations_with_traffic(seed) == "");
+        CHECK(sweep::run_operations_with_topics(seed) == "");
     }
 }

@@ -38,12 +38,40 @@ struct entry_copy {
     entry_values at_death{}; ///< the values when this member last suspected the owner
 };
 
+/// A write or erasure of an entry, or of a `shared_map` key.
+struct entry_write {
+    std::uint32_t node = 0;
+    std::string key{};
+    std::optional<peerkit::error> error{};
+    bool is_visible = false;     ///< a local read straight afterwards returned what the call asked for
+    bool exceeds_limits = false; ///< judging by the entries that the node lists
+    bool while_leaving = false;
+};
+
 struct entry_history {
+    std::vector<entry_write> writes;
     std::map<std::uint32_t, entry_owner> owners;
     std::vector<entry_copy> copies;
 };
 
 namespace promises {
+
+[[nodiscard]] inline bool took_effect_if_allowed(entry_write const& write) {
+    // Manual (docs/reference/delivery.md): "240 keys or 60 KiB, including signatures"
+    if (write.error == peerkit::error{gossip_error::too_many_entries}) return write.exceeds_limits;
+    // Manual (docs/reference/delivery.md): "While `leave` is flushing, new sends, broadcasts and entry changes fail
+    // with `not_running`."
+    if (write.error == peerkit::error{gossip_error::not_running}) return write.while_leaving;
+    return !write.error && write.is_visible;
+}
+[[nodiscard]] inline std::string describe_entry_write(entry_write const& write) {
+    return "key " + write.key + " at node " + std::to_string(write.node) + ": " +
+           (write.error ? write.error->message() : "no effect");
+}
+inline constexpr guarantee<entry_history, entry_write> entry_writes[]{
+    {"an entry change within the limits takes effect",
+     [](auto const&, auto const& write) { return took_effect_if_allowed(write); }},
+};
 
 struct about_entries {
     std::string_view text;
@@ -69,9 +97,17 @@ inline constexpr about_entries entries[]{
              owner.changes, [&](auto const& change) { return change.second || !owner.values.contains(change.first); });
      }},
     {"each version of an entry is reported at most once",
-     [](auto const& owner, auto const& copy) { return owner.may_overflow || copy.repeated_events == 0; }},
+     [](auto const& owner, auto const& copy) {
+         // Manual (docs/reference/delivery.md): "The exception is an entry evicted under memory pressure, which is
+         // reported again if it returns."
+         return owner.may_overflow || copy.repeated_events == 0;
+     }},
     {"the latest version of an entry is reported",
-     [](auto const&, auto const& copy) { return std::ranges::includes(copy.reported, copy.values); }},
+     [](auto const& owner, auto const& copy) {
+         // Manual (docs/reference/delivery.md): "If the two sessions together exceed 256 entries or 64 KiB, the oldest
+         // entries of the previous session are dropped without an event."
+         return owner.may_overflow ? std::ranges::includes(copy.reported, copy.values) : copy.reported == copy.values;
+     }},
     {"the entries of a dead member stay",
      [](auto const& owner, auto const& copy) { return owner.runs || copy.values == copy.at_death; }},
 };
@@ -81,6 +117,7 @@ inline constexpr about_entries entries[]{
 /// Returns the promises that do not hold, each once.
 [[nodiscard]] inline std::vector<broken_promise> broken_promises(entry_history const& all) {
     std::vector<broken_promise> found;
+    check_each(promises::entry_writes, all, all.writes, promises::describe_entry_write, found);
     for (auto const& promise : promises::entries) {
         auto const copy = std::ranges::find_if(
             all.copies, [&](entry_copy const& one) { return !promise.holds(all.owners.at(one.owner), one); });

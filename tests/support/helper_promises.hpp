@@ -32,10 +32,11 @@ struct recorded_group {
     [[nodiscard]] bool asks_owners() const { return kind >= group_kind::owner_at_most_once; }
 };
 
-/// These helpers need Asio, so only nodes on real sockets make such a history.
+/// Recorded on real sockets, because `node_thread` cannot be simulated.
 struct helper_history : history {
     std::deque<recorded_group> groups;
     unsigned keys_with_two_owners = 0; ///< at members that knew the same members
+    unsigned keys_without_owner = 0;
     unsigned keys_owned_before_join = 0;
     unsigned runs_without_hand_over = 0; ///< that `on_moved` has not named
     unsigned handlers_on_other_threads = 0;
@@ -48,11 +49,7 @@ namespace promises {
     return std::ranges::count_if(group.calls, [&](std::size_t serial) { return was_handled(all.calls[serial]); });
 }
 
-struct about_groups {
-    std::string_view text;
-    bool (*holds)(history const&, recorded_group const&);
-};
-inline constexpr about_groups groups[]{
+inline constexpr guarantee<history, recorded_group> groups[]{
     {"request_all has one outcome for each member",
      [](auto const&, auto const& group) {
          auto const has_one = [&](std::uint32_t member) { return group.outcomes.count(member) == 1; };
@@ -77,6 +74,15 @@ inline constexpr about_groups groups[]{
          };
          return !group.asks_owners() || !group.succeeded() || std::ranges::any_of(group.calls, completed);
      }},
+    {"a stable cluster serves every group request",
+     [](auto const& all, auto const& group) {
+         auto const must_complete = [&](std::size_t serial) {
+             recorded_call const& call = all.calls[serial];
+             return call.shape.end == handler_end::completes && must_be_served(all, call);
+         };
+         if (!std::ranges::all_of(group.calls, must_complete)) return true;
+         return group.succeeded() && handlers(all, group) != 0 && (group.asks_owners() || !group.outcomes.empty());
+     }},
 };
 
 struct about_helpers {
@@ -86,6 +92,7 @@ struct about_helpers {
 inline constexpr about_helpers helpers[]{
     {"members that know the same members name the same owners",
      [](auto const& all) { return all.keys_with_two_owners == 0; }},
+    {"every key has an owner after the join", [](auto const& all) { return all.keys_without_owner == 0; }},
     {"a node owns no key before it has joined", [](auto const& all) { return all.keys_owned_before_join == 0; }},
     {"on_moved names each new run of an owner", [](auto const& all) { return all.runs_without_hand_over == 0; }},
     {"the handlers of a node_thread run on the thread that polls",

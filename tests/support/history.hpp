@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -56,22 +57,15 @@ struct call_shape {
     handler_end end = handler_end::completes;
 };
 
-/// A message or a request to one member.
-struct recorded_call {
-    node_run from{};
-    std::uint32_t to = 0;
-    call_shape shape{};
-    peerkit::duration began{};
-
-    unsigned handler_runs = 0;
-    bool arrived_changed = false; ///< at another member, from another sender, or with other bytes
-    std::optional<peerkit::duration> handler_ended{};
-
+/// The start, end and result of a call, as its client saw them. Points in time are on the test's clock.
+struct call_outcome {
+    peerkit::duration began{}, ended{};
+    peerkit::duration waited{}; ///< on the caller's monotonic clock, which may drift and jump
+    /// When a timer with the same timeout, started with the call, fired in the caller's process.
+    std::optional<peerkit::duration> timer_fired{};
     unsigned results = 0;
-    peerkit::duration ended{};
-    peerkit::duration sender_paused{}; ///< between `began` and `ended`
     std::optional<peerkit::error> error{};
-    bool answer_changed = false;
+    bool while_leaving = false; ///< the caller's node had been told to leave by the time the call ended
 
     [[nodiscard]] bool succeeded() const { return results != 0 && !error; }
     template <typename Error>
@@ -80,16 +74,49 @@ struct recorded_call {
     }
 };
 
-/// A broadcast that its node has accepted.
+/// The periods in which a cluster was stable, as docs/reference/delivery.md defines it.
+struct stable_periods {
+    // Manual (docs/reference/delivery.md): "Messages and broadcasts then reach all their recipients within 15 seconds."
+    static constexpr peerkit::duration delivery_time = std::chrono::seconds{15};
+
+    std::map<peerkit::duration, peerkit::duration> end_by_start;
+
+    [[nodiscard]] bool cover(peerkit::duration start, peerkit::duration length) const {
+        auto const next = end_by_start.upper_bound(start);
+        return next != end_by_start.begin() && start + length <= std::prev(next)->second;
+    }
+};
+
+/// A message or a request to one member.
+struct recorded_call : call_outcome {
+    node_run from{};
+    std::uint32_t to = 0;
+    call_shape shape{};
+    bool receiver_was_down = false;
+    bool is_unused = false;      ///< part of a group request that ended without this member's outcome
+    bool under_overload = false; ///< the test drove its sender or receiver beyond a limit
+
+    bool met_replay_filter = false; ///< a `send_message` whose receiver then counted a datagram as `replayed`
+
+    unsigned handler_runs = 0;
+    bool arrived_changed = false; ///< at another member, from another sender, or with other bytes
+    std::optional<peerkit::duration> handler_ended{};
+    bool answer_changed = false;
+};
+
+/// A call of `broadcast`.
 struct recorded_broadcast {
     node_run from{};
     std::size_t size = 0;
     peerkit::duration sent{};
+    bool under_overload = false;
+    std::size_t recipients = 0;        ///< the other nodes that were running
+    std::size_t timely_deliveries = 0; ///< within `stable_periods::delivery_time`
 };
 
 /// What one run of a node got of the broadcasts of one member.
 struct received_broadcasts {
-    std::map<std::uint64_t, std::multiset<std::uint64_t>> sequences; ///< by the session of the sender
+    std::map<std::uint64_t, std::multiset<std::uint64_t>> sequences{}; ///< by the session of the sender
     /// The earliest in `history::broadcasts` that arrived, or was sent during this run of the receiver.
     std::size_t first = ~std::size_t{0};
     node_run last_sender{};
@@ -104,12 +131,10 @@ struct received_broadcasts {
 
 struct history {
     std::deque<recorded_call> calls;
-    std::vector<recorded_broadcast> broadcasts;
+    std::vector<recorded_broadcast> broadcasts, refused_broadcasts;
     std::map<std::pair<node_run, std::uint32_t>, received_broadcasts> received; ///< by receiver and sender
-    /// The runs that went on until every timeout was over. Only these owe their application every result.
-    std::set<node_run> lasting;
-    peerkit::duration timer_lateness{}; ///< of all nodes, at most
-    bool clocks_leap = false;
+    std::set<node_run> lasting;                                                 ///< the runs that have not ended
+    stable_periods stable;
 };
 
 } // namespace tests

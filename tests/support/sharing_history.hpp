@@ -3,12 +3,17 @@
 #ifndef PEERKIT_TESTS_SUPPORT_SHARING_HISTORY_HPP
 #define PEERKIT_TESTS_SUPPORT_SHARING_HISTORY_HPP
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
+
+#include <support/entry_promises.hpp>
+#include <support/history.hpp>
 
 namespace tests {
 
@@ -26,16 +31,23 @@ struct map_user {
     std::map<std::string, bool> own_writes_stand{};
 };
 
-/// A flush that has succeeded while all nodes kept their memory.
-struct recorded_flush {
+struct recorded_flush : call_outcome {
+    static constexpr peerkit::duration timeout = std::chrono::seconds{20};
+
     std::uint32_t node = 0;
-    std::size_t holders = 0; ///< other members that had all entries and broadcasts at its end
+    bool has_data = true;         ///< the run had written entries, or has just sent broadcasts
+    bool clock_went_back = false; ///< between the node's previous run and this one
+    std::size_t live_peers = 0;   ///< in the node's member list when the flush ended
+    std::size_t holders = 0;      ///< other members that then had all the entries and broadcasts
+    std::size_t ended_runs = 0;   ///< of other members, during the flush
 };
 
 struct sharing_history {
     std::vector<map_user> users;
     std::map<std::string, std::set<std::string>> written; ///< all values of each key
-    std::vector<recorded_flush> flushes;
+    std::vector<entry_write> writes;
+    std::deque<recorded_flush> flushes;
+    stable_periods stable;
 };
 
 } // namespace tests

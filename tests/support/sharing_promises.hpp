@@ -33,13 +33,13 @@ struct key_at {
     return std::ranges::any_of(all.users, [&](map_user const& one) { return one.unkept.contains(at.key); });
 }
 
-struct about_maps {
-    std::string_view text;
-    bool (*holds)(sharing_history const&, key_at const&);
-};
-inline constexpr about_maps maps[]{
+inline constexpr guarantee<sharing_history, key_at> maps[]{
     {"all copies of a map become equal",
-     [](auto const& all, auto const& at) { return at.agrees_with(all.users.front().values) || is_unkept(all, at); }},
+     [](auto const& all, auto const& at) {
+         // Manual (docs/reference/delivery.md): "Existing members can still read it, but members that join after the
+         // writer has been forgotten do not receive it."
+         return at.agrees_with(all.users.front().values) || is_unkept(all, at);
+     }},
     {"a map has only values that were set",
      [](auto const& all, auto const& at) {
          return !at.has_value() || all.written.at(at.key).contains(at.user.values.at(at.key));
@@ -57,24 +57,53 @@ inline constexpr about_maps maps[]{
      [](auto const&, auto const& at) { return !at.user.unkept.contains(at.key) || at.user.reported.contains(at.key); }},
     {"at most one member holds room for a key", [](auto const& all, auto const& at) { return keepers(all, at) <= 1; }},
 };
-inline constexpr std::string_view about_flushes = "after a flush another member has all entries and broadcasts";
+inline constexpr guarantee<sharing_history, entry_write> shared_writes[]{
+    {"a shared_map write within the limits takes effect",
+     [](auto const&, auto const& write) { return took_effect_if_allowed(write); }},
+};
+
+inline constexpr guarantee<sharing_history, recorded_flush> flushes[]{
+    {"after a flush another member has all entries and broadcasts",
+     [](auto const&, auto const& flush) {
+         // Manual (docs/reference/delivery.md): "Only members that the node sees as alive count towards the three, but
+         // it needs at least one."
+         std::size_t const needed = std::clamp<std::size_t>(flush.live_peers, 1, 3);
+         // Manual (docs/reference/delivery.md): "A confirmation stands even if that member stops afterwards."
+         return !flush.succeeded() || !flush.has_data || flush.holders + flush.ended_runs >= needed;
+     }},
+    {"a flush ends by its timeout",
+     [](auto const&, auto const& flush) { return has_one_result(flush) && !ended_late(flush); }},
+    {"a flush succeeds in a stable cluster",
+     [](auto const& all, auto const& flush) {
+         // Manual (docs/reference/delivery.md): "Only members that the node sees as alive count towards the three, but
+         // it needs at least one."
+         if (flush.error && flush.live_peers == 0) return true;
+         // Manual (docs/reference/delivery.md): "If the clock has gone backwards, members reject the node's broadcasts
+         // until it learns of its earlier session from them, and `flush` reports those broadcasts as undelivered."
+         if (flush.error && flush.clock_went_back && flush.error->field() == "broadcasts") return true;
+         return flush.succeeded() || !all.stable.cover(flush.began, recorded_flush::timeout);
+     }},
+};
 
 } // namespace promises
 
 /// Returns the promises that do not hold, each once.
 [[nodiscard]] inline std::vector<broken_promise> broken_promises(sharing_history const& all) {
-    std::vector<broken_promise> found;
-    for (auto const& promise : promises::maps) {
-        std::string example;
-        for (map_user const& user : all.users) {
-            for (auto const& [key, values] : all.written) {
-                if (!promise.holds(all, {user, key})) example = "key " + key + " at node " + std::to_string(user.node);
-            }
-        }
-        if (!example.empty()) found.push_back({promise.text, example});
+    std::vector<promises::key_at> keys;
+    for (map_user const& user : all.users) {
+        for (auto const& [key, values] : all.written) keys.push_back({user, key});
     }
-    auto const empty = std::ranges::find(all.flushes, 0U, &recorded_flush::holders);
-    if (empty != all.flushes.end()) found.push_back({promises::about_flushes, "node " + std::to_string(empty->node)});
+    auto const describe_key = [](promises::key_at const& at) {
+        return "key " + at.key + " at node " + std::to_string(at.user.node);
+    };
+    auto const describe_flush = [](recorded_flush const& flush) {
+        return "a flush at node " + std::to_string(flush.node) + ", with " + std::to_string(flush.holders) +
+               " copies among " + std::to_string(flush.live_peers) + " peers, " + promises::describe_outcome(flush);
+    };
+    std::vector<broken_promise> found;
+    check_each(promises::maps, all, keys, describe_key, found);
+    check_each(promises::shared_writes, all, all.writes, promises::describe_entry_write, found);
+    check_each(promises::flushes, all, all.flushes, describe_flush, found);
     return found;
 }
 

@@ -49,8 +49,6 @@ public:
     node caller = make(loop.get_executor(), waiting());
 
     recorded_nodes() {
-        history.timer_lateness = patience; // the machine may be busy
-        history.lasting = {{0, 0}};
         set_polled_handlers();
         owners_.on_moved([this](peerkit::net::moved_keys const& moved) {
             if (std::ranges::count(moved.came("any key", 2), served.id()) != 0) history.runs_without_hand_over = 0;
@@ -205,11 +203,15 @@ private:
         for (int i = 0; i < 100; ++i) {
             std::string const key = std::to_string(i);
             if (owners_.of(key) != served_owners_->of(key)) ++history.keys_with_two_owners;
+            if (owners_.of(key, 1).empty()) ++history.keys_without_owner;
         }
     }
 
     std::size_t add_call(std::uint32_t to, tests::call_shape const& shape) {
-        history.calls.push_back({{0, 0}, to, shape, elapsed()});
+        peerkit::duration const now = elapsed();
+        // Manual (docs/reference/delivery.md): "Like any timer, it fires late if the process is suspended or busy, and
+        // not at all if the process ends first."
+        history.calls.push_back({{.began = now, .timer_fired = now + shape.timeout + patience}, {0, 0}, to, shape});
         return history.calls.size() - 1;
     }
     void on_answer(std::size_t serial, answer const& got) {
@@ -222,6 +224,7 @@ private:
         ++made.results;
         ++ended_;
         made.ended = elapsed();
+        made.waited = made.ended - made.began;
         made.error = error;
     }
     void end_group(tests::recorded_group& group, std::optional<peerkit::error> const& error) {
@@ -229,8 +232,9 @@ private:
         group.error = error;
         std::erase_if(group.members, [live = live_workers()](std::uint32_t member) { return !live.contains(member); });
         for (std::size_t const serial : group.calls) { // the caller learns nothing about the remaining members
-            if (!group.outcomes.contains(history.calls[serial].to))
-                end_call(serial, peerkit::net::net_error::cancelled);
+            if (group.outcomes.contains(history.calls[serial].to)) continue;
+            history.calls[serial].is_unused = true;
+            end_call(serial, peerkit::net::net_error::cancelled);
         }
     }
 
