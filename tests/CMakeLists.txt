@@ -128,6 +128,17 @@ foreach(kind IN ITEMS traffic entries sharing topics replicated partitioned)
         COMMAND peerkit_sweep --${kind} --seeds 201..500)
 endforeach()
 
+# The messaging workloads are one translation unit, so that they instantiate Asio once for both programs.
+file(GLOB sources RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" CONFIGURE_DEPENDS sim/messaging/*.cpp)
+list(JOIN sources ">\n#include <" sources)
+file(CONFIGURE OUTPUT "${generated}/messaging_workloads.cpp" CONTENT "#include <${sources}>\n")
+add_library(peerkit_messaging_workloads OBJECT EXCLUDE_FROM_ALL "${generated}/messaging_workloads.cpp")
+target_link_libraries(peerkit_messaging_workloads PRIVATE peerkit_test_settings peerkit::simnet)
+target_compile_options(peerkit_messaging_workloads PRIVATE ${optimised})
+foreach(target IN ITEMS peerkit_scenarios peerkit_sweep)
+    target_link_libraries(${target} PRIVATE peerkit_messaging_workloads)
+endforeach()
+
 set(simulations peerkit_scenarios peerkit_determinism peerkit_canaries peerkit_sweep)
 foreach(target IN LISTS simulations ITEMS peerkit_unit_sim peerkit_trust)
     target_link_libraries(${target} PRIVATE peerkit_default_world)
