@@ -123,6 +123,10 @@ CODES = header("peerkit/registry/error.hpp", '    {bad, 400, "bad", "it is bad"}
 PAGE = "# peerkit\n\n## Two `words`!\n\n[a](docs/a.md#a-page) [b](#two-words) [c](https://example.org/x.md#y) `[d](x)`\n"
 # Files only one lint looks at.
 GOOD_FOR = {
+    "exemptions": {
+        "docs/a.md": 'A write may\nbe "lost" in a crash.\n',
+        "tests/a.hpp": '// Manual (docs/a.md): "A write may be "lost" in\n// a crash."\n// A remark.\n',
+    },
     "file_names": dict.fromkeys(["null", "a.nul", "com10", "console.txt", "a b/.c", "caf\xe9", "x" * 120], ""),
     "openapi": {
         "docs/registry_openapi.yaml": OPENAPI,
@@ -350,6 +354,14 @@ BAD = {
             {"docs/a.md": "the holders of a map\n"},
             {"docs/a.md": "An erasure is kept.\n"},
         ],
+    },
+    "exemptions": {
+        "form": [
+            {"tests/a.hpp": "// Manual (docs/a.md): A write\n"},
+            {"tests/a.hpp": '// Manual (docs/a.md): ""\n'},
+            {"tests/a.hpp": '// Manual (docs/a.md): "A write\nint a; // may"\n'},
+        ],
+        "quote": [{"docs/a.md": 'A write may be "lost" in a fire.\n'}, {"docs/a.md": None}],
     },
     "mutations": {
         "stale": [
