@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # A history checker may excuse only what the manual allows.
-"""Checks comments under tests/ of the form // Manual (docs/PAGE.md): "exact sentence".
+"""Checks comments under tests/ of the form // Manual (docs/data.md): "exact sentence".
 
 The quotation may continue on further // lines, and ends with the first line that ends in a quotation mark. Whitespace is
 ignored."""
@@ -14,7 +14,7 @@ import mutations
 import tree
 
 RULES = {
-    "form": 'an exemption cites the manual as // Manual (docs/PAGE.md): "exact sentence"',
+    "form": 'an exemption cites the manual as // Manual (docs/data.md): "exact sentence"',
     "quote": "the sentence that an exemption quotes is on that page of the manual",
 }
 START = re.compile(r"//+ *Manual \(")
