@@ -10,7 +10,6 @@ import sys
 from pathlib import Path
 from typing import Iterator
 
-import mutations
 import tree
 
 RULES = {
@@ -35,7 +34,7 @@ def check(root: Path) -> Iterator[tree.Finding]:
                 continue
             page = root / citation[1]
             sentence = re.sub(r"\n\s*//+", "", citation[2])
-            if not page.is_file() or mutations.squeezed(sentence) not in mutations.squeezed(page.read_text(encoding="utf-8")):
+            if not page.is_file() or "".join(sentence.split()) not in "".join(page.read_text(encoding="utf-8").split()):
                 yield tree.Finding("quote", name, line, f'{citation[1]} does not say "{sentence}"')
 
 
