@@ -23,11 +23,15 @@ SWEEP = "tests/peerkit_sweep"
 SOCKETS = "tests/integration_promises"
 MAIN = {SWEEP: "sweep/main.cpp.o", SOCKETS: "/promises.cpp.o"}
 SEEDS = ["--seeds", "1..600"]
+# Every known failure in these ranges is listed, so any other is due to the seeded bug.
+MAP_PLANS = [["--seeds", "201..220"], ["--operations", "single", "--seeds", "1..200"]]
+MAPS = [SWEEP, "--expect", str(mutate.ROOT / "tests/sim/maps/expected_failures.txt")]
 CHECKERS = {
     "tests/support/promises.hpp": [SWEEP, "--traffic", *SEEDS],
     "tests/support/entry_promises.hpp": [SWEEP, "--entries", *SEEDS],
     "tests/support/sharing_promises.hpp": [SWEEP, "--sharing", *SEEDS],
-    "tests/support/data_promises.hpp": [SWEEP, "--data", *SEEDS],
+    "tests/support/topic_promises.hpp": [SWEEP, "--topics", *SEEDS],
+    "tests/sim/maps/checker.hpp": MAPS,
     "tests/support/helper_promises.hpp": [SOCKETS, "--abort-after=1"],
 }
 
@@ -51,13 +55,25 @@ def build(tests: mutate.Tests, program: str, bug: mutate.Mutation, room: pathlib
     return tests.relink(program, {"": room / "bug.o"}, room)
 
 
+def reports(command: list[str], name: str) -> bool:
+    """Returns whether the command names this violation, other than for a seed that is expected to fail."""
+    is_listed = False
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as checker:
+        for line in checker.stdout or ():
+            is_listed = line.startswith("It is listed with") or (is_listed and not line.startswith("FAILED:"))
+            if f"broken: {name}: " in line and not is_listed:
+                checker.kill()
+                return True
+    return False
+
+
 def is_noticed(tests: mutate.Tests, bug: mutate.Mutation, command: list[str]) -> bool:
+    kind = "--replicated" if "/replica/" in bug.path else "--partitioned"
+    variants = [[kind, *plans] for plans in MAP_PLANS] if command is MAPS else [[]]
     with tempfile.TemporaryDirectory(dir=tests.build) as scratch:
         changed = build(tests, command[0], bug, pathlib.Path(scratch))
-        with subprocess.Popen([str(changed), *command[1:]], stdout=subprocess.PIPE, text=True) as checker:
-            noticed = any(f"broken: {bug.name}: " in line for line in checker.stdout or ())
-            checker.kill()
-    print(f"{'noticed' if noticed else 'SURVIVED'}: a bug against \"{bug.name}\"", flush=True)
+        noticed = any(reports([str(changed), *command[1:], *variant], bug.name) for variant in variants)
+    print(f"{'noticed' if noticed else 'SURVIVED'}: a bug against \"{bug.name}\" in {bug.path}", flush=True)
     return noticed
 
 
