@@ -116,16 +116,39 @@ foreach(test IN ITEMS sim.sweep sim.entries)
     endif()
 endforeach()
 
+# The map workload and its history checker.
+file(GLOB sources CONFIGURE_DEPENDS sim/maps/*.cpp)
+add_library(peerkit_map_checker OBJECT EXCLUDE_FROM_ALL ${sources})
+target_link_libraries(peerkit_map_checker PRIVATE peerkit_test_settings peerkit::simnet)
+target_compile_options(peerkit_map_checker PRIVATE ${optimised})
+
 # The sweep over seeds: simulated node-hours of random faults; tests/sim/run has more.
 peerkit_add_program(peerkit_sweep COMPONENTS ${pure_components} simnet SOURCES sim/sweep/main.cpp)
-target_link_libraries(peerkit_sweep PRIVATE peerkit_test_settings)
+target_link_libraries(peerkit_sweep PRIVATE peerkit_test_settings peerkit_map_checker)
+target_link_libraries(peerkit_scenarios PRIVATE peerkit_map_checker)
 set(sweep NEEDS peerkit_sweep COMMAND peerkit_sweep --seeds 1..100000 --hours)
 peerkit_add_test(sim.sweep.seeds LABELS short_sweep ${sweep} 100)
-peerkit_add_test(sim.sweep.data LABELS short_sweep NEEDS peerkit_sweep COMMAND peerkit_sweep --data --seeds 1..30)
+set(checked NEEDS peerkit_sweep COMMAND peerkit_sweep --expect "${CMAKE_CURRENT_SOURCE_DIR}/sim/maps/expected_failures.txt")
+peerkit_add_test(sim.sweep.data LABELS short_sweep ${checked} --data --seeds 201..230)
 peerkit_add_test(sim.sweep.seeds.long LONG LABELS sweep ${sweep} 2000)
+foreach(kind IN ITEMS replicated partitioned)
+    set(maps ${checked} --${kind})
+    peerkit_add_test(sim.sweep.${kind}.routers LABELS short_sweep ${maps} --routers --seeds 1..2)
+    peerkit_add_test(sim.sweep.${kind}.routers.long LONG LABELS sweep ${maps} --routers --seeds 1..60)
+    peerkit_add_test(sim.sweep.${kind}.single LABELS short_sweep ${maps} --operations single --seeds 1..10)
+    peerkit_add_test(sim.sweep.${kind}.single.long LONG LABELS sweep ${maps} --operations single --seeds 1..200)
+    foreach(mode IN ITEMS sequential overlapping)
+        peerkit_add_test(sim.sweep.${kind}.${mode} LABELS short_sweep ${maps} --operations ${mode} --seeds 15..17)
+        peerkit_add_test(sim.sweep.${kind}.${mode}.long LONG LABELS sweep ${maps} --operations ${mode} --seeds 1..30)
+    endforeach()
+endforeach()
+# With default options: a backup, a full restart, a rollout, scaling in, an isolated node and successive crashes.
+foreach(seed IN ITEMS 147 47 65 421 579 1169)
+    peerkit_add_test(sim.sweep.partitioned.single.${seed} LABELS short_sweep
+        ${checked} --partitioned --operations single --seeds ${seed})
+endforeach()
 foreach(kind IN ITEMS traffic entries sharing topics replicated partitioned)
-    peerkit_add_test(sim.sweep.${kind}.long LONG LABELS sweep NEEDS peerkit_sweep
-        COMMAND peerkit_sweep --${kind} --seeds 201..500)
+    peerkit_add_test(sim.sweep.${kind}.long LONG LABELS sweep ${checked} --${kind} --seeds 201..500)
 endforeach()
 
 # The messaging workloads are one translation unit, so that they instantiate Asio once for both programs.
