@@ -21,7 +21,7 @@ import mutate
 
 SWEEP = "tests/peerkit_sweep"
 SOCKETS = "tests/integration_promises"
-MAIN = {SWEEP: "sweep/main.cpp.o", SOCKETS: "/promises.cpp.o"}
+MAIN = {SWEEP: "messaging_workloads.cpp.o", SOCKETS: "/promises.cpp.o"}
 SEEDS = ["--seeds", "1..600"]
 # Every known failure in these ranges is listed, so any other is due to the seeded bug.
 MAP_PLANS = [["--seeds", "201..220"], ["--operations", "single", "--seeds", "1..200"]]
