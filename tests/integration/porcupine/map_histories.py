@@ -195,7 +195,7 @@ class PartitionedCase(HistoryCase):
         # Manual (docs/data.md): "With a write quorum of 2 or more, a read sees the latest acknowledged write as long as
         # the participants are connected and agree on membership."
         calls = history.allow_concurrent_values(calls)
-        # Manual (docs/data.md): "Otherwise eventual consistency; not linearizable."
+        # Manual (docs/data.md): "Otherwise eventual consistency."
         return history.allow_stale_reads(calls, self.membership.agreed)
 
 
