@@ -17,7 +17,9 @@ for file in "${files[@]}"; do
         include/* | tests/odr/headers_alone.cpp) side_by_side[library]+=" $file" ;;
         examples/boost_asio/*.cpp) side_by_side[$file]=$file ;; # one source cannot have both kinds of Asio
         examples/*/*) side_by_side[$(cut -d / -f 1-2 <<<"$file")]+=" $file" ;;
-        bench/support/* | tests/support/*) side_by_side[$(dirname "$file")]+=" $file" ;;
+        bench/support/* | tests/support/* | tests/sim/maps/* | tests/sim/messaging/*)
+            side_by_side[$(dirname "$file")]+=" $file"
+            ;;
         tests/docs/context/* | tests/versions/*.cpp) side_by_side[$file]=$file ;;
         *.hpp) side_by_side[headers]+=" $file" ;;
         *)
