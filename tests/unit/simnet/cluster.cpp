@@ -218,3 +218,11 @@ TEST_CASE_FIXTURE(three_servers, "a busy loop fails the test instead of hanging 
     spin();
     CHECK(failure_of([&] { cluster.run_for(1s); }).starts_with("n0 failed: a million handlers ran"));
 }
+
+TEST_CASE("a large cluster can skip the join") {
+    sim::cluster cluster{1};
+    cluster.deploy(100, [](net::node_base&) { return std::make_unique<int>(); });
+    CHECK_FALSE(cluster.all_see_all());
+    REQUIRE(cluster.acquaint_all());
+    CHECK(cluster.all_see_all());
+}

@@ -50,6 +50,7 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> start(time_point now, gossip::outbox& out);
     PEERKIT_DECL void leave(time_point now, gossip::outbox& out);
     [[nodiscard]] PEERKIT_DECL result<void> update(description changed, time_point now, gossip::outbox& out);
+    [[nodiscard]] PEERKIT_DECL result<void> introduce(byte_view record, time_point now, gossip::outbox& out);
     PEERKIT_DECL void on_tick(time_point now, gossip::outbox& out);
     PEERKIT_DECL void on_datagram(byte_span bytes, ip_endpoint const& from, time_point now, gossip::outbox& out);
     PEERKIT_DECL void on_unreachable(ip_endpoint const& where, time_point now, gossip::outbox& out);

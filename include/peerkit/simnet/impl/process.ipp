@@ -52,8 +52,9 @@ void process::turn(time_point now, gossip::outbox& out, Input const& input, std:
         cluster_.record_failure("unknown exception");
     }
     cluster_.end_turn();
+    std::size_t const first_action = out.size();
     host_.take_actions(out, closed);
-    for (std::size_t i = 0; i < out.size(); ++i) {
+    for (std::size_t i = first_action; i < out.size(); ++i) {
         gossip::action const action = out[i];
         if (action.kind == gossip::action_kind::open_stream) dials_[action.stream] = {action.to};
         if (action.kind == gossip::action_kind::close_stream) dials_.erase(action.stream);
@@ -104,6 +105,12 @@ PEERKIT_DECL result<void> process::update(description changed, time_point now, g
     logic_.moved({}, {cluster_.endpoint_of(index_).address});
     result<void> outcome;
     turn(now, out, [&] { outcome = node_->update(std::move(changed)); });
+    return outcome;
+}
+
+PEERKIT_DECL result<void> process::introduce(byte_view record, time_point now, gossip::outbox& out) {
+    result<void> outcome = fail(net::net_error::stopped);
+    receive(now, out, [&](gossip::outbox& actions) { outcome = logic_.introduce(record, now, actions); });
     return outcome;
 }
 
