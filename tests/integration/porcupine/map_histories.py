@@ -135,6 +135,7 @@ class HistoryCase(NodeCase):
 
     def check(self, survivors=NODES):
         """Porcupine must accept the history, and reject each corruption of it under the same model and exemptions."""
+        self.workload.overwrite_uncontended_key(self.running()[0])
         self.finish()
         if len(self.running()) != survivors:
             self.fail(f"{len(self.running())} nodes are running, not {survivors}. {self.explain()}")

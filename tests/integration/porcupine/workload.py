@@ -70,6 +70,11 @@ class Workload:
         for client in self._clients:
             client.result()
 
+    def overwrite_uncontended_key(self, node: Node) -> None:
+        """Ensures that the history has a write whose loss no concurrent write could explain."""
+        with contextlib.closing(Client(len(self._clients) + node.number, node, self._write_query)) as client:
+            self.calls += [client.call("set", "uncontended", value) for value in ("first", "second")]
+
     def read_all(self, nodes: list[Node]) -> list[Call]:
         """Reads every key on each node, without recording the calls."""
         keys = sorted({call.key for call in self.calls})
