@@ -379,7 +379,7 @@ TEST_CASE("membership holds behind routers under random faults") {
     }
 }
 
-TEST_CASE("all promises about requests, entries and topics hold behind routers under random faults") {
+TEST_CASE("request, entry and pub/sub guarantees hold behind NAT under random faults") {
     using namespace sweep;
     std::array const kinds{std::pair{"--traffic", &run_with_traffic}, std::pair{"--entries", &run_with_entries},
                            std::pair{"--topics", &run_with_topics}};
