@@ -176,6 +176,8 @@ void world<Node>::deliver_unauthentic(node_index to, ip_endpoint const& from, by
     resident_type& r = residents_[to];
     // A node whose timer is due or overdue may do on any packet what it would do then.
     bool const punctual = r.node->next_deadline() > r.clock.to_node(now_);
+    // Any input makes a process run its overdue handlers. Run them first, so that the packet is not blamed for them.
+    if (NodeIsProcess<Node> && !punctual) r.node->on_tick(r.clock.to_node(now_), out_);
     std::uint64_t const state = audit_.digest(*r.node, false);
     time_point const timer = r.node->next_deadline();
     property const nothing = genuine ? property::replay_is_nothing : property::strangers_change_nothing;
