@@ -71,7 +71,11 @@ def is_noticed(tests: mutate.Tests, bug: mutate.Mutation, command: list[str]) ->
     kind = "--replicated" if "/replica/" in bug.path else "--partitioned"
     variants = [[kind, *plans] for plans in MAP_PLANS] if command is MAPS else [[]]
     with tempfile.TemporaryDirectory(dir=tests.build) as scratch:
-        changed = build(tests, command[0], bug, pathlib.Path(scratch))
+        try:
+            changed = build(tests, command[0], bug, pathlib.Path(scratch))
+        except mutate.Broken as error:
+            print(f"BROKEN: {bug.name}: {error}", flush=True)
+            return False
         noticed = any(reports([str(changed), *command[1:], *variant], bug.name) for variant in variants)
     print(f"{'noticed' if noticed else 'SURVIVED'}: a bug against \"{bug.name}\" in {bug.path}", flush=True)
     return noticed
