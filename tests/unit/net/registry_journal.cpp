@@ -175,6 +175,7 @@ TEST_CASE("a disk that is full for long costs no more memory than there are node
         auto const before = b.failures;
         REQUIRE(eventually(b.loop, [&] { return b.failures > before + 1; }));
     }
+    std::scoped_lock const held{b.on.lock}; // the journal's thread is still retrying
     CHECK(b.on.most_refused <= registry::change_backlog::least);
 }
 
