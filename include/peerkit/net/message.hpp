@@ -219,10 +219,15 @@ struct handler_reply {
 /// Accompanies a message that waits for its handler, and expires when any sender loses access. Thread safe.
 class access_ticket {
 public:
+    /// A count that expires every ticket for as long as it is set.
+    static constexpr std::uint64_t unknown_removals = ~std::uint64_t{0};
+
     explicit access_ticket(handler_host const& host) noexcept
         : removals_{host.removals()}, issued_at_{removals_ ? removals_->load() : 0} {}
 
-    [[nodiscard]] bool expired() const noexcept { return removals_ && removals_->load() != issued_at_; }
+    [[nodiscard]] bool expired() const noexcept {
+        return removals_ && (issued_at_ == unknown_removals || removals_->load() != issued_at_);
+    }
 
 private:
     std::shared_ptr<std::atomic<std::uint64_t> const> removals_;

@@ -55,9 +55,14 @@ TEST_CASE("poll skips the queued requests of a removed member, and runs the othe
         REQUIRE(server.call([&](node& n) { return n.revoke(*revocation); }));
     }
     SUBCASE("key removal") {
-        for (node_thread* member : {&server, &bystander})
-            REQUIRE(member->call([](node& n) { return n.keys().replace({test_key(2), {}}); }));
-        server.call([](node&) {}); // the removal takes effect in the node's next turn
+        auto const replace_key = [](node& n) { return n.keys().replace({test_key(2), {}}); };
+        REQUIRE(bystander.call(replace_key));
+        // Poll before the node has had another turn in which to notice the removal.
+        REQUIRE(server.call([&](node& n) {
+            auto const replaced = replace_key(n);
+            std::async(std::launch::async, [&] { server.poll(); }).get();
+            return replaced;
+        }));
     }
 
     auto const is_ready = [](auto const& future) { return future.wait_for(0s) == std::future_status::ready; };

@@ -51,8 +51,15 @@ public:
     /// All messages that have arrived so far were dispatched.
     void on_outbox_empty() noexcept {
         ran_handler_ = false;
-        if (has_new_removals()) *removals_ = context_.logic().engine().removals();
+        if (!are_keys_unchecked_ && has_new_removals()) *removals_ = context_.logic().engine().removals();
     }
+    /// The application may be removing a network key, which the engine notices only on its next tick. Until then, every
+    /// waiting message has its sender's access checked again.
+    void on_keys_exposed() noexcept {
+        are_keys_unchecked_ = true;
+        *removals_ = detail::access_ticket::unknown_removals;
+    }
+    void on_keys_checked() noexcept { are_keys_unchecked_ = false; }
 
     PEERKIT_DECL void answer(gossip::request_id to, byte_view with) override;
     void spawn(asio::awaitable<void> what) override { context_.spawn(std::move(what)); }
@@ -91,6 +98,7 @@ private:
     std::vector<std::byte> payload_;                 ///< of the message that is being handled
     bool ran_handler_ = false;                       ///< since the outbox was empty
     bool deferred_ = false;                          ///< the handler that was just called will finish later
+    bool are_keys_unchecked_ = false;
     /// The engine's count when the outbox was last empty.
     std::shared_ptr<std::atomic<std::uint64_t>> removals_ = std::make_shared<std::atomic<std::uint64_t>>(0);
 };

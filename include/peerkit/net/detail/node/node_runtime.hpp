@@ -101,7 +101,9 @@ public:
 
     /// Schedules a tick, which closes the connections of any network key that is removed in this turn.
     void recheck_keys() {
-        if (running()) tick_soon();
+        if (!running()) return;
+        handlers_.on_keys_exposed();
+        tick_soon();
     }
 
     [[nodiscard]] bool running() const noexcept { return check_running() && (logic().running() || left_); }

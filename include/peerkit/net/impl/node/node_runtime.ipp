@@ -164,6 +164,7 @@ PEERKIT_DECL void node_runtime::tick_soon() {
         self->ticks_soon_ = false;
         if (self->stopped()) return;
         self->guarded([&] { self->logic().on_tick(self->now(), self->outbox()); });
+        self->handlers_.on_keys_checked();
         self->carry_out();
     });
 }
