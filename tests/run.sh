@@ -35,7 +35,7 @@ USAGE
 jobs_named() {
     case $mode:$1 in
         quick:gcc) echo quick programs released ;;
-        full:gcc) echo quick programs released packages servers consul porcupine headers without-cmake sweep benchmarks ;;
+        full:gcc) echo quick programs released packages servers consul porcupine model headers without-cmake sweep benchmarks ;;
         full:asan) echo asan asan-simulations asan-programs ;;
         quick:platforms) echo windows macos ;;
         full:platforms) echo windows arm64 s390x musl mixed macos freebsd msvc ;;

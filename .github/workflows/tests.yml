@@ -27,7 +27,7 @@ jobs:
           && '["quick", "programs", "released", "sanitizers", "threads", "style"]'
           || '["packages", "servers", "consul", "fuzz", "sweep", "mutations-1", "mutations-2", "mutations-3", "promises",
           "newest", "compilers", "asan", "asan-simulations", "asan-programs", "clang-programs", "headers", "without-cmake",
-          "porcupine", "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed", "macos", "freebsd"]') }}
+          "porcupine", "model", "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed", "macos", "freebsd"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:

@@ -77,6 +77,11 @@ job_porcupine() { # Porcupine checks the map histories of real processes; needs 
     run_tests porcupine
 }
 
+job_model() { # Spin checks the ownership rules of partitioned maps, and finds the losses under those of release 0.2
+    install_packages spin gcc libc6-dev
+    check "the ownership model" bash tests/model/check.sh
+}
+
 job_fuzz() { # 20 seconds of new inputs for each fuzz target
     configure_clang
     tests_per_core=1 build_and_test fuzzing

@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# Verifies ownership.pml with Spin: today's rules must hold in every scenario, and those of release 0.2 must fail where
+# they are known to. Usage: check.sh [SCENARIO...]
+set -euo pipefail
+
+model=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/ownership.pml
+command -v spin >/dev/null || { echo "skipped: spin is not installed"; exit 77; }
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+# verify <definitions...>: prints "holds", "fails" or "inconclusive", and the size of the search.
+verify() {
+    spin "${@/#/-D}" -a "$model" >&2
+    cc -O2 -w -DSAFETY -DNOREDUCE -DMEMLIM=4096 -o pan pan.c
+    ./pan -m1000000 -w24 >report
+    if grep -q 'assertion violated' report; then
+        printf fails
+    elif grep -q 'errors: 0' report && ! grep -q -E 'Search not completed|depth too small' report; then
+        printf holds
+    else
+        printf inconclusive
+    fi
+    awk '/states, stored/ { print " (" $1 " states)" }' report
+}
+
+status=0
+# expect <outcome> <definitions...>
+expect() {
+    local outcome
+    outcome=$(verify "${@:2}")
+    echo "${*:2}: $outcome"
+    [[ $outcome == "$1 "* ]] || { echo "    expected: $1"; status=1; }
+}
+
+[ $# -gt 0 ] || set -- ROLLOUT CRASHES SUSPICION SCALING SHUTDOWN OVERLOAD
+for scenario in "$@"; do
+    expect holds "$scenario"
+    # Release 0.2 scales safely as long as every drain runs to completion.
+    [ "$scenario" = SCALING ] || expect fails "$scenario" RULES_0_2
+done
+exit $status
