@@ -96,6 +96,8 @@ public:
                               candidate_gate const& gate, time_point now);
     /// Removes a member that has left, unless the host or a strategy named it as well.
     PEERKIT_DECL void said_goodbye(node_id const& id);
+    /// Makes a member that has left or died due by `when`, if the host named it. Returns whether it did.
+    PEERKIT_DECL bool expect_return(node_id const& id, time_point when) noexcept;
 
     /// Notes that the engine has forgotten a dead member, so that its candidate is contacted again.
     PEERKIT_DECL void forgotten(node_id const& id, time_point now) noexcept;

@@ -91,7 +91,10 @@ public:
             }
             ++called;
             users_turn_ = !user;
-            call(next_address(book, entry, numbers_.contact_period, numbers_.contact_most, now, rng));
+            // A seed that restarts may know nobody, so it is called without backoff.
+            bool const was_seed = entry.standing == trust::user && entry.member != short_id{};
+            duration const most = was_seed ? numbers_.contact_period : numbers_.contact_most;
+            call(next_address(book, entry, numbers_.contact_period, most, now, rng));
         }
         next_ = std::max(not_before_, book.next_due());
     }

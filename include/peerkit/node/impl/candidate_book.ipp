@@ -89,6 +89,16 @@ PEERKIT_DECL void candidate_book::said_goodbye(node_id const& id) {
     });
 }
 
+PEERKIT_DECL bool candidate_book::expect_return(node_id const& id, time_point when) noexcept {
+    bool is_seed = false;
+    table_.for_each([&](known_candidate& entry) {
+        if (entry.standing != trust::user || entry.member != id.short_id()) return;
+        table_.set_due(entry, std::min(due(entry), when));
+        is_seed = true;
+    });
+    return is_seed;
+}
+
 PEERKIT_DECL void candidate_book::forgotten(node_id const& id, time_point now) noexcept {
     short_id const key = id.short_id();
     table_.for_each([&](known_candidate& entry) {

@@ -526,7 +526,11 @@ PEERKIT_DECL void node_core::take_events(std::size_t told, time_point now, gossi
             measures_at_ = std::min(measures_at_, now + std::chrono::seconds{1});
             break;
         case gossip::event_kind::member_updated: learn(e, false, now, out); break;
-        case gossip::event_kind::member_left: book_.said_goodbye(e.subject); break;
+        case gossip::event_kind::member_left: book_.said_goodbye(e.subject); [[fallthrough]];
+        case gossip::event_kind::member_dead:
+            if (book_.expect_return(e.subject, now + schedule_.retry_first))
+                decider_.hurry(now + schedule_.retry_first);
+            break;
         case gossip::event_kind::member_removed:
             if (e.why == gossip::cause::not_admitted) {
                 book_.said_goodbye(e.subject);
