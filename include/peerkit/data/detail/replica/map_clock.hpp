@@ -12,6 +12,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -20,7 +21,8 @@ namespace data::detail {
 /// The local wall clock, checked by a majority vote among this node and the most recently sampled peers.
 ///
 /// The local clock is used unless it lacks a majority within `tolerance` and a peer's clock has one. Samples are stored
-/// relative to the steady clock, so a jump in the local wall clock is detected immediately.
+/// relative to the steady clock, so a jump in the local wall clock is detected immediately. A tie goes to the
+/// clock that continues the latest majority, so that a healthy peer's restart does not hand the vote to a wrong clock.
 class map_clock {
 public:
     static constexpr duration tolerance = std::chrono::seconds{10};
@@ -57,7 +59,8 @@ private:
     [[nodiscard]] PEERKIT_DECL vote_result vote(std::uint64_t wall) const;
 
     host& node_;
-    std::vector<sample> samples_; ///< oldest first
+    std::vector<sample> samples_;                ///< oldest first
+    std::optional<std::uint64_t> agreed_offset_; ///< the latest majority, as a `steady_offset`
     time_point next_warning_ = time_point::min();
 };
 

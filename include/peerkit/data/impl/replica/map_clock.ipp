@@ -21,7 +21,9 @@ PEERKIT_DECL void map_clock::add_sample(node_id const& peer, std::uint64_t wall_
     if (samples_.size() == max_samples) samples_.erase(samples_.begin());
     samples_.push_back({peer, wall_clock - steady()});
 
-    vote_result const verdict = vote(node_.wall_clock());
+    std::uint64_t const wall = node_.wall_clock();
+    vote_result const verdict = vote(wall);
+    if (verdict.has_majority) agreed_offset_ = wall + static_cast<std::uint64_t>(verdict.correction) - steady();
     if ((verdict.has_majority && verdict.correction == 0) || node_.now() < next_warning_) return;
     next_warning_ = node_.now() + std::chrono::hours{1};
     std::string const problem = "the system clock differs from the other participants in " + node_.topic();
@@ -53,7 +55,15 @@ PEERKIT_DECL map_clock::vote_result map_clock::vote(std::uint64_t wall) const {
     };
     if (wins_vote(0)) return {};
     auto const found = std::ranges::find_if(offsets, wins_vote);
-    return found == offsets.end() ? vote_result{0, false} : vote_result{*found, true};
+    if (found != offsets.end()) return {*found, true};
+    if (!agreed_offset_) return {0, false};
+    auto const continues_majority =
+        [agreed = static_cast<std::int64_t>(*agreed_offset_ - local_offset)](std::int64_t offset) {
+            return offset >= agreed - leeway && offset <= agreed + leeway;
+        };
+    if (continues_majority(0)) return {};
+    auto const heir = std::ranges::find_if(offsets, continues_majority);
+    return heir == offsets.end() ? vote_result{0, false} : vote_result{*heir, true};
 }
 
 } // namespace data::detail

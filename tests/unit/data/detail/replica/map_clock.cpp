@@ -36,3 +36,12 @@ TEST_CASE("two clocks that disagree have no majority and cause a warning") {
     CHECK_FALSE(s.clock.has_majority());
     CHECK(s.host.notices.at(0) == peerkit::data::data_error::clock_differs);
 }
+
+TEST_CASE("a slow clock stays corrected while one of the two peers that outvoted it is away") {
+    clock_fixture s;
+    s.host.wall -= year;
+    s.clock.add_sample(tests::numbered_id(1), s.true_time);
+    s.clock.add_sample(tests::numbered_id(2), s.true_time);
+    s.clock.forget(tests::numbered_id(1));
+    CHECK(s.clock.now() == s.true_time);
+}
