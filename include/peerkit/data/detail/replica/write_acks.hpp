@@ -89,6 +89,7 @@ private:
     std::function<void(node_id const&)> request_sync_;
     std::deque<waiter> waiters_;
     std::map<node_id, peer_state> peers_;
+    std::uint64_t epoch_ = 0; ///< counts new peers, each of which voids the earlier acknowledgements
     std::map<node_id, pending_ack> pending_acks_;
 };
 

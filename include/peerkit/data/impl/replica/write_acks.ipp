@@ -41,8 +41,12 @@ PEERKIT_DECL std::vector<node_id> write_acks::refresh_peers() {
     for (auto const& [peer, participant] : group_.members()) {
         if (peer == group_.node().id() || !participant.may_be_alive()) continue;
         peers.push_back(peer);
-        // A peer that has reopened the map may have lost what it acknowledged.
-        if (peers_[peer].token != participant.token) peers_[peer] = {participant.token};
+        if (peers_[peer].token == participant.token) continue;
+        // A peer that has reopened the map may have lost what it acknowledged. Under a new identity, it may also have
+        // the files of a crashed peer that still looks alive, so every peer has to acknowledge again.
+        peers_[peer] = {participant.token};
+        for (auto& [id, state] : peers_) state.acked = 0;
+        ++epoch_;
     }
     // Each writer starts with its successor by id, which spreads the requests over the group.
     std::rotate(peers.begin(), std::ranges::upper_bound(peers, group_.node().id()), peers.end());
@@ -87,12 +91,12 @@ PEERKIT_DECL void write_acks::request_ack(node_id const& peer) {
     state.next_request = never;
     std::uint64_t const sequence = local().last_sequence();
     group_.send(peer, state.token, msg::ack_writes_request{local().writer(), sequence}, 2 * max_hold_time,
-                [this, peer, token = state.token, sequence](result<byte_view> const& body) {
+                [this, peer, token = state.token, sequence, epoch = epoch_](result<byte_view> const& body) {
                     auto const found = peers_.find(peer);
                     if (found == peers_.end() || found->second.token != token) return;
                     auto const response = group::parse<msg::ack_writes_response>(body);
                     bool const is_acked = response && response->sequence == sequence;
-                    if (is_acked) found->second.acked = sequence;
+                    if (is_acked && epoch == epoch_) found->second.acked = sequence;
                     found->second.next_request = group_.node().now() + (is_acked ? duration{} : poll_interval);
                     poll();
                 });
