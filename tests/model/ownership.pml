@@ -41,6 +41,7 @@
 
 byte running = 7, members = 7, suspected, ready = 7, complete = 3, events;
 byte gets_writes = 3; /* the nodes that have been complete owners without interruption */
+byte established = 7; /* the nodes that have seen the partition complete since they started */
 byte view[NODES], evidence[NODES];
 byte surveyed[NODES];    /* the peers merged in this view */
 byte acked_by[NODES];    /* the owners that have merged this node's replica */
@@ -59,7 +60,8 @@ bool is_replacing; /* a rollout has stopped a node and not yet started its succe
 /* A node without a disk is awaited only while it is a suspect. */
 #define WAITS(n) (HAS(members, n) && (MISSING(n) & (HAS_DISKS -> 15 : suspected)) != 0)
 #define MISSES_QUORUM(n) (HAS(members, n) && SEVERAL(MISSING(n)))
-#define IS_PROVEN(n) (evidence[n] == CURRENT || (evidence[n] == BEHIND && IS_SETTLED && !ANY(MISSES_QUORUM)))
+#define CAN_CATCH_UP(n) (evidence[n] == BEHIND || (evidence[n] == STORED && (established & members) != 0))
+#define IS_PROVEN(n) (evidence[n] == CURRENT || (CAN_CATCH_UP(n) && IS_SETTLED && !ANY(MISSES_QUORUM)))
 #define HAS_SURVEYED(n) ((surveyed[n] | BIT(n)) == LIVE(view[n]))
 #define MAY_HAVE_EVENT (events < EVENTS)
 
@@ -82,7 +84,7 @@ inline stop(n) {
     surveyed[n] = 0;
     acked_by[n] = 0;
     if
-    :: HAS_DISKS -> evidence[n] = (evidence[n] == NONE -> NONE : STORED)
+    :: HAS_DISKS -> established = established & ~BIT(n); evidence[n] = (evidence[n] == NONE -> NONE : STORED)
     :: else -> data[n] = 0; evidence[n] = NONE; roster[n] = 0
     fi;
     view[n] = 0
@@ -170,6 +172,7 @@ end:
     :: d_step { HAS(running & ~ready & ~(members >> 4), n) && MAY_BE_READY(n) -> ready = ready | BIT(n) }
 #endif
 #ifndef RULES_0_2
+    :: d_step { HAS_DISKS && HAS(running, n) && IS_SYNCED && OWNERS(members) != 0 -> established = established | BIT(n) }
     :: d_step { HAS(running, n) && IS_SYNCED && SEVERAL(OWNERS(members)) -> roster[n] = roster[n] & members }
 #endif
 

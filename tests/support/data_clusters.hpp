@@ -65,6 +65,11 @@ struct data_cluster : peerkit::sim::cluster {
         }
         return true;
     }
+    /// Returns whether a machine's `troubles` include this one.
+    [[nodiscard]] bool has_trouble(node_index i, peerkit::data::data_error code) const {
+        auto const troubles = (*this)[i].troubles();
+        return std::ranges::any_of(troubles, [code](auto const& trouble) { return trouble.why == code; });
+    }
 
     peerkit::sim::deployment<App> apps;
     std::map<node_index, std::size_t> bytes_received; ///< request and response payloads
@@ -266,7 +271,19 @@ struct partitioned_cluster : data_cluster<partitioned_app> {
         for (node_index i = 0; i < size(); ++i) total += up(i) ? map(i).status().keys : 0;
         return total;
     }
-    /// Does the same once rebalancing has finished.
+    /// Sums a field of `replication_status` over all machines that are up.
+    template <typename Field>
+    [[nodiscard]] std::uint64_t total(Field peerkit::data::replication_status::* field) const {
+        std::uint64_t sum = 0;
+        for (node_index i = 0; i < size(); ++i) sum += up(i) ? map(i).replication().*field : 0;
+        return sum;
+    }
+    /// Stops a machine gracefully.
+    void shut_down(node_index i) {
+        leave(i);
+        REQUIRE(eventually([&] { return !up(i); }, 10min));
+    }
+    /// Returns the number of stored keys once rebalancing has finished.
     [[nodiscard]] std::size_t copies_at_rest() {
         run_for(8s);
         REQUIRE(eventually([&] { return all([&](node_index i) { return map(i).status().lag == 0; }); }, 2min));

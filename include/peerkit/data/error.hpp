@@ -35,6 +35,11 @@ enum class data_error : std::uint16_t {
     batch_missing,          ///< A subscriber could not fetch a batch from the one chosen to forward it.
     write_is_late,          ///< A write reached the primary too late; position is the primary's clock.
     too_many_watchers,      ///< This node has too many watchers on a partitioned map; position is the limit.
+    unavailable,            ///< The key's replicas are absent; in a notice, position is the number of partitions.
+    partitions_lost,        ///< Partitions have lost all their replicas; position is how many.
+    under_replicated,       ///< Partitions have fewer replicas than the replication factor; position is how many.
+    options_differ,         ///< Participants have opened a map with different options, or as different kinds.
+    replica_is_present,     ///< The node to forget is a live participant.
 };
 
 } // namespace data
@@ -67,6 +72,11 @@ struct domain_of<data::data_error> {
         {batch_missing, "a subscriber did not forward a batch"},
         {write_is_late, "the write spent too long in transit"},
         {too_many_watchers, "the map has too many watchers; watch a shorter prefix instead", limit},
+        {unavailable, "no complete replica of the key's partition is reachable"},
+        {partitions_lost, "partitions have lost all their replicas", count},
+        {under_replicated, "partitions have fewer replicas than the replication factor", count},
+        {options_differ, "the participants have opened the map with different options"},
+        {replica_is_present, "the node is a live participant of the map; drain or stop it first"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
     static constexpr error_domain const& get() noexcept { return domain; }

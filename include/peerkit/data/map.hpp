@@ -38,7 +38,7 @@ inline constexpr std::size_t most_value = 60'000;
 /// Options for both replicated and partitioned maps.
 struct map_options {
     /// Size limit on this node, in bytes; must be positive. Each key counts with its value and 96 bytes of overhead. A
-    /// full map rejects writes rather than evicting keys. With many tombstones, actual memory use can be higher.
+    /// full map rejects writes unless `evict_when_full` is set. With many tombstones, actual memory use can be higher.
     std::size_t max_bytes = std::size_t{512} << 20U;
     /// Directory in which this node persists the map, or empty to keep it in memory only. Maps may share a directory.
     std::string directory{};
@@ -48,6 +48,9 @@ struct map_options {
     /// How long tombstones are kept, unless the map needs the memory; must be positive. Some erased keys can come back
     /// if a replica is disconnected for longer.
     duration keep_erasures = std::chrono::hours{1};
+    /// Makes room in a full map by evicting values that were written long ago, chosen by sampling. An eviction spreads
+    /// to the other replicas like an erasure. Counters and ephemeral keys are never evicted.
+    bool evict_when_full = false;
 };
 
 /// Replication and placement options of a partitioned map. Give every participant the same `copies` and
@@ -66,11 +69,15 @@ struct partition_options {
     /// Failure domain, up to `limits::label_value` bytes. A key's replicas go to different zones where possible. A
     /// participant without a zone counts as a zone of its own.
     std::string zone{};
-    /// How long to wait for a failed replica before re-replicating its keys, which stay under-replicated meanwhile.
+    /// How long to wait for an absent replica that has a `directory`. Until then its keys are not re-replicated, and
+    /// those without another replica are unavailable rather than lost.
     duration wait_for_return = std::chrono::minutes{1};
     /// How long a call keeps retrying; must be positive. To ride out a failover, it must exceed the failure detection
     /// time.
     duration timeout = std::chrono::seconds{10};
+    /// Keeps a partition that has lost all its replicas unavailable, for writes too, until one of them returns or
+    /// `accept_loss` is called. By default it continues without its keys. Applies if any live replica sets it.
+    bool fail_on_loss = false;
 };
 
 /// Controls the lifetime of a value.
@@ -101,6 +108,23 @@ struct map_status {
     /// Partitioned map: this node knows which participants store each partition. Transfers may still be running.
     bool is_ready = false;
     std::optional<error> disk{}; ///< set if the latest disk write failed
+};
+
+/// The redundancy of a partitioned map, as one node sees it. A map has 1,024 partitions.
+struct replication_status {
+    std::size_t replicas = 0;    ///< nodes that each partition is assigned to; at most `partition_options::copies`
+    std::size_t incoming = 0;    ///< partitions that this node has yet to receive
+    std::size_t outgoing = 0;    ///< partitions that it has yet to hand off
+    std::size_t sole_copies = 0; ///< outgoing partitions with keys that no other node has acknowledged
+    std::size_t unavailable = 0; ///< partitions with this node as their primary and no complete replica within reach
+    /// Partitions that are short of the replication factor: all of them if there are too few nodes, and otherwise those
+    /// that this node will re-replicate unless an absent one returns.
+    std::size_t under_replicated = 0;
+    std::uint64_t lost = 0;        ///< partitions that this node has declared lost since it opened the map
+    std::vector<node_id> absent{}; ///< the nodes that have gone without their data being fully re-replicated
+    bool is_draining = false;
+    /// Whether every partition is complete on as many nodes as the replication factor, so that one node may be stopped.
+    bool is_synced = false;
 };
 
 } // namespace data

@@ -14,6 +14,7 @@
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/net/detail/io/braced.hpp>
 #include <peerkit/net/detail/io/coroutine_handler.hpp>
+#include <peerkit/node/trouble.hpp>
 #include <peerkit/wire/user_message.hpp>
 
 #include <asio/awaitable.hpp>
@@ -168,6 +169,8 @@ struct detail::braced<outgoing_request> {
 using backlog_count = std::function<std::size_t()>;
 /// Makes such a function when a flush begins, or when the node begins to leave; see `node_base::add_backlog`.
 using backlog_source = std::function<backlog_count(bool leaves)>;
+/// Returns the current problems of a class; see `node_base::add_troubles`.
+using trouble_source = std::function<std::vector<peerkit::node::trouble>()>;
 
 /// What a message handler can ask of the node that calls it. Nodes implement it; tests can do so as well.
 class handler_host {

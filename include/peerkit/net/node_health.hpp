@@ -21,6 +21,7 @@ struct map_health {
     std::string name{};
     bool is_partitioned = false;
     data::map_status status{};
+    data::replication_status replication{}; ///< of a partitioned map
 };
 
 /// The health of a node at one moment. `node_api::on_health` lets a program change it before it is sent.

@@ -49,19 +49,21 @@ struct detail::braced<data::list_options> {
 /// partitions to participants, and each partition uses primary-backup replication with a write quorum.
 ///
 /// With a write quorum of 2 or more, a read sees the latest acknowledged write while the participants are connected and
-/// agree on membership. Otherwise the map is eventually consistent: reads may be stale, and a key whose replicas are
-/// all unreachable reads as missing. Both sides of a network partition continue, and merge by last-writer-wins.
-/// Concurrent calls may be applied in any order. The map is not linearizable and has no compare-and-set, so do not use
-/// it for locks or elections.
+/// agree on membership. Otherwise the map is eventually consistent, and reads may be stale. A key whose replicas are
+/// all absent is unavailable while one may return. After that its partition is reported as lost and continues without
+/// it, unless `partition_options::fail_on_loss` is set. Both sides of a network partition continue, and merge by
+/// last-writer-wins. Concurrent calls may be applied in any order. The map is not linearizable and has no
+/// compare-and-set, so do not use it for locks or elections.
 ///
-/// `node_base::leave` hands off this node's partitions, but gives up after `tunables::leave_patience`. Call `hand_over`
-/// first to avoid losing data. This object and its node may be moved and destroyed in any order.
+/// `node_base::ready` waits for the rebalancing that this node's arrival causes. `node_base::leave` hands off its
+/// partitions, and gives up after `tunables::leave_patience` without progress. This object and its node may be moved and
+/// destroyed in any order.
 ///
 /// @par Thread safety
 /// Functions that take a completion token may be called from any thread. Call the others on the node's executor, where
 /// watchers also run.
 /// @par Cancellation
-/// `get`, `count` and `list` support `terminal`, `partial` and `total` cancellation. Writes and `hand_over` support
+/// `get`, `count` and `list` support `terminal`, `partial` and `total` cancellation. The other calls support
 /// only `terminal`, and may still take effect.
 /// @par Example
 /// @code
@@ -96,8 +98,8 @@ public:
     /// @par Errors
     /// `data_error::key_too_long` above `data::most_key` bytes; `gossip_error::too_many_requests` if too many calls are
     /// queued; `net_error::cancelled`; those of `node_base::check_accepting`. Transient failures are retried until
-    /// `partition_options::timeout`, and then the last is returned, such as `data_error::owners_changing`,
-    /// `too_few_owners`, `not_ready` or an error of `node_base::request`.
+    /// `partition_options::timeout`, and then the last is returned, such as `data_error::unavailable`,
+    /// `owners_changing`, `too_few_owners`, `not_ready` or an error of `node_base::request`.
     template <typename Token = asio::use_awaitable_t<>>
     auto get(std::string_view key, Token&& token = {}) {
         auto begin = [state = state_, key = std::string{key}](completer<std::optional<std::string>> const& done) {
@@ -188,8 +190,8 @@ public:
         return list(prefix, data::list_options{}, std::forward<Token>(token));
     }
     /// Calls `on_change` for each existing key that starts with `prefix`, and then for each change, until the
-    /// subscription is destroyed. Rapid changes to one key may be coalesced, and rebalancing delays them. A key that
-    /// becomes unreachable may be reported as erased. Counters are not reported. If the handler throws, the exception
+    /// subscription is destroyed. Rapid changes to one key may be coalesced, and rebalancing delays them. The keys of a
+    /// lost partition are reported as erased. Counters are not reported. If the handler throws, the exception
     /// is logged.
     /// @par Errors
     /// `data_error::key_too_long`; `data_error::too_many_watchers` above 256; `net_error::stopped`
@@ -211,10 +213,34 @@ public:
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
                                 asio::cancellation_type::terminal);
     }
+    /// Announces that this node will stop and return with its directory. `node_base::leave` then hands off nothing, and
+    /// the others wait `partition_options::wait_for_return` before re-replicating. `hand_over` overrides it.
+    /// @par Errors
+    /// `data_error::bad_option` without a directory; those of `node_base::check_accepting`
+    [[nodiscard]] PEERKIT_DECL result<void> prepare_restart();
+    /// Makes all live replicas stop waiting for a node in `replication_status::absent`, and re-replicate its keys. An
+    /// unknown node is not an error. The completion signature is `void(result<void>)`.
+    /// @par Errors
+    /// `data_error::replica_is_present`, `not_ready`; those of `node_base::request`, in which case it is safe to retry
+    template <typename Token = asio::use_awaitable_t<>>
+    auto forget(node_id const& absent_node, Token&& token = {}) {
+        return forget_nodes(absent_node, std::forward<Token>(token));
+    }
+    /// Forgets all absent nodes, lets the unavailable partitions continue without their keys, and clears earlier losses
+    /// from `node_base::troubles`. Completion and errors are as for `forget`.
+    template <typename Token = asio::use_awaitable_t<>>
+    auto accept_loss(Token&& token = {}) {
+        return forget_nodes(std::nullopt, std::forward<Token>(token));
+    }
+
     /// Returns a key's replicas in this node's current view, primary first.
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key) const;
     /// Returns the size of this node's share, its rebalancing progress and its disk error.
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
+    /// Returns this map's part of `node_base::troubles`.
+    [[nodiscard]] PEERKIT_DECL std::vector<peerkit::node::trouble> troubles() const;
+    /// Returns the progress of a drain, and the unavailable, lost and under-replicated partitions.
+    [[nodiscard]] PEERKIT_DECL data::replication_status replication() const;
 
 private:
     friend class node_api;
@@ -234,6 +260,12 @@ private:
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
                                 asio::cancellation_type::terminal);
     }
+    template <typename Token>
+    auto forget_nodes(std::optional<node_id> const& node, Token&& token) {
+        auto begin = [state = state_, node](completer<void> const& done) { start_forget(*state, node, done); };
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
+                                asio::cancellation_type::terminal);
+    }
     [[nodiscard]] PEERKIT_DECL result<subscription> watch_queued(std::string_view prefix,
                                                                  detail::coroutine_handler<map_change> handler);
     [[nodiscard]] PEERKIT_DECL result<subscription> add_watcher(std::string_view prefix, change_handler on_change,
@@ -248,6 +280,7 @@ private:
     PEERKIT_DECL static void start_list(state& self, std::string const& prefix, data::list_options const& options,
                                         completer<values> const& done);
     PEERKIT_DECL static void start_handoff(state& self, duration timeout, completer<void> const& done);
+    PEERKIT_DECL static void start_forget(state& self, std::optional<node_id> const& node, completer<void> const& done);
 
     std::shared_ptr<state> state_;
     asio::any_io_executor executor_;

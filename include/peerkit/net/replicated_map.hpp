@@ -151,6 +151,8 @@ public:
     }
     /// Returns the local replica's size, readiness, replication lag and disk error.
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
+    /// Returns this map's part of `node_base::troubles`.
+    [[nodiscard]] PEERKIT_DECL std::vector<peerkit::node::trouble> troubles() const;
 
 private:
     friend class node_api;

@@ -82,6 +82,18 @@ public:
     [[nodiscard]] result<void> hand_over(duration timeout) {
         return map_->call([&](partitioned_map& map) { return map.hand_over(timeout); });
     }
+    [[nodiscard]] result<void> prepare_restart() {
+        return map_->call([](partitioned_map& map) { return map.prepare_restart(); });
+    }
+    [[nodiscard]] result<void> forget(node_id const& absent_node) {
+        return map_->call([&](partitioned_map& map) { return map.forget(absent_node); });
+    }
+    [[nodiscard]] result<void> accept_loss() {
+        return map_->call([](partitioned_map& map) { return map.accept_loss(); });
+    }
+    [[nodiscard]] data::replication_status replication() const {
+        return map_->call([](partitioned_map& map) { return map.replication(); });
+    }
     [[nodiscard]] std::vector<node_id> owners(std::string_view key) const {
         return map_->call([&](partitioned_map& map) { return map.owners(key); });
     }

@@ -17,7 +17,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
 /// A reason why a node is not in contact with another one. `net::node::troubles` and `node_core::for_each_trouble`
-/// report them.
+/// report them. The former also reports the problems of maps, with a `data::data_error` in `why`, no `where`, and the
+/// whole sentence in `nodes`; `lasting` then marks a map that is not ready.
 ///
 /// @par Example
 /// @code

@@ -2,14 +2,19 @@
 // Compiles pub/sub and the maps: their state machines, messages and files.
 #include <peerkit/data/impl/group.ipp>
 #include <peerkit/data/impl/partition/call_batcher.ipp>
+#include <peerkit/data/impl/partition/completeness.ipp>
 #include <peerkit/data/impl/partition/counter_totals.ipp>
 #include <peerkit/data/impl/partition/handoff.ipp>
+#include <peerkit/data/impl/partition/handoff_source.ipp>
 #include <peerkit/data/impl/partition/list_client.ipp>
 #include <peerkit/data/impl/partition/list_server.ipp>
 #include <peerkit/data/impl/partition/partition_client.ipp>
 #include <peerkit/data/impl/partition/partition_server.ipp>
 #include <peerkit/data/impl/partition/partitioned_machine.ipp>
 #include <peerkit/data/impl/partition/placement.ipp>
+#include <peerkit/data/impl/partition/replication_monitor.ipp>
+#include <peerkit/data/impl/partition/roster.ipp>
+#include <peerkit/data/impl/partition/survey_client.ipp>
 #include <peerkit/data/impl/partition/watch_client.ipp>
 #include <peerkit/data/impl/partition/watch_server.ipp>
 #include <peerkit/data/impl/pubsub/publisher.ipp>
@@ -20,6 +25,7 @@
 #include <peerkit/data/impl/replica/anti_entropy_server.ipp>
 #include <peerkit/data/impl/replica/key_index.ipp>
 #include <peerkit/data/impl/replica/map_clock.ipp>
+#include <peerkit/data/impl/replica/map_problems.ipp>
 #include <peerkit/data/impl/replica/map_store.ipp>
 #include <peerkit/data/impl/replica/presence.ipp>
 #include <peerkit/data/impl/replica/record_tree.ipp>
@@ -28,6 +34,7 @@
 #include <peerkit/data/impl/replica/replicated_machine.ipp>
 #include <peerkit/data/impl/replica/version_vector.ipp>
 #include <peerkit/data/impl/replica/write_acks.ipp>
+#include <peerkit/data/impl/request_router.ipp>
 #include <peerkit/data/impl/storage/log_change.ipp>
 #include <peerkit/data/impl/storage/map_file.ipp>
 #include <peerkit/data/impl/storage/map_loader.ipp>

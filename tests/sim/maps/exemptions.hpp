@@ -18,7 +18,8 @@ public:
 
     // Manual (docs/data.md): "With a write quorum of 2 or more, a read sees the latest acknowledged write as long as
     // the participants are connected and agree on membership."
-    // Manual (docs/data.md): "A key whose replicas are all on the other side **reads as missing, without an error**."
+    // Manual (docs/data.md): "A key whose replicas are all on the other side is unavailable, and **reads as missing
+    // once its partition is declared lost**."
     // Manual (docs/data.md): "A node that starts with neither seeds nor stored peers forms a side of its own until
     // another node contacts it."
     // Only an outage or the reader's own failure counts. One failure elsewhere, or a join or leave, must be masked.

@@ -102,7 +102,7 @@ instant timeline::next_start(instant after, std::string const& machine) const {
 }
 
 timeline::failure timeline::exit_of(process const& node) const {
-    bool const is_awaited = !run_.settings.is_replicated() && !node.has_left;
+    bool const is_awaited = !run_.settings.is_replicated() && run_.settings.is_persistent() && !node.has_left;
     instant const given_up = node.life.end + (is_awaited ? run_.settings.partitioning.wait_for_return : 0s);
     instant const restarted = next_start(node.life.end, node.machine);
     bool const wipes_data = node.disk_reopened == never;

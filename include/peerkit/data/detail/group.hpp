@@ -10,6 +10,7 @@
 #include <peerkit/core/limits.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/request_router.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
@@ -66,6 +67,10 @@ public:
     /// @param allowed the members that may participate; empty allows all
     PEERKIT_DECL group(host& node, std::vector<node_id> allowed);
 
+    /// Routes requests around broken links, and forwards those of others. This lets a participant make requests in
+    /// another's name, so it suits only maps, whose participants may all change every key anyway.
+    PEERKIT_DECL void enable_detours();
+
     [[nodiscard]] host& node() const noexcept { return node_; }
     [[nodiscard]] std::uint64_t token() const noexcept { return token_; }
     /// All participants, including this node and those believed dead.
@@ -84,7 +89,8 @@ public:
     PEERKIT_DECL void on_tick();
     /// Gossips the changed parts without waiting for a tick.
     PEERKIT_DECL void put_entries();
-    PEERKIT_DECL void erase_entries();
+    /// Withdraws this node's announcement, and discards the handlers of its requests.
+    PEERKIT_DECL void stop();
 
     /// @name Client side
     /// @{
@@ -107,7 +113,7 @@ public:
 
     /// @name Server side
     /// @{
-    /// Checks the sender and the token. If either is wrong, rejects the request and returns nullopt.
+    /// Checks the sender and the token. Returns nullopt if it has rejected, forwarded or answered the request.
     [[nodiscard]] PEERKIT_DECL std::optional<request> accept(node_id const& from, gossip::request_id id,
                                                              byte_view payload);
     /// Calls `server.handle(incoming, Request)` with the parsed body, or rejects a malformed request.
@@ -145,8 +151,12 @@ public:
 private:
     static constexpr duration settle_time = std::chrono::seconds{1};
     static constexpr duration put_interval = std::chrono::milliseconds{100};
+    /// Release 0.2 gives up on a status that it does not know, so `unavailable` travels as this detail of
+    /// `owners_changing`.
+    static constexpr std::uint64_t unavailable_detail = 1;
 
     [[nodiscard]] PEERKIT_DECL bool allows(node_id const& member) const;
+    [[nodiscard]] PEERKIT_DECL std::optional<request> on_forward(request const& incoming);
     [[nodiscard]] std::string entry_prefix() const { return node_.topic() + '/'; }
     [[nodiscard]] PEERKIT_DECL std::optional<participant> read_participant(node_id const& member) const;
     /// Returns true if the participant changed.
@@ -157,6 +167,7 @@ private:
     std::vector<node_id> allowed_; ///< sorted
     std::uint64_t token_;
     std::map<node_id, participant> members_;
+    std::optional<request_router> router_;
     std::set<std::size_t> dirty_parts_; ///< announced but not yet gossiped
     time_point next_put_ = time_point::min();
     time_point settled_at_ = never;

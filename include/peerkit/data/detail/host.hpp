@@ -27,6 +27,10 @@ namespace data::detail {
 using bytes = std::vector<std::byte>;
 using digest = std::array<std::byte, 32>;
 
+/// The message topics of the two kinds of map, each followed by the map's name.
+inline constexpr std::string_view replicated_topic_prefix = "peerkit/map/";
+inline constexpr std::string_view partitioned_topic_prefix = "peerkit/shards/";
+
 /// The services that a real or simulated node provides to a `machine`. They never re-enter the machine: responses and
 /// ticks arrive later, as separate inputs.
 class host {
@@ -67,6 +71,8 @@ public:
     /// Schedules `machine::on_tick` for `when` or earlier. A tick cancels all pending wake-ups, so each component must
     /// renew its own on every tick.
     virtual void wake_at(time_point when) = 0;
+    /// Restarts the time limit of a `leave` that is in progress, because a handoff has advanced.
+    virtual void postpone_leave() {}
     /// Logs a problem for the operator.
     virtual void notify(error code, std::string message) = 0;
 

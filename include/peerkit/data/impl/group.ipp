@@ -22,6 +22,16 @@ PEERKIT_DECL group::group(host& node, std::vector<node_id> allowed)
     node_.wake_at(node_.now());
 }
 
+PEERKIT_DECL void group::enable_detours() {
+    router_.emplace(node_, [this] {
+        request_router::peer_tokens peers;
+        for (auto const& [id, member] : members_) {
+            if (member.is_alive() && id != node_.id()) peers.emplace(id, member.token);
+        }
+        return peers;
+    });
+}
+
 PEERKIT_DECL void group::announce(std::size_t index, bytes part) {
     std::vector<bytes>& parts = members_.at(node_.id()).parts;
     parts.resize(std::max(parts.size(), index + 1));
@@ -39,11 +49,15 @@ PEERKIT_DECL bool group::on_event(gossip::event const& event) {
         if (is_group_entry) erase_stale_entries();
         return false;
     }
-    return (is_group_entry || event.kind <= member_removed || event.kind == member_restarted) && refresh(event.subject);
+    bool const has_changed =
+        (is_group_entry || event.kind <= member_removed || event.kind == member_restarted) && refresh(event.subject);
+    if (has_changed && router_) router_->on_member_changed(event.subject);
+    return has_changed;
 }
 
 PEERKIT_DECL void group::on_tick() {
     time_point const now = node_.now();
+    if (router_) router_->on_tick();
     if (settled_at_ == never) {
         if (std::size_t const size = node_.cluster_size(); size != 0)
             settled_at_ = size == 1 ? now : now + settle_time;
@@ -77,7 +91,8 @@ PEERKIT_DECL void group::put_entries() {
     has_logged_put_failure_ = false;
 }
 
-PEERKIT_DECL void group::erase_entries() {
+PEERKIT_DECL void group::stop() {
+    if (router_) router_->stop();
     for (host::entry const& entry : node_.entries(entry_prefix(), node_.id())) node_.erase(entry.key);
 }
 
@@ -90,8 +105,37 @@ PEERKIT_DECL std::optional<group::request> group::accept(node_id const& from, go
         reject(id, data_error::malformed);
     else if (envelope->token != token_)
         reject(id, data_error::other_run);
+    else if (router_ && envelope->kind == request_kind::ping)
+        respond(id, msg::empty_response{});
+    else if (router_ && envelope->kind == request_kind::forward)
+        return on_forward({from, id, envelope->kind, envelope->body});
     else
         return request{from, id, envelope->kind, envelope->body};
+    return std::nullopt;
+}
+
+PEERKIT_DECL std::optional<group::request> group::on_forward(request const& incoming) {
+    auto const message = msg::forward_request::parse(incoming.body);
+    auto const inner = message ? msg::request_envelope::parse(message->request) : std::nullopt;
+    auto const is_live = [this](node_id const& id) { return find(id) != nullptr && find(id)->may_be_alive(); };
+    if (!inner || inner->kind == request_kind::forward) {
+        reject(incoming.id, data_error::malformed);
+    } else if (!is_live(message->origin) || !is_live(message->target)) {
+        // A member that this node has banned or removed must not get in through another.
+        reject(incoming.id, data_error::owners_changing);
+    } else if (message->target == node_.id()) {
+        return accept(message->origin, incoming.id, message->request);
+    } else if (message->origin != incoming.from) {
+        reject(incoming.id, data_error::not_allowed);
+    } else {
+        byte_sink payload = begin_request(request_kind::forward, inner->token, incoming.body.size());
+        payload.raw(incoming.body);
+        node_.request(message->target, payload.take(), std::chrono::milliseconds{message->timeout_ms},
+                      [this, id = incoming.id](result<bytes> const& outcome) {
+                          if (outcome) return node_.respond(id, *outcome);
+                          reject(id, data_error::owners_changing);
+                      });
+    }
     return std::nullopt;
 }
 
@@ -103,10 +147,12 @@ PEERKIT_DECL byte_sink group::begin_request(request_kind kind, std::uint64_t tok
 }
 
 PEERKIT_DECL void group::send(node_id const& to, byte_sink payload, duration timeout, response_handler on_response) {
-    node_.request(to, payload.take(), timeout, [on_response = std::move(on_response)](result<bytes> const& outcome) {
+    auto unwrap = [on_response = std::move(on_response)](result<bytes> const& outcome) {
         if (!outcome) return on_response(fail(outcome.error()));
         on_response(read_response(*outcome));
-    });
+    };
+    if (router_ && to != node_.id()) return router_->send(to, payload.take(), timeout, std::move(unwrap));
+    node_.request(to, payload.take(), timeout, std::move(unwrap));
 }
 
 PEERKIT_DECL byte_sink group::begin_response(std::size_t capacity) {
@@ -117,6 +163,7 @@ PEERKIT_DECL byte_sink group::begin_response(std::size_t capacity) {
 }
 
 PEERKIT_DECL byte_sink group::rejection(error const& reason) {
+    if (reason == data_error::unavailable) return rejection({data_error::owners_changing, unavailable_detail});
     byte_sink payload;
     msg::response_envelope{static_cast<std::uint8_t>(reason.value()), reason.position()}.write(payload);
     return payload;
@@ -126,8 +173,11 @@ PEERKIT_DECL result<byte_view> group::read_response(byte_view payload) noexcept 
     constexpr auto max_status = static_cast<std::uint8_t>(data_error::too_many_watchers);
     auto const envelope = msg::response_envelope::parse(payload);
     if (!envelope || envelope->status > max_status) return fail(data_error::malformed);
-    if (envelope->status != 0) return fail(static_cast<data_error>(envelope->status), envelope->error_detail);
-    return envelope->body;
+    if (envelope->status == 0) return envelope->body;
+    auto const reason = static_cast<data_error>(envelope->status);
+    if (reason == data_error::owners_changing && envelope->error_detail == unavailable_detail)
+        return fail(data_error::unavailable);
+    return fail(reason, envelope->error_detail);
 }
 
 PEERKIT_DECL std::uint64_t group::new_token(host& node) {

@@ -9,6 +9,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
 PEERKIT_DECL std::string trouble::message() const {
+    if (why.domain() == "data") return nodes;
     std::string text = where.port != 0 ? where.to_string() : "a node at " + where.address.to_string();
     if (why.domain() == domain_of<gossip::contact_error>::get().name)
         text.append(" ").append(why.sentence());

@@ -37,6 +37,7 @@ namespace data::detail {
 /// owners has stored it, durably where they have a directory. A write that misses its quorum is not rolled back.
 ///
 /// While a partition is incomplete, its primary first fetches each requested key from the handoff's sources.
+/// Reads of an unavailable partition are rejected, because a missing key would prove nothing.
 class partition_server {
 public:
     partition_server(group& participants, call_batcher& batcher, map_store& store, presence const& visibility,
@@ -50,6 +51,8 @@ public:
     PEERKIT_DECL void handle(group::request const& request, msg::call_batch_request const& batch);
     PEERKIT_DECL void handle(group::request const& request, msg::fetch_record_request const& message);
     PEERKIT_DECL void on_durable();
+    /// Fails the writes that are waiting for the disk, so that their clients retry with the new owners.
+    PEERKIT_DECL void abandon_disk_waits();
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
@@ -75,7 +78,7 @@ private:
     };
     struct disk_wait {
         std::uint64_t log_position;
-        std::function<void()> resume;
+        group::response_handler resume;
     };
 
     PEERKIT_DECL void on_read(ticket const& call, msg::read_key_request const& request);
@@ -92,7 +95,7 @@ private:
     /// Calls `resume` once all changes so far are durable, which may be immediately.
     template <typename Function>
     void when_durable(Function resume) {
-        if (store_.is_durable(store_.log_position())) return resume();
+        if (store_.is_durable(store_.log_position())) return resume(byte_view{});
         disk_waits_.push_back({store_.log_position(), std::move(resume)});
     }
 

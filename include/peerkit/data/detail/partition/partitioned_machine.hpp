@@ -8,13 +8,17 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/partition/call_batcher.hpp>
+#include <peerkit/data/detail/partition/completeness.hpp>
 #include <peerkit/data/detail/partition/counter_totals.hpp>
 #include <peerkit/data/detail/partition/handoff.hpp>
+#include <peerkit/data/detail/partition/handoff_source.hpp>
 #include <peerkit/data/detail/partition/list_client.hpp>
 #include <peerkit/data/detail/partition/list_server.hpp>
 #include <peerkit/data/detail/partition/partition_client.hpp>
 #include <peerkit/data/detail/partition/partition_server.hpp>
 #include <peerkit/data/detail/partition/placement.hpp>
+#include <peerkit/data/detail/partition/replication_monitor.hpp>
+#include <peerkit/data/detail/partition/roster.hpp>
 #include <peerkit/data/detail/partition/watch_client.hpp>
 #include <peerkit/data/detail/partition/watch_server.hpp>
 #include <peerkit/data/detail/replica/map_machine.hpp>
@@ -58,32 +62,50 @@ public:
     /// Drains this node, and waits until the new owners have acknowledged all its partitions.
     PEERKIT_DECL void hand_over(duration timeout, completion done);
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key);
+    /// @see net::partitioned_map::prepare_restart
+    [[nodiscard]] PEERKIT_DECL result<void> prepare_restart();
+    /// Makes every live storage node forget an absent one. Nullopt forgets all, and accepts the loss of their data.
+    PEERKIT_DECL void forget(std::optional<node_id> const& node, duration timeout, completion done);
+    [[nodiscard]] PEERKIT_DECL replication_status replication() const;
 
     PEERKIT_DECL void begin() override;
     [[nodiscard]] PEERKIT_DECL map_status status() const override;
+    [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const override;
     [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving) override;
     PEERKIT_DECL void on_request(node_id const& from, gossip::request_id id, byte_view payload) override;
     PEERKIT_DECL void on_event(gossip::event const& event) override;
     PEERKIT_DECL void on_tick() override;
     PEERKIT_DECL void on_stop() override;
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const override;
+    PEERKIT_DECL void handle(group::request const& request, msg::forget_replica_request const& message);
 
 private:
     static constexpr duration tick_interval = std::chrono::milliseconds{250};
     static constexpr duration handoff_ack_delay = std::chrono::milliseconds{10};
     /// A longer gap between inputs means that the process was paused, so others may have written without it.
     static constexpr duration pause_threshold = std::chrono::seconds{1};
+    /// The minimum time without partitions after a disk error, which limits how fast a nearly full disk can flap.
+    static constexpr duration disk_hold_time = std::chrono::seconds{10};
 
     PEERKIT_DECL void on_durable() override;
+    void on_disk_error() override { follow_disk_state(); }
     /// Applies pending membership changes and detects pauses. Call it before using the placement.
     PEERKIT_DECL void refresh_placement();
+    /// Publishes `announcement_` at once, and applies it locally.
     PEERKIT_DECL void announce();
     /// Sets this node's weight to 0, so that the others take over its partitions.
     PEERKIT_DECL void start_draining();
+    /// Gives up this node's partitions while its disk fails, provided that the others can form a write quorum.
+    PEERKIT_DECL void follow_disk_state();
 
     msg::placement_entry announcement_;
-    placement placement_;
-    handoff handoff_;
+    std::uint32_t weight_; ///< as configured, or 0 once draining
+    roster roster_;
+    placement placement_{group_, roster_};
+    completeness completeness_{group_, store_, roster_, placement_};
+    handoff handoff_{group_, store_, placement_, completeness_};
+    handoff_source source_{group_, store_, roster_, placement_, completeness_, handoff_};
+    replication_monitor monitor_{group_, problems_, roster_, placement_, handoff_};
     call_batcher batcher_{group_};
     partition_server server_;
     partition_client client_;
@@ -92,8 +114,9 @@ private:
     list_server list_server_{group_, store_, presence_, placement_, handoff_};
     watch_server watch_server_{group_, store_, presence_, placement_, handoff_};
     watch_client watch_client_;
-    bool has_announced_ = false, members_changed_ = false, may_be_stale_ = false;
-    time_point last_input_ = never;
+    bool has_announced_ = false, members_changed_ = false, was_refuted_ = false, is_draining_ = false;
+    time_point last_input_ = never, stepped_down_until_ = time_point::min();
+    std::uint64_t reported_acks_ = 0;
     std::multimap<time_point, completion> handoff_waiters_; ///< by deadline
 };
 

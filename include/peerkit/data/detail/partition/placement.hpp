@@ -3,11 +3,11 @@
 #ifndef PEERKIT_DATA_DETAIL_PARTITION_PLACEMENT_HPP
 #define PEERKIT_DATA_DETAIL_PARTITION_PLACEMENT_HPP
 
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rendezvous.hpp>
 #include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/partition/roster.hpp>
 #include <peerkit/data/detail/replica/counter.hpp>
 #include <peerkit/data/detail/replica/record.hpp>
 #include <peerkit/data/detail/replica/replica.hpp>
@@ -17,7 +17,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -38,30 +37,37 @@ using msg::partition_count;
 struct storage_node {
     node_id id;
     std::uint64_t token;
+    // These are set only in `placement::storage_nodes`.
+    bool is_release_0_2 = false;
+    bool is_draining = false;
 
-    friend bool operator==(storage_node const&, storage_node const&) = default;
+    friend bool operator==(storage_node const& left, storage_node const& right) noexcept {
+        return left.id == right.id && left.token == right.token;
+    }
 };
 
 /// Chooses each partition's owners among the storage nodes by weighted, zone-aware rendezvous hashing.
 ///
-/// Nodes with the same `view` compute the same owners. Ownership follows only from who looks alive now: a suspected
-/// node loses its partitions at once, and each side of a network partition chooses its own owners. If nodes announce
-/// different replication factors or write quorums, the highest applies.
+/// Nodes with the same `view` compute the same owners. These say where calls go, not where the data is: a suspected node
+/// is replaced at once, but stays on the `roster`. If nodes announce different replication factors or write quorums,
+/// the highest applies.
 class placement {
 public:
-    placement(group const& participants, duration wait_for_return) noexcept
-        : group_{participants}, wait_for_return_{wait_for_return} {}
+    placement(group const& participants, roster const& known) noexcept : group_{participants}, roster_{known} {}
 
     [[nodiscard]] PEERKIT_DECL static result<void> check(partition_options const& options);
 
-    /// Recomputes the placement from the group. Returns true if the view changed.
+    /// Recomputes the placement from the group and the updated roster. Returns true if the view changed.
     PEERKIT_DECL bool update();
-    /// When `update` must run again to stop waiting for a failed node.
-    [[nodiscard]] PEERKIT_DECL time_point next_deadline() const noexcept;
 
     /// A hash of the storage nodes, their tokens and their announcements.
     [[nodiscard]] std::uint64_t view() const noexcept { return view_; }
     [[nodiscard]] std::vector<storage_node> const& storage_nodes() const noexcept { return storage_nodes_; }
+    [[nodiscard]] std::size_t replication_factor() const noexcept { return replication_factor_; }
+    /// The number of owners, which is the same for all partitions.
+    [[nodiscard]] std::size_t owner_count() const noexcept { return owners_.front().size(); }
+    [[nodiscard]] bool has_enough_nodes() const noexcept { return owner_count() == replication_factor_; }
+    [[nodiscard]] bool fails_on_loss() const noexcept { return fails_on_loss_; }
     [[nodiscard]] std::size_t write_quorum() const noexcept { return write_quorum_; }
     /// Whether every owner must acknowledge a write, so that any of them can serve reads.
     [[nodiscard]] bool writes_reach_all() const noexcept { return write_quorum_ == replication_factor_; }
@@ -83,23 +89,22 @@ public:
     [[nodiscard]] bool is_primary(std::size_t partition) const noexcept {
         return rank(partition, group_.node().id()) == 0;
     }
-    /// Whether it is an owner only in place of a node that failed less than `wait_for_return` ago.
+    /// Whether it is an owner only in place of a node that is expected to return with its data.
     [[nodiscard]] bool is_fallback(std::size_t partition) const noexcept { return is_fallback_[partition]; }
     /// @}
 
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
-    PEERKIT_DECL void update_awaited();
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners_among(rendezvous const& candidates,
                                                                  std::size_t partition) const;
 
     group const& group_;
-    duration wait_for_return_;
+    roster const& roster_;
     std::uint64_t view_ = 0;
     std::size_t replication_factor_ = 1, write_quorum_ = 1;
     std::vector<storage_node> storage_nodes_, primaries_;
-    std::map<node_id, time_point> awaited_until_; ///< former storage nodes that have failed and may return
+    bool fails_on_loss_ = false;
     std::vector<std::vector<storage_node>> owners_{partition_count};
     std::vector<bool> is_fallback_ = std::vector<bool>(partition_count);
 };

@@ -7,6 +7,7 @@
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/data/detail/replica/anti_entropy_server.hpp>
+#include <peerkit/data/detail/replica/map_problems.hpp>
 #include <peerkit/data/detail/replica/map_store.hpp>
 #include <peerkit/data/detail/replica/presence.hpp>
 #include <peerkit/data/map.hpp>
@@ -15,6 +16,7 @@
 #include <cstddef>
 #include <functional>
 #include <string_view>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
@@ -34,9 +36,12 @@ public:
     void on_written(result<void> const& outcome) {
         store_.on_written(outcome);
         if (outcome) on_durable();
+        if (store_.disk_error()) on_disk_error();
     }
 
     [[nodiscard]] virtual map_status status() const = 0;
+    /// `data_error::not_ready` among them keeps the node from being ready.
+    [[nodiscard]] virtual std::vector<map_problem> problems() const = 0;
     /// @see net::node_base::add_backlog
     [[nodiscard]] virtual std::function<std::size_t()> backlog(bool leaves) = 0;
 
@@ -47,14 +52,18 @@ public:
 
 protected:
     map_machine(host& node, map_options const& options, std::size_t partitions)
-        : node_{node}, group_{node, options.holders}, store_{node, options, partitions} {}
+        : node_{node}, group_{node, options.holders}, store_{node, options, partitions} {
+        group_.enable_detours();
+    }
 
     /// Called after each successful disk write, to resume whatever waits for `map_store::is_durable`.
     virtual void on_durable() = 0;
+    virtual void on_disk_error() {}
 
     host& node_;
     group group_;
     map_store store_;
+    map_problems problems_{group_, store_};
     presence presence_{group_, store_};
     anti_entropy_server sync_server_{group_, store_};
 };

@@ -53,6 +53,16 @@ public:
     /// Discards a replica, in memory and in the log. If it is created again, it gets a new writer id.
     PEERKIT_DECL void release(std::size_t partition);
 
+    /// @name A partitioned map's metadata, which is stored with its records
+    /// @{
+    /// Whether the local replica, which may be empty, descends from a complete one.
+    [[nodiscard]] bool is_marked_complete(std::size_t partition) const noexcept { return complete_marks_[partition]; }
+    PEERKIT_DECL void mark_complete(std::size_t partition, bool is_complete);
+    /// Opaque to the store. @see roster
+    [[nodiscard]] bytes const& roster() const noexcept { return roster_; }
+    PEERKIT_DECL void set_roster(byte_view encoded);
+    /// @}
+
     /// Prepares a record for `replica::write`. Without a value it is a tombstone.
     [[nodiscard]] PEERKIT_DECL record make_record(record_key key, std::optional<std::string_view> value,
                                                   value_options const& options) const;
@@ -68,6 +78,9 @@ public:
     [[nodiscard]] std::size_t values() const noexcept { return usage_.values; }
     /// The bytes counted towards `map_options::max_bytes`.
     [[nodiscard]] std::size_t size() const noexcept { return usage_.memory; }
+    [[nodiscard]] std::size_t max_size() const noexcept { return max_bytes_; }
+    /// Whether the latest write that was refused for lack of space would still not fit.
+    [[nodiscard]] bool is_full() const noexcept { return refused_size_ != 0; }
 
     /// Expires values and collects tombstones.
     PEERKIT_DECL void on_tick();
@@ -85,6 +98,7 @@ public:
         return !log_ || log_->durable_position() >= log_position;
     }
     [[nodiscard]] bool has_log() const noexcept { return log_.has_value(); }
+    [[nodiscard]] bool was_damaged() const noexcept { return was_damaged_; }
     [[nodiscard]] std::optional<error> const& disk_error() const noexcept { return disk_error_; }
     /// Returns null if there is nothing to write, a write is in flight, or the last one failed under a second ago.
     /// @param is_closing suspends compaction, and retries a failed write without waiting
@@ -96,6 +110,7 @@ private:
     static constexpr std::size_t max_queued_bytes = std::size_t{64} << 20U;
     static constexpr std::size_t snapshot_bytes_per_write = std::size_t{512} << 10U;
     static constexpr std::size_t max_expiries_per_tick = 1'000;
+    static constexpr std::size_t eviction_samples = 8;
 
     struct usage {
         std::size_t memory = 0, values = 0, tombstones = 0;
@@ -126,23 +141,36 @@ private:
     [[nodiscard]] std::uint64_t age() const { return to_microseconds(node_.now() - opened_at_); }
     /// @param now the time on the clock that `kind` uses
     PEERKIT_DECL void expire_due(deadline_kind kind, std::uint64_t now);
+    /// Reports the values that the clock has hidden or revealed without their being freed.
+    PEERKIT_DECL void report_unfreed(std::uint64_t now);
+    /// Each frees some memory, or returns false.
+    /// @{
+    PEERKIT_DECL bool evict_tombstone();
+    PEERKIT_DECL bool expire_early();
+    PEERKIT_DECL bool evict_value();
+    /// @}
     PEERKIT_DECL void advance_snapshot();
 
     host& node_;
     time_point opened_at_ = node_.now();
     std::size_t max_bytes_;
     duration tombstone_retention_;
+    bool evicts_values_;
     std::vector<std::unique_ptr<replica>> replicas_;
+    std::vector<bool> complete_marks_;
+    bytes roster_;
     map_clock clock_;
     usage usage_;
-    std::size_t eviction_cursor_ = 0; ///< the next partition to evict tombstones from
+    std::size_t refused_size_ = 0;
+    std::uint64_t reported_until_ = 0; ///< the map's clock at the latest tick
+    std::size_t eviction_cursor_ = 0;  ///< the next partition to evict tombstones from
     /// Lower bounds on the deadlines of values and of tombstones, or 0 if there are none.
     std::uint64_t next_expiry_ = 0, next_collection_ = 0;
     time_point trust_local_clock_at_ = time_point::min(), next_rejection_warning_ = time_point::min();
 
     std::optional<map_log> log_;
     std::optional<snapshot_cursor> snapshot_;
-    bool needs_snapshot_ = false, is_writing_ = false;
+    bool needs_snapshot_ = false, is_writing_ = false, was_damaged_ = false;
     std::shared_ptr<disk_write const> current_write_; ///< in flight, or awaiting a retry
     std::optional<error> disk_error_;
     time_point retry_at_{};

@@ -39,8 +39,8 @@ public:
     PEERKIT_DECL void on_member_changed(node_id const& member);
     PEERKIT_DECL void on_tick();
 
-    /// The replica becomes ready after syncing with one ready peer, or with all the live peers that it knows of. A node
-    /// that sees no peers therefore becomes ready even if unreachable ones have data.
+    /// The replica becomes ready after syncing with one ready peer, or with every peer that is not dead. A node that
+    /// finds no peers therefore becomes ready even if unreachable ones have data.
     [[nodiscard]] msg::sync_status status() const noexcept { return {is_ready_, active_ && active_->is_catching_up()}; }
     /// @see map_status::lag
     [[nodiscard]] std::uint64_t lag() const noexcept {
@@ -66,6 +66,7 @@ private:
     version_vector unmerged_;        ///< the peer's vector, if a sync has run out of room since the last success
     time_point next_periodic_ = time_point::min(), not_before_ = time_point::min();
     bool is_ready_ = false;
+    bool has_failed_ = false; ///< the latest sync
 };
 
 } // namespace data::detail

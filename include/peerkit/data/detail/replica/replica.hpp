@@ -47,7 +47,7 @@ public:
     /// The memory limit and the log, which all of a map's local replicas share.
     class owner {
     public:
-        /// Fails unless the map may grow by `size` bytes. May call `evict_tombstone` on any replica.
+        /// Fails unless the map may grow by `size` bytes. May remove records from any replica.
         [[nodiscard]] virtual result<void> make_room(std::size_t size) = 0;
         /// The deadline for a tombstone stored now. Never 0.
         [[nodiscard]] virtual std::uint64_t tombstone_deadline() const = 0;
@@ -123,11 +123,18 @@ public:
         deadline_queue const& queue = kind == deadline_kind::tombstone ? tombstone_deadlines_ : value_deadlines_;
         return queue.empty() ? 0 : queue.begin()->first;
     }
+    /// Calls `visit(record)` for each value whose deadline is after `from` and no later than `until`.
+    template <typename Visit>
+    void for_each_expiring(std::uint64_t from, std::uint64_t until, Visit const& visit) const {
+        auto entry = value_deadlines_.lower_bound({from + 1, 0});
+        for (; entry != value_deadlines_.end() && entry->first <= until; ++entry)
+            visit(record_at(deadline_kind::value, *entry));
+    }
     /// Handles `next_deadline`: a value becomes a tombstone, and a tombstone is collected or gets a new deadline.
     PEERKIT_DECL void expire_next(deadline_kind kind);
     /// Collects one of the oldest tombstones early. Returns false if none of them is covered.
     PEERKIT_DECL bool evict_tombstone();
-    /// Garbage-collects a tombstone or an orphaned ephemeral value. Returns false if the record is not covered, since
+    /// Garbage-collects a tombstone, or evicts a value. Returns false if the record is not covered, since
     /// anti-entropy would then bring it back.
     PEERKIT_DECL bool collect(record const& version);
 

@@ -23,6 +23,9 @@ enum class change_kind : std::uint8_t {
     release_partition,
     begin_snapshot,
     end_snapshot,
+    mark_complete, ///< this and the following kinds are new in format 2
+    unmark_complete,
+    set_roster, ///< `value`
 };
 
 /// One entry in a frame of the log. docs/reference/storage.md specifies the layout.

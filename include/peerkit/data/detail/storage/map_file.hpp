@@ -21,14 +21,16 @@ namespace data::detail {
 /// docs/reference/storage.md specifies the layout.
 struct map_file_header {
     static constexpr std::size_t size = 44;
-    static constexpr std::uint16_t current_format = 1;
+    static constexpr std::uint16_t current_format = 2;
 
-    std::uint16_t format = current_format;
+    std::uint16_t format = 1;
     std::uint16_t partitions = 1;
     std::uint64_t salt = 0;          ///< random, so that a stored value cannot pass for a frame
     std::uint64_t previous_salt = 0; ///< with `previous_size`, identifies the file that this one continues
     std::uint64_t previous_size = 0;
 
+    /// Only partitioned maps need format 2, so earlier releases can still open a replicated map's files.
+    [[nodiscard]] std::uint16_t preferred_format() const noexcept { return partitions == 1 ? 1 : current_format; }
     [[nodiscard]] PEERKIT_DECL bytes encode() const;
     /// Returns nullopt if the header is truncated or corrupt. For a newer format, only `format` is filled in.
     [[nodiscard]] PEERKIT_DECL static std::optional<map_file_header> read(byte_view file);

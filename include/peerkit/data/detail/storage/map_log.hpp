@@ -59,6 +59,8 @@ public:
     PEERKIT_DECL void raise_version(std::uint16_t partition, std::uint64_t writer, std::uint64_t sequence);
     PEERKIT_DECL void raise_floor(std::uint16_t partition, std::uint64_t timestamp);
     PEERKIT_DECL void release(std::uint16_t partition);
+    PEERKIT_DECL void mark_complete(std::uint16_t partition, bool is_complete);
+    PEERKIT_DECL void set_roster(byte_view roster);
 
     /// Switches to the snapshot file, unless it is already in use. No write may be in flight.
     PEERKIT_DECL void begin_snapshot(std::uint64_t salt);
@@ -66,6 +68,8 @@ public:
     PEERKIT_DECL void end_snapshot(std::function<void()> const& log_versions);
     /// True until `next_write` has returned the write that completes the snapshot.
     [[nodiscard]] bool is_snapshotting() const noexcept { return file_.is_snapshot_file; }
+    /// Whether the file has an earlier format. The next snapshot upgrades it.
+    [[nodiscard]] bool is_outdated() const noexcept { return file_.header.format < file_.header.preferred_format(); }
 
     /// Abandons a lost file and all pending changes. Begin a snapshot next: nothing more is durable until it ends.
     PEERKIT_DECL void begin_rewrite();

@@ -15,7 +15,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 PEERKIT_DECL void list_server::handle(group::request const& request, msg::list_keys_request const& message) {
-    if (!handoff_.can_list(message.view)) return group_.reject(request.id, data_error::owners_changing);
+    if (auto const listable = handoff_.check_listable(message.view); !listable)
+        return group_.reject(request.id, listable.error());
 
     struct head {
         std::string_view value;

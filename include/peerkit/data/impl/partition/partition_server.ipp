@@ -45,9 +45,13 @@ PEERKIT_DECL void partition_server::handle(group::request const& request, msg::f
 
 PEERKIT_DECL void partition_server::on_durable() {
     while (!disk_waits_.empty() && store_.is_durable(disk_waits_.front().log_position)) {
-        disk_waits_.front().resume();
+        disk_waits_.front().resume({});
         disk_waits_.pop_front();
     }
+}
+
+PEERKIT_DECL void partition_server::abandon_disk_waits() {
+    for (disk_wait const& wait : std::exchange(disk_waits_, {})) wait.resume(fail(data_error::owners_changing));
 }
 
 PEERKIT_DECL std::string_view partition_server::check_invariants() const {
@@ -61,6 +65,7 @@ PEERKIT_DECL std::string_view partition_server::check_invariants() const {
 PEERKIT_DECL void partition_server::on_read(ticket const& call, msg::read_key_request const& request) {
     std::size_t const partition = partition_of(request.name);
     if (can_read(partition)) return read_local(call, partition, request);
+    if (handoff_.is_unavailable(partition)) return batcher_.reject(call, data_error::unavailable);
     if (request.is_counter) {
         // A counter's record keys contain writer ids that we do not know, so it needs the whole partition.
         handoff_.prioritise(partition);
@@ -84,6 +89,12 @@ PEERKIT_DECL void partition_server::on_write(ticket const& call, msg::write_key_
     std::size_t const partition = partition_of_record(request.key);
     if (placement_.is_primary(partition) && handoff_.is_complete(partition))
         return write(call, partition, request, now);
+    // Unlike a read, a write needs no history: it is merged by last-writer-wins if the absent replicas return.
+    if (handoff_.is_unavailable(partition)) {
+        if (placement_.fails_on_loss()) return batcher_.reject(call, data_error::unavailable);
+        if (placement_.is_primary(partition) && handoff_.sources(partition).empty())
+            return write(call, partition, request, now);
+    }
 
     // The new timestamp must exceed that of the current version, which may still be on another node. The request's
     // buffer does not outlive this call, so the continuation needs its own key and value.
@@ -107,7 +118,10 @@ PEERKIT_DECL void partition_server::on_replicate(ticket const& call, node_id con
     replica& local = store_.get_or_create(partition);
     if (presence_.is_hidden(local, version)) return batcher_.reject(call, data_error::owners_changing);
     if (auto const merged = local.merge_in_order(version); !merged) return batcher_.reject(call, merged.error());
-    when_durable([this, call] { batcher_.respond(call, msg::stored_response{}); });
+    when_durable([this, call](result<byte_view> const& stored) {
+        if (!stored) return batcher_.reject(call, stored.error());
+        batcher_.respond(call, msg::stored_response{});
+    });
 }
 
 PEERKIT_DECL void partition_server::fetch_key(ticket const& call, record_key key, std::function<void()> on_fetched) {
@@ -200,7 +214,7 @@ PEERKIT_DECL void partition_server::write(ticket const& call, std::size_t partit
                          [this, quorum](result<byte_view> const& outcome) { on_ack(*quorum, outcome); });
     }
     // The local disk write runs in parallel with replication, and counts like any other acknowledgement.
-    when_durable([this, quorum] { on_ack(*quorum, byte_view{}); });
+    when_durable([this, quorum](result<byte_view> const& stored) { on_ack(*quorum, stored); });
 }
 
 PEERKIT_DECL void partition_server::on_ack(quorum_wait& quorum, result<byte_view> const& outcome) {

@@ -5,7 +5,9 @@
 
 #include <peerkit/data/detail/partition/partitioned_machine.hpp>
 
+#include <algorithm>
 #include <initializer_list>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -15,16 +17,20 @@ namespace data::detail {
 PEERKIT_DECL partitioned_machine::partitioned_machine(host& node, map_options const& options,
                                                       partition_options const& partitioning)
     : map_machine{node, options, partition_count},
-      announcement_{partitioning.copies, partitioning.confirmations, partitioning.weight, partitioning.weight != 0,
-                    partitioning.zone},
-      placement_{group_, partitioning.wait_for_return}, handoff_{group_, store_, placement_},
+      announcement_{partitioning.copies,      partitioning.confirmations, partitioning.weight,
+                    partitioning.weight != 0, partitioning.zone,          0,
+                    partitioning.fail_on_loss},
+      weight_{partitioning.weight}, roster_{group_, store_, partitioning.wait_for_return},
       server_{group_, batcher_, store_, presence_, placement_, handoff_},
       client_{group_, batcher_, placement_, partitioning.allow_fewer}, totals_{group_, client_, options.max_bytes},
       watch_client_{group_, placement_, options.max_bytes} {}
 
 PEERKIT_DECL void partitioned_machine::begin() {
-    // Even with weight 0, data loaded from disk has to reach its owners.
-    announcement_.may_have_data = announcement_.may_have_data || store_.size() != 0;
+    roster_.load();
+    completeness_.load();
+    announcement_.storage_id = roster_.storage_id();
+    // Even with weight 0, what was loaded from disk has to reach its owners.
+    announcement_.may_have_data = announcement_.may_have_data || source_.outgoing() != 0;
     store_.on_change = [this](record const* before, record const* after) {
         record_key const key = (after != nullptr ? after : before)->key;
         if (!key.is_counter) watch_server_.on_changed(key.text);
@@ -95,21 +101,74 @@ PEERKIT_DECL std::vector<node_id> partitioned_machine::owners(std::string_view k
     return ids;
 }
 
+PEERKIT_DECL result<void> partitioned_machine::prepare_restart() {
+    if (!store_.has_log()) return fail(data_error::bad_option, 0, "directory");
+    if (!std::exchange(announcement_.is_restarting, true)) announce();
+    return {};
+}
+
+PEERKIT_DECL void partitioned_machine::forget(std::optional<node_id> const& node, duration timeout, completion done) {
+    refresh_placement();
+    if (!has_announced_) return done(fail(data_error::not_ready));
+    std::vector<storage_node> peers = placement_.storage_nodes();
+    if (node && std::ranges::find(peers, *node, &storage_node::id) != peers.end())
+        return done(fail(data_error::replica_is_present));
+    std::erase_if(peers, [](storage_node const& peer) { return peer.is_release_0_2; }); // they keep no roster
+    if (!announcement_.may_have_data) peers.push_back({node_.id(), group_.token()});
+
+    struct progress {
+        std::size_t remaining;
+        completion done;
+        result<void> outcome{};
+    };
+    auto const all = std::make_shared<progress>(progress{peers.size(), std::move(done)});
+    for (storage_node const& peer : peers) {
+        group_.send(peer.id, peer.token, msg::forget_replica_request{node}, timeout,
+                    [all](result<byte_view> const& body) {
+                        if (!body) all->outcome = fail(body.error());
+                        if (--all->remaining == 0) all->done(all->outcome);
+                    });
+    }
+}
+
+PEERKIT_DECL void partitioned_machine::handle(group::request const& request,
+                                              msg::forget_replica_request const& message) {
+    roster_.forget(message.node);
+    if (!message.node) {
+        handoff_.accept_loss();
+        monitor_.acknowledge_loss();
+    }
+    members_changed_ = true;
+    node_.wake_at(node_.now());
+    group_.respond(request.id, msg::empty_response{});
+}
+
+PEERKIT_DECL replication_status partitioned_machine::replication() const {
+    replication_status now = monitor_.status();
+    now.outgoing = source_.outgoing();
+    now.sole_copies = source_.sole_copies();
+    now.is_draining = is_draining_;
+    return now;
+}
+
+PEERKIT_DECL std::vector<map_problem> partitioned_machine::problems() const { return monitor_.problems(); }
+
 PEERKIT_DECL map_status partitioned_machine::status() const {
     return {.keys = store_.values() - presence_.hidden_values(),
             .bytes = store_.size(),
             .holders = placement_.storage_nodes().size(),
-            .lag = handoff_.incoming() + handoff_.outgoing(),
+            .lag = handoff_.incoming() + source_.outgoing(),
             .is_ready = handoff_.knows_sources(),
             .disk = store_.disk_error()};
 }
 
 PEERKIT_DECL std::function<std::size_t()> partitioned_machine::backlog(bool is_leaving) {
-    if (is_leaving) start_draining();
+    if (is_leaving && store_.has_log()) source_.keep_replicas();
+    if (is_leaving && !announcement_.is_restarting) start_draining();
     return [this, is_leaving, writes = client_.backlog(), increments = totals_.backlog()] {
-        // All partitions have the same number of owners. If that is 0, this node stops without handing off its data.
-        bool const has_successor = !placement_.owners(0).empty();
-        return writes() + increments() + (is_leaving && has_successor ? handoff_.outgoing() : 0);
+        // Without a successor, this node stops with its data.
+        bool const hands_off = is_leaving && is_draining_ && placement_.owner_count() != 0;
+        return writes() + increments() + (hands_off ? source_.outgoing() : 0);
     };
 }
 
@@ -125,7 +184,9 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
     case request_kind::poll_changes: return group_.dispatch<msg::poll_changes_request>(*request, watch_server_);
     case request_kind::wake_watcher: return group_.dispatch<msg::wake_watcher_request>(*request, watch_client_);
     case request_kind::fetch_record: return group_.dispatch<msg::fetch_record_request>(*request, server_);
-    case request_kind::list_partitions: return group_.dispatch<msg::list_partitions_request>(*request, handoff_);
+    case request_kind::list_partitions: return group_.dispatch<msg::list_partitions_request>(*request, source_);
+    case request_kind::survey: return group_.dispatch<msg::survey_request>(*request, source_);
+    case request_kind::forget_replica: return group_.dispatch<msg::forget_replica_request>(*request, *this);
     case request_kind::open_sync: return group_.dispatch<msg::open_sync_request>(*request, sync_server_);
     case request_kind::sync_ranges: return group_.dispatch<msg::sync_ranges_request>(*request, sync_server_);
     default: return group_.reject(id, data_error::malformed);
@@ -133,15 +194,16 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
 }
 
 PEERKIT_DECL void partitioned_machine::on_event(gossip::event const& event) {
+    problems_.on_event(event);
     if (group_.on_event(event)) {
         members_changed_ = true;
         presence_.on_member_changed(event.subject);
         if (group_.find(event.subject) == nullptr) store_.clock().forget(event.subject);
     }
     // A refutation means that others suspected this node, and dropped it from their views in the meantime.
-    may_be_stale_ = may_be_stale_ || event.kind == gossip::event_kind::self_refuted;
+    was_refuted_ = was_refuted_ || event.kind == gossip::event_kind::self_refuted;
     // Recomputing the placement is expensive, so a burst of events shares one update.
-    if (members_changed_ || may_be_stale_) node_.wake_at(node_.now());
+    if (members_changed_ || was_refuted_) node_.wake_at(node_.now());
 }
 
 PEERKIT_DECL void partitioned_machine::on_tick() {
@@ -149,13 +211,23 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
     group_.on_tick();
     // Before the others' entries arrive, this node would consider itself the sole owner of an empty map.
     if (!has_announced_ && group_.is_settled()) {
-        has_announced_ = members_changed_ = true;
+        has_announced_ = true;
         announce();
     }
-    members_changed_ = members_changed_ || now >= placement_.next_deadline();
+    members_changed_ = members_changed_ || now >= roster_.next_deadline();
     refresh_placement();
+    follow_disk_state();
     store_.on_tick();
     handoff_.on_tick();
+    monitor_.on_tick();
+    if (problems_.is_log_due()) problems_.log(problems());
+    msg::node_report const view = handoff_.view_report();
+    if (!view.is_receiving && !view.has_unavailable && placement_.owner_count() != 0) {
+        // A node that owns nothing surveys nobody, so the others' rosters decide.
+        if (announcement_.weight != 0) completeness_.on_synced();
+        roster_.retire_absent(placement_.has_enough_nodes());
+    }
+    if (std::exchange(reported_acks_, source_.acks()) != source_.acks() && is_draining_) node_.postpone_leave();
     presence_.on_tick();
     client_.on_tick();
     batcher_.on_tick();
@@ -163,7 +235,7 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
     list_client_.on_tick();
     watch_server_.on_tick();
     watch_client_.on_tick();
-    std::size_t const remaining = handoff_waiters_.empty() ? 0 : handoff_.outgoing();
+    std::size_t const remaining = handoff_waiters_.empty() ? 0 : source_.outgoing();
     while (!handoff_waiters_.empty() && (remaining == 0 || handoff_waiters_.begin()->first <= now)) {
         result<void> const outcome = remaining == 0 ? result<void>{} : fail(data_error::not_handed_over, remaining);
         handoff_waiters_.extract(handoff_waiters_.begin()).mapped()(outcome);
@@ -172,7 +244,7 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
 }
 
 PEERKIT_DECL void partitioned_machine::on_stop() {
-    group_.erase_entries();
+    group_.stop();
     batcher_.stop();
     client_.stop();
     totals_.stop();
@@ -184,9 +256,9 @@ PEERKIT_DECL void partitioned_machine::on_stop() {
 PEERKIT_DECL std::string_view partitioned_machine::check_invariants() const {
     for (std::string_view const violation :
          {map_machine::check_invariants(), placement_.check_invariants(), handoff_.check_invariants(),
-          batcher_.check_invariants(), server_.check_invariants(), client_.check_invariants(),
-          totals_.check_invariants(), list_client_.check_invariants(), watch_server_.check_invariants(),
-          watch_client_.check_invariants()}) {
+          source_.check_invariants(), batcher_.check_invariants(), server_.check_invariants(),
+          client_.check_invariants(), totals_.check_invariants(), list_client_.check_invariants(),
+          watch_server_.check_invariants(), watch_client_.check_invariants()}) {
         if (!violation.empty()) return violation;
     }
     return {};
@@ -202,26 +274,54 @@ PEERKIT_DECL void partitioned_machine::refresh_placement() {
     time_point const previous_input = std::exchange(last_input_, now);
     if (!has_announced_) return;
     bool const was_paused = previous_input != never && now - previous_input > pause_threshold;
-    bool const may_be_stale = std::exchange(may_be_stale_, false) || was_paused;
-    bool const view_changed = std::exchange(members_changed_, false) && placement_.update();
-    if (!may_be_stale && !view_changed) return;
-    handoff_.restart(may_be_stale);
+    bool const was_refuted = std::exchange(was_refuted_, false);
+    if (was_refuted) completeness_.on_refuted();
+    bool view_changed = false;
+    if (std::exchange(members_changed_, false)) {
+        std::vector<storage_node> const before = placement_.storage_nodes();
+        roster_.update();
+        view_changed = placement_.update();
+        auto const is_gone = [&nodes = placement_.storage_nodes()](storage_node const& node) {
+            return std::ranges::find(nodes, node) == nodes.end();
+        };
+        if (view_changed) completeness_.on_view_changed(std::ranges::any_of(before, is_gone));
+    }
+    if (!was_refuted && !was_paused && !view_changed) return;
+    source_.restart();
+    handoff_.restart(was_refuted || was_paused);
     watch_server_.restart();
     watch_client_.restart();
 }
 
 PEERKIT_DECL void partitioned_machine::announce() {
+    if (!has_announced_) return;
     byte_sink part;
     announcement_.write(part);
     group_.announce(0, part.take());
-}
-
-PEERKIT_DECL void partitioned_machine::start_draining() {
-    if (std::exchange(announcement_.weight, 0) == 0 || !has_announced_) return;
-    announce();
     group_.put_entries(); // by the next tick, a node that is leaving no longer accepts entries
     members_changed_ = true;
     refresh_placement();
+}
+
+PEERKIT_DECL void partitioned_machine::start_draining() {
+    is_draining_ = true;
+    weight_ = 0;
+    bool const was_restarting = std::exchange(announcement_.is_restarting, false);
+    if (std::exchange(announcement_.weight, 0) != 0 || was_restarting) announce();
+}
+
+PEERKIT_DECL void partitioned_machine::follow_disk_state() {
+    if (!store_.disk_error() && announcement_.weight == weight_) return;
+    auto const others = std::ranges::count_if(placement_.storage_nodes(), [this](storage_node const& node) {
+        return !node.is_draining && node.id != node_.id();
+    });
+    bool const steps_down = store_.disk_error() && std::cmp_greater_equal(others, placement_.write_quorum());
+    std::uint32_t const weight = steps_down ? 0 : weight_;
+    if (weight == announcement_.weight || (!steps_down && node_.now() < stepped_down_until_)) return;
+    announcement_.weight = weight;
+    stepped_down_until_ = node_.now() + disk_hold_time;
+    announce();
+    if (steps_down) server_.abandon_disk_waits();
 }
 
 } // namespace data::detail

@@ -28,22 +28,28 @@ PEERKIT_DECL result<void> placement::check(partition_options const& options) {
 }
 
 PEERKIT_DECL bool placement::update() {
-    update_awaited();
     storage_nodes_.clear();
     replication_factor_ = write_quorum_ = 1;
+    fails_on_loss_ = false;
     rendezvous live, live_or_awaited;
+    // Each node has its own deadlines for awaited nodes, so these must not affect the view or the owners.
+    bool has_awaited = false;
+    for (auto const& [id, node] : roster_.holders()) {
+        if (!node.is_expected || !roster_.is_awaited(node)) continue;
+        live_or_awaited.add(id, node.entry.weight, node.entry.zone);
+        has_awaited = true;
+    }
     word_hash view{0};
     for (auto const& [id, participant] : group_.members()) {
-        if (participant.parts.empty() || (!participant.is_alive() && !awaited_until_.contains(id))) continue;
+        if (participant.parts.empty() || !participant.is_alive()) continue;
         auto const entry = msg::placement_entry::parse(participant.parts.front());
         if (!entry || !entry->may_have_data) continue;
         live_or_awaited.add(id, entry->weight, entry->zone);
-        // Each node has its own deadlines for awaited nodes, so these must not affect the view or the owners.
-        if (!participant.is_alive()) continue;
         live.add(id, entry->weight, entry->zone);
-        storage_nodes_.push_back({id, participant.token});
+        storage_nodes_.push_back({id, participant.token, !entry->storage_id, entry->weight == 0});
         replication_factor_ = std::max(replication_factor_, entry->replication_factor);
         write_quorum_ = std::max(write_quorum_, entry->write_quorum);
+        fails_on_loss_ = fails_on_loss_ || entry->fails_on_loss;
         // Hashing the token makes a restart change the view, even if nobody noticed that the node was down.
         byte_sink hash_input;
         hash_input.raw(id.bytes);
@@ -60,7 +66,7 @@ PEERKIT_DECL bool placement::update() {
                 owners_[partition].push_back({id, group_.find(id)->token});
         }
         is_fallback_[partition] = false;
-        if (awaited_until_.empty() || !is_owner(partition)) continue;
+        if (!has_awaited || !is_owner(partition)) continue;
         std::vector<node_id> const usual_owners = owners_among(live_or_awaited, partition);
         is_fallback_[partition] = std::ranges::find(usual_owners, group_.node().id()) == usual_owners.end();
     }
@@ -70,12 +76,6 @@ PEERKIT_DECL bool placement::update() {
                                     [&](auto const& nodes) { return !nodes.empty() && nodes.front() == candidate; });
     });
     return view_changed;
-}
-
-PEERKIT_DECL time_point placement::next_deadline() const noexcept {
-    time_point earliest = never;
-    for (auto const& [id, deadline] : awaited_until_) earliest = std::min(earliest, deadline);
-    return earliest;
 }
 
 PEERKIT_DECL std::optional<std::size_t> placement::rank(std::size_t partition, node_id const& id) const noexcept {
@@ -88,7 +88,9 @@ PEERKIT_DECL std::optional<std::size_t> placement::rank(std::size_t partition, n
 PEERKIT_DECL std::string_view placement::check_invariants() const {
     if (write_quorum_ > replication_factor_) return "the write quorum exceeds the replication factor";
     for (storage_node const& live : storage_nodes_) {
-        if (awaited_until_.contains(live.id)) return "a live storage node is awaited";
+        auto const known = roster_.holders().find(live.id);
+        if (live.id != group_.node().id() && (known == roster_.holders().end() || known->second.absent_since != never))
+            return "a live storage node is not present on the roster";
     }
     for (std::size_t partition = 0; partition < partition_count; ++partition) {
         std::vector<storage_node> const& nodes = owners_[partition];
@@ -97,24 +99,10 @@ PEERKIT_DECL std::string_view placement::check_invariants() const {
         if (!nodes.empty() &&
             std::ranges::find(primaries_, nodes.front().token, &storage_node::token) == primaries_.end())
             return "a partition's primary is missing from the list of primaries";
-        if (is_fallback_[partition] && (awaited_until_.empty() || !is_owner(partition)))
-            return "this node is a fallback owner without replacing a failed node";
+        if (is_fallback_[partition] && !is_owner(partition))
+            return "this node is a fallback for a partition that it does not own";
     }
     return {};
-}
-
-PEERKIT_DECL void placement::update_awaited() {
-    time_point const now = group_.node().now();
-    // A node that left or closed the map is no longer in the group, and nobody waits for it.
-    for (storage_node const& previous : storage_nodes_) {
-        group::participant const* const participant = group_.find(previous.id);
-        if (participant != nullptr && !participant->is_alive())
-            awaited_until_[previous.id] = saturating_add(now, wait_for_return_);
-    }
-    std::erase_if(awaited_until_, [&](auto const& awaited) {
-        group::participant const* const participant = group_.find(awaited.first);
-        return awaited.second <= now || participant == nullptr || participant->is_alive();
-    });
 }
 
 PEERKIT_DECL std::vector<node_id> placement::owners_among(rendezvous const& candidates, std::size_t partition) const {

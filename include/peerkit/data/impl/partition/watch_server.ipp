@@ -55,7 +55,7 @@ PEERKIT_DECL void watch_server::on_tick() {
 }
 
 PEERKIT_DECL std::string_view watch_server::check_invariants() const {
-    if (!sessions_.empty() && !handoff_.can_list(placement_.view()))
+    if (!sessions_.empty() && !handoff_.check_listable(placement_.view()))
         return "a watch session is open on an incomplete primary";
     std::size_t total = 0;
     for (auto const& [watcher, session] : sessions_) {
@@ -76,7 +76,8 @@ PEERKIT_DECL std::string_view watch_server::check_invariants() const {
 
 PEERKIT_DECL void watch_server::open(gossip::request_id id, watcher_key const& watcher,
                                      msg::poll_changes_request const& message) {
-    if (!handoff_.can_list(message.view)) return group_.reject(id, data_error::owners_changing);
+    if (auto const listable = handoff_.check_listable(message.view); !listable)
+        return group_.reject(id, listable.error());
     if (auto const previous = sessions_.find(watcher); previous != sessions_.end()) close(previous);
     if (sessions_.size() >= max_sessions) return group_.reject(id, {data_error::too_many_watchers, max_sessions});
     std::string prefix{message.prefix};

@@ -99,7 +99,7 @@ PEERKIT_DECL void pubsub_machine::on_tick() {
 }
 
 PEERKIT_DECL void pubsub_machine::on_stop() {
-    group_.erase_entries();
+    group_.stop();
     deadlines_.clear();
     waiting_.clear();
 }

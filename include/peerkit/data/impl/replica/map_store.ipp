@@ -13,8 +13,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 PEERKIT_DECL map_store::map_store(host& node, map_options const& options, std::size_t partitions)
-    : node_{node}, max_bytes_{options.max_bytes}, tombstone_retention_{options.keep_erasures}, replicas_(partitions),
-      clock_{node} {}
+    : node_{node}, max_bytes_{options.max_bytes}, tombstone_retention_{options.keep_erasures},
+      evicts_values_{options.evict_when_full}, replicas_(partitions), complete_marks_(partitions), clock_{node} {}
 
 PEERKIT_DECL result<void> map_store::check(map_options const& options) {
     if (options.max_bytes == 0) return fail(data_error::bad_option, 0, "max_bytes");
@@ -47,7 +47,20 @@ PEERKIT_DECL void map_store::release(std::size_t partition) {
         usage_.remove(version);
         return true;
     });
+    if (usage_.memory + refused_size_ <= max_bytes_) refused_size_ = 0;
     if (log_) log_->release(released->partition());
+}
+
+PEERKIT_DECL void map_store::mark_complete(std::size_t partition, bool is_complete) {
+    if (complete_marks_[partition] == is_complete) return;
+    complete_marks_[partition] = is_complete;
+    if (log_) log_->mark_complete(static_cast<std::uint16_t>(partition), is_complete);
+}
+
+PEERKIT_DECL void map_store::set_roster(byte_view encoded) {
+    if (std::ranges::equal(roster_, encoded)) return;
+    roster_.assign(encoded.begin(), encoded.end());
+    if (log_) log_->set_roster(roster_);
 }
 
 PEERKIT_DECL record map_store::make_record(record_key key, std::optional<std::string_view> value,
@@ -74,7 +87,11 @@ PEERKIT_DECL void map_store::report_rejected_write(error const& reason) {
 
 PEERKIT_DECL void map_store::on_tick() {
     if (disk_error_ && !is_writing_) node_.wake_at(retry_at_);
-    if (next_expiry_ != 0) expire_due(deadline_kind::value, clock_.now());
+    if (next_expiry_ != 0) {
+        std::uint64_t const now = clock_.now();
+        report_unfreed(now);
+        expire_due(deadline_kind::value, now);
+    }
     if (next_collection_ != 0) expire_due(deadline_kind::tombstone, age());
 }
 
@@ -98,8 +115,18 @@ PEERKIT_DECL void map_store::expire_due(deadline_kind kind, std::uint64_t now) {
     node_.wake_at(node_.now() + std::chrono::microseconds{wait});
 }
 
+PEERKIT_DECL void map_store::report_unfreed(std::uint64_t now) {
+    std::uint64_t const before = std::exchange(reported_until_, now);
+    auto const [from, until] = std::minmax(before, now);
+    if (!on_change || until < next_expiry_ || (now >= before && trusts_clock())) return;
+    for (auto const& local : replicas_) {
+        if (local) local->for_each_expiring(from, until, [this](record const& value) { on_change(&value, &value); });
+    }
+}
+
 PEERKIT_DECL void map_store::begin_log(map_log::file_state const& file, bool is_damaged) {
     log_.emplace(file);
+    was_damaged_ = is_damaged;
     // Every file needs a complete snapshot, so a new map writes one and an interrupted snapshot starts again.
     needs_snapshot_ = is_damaged || file.size == 0 || file.is_snapshot_file;
     if (size() != 0) trust_local_clock_at_ = saturating_add(node_.now(), tombstone_retention_);
@@ -148,16 +175,55 @@ PEERKIT_DECL result<void> map_store::make_room(std::size_t size) {
     if (log_ && log_->queued_bytes() > max_queued_bytes) return fail(data_error::disk_behind);
     // A write that needs no extra memory is allowed even when the map is over its limit.
     if (size == 0) return {};
-    for (std::size_t tried = 0; usage_.memory + size > max_bytes_;) {
-        if (usage_.tombstones == 0 || tried == partitions()) return fail(data_error::map_full, max_bytes_);
-        if (replicas_[eviction_cursor_] && replicas_[eviction_cursor_]->evict_tombstone()) {
-            tried = 0;
-        } else {
-            ++tried;
-            eviction_cursor_ = (eviction_cursor_ + 1) % partitions();
-        }
+    while (usage_.memory + size > max_bytes_) {
+        // A value that can never fit must not empty the map first.
+        if (evict_tombstone() || expire_early() || (evicts_values_ && size <= max_bytes_ && evict_value())) continue;
+        if (size <= max_bytes_) refused_size_ = size;
+        return fail(data_error::map_full, max_bytes_);
     }
     return {};
+}
+
+PEERKIT_DECL bool map_store::evict_tombstone() {
+    for (std::size_t tried = 0; usage_.tombstones != 0 && tried < partitions(); ++tried) {
+        if (replicas_[eviction_cursor_] && replicas_[eviction_cursor_]->evict_tombstone()) return true;
+        eviction_cursor_ = (eviction_cursor_ + 1) % partitions();
+    }
+    return false;
+}
+
+PEERKIT_DECL bool map_store::expire_early() {
+    // Refusing writes is worse than trusting a clock that no peer has confirmed, unless a peer contradicts it.
+    std::uint64_t const now = clock_.now();
+    if (next_expiry_ == 0 || now < next_expiry_ || !clock_.has_majority()) return false;
+    auto const due = std::ranges::find_if(replicas_, [now](auto const& local) {
+        std::uint64_t const deadline = local ? local->next_deadline(deadline_kind::value) : 0;
+        return deadline != 0 && deadline <= now;
+    });
+    if (due != replicas_.end()) (*due)->expire_next(deadline_kind::value);
+    return due != replicas_.end();
+}
+
+PEERKIT_DECL bool map_store::evict_value() {
+    // Like Redis, approximate the oldest value by sampling, which needs no index. Hash order is random.
+    replica* source = nullptr;
+    record oldest;
+    std::size_t samples = 0;
+    std::uint64_t const start = node_.random();
+    for (std::size_t i = 0; i < partitions() && samples < eviction_samples; ++i) {
+        replica* const local = find(static_cast<std::size_t>((start + i) % partitions()));
+        auto const sample = [&](std::uint64_t, record const& version) {
+            if (version.is_ephemeral || version.key.is_counter || !local->versions().covers(version)) return true;
+            if (source == nullptr || version.timestamp < oldest.timestamp) {
+                source = local;
+                oldest = version;
+            }
+            return ++samples < eviction_samples;
+        };
+        if (local != nullptr && local->records().for_each({start}, sample) && start != 0)
+            local->records().for_each({0, start - 1}, sample);
+    }
+    return source != nullptr && source->collect(oldest);
 }
 
 PEERKIT_DECL void map_store::usage::add(record const& version) noexcept {
@@ -175,6 +241,7 @@ PEERKIT_DECL void map_store::usage::remove(record const& version) noexcept {
 PEERKIT_DECL void map_store::on_changed(replica const& source, record const* before, record const* after) {
     if (before != nullptr) usage_.remove(*before);
     if (after != nullptr) usage_.add(*after);
+    if (usage_.memory + refused_size_ <= max_bytes_) refused_size_ = 0;
     std::uint64_t& next = after != nullptr && after->is_tombstone ? next_collection_ : next_expiry_;
     if (after != nullptr && after->deadline != 0 && (next == 0 || after->deadline < next)) {
         next = after->deadline;
@@ -196,7 +263,8 @@ PEERKIT_DECL void map_store::on_floor_raised(replica const& source) {
 PEERKIT_DECL void map_store::advance_snapshot() {
     // Compacting only after proportional growth bounds the write amplification.
     constexpr std::uint64_t min_garbage = std::uint64_t{1} << 20U;
-    bool const needs_compaction = !log_->is_snapshotting() && log_->file_size() > size() + size() / 2 + min_garbage;
+    bool const needs_compaction =
+        !log_->is_snapshotting() && (log_->is_outdated() || log_->file_size() > size() + size() / 2 + min_garbage);
     if (std::exchange(needs_snapshot_, false) || needs_compaction) {
         log_->begin_snapshot(node_.random());
         snapshot_ = snapshot_cursor{};
@@ -222,6 +290,10 @@ PEERKIT_DECL void map_store::advance_snapshot() {
             for (auto const& [writer, sequence] : local->versions().entries())
                 on_version_raised(*local, writer, sequence);
         }
+        for (std::size_t i = 0; i < partitions(); ++i) {
+            if (complete_marks_[i]) log_->mark_complete(static_cast<std::uint16_t>(i), true);
+        }
+        if (!roster_.empty()) log_->set_roster(roster_);
     });
 }
 

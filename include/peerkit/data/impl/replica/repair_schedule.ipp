@@ -35,8 +35,13 @@ PEERKIT_DECL void repair_schedule::on_tick() {
     std::vector<node_id> peers = live_peers();
     std::erase_if(queue_, [&](node_id const& id) { return !std::ranges::binary_search(peers, id); });
     // When all replicas start together, none is ready. Visiting each peer once breaks the deadlock.
-    if (!is_ready_) std::erase_if(peers, [&](node_id const& id) { return synced_peers_.contains(id); });
-    is_ready_ = is_ready_ || (peers.empty() && group_.is_settled());
+    auto const is_synced = [&](node_id const& id) { return synced_peers_.contains(id); };
+    is_ready_ = is_ready_ || (group_.is_settled() && std::ranges::all_of(group_.members(), [&](auto const& member) {
+                                  return member.first == group_.node().id() || !member.second.may_be_alive() ||
+                                         is_synced(member.first);
+                              }));
+    // If the remaining peers are unreachable, one of the others may have become ready in the meantime.
+    if (!is_ready_ && !std::exchange(has_failed_, false)) std::erase_if(peers, is_synced);
     if (queue_.empty() && !peers.empty())
         queue_.push_back(peers[static_cast<std::size_t>(group_.node().random() % peers.size())]);
     next_periodic_ = now + sync_interval;
@@ -67,6 +72,7 @@ PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
         is_ready_ = is_ready_ || finished->is_peer_ready();
         if (!is_ready_) synced_peers_.insert(peer_);
     }
+    has_failed_ = !outcome;
     if (is_full) unmerged_ = finished->peer_versions();
     // Retrying soon with a full map would only download and reject the same records again.
     duration const backoff = is_full ? full_backoff : failure_backoff;

@@ -113,7 +113,10 @@ PEERKIT_DECL result<void> replica::store_if_room(std::uint64_t hash, record cons
     std::size_t const freed = before != nullptr && !before->view().is_tombstone ? memory_cost(before->view()) : 0;
     if (auto const room = owner_.make_room(memory_cost(after) - std::min(freed, memory_cost(after))); !room)
         return room;
-    store(hash, records_.find(hash, after.key), &after);
+    stored_record const* const current = records_.find(hash, after.key);
+    // If the old value has expired or been evicted meanwhile, its memory was counted twice.
+    if (freed != 0 && (current == nullptr || current->view().is_tombstone)) return store_if_room(hash, after);
+    store(hash, current, &after);
     return {};
 }
 

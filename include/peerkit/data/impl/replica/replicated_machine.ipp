@@ -87,6 +87,16 @@ PEERKIT_DECL map_status replicated_machine::status() const {
             .disk = store_.disk_error()};
 }
 
+PEERKIT_DECL std::vector<map_problem> replicated_machine::problems() const {
+    std::vector<map_problem> all = problems_.current();
+    if (!repair_.status().is_ready) {
+        all.push_back({data_error::not_ready,
+                       problems_.subject() + (group_.is_settled() ? " has not finished its initial sync"
+                                                                  : " is waiting for this node to find its peers")});
+    }
+    return all;
+}
+
 PEERKIT_DECL std::function<std::size_t()> replicated_machine::backlog(bool leaves) {
     auto const is_done = std::make_shared<bool>(false);
     std::weak_ptr<bool> const weak = is_done;
@@ -115,6 +125,7 @@ PEERKIT_DECL void replicated_machine::on_request(node_id const& from, gossip::re
 }
 
 PEERKIT_DECL void replicated_machine::on_event(gossip::event const& event) {
+    problems_.on_event(event);
     if (group_.on_event(event)) on_member_changed(event.subject);
 }
 
@@ -126,6 +137,7 @@ PEERKIT_DECL void replicated_machine::on_tick() {
     acks_.poll();
     repair_.on_tick();
     presence_.on_tick();
+    if (problems_.is_log_due()) problems_.log(problems());
     bool const is_ready = repair_.status().is_ready;
     while (!ready_waiters_.empty() && (is_ready || ready_waiters_.begin()->first <= node_.now())) {
         completion const done = std::move(ready_waiters_.extract(ready_waiters_.begin()).mapped());
@@ -135,7 +147,7 @@ PEERKIT_DECL void replicated_machine::on_tick() {
 }
 
 PEERKIT_DECL void replicated_machine::on_stop() {
-    group_.erase_entries();
+    group_.stop();
     acks_.stop();
     ready_waiters_.clear();
 }

@@ -24,6 +24,9 @@ PEERKIT_DECL void log_change::write(byte_sink& out) const {
         out.varint(fields.sequence);
         break;
     case change_kind::raise_floor: out.u64(fields.timestamp); break;
+    case change_kind::set_roster: out.text(fields.value); break;
+    case change_kind::mark_complete:
+    case change_kind::unmark_complete:
     case change_kind::release_partition:
     case change_kind::begin_snapshot:
     case change_kind::end_snapshot: break;
@@ -51,6 +54,9 @@ PEERKIT_DECL std::optional<log_change> log_change::read(byte_reader& in) noexcep
         change.fields.sequence = read_varint(in);
         break;
     case change_kind::raise_floor: change.fields.timestamp = in.u64(); break;
+    case change_kind::set_roster: change.fields.value = read_text(in); break;
+    case change_kind::mark_complete:
+    case change_kind::unmark_complete:
     case change_kind::release_partition:
     case change_kind::begin_snapshot:
     case change_kind::end_snapshot: break;

@@ -45,6 +45,12 @@ PEERKIT_DECL map_loader::load_error map_loader::load(byte_view file, bool is_sna
 
 PEERKIT_DECL bool map_loader::finish() {
     last_file_.header.partitions = static_cast<std::uint16_t>(store_.partitions());
+    // Format 1 does not record which replicas were complete, and its writers assumed that all were.
+    bool const is_format_1 = last_file_.size != 0 && last_file_.header.format == 1 && store_.roster().empty();
+    if (is_damaged_ || is_format_1) {
+        for (std::size_t i = 0; i < store_.partitions(); ++i)
+            store_.mark_complete(i, !is_damaged_ && store_.partitions() != 1);
+    }
     store_.begin_log(last_file_, is_damaged_);
     return is_damaged_;
 }
@@ -68,6 +74,9 @@ PEERKIT_DECL void map_loader::apply(log_change const& change) {
         break;
     case change_kind::raise_floor: store_.get_or_create(partition).raise_floor(fields.timestamp); break;
     case change_kind::release_partition: store_.release(partition); break;
+    case change_kind::mark_complete: store_.mark_complete(partition, true); break;
+    case change_kind::unmark_complete: store_.mark_complete(partition, false); break;
+    case change_kind::set_roster: store_.set_roster(as_bytes(fields.value)); break;
     case change_kind::begin_snapshot: is_snapshot_intact_ = true; break;
     case change_kind::end_snapshot: is_complete_ = is_snapshot_intact_; break;
     }

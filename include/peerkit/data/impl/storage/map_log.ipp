@@ -33,10 +33,21 @@ PEERKIT_DECL void map_log::release(std::uint16_t partition) {
     append({change_kind::release_partition, partition});
 }
 
+PEERKIT_DECL void map_log::mark_complete(std::uint16_t partition, bool is_complete) {
+    // A mark vouches for the version vector too, so the deferred entries must precede it.
+    if (is_complete && !pending_versions_.empty()) close_frame();
+    append({is_complete ? change_kind::mark_complete : change_kind::unmark_complete, partition});
+}
+
+PEERKIT_DECL void map_log::set_roster(byte_view roster) {
+    append({change_kind::set_roster, 0, {.value = as_text(roster)}});
+}
+
 PEERKIT_DECL void map_log::begin_snapshot(std::uint64_t salt) {
     if (!file_.is_snapshot_file) {
         file_.header.previous_salt = std::exchange(file_.header.salt, salt);
         file_.header.previous_size = std::exchange(file_.size, 0);
+        file_.header.format = file_.header.preferred_format();
         file_.is_snapshot_file = true;
     }
     append({change_kind::begin_snapshot});

@@ -14,6 +14,7 @@
 #include <peerkit/net/pubsub.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -36,6 +37,10 @@ public:
 
         [[nodiscard]] data::map_status status() const {
             return replicated != nullptr ? replicated->status() : partitioned->status();
+        }
+        [[nodiscard]] bool has_problem(data::data_error code) const {
+            auto const all = replicated != nullptr ? replicated->troubles() : partitioned->troubles();
+            return std::ranges::any_of(all, [code](peerkit::node::trouble const& found) { return found.why == code; });
         }
     };
 
@@ -65,6 +70,9 @@ private:
     PEERKIT_DECL void read(api_call const& call, http_responder to);
     PEERKIT_DECL void list_or_watch(attached_map map, api_call const& call, http_responder to);
     PEERKIT_DECL void write(api_call const& call, http_responder to) const;
+    /// Adds a route that calls `operate(map, rest of the path, responder)` for the partitioned map in its path.
+    template <typename Operation>
+    void add_operation(std::string_view path, Operation operate);
 
     api_router& routes_;
     data_streams streams_;

@@ -108,6 +108,11 @@ public:
 
     [[nodiscard]] bool running() const noexcept { return check_running() && (logic().running() || left_); }
     [[nodiscard]] bool knows_members() const noexcept { return knows_members_at_ <= now(); }
+    [[nodiscard]] bool may_have_unseen_peers() const noexcept {
+        return knows_members_at_ != time_point::min() && (!has_search_result_ || logic().alive_count() > 1);
+    }
+    void on_backlog_progress() noexcept { last_backlog_progress_ = now(); }
+    [[nodiscard]] time_point last_backlog_progress() const noexcept { return last_backlog_progress_; }
     [[nodiscard]] ip_endpoint const& local() const noexcept { return local_; }
     [[nodiscard]] sys::socket_handle datagram_handle() const noexcept {
         return stopped() ? sys::no_socket : datagram_handle_;
@@ -120,6 +125,7 @@ public:
     [[nodiscard]] message_handlers& handlers() noexcept { return handlers_; }
     [[nodiscard]] open_requests& requests() noexcept { return requests_; }
     [[nodiscard]] std::vector<std::weak_ptr<backlog_source>>& backlog_sources() noexcept { return backlog_sources_; }
+    [[nodiscard]] std::vector<std::weak_ptr<trouble_source>>& trouble_sources() noexcept { return trouble_sources_; }
     [[nodiscard]] trust_follower& trust() noexcept { return trust_; }
     [[nodiscard]] address_follower const& addresses() const noexcept { return addresses_; }
 
@@ -185,9 +191,12 @@ private:
     open_requests requests_;
     subscribers subscribers_{*this, notices_};
     std::vector<std::weak_ptr<backlog_source>> backlog_sources_;
+    std::vector<std::weak_ptr<trouble_source>> trouble_sources_;
     crypto::secure_rng random_;
 
     time_point knows_members_at_ = never;
+    time_point last_backlog_progress_{};
+    bool has_search_result_ = false;
     std::vector<std::shared_ptr<pending_operation>> joining_;
     std::shared_ptr<gate> left_; ///< exists once the node leaves; opened when it has left
 };

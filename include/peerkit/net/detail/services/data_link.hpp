@@ -8,6 +8,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/replica/map_machine.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/io/virtual_host.hpp>
@@ -50,6 +51,10 @@ public:
     void run(std::shared_ptr<Machine> const& machine) {
         connect(machine, [&target = *machine](bool is_leaving) { return target.backlog(is_leaving); });
     }
+    [[nodiscard]] PEERKIT_DECL static std::vector<peerkit::node::trouble> troubles_of(
+        data::detail::map_machine const& map);
+    /// Adds a map's problems to the node's `troubles` until the link closes.
+    PEERKIT_DECL void report_problems(data::detail::map_machine const& map);
     /// Called after each input and once on closing, so that a persistent map can write its changes.
     std::function<void(bool is_closed)> after_input;
     /// Stops the machine and discards deferred calls. Idempotent.
@@ -101,6 +106,7 @@ public:
                               response_handler on_response) override;
     PEERKIT_DECL void respond(gossip::request_id to, data::detail::bytes response) override;
     PEERKIT_DECL void wake_at(time_point when) override;
+    PEERKIT_DECL void postpone_leave() override;
     PEERKIT_DECL void notify(error code, std::string text) override;
 
 private:
@@ -117,7 +123,7 @@ private:
     std::shared_ptr<data::detail::machine> machine_;
     stop_state::hook stop_hook_;
     event_listener events_;
-    std::shared_ptr<void> backlog_;
+    std::shared_ptr<void> backlog_, troubles_;
     node_timer timer_;
     time_point timer_deadline_ = never;
     bool is_tick_posted_ = false;

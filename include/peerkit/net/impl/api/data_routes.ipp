@@ -9,6 +9,7 @@
 #include <peerkit/data/error.hpp>
 #include <peerkit/net/detail/api/data_routes.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -20,6 +21,7 @@ namespace net::detail {
 [[nodiscard]] inline http_response data_refusal(error const& why) {
     using enum data::data_error;
     if (why == map_full || why == disk_behind) return api_error(507, why.message());
+    if (why == replica_is_present) return api_error(409, why.message());
     bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large || why == bad_option;
     return api_error(is_wrong ? 400 : 503, why.message());
 }
@@ -59,6 +61,16 @@ namespace net::detail {
     return out;
 }
 
+template <typename Operation>
+void data_routes::add_operation(std::string_view path, Operation operate) {
+    routes_.add("POST", path, [this, operate](api_call const& call, http_responder to) {
+        auto const found = find(call, to);
+        if (!found) return;
+        if (found->map.partitioned == nullptr) return to(api_error(400, "this applies only to a partitioned map"));
+        operate(*found->map.partitioned, found->key.value_or(""), std::move(to));
+    });
+}
+
 PEERKIT_DECL void data_routes::attach(std::shared_ptr<pubsub> topics, bool has_routes) {
     topics_ = std::move(topics);
     if (!has_routes) return;
@@ -78,6 +90,23 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
     routes_.add("GET", "/maps/", on_read, api_parameters::own);
     routes_.add("PUT", "/maps/", on_write, api_parameters::own);
     routes_.add("DELETE", "/maps/", on_write, api_parameters::own);
+    add_operation("/drain/", [](partitioned_map& shards, std::string const&, http_responder to) {
+        data::replication_status const now = shards.replication();
+        if (!now.is_draining && shards.status().holders < 2)
+            return to(api_error(409, "no other node stores this map, so there is nowhere to drain to"));
+        // The drain continues after this call times out, and clients follow it in GET /health.
+        shards.hand_over(duration::zero(), [answer = answer_when_done(std::move(to))](result<void> const& done) {
+            answer(!done && done.error() == data::data_error::not_handed_over ? result<void>{} : done);
+        });
+    });
+    add_operation("/forget/", [](partitioned_map& shards, std::string const& node, http_responder to) {
+        auto const id = node_id::parse(node);
+        if (!id) return to(api_error(400, "name a node by its full id, as in /forget/MAP/ID: " + id.error().message()));
+        shards.forget(*id, answer_when_done(std::move(to)));
+    });
+    add_operation("/accept-loss/", [](partitioned_map& shards, std::string const&, http_responder to) {
+        shards.accept_loss(answer_when_done(std::move(to)));
+    });
 }
 
 PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
@@ -89,7 +118,8 @@ PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
         out.gauge("topic_queued_bytes", "Bytes queued for subscribers.").sample(counted.queued_bytes);
     }
     if (maps_.empty()) return;
-    auto const of_each_map = [&out, all = health()](auto const& figure) {
+    std::vector<map_health> const all = health();
+    auto const of_each_map = [&](auto const& figure) {
         for (map_health const& map : all) out.sample(figure(map.status), {{"map", map.name}});
     };
     out.gauge("map_keys", "Keys stored on this node, by map.");
@@ -102,6 +132,24 @@ PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
     of_each_map([](data::map_status const& of) { return of.lag; });
     out.gauge("map_disk_failing", "1 while a map cannot be written to disk.");
     of_each_map([](data::map_status const& of) { return of.disk ? 1U : 0U; });
+    out.gauge("map_full", "1 while a map is refusing writes for lack of memory.");
+    for (auto const& [name, map] : maps_)
+        out.sample(map.has_problem(data::data_error::map_full) ? 1U : 0U, {{"map", name}});
+    out.gauge("map_options_differ", "1 while participants have opened a map with different options.");
+    for (auto const& [name, map] : maps_)
+        out.sample(map.has_problem(data::data_error::options_differ) ? 1U : 0U, {{"map", name}});
+    if (std::ranges::none_of(all, &map_health::is_partitioned)) return;
+    auto const of_each_partitioned = [&](auto figure) {
+        for (map_health const& map : all) {
+            if (map.is_partitioned) out.sample(std::uint64_t{map.replication.*figure}, {{"map", map.name}});
+        }
+    };
+    out.gauge("map_unavailable_partitions", "Partitions of this primary that have no complete replica within reach.");
+    of_each_partitioned(&data::replication_status::unavailable);
+    out.gauge("map_under_replicated_partitions", "Partitions that are short of the replication factor.");
+    of_each_partitioned(&data::replication_status::under_replicated);
+    out.counter("map_lost_partitions", "Partitions that this node has declared lost.");
+    of_each_partitioned(&data::replication_status::lost);
 }
 
 PEERKIT_DECL std::optional<data_routes::place> data_routes::find(api_call const& call, http_responder& to) const {
@@ -124,7 +172,10 @@ PEERKIT_DECL bool data_routes::may_read(api_call const& call, http_responder& to
 
 PEERKIT_DECL std::vector<map_health> data_routes::health() const {
     std::vector<map_health> all;
-    for (auto const& [name, map] : maps_) all.push_back({name, map.partitioned != nullptr, map.status()});
+    for (auto const& [name, map] : maps_) {
+        all.push_back({name, map.partitioned != nullptr, map.status()});
+        if (map.partitioned != nullptr) all.back().replication = map.partitioned->replication();
+    }
     return all;
 }
 

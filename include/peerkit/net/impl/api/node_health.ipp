@@ -23,13 +23,23 @@ inline void write_texts(json_writer& out, std::string_view name, std::vector<std
     out.close(']');
 }
 
+inline void write_replication(json_writer& out, data::replication_status const& now) {
+    out.key("replication").open('{').field("replicas", now.replicas).field("synced", now.is_synced);
+    out.field("draining", now.is_draining).field("incoming", now.incoming).field("outgoing", now.outgoing);
+    out.field("sole_copies", now.sole_copies).field("unavailable", now.unavailable);
+    out.field("under_replicated", now.under_replicated).field("lost", now.lost).key("absent").open('[');
+    for (node_id const& id : now.absent) out.value(id.to_string());
+    out.close(']').close('}');
+}
+
 inline void write_maps(json_writer& out, std::vector<map_health> const& maps) {
     out.key("maps").open('[');
-    for (auto const& [name, is_partitioned, now] : maps) {
+    for (auto const& [name, is_partitioned, now, replication] : maps) {
         out.open('{').field("name", name).field("kind", is_partitioned ? "partitioned" : "replicated");
         out.field("keys", now.keys).field("bytes", now.bytes).field("holders", now.holders).field("lag", now.lag);
         out.field("ready", now.is_ready);
         if (now.disk) out.field("trouble", now.disk->message());
+        if (is_partitioned) write_replication(out, replication);
         out.close('}');
     }
     out.close(']');

@@ -38,7 +38,7 @@ inline void write_membership(node_base const& of, metrics_writer& out) {
     }
     out.gauge("ready", "1 if ready; 0 while a misconfiguration or duplicate identity isolates this node.")
         .sample(of.ready() ? 1 : 0);
-    out.gauge("troubles", "Current connectivity problems.").sample(of.troubles().size());
+    out.gauge("troubles", "Current problems with connectivity and maps.").sample(of.troubles().size());
 }
 
 /// The dead come first. All nodes choose the same members, so that an alert can count how many nodes agree.
@@ -73,9 +73,11 @@ inline void write_absent(node_base const& of, metrics_writer& out) {
 
 inline void write_peer_problems(node_base const& of, metrics_writer& out) {
     std::set<std::pair<std::string, std::string_view>> problems;
-    for (peerkit::node::trouble const& one : of.troubles())
+    for (peerkit::node::trouble const& one : of.troubles()) {
+        if (one.why.domain() == "data") continue; // maps have metrics of their own
         problems.emplace(one.where.port != 0 ? one.where.to_string() : one.where.address.to_string(),
                          cause_label(one.why));
+    }
     out.gauge("peer_problem", "1 for each address with a connectivity problem, by cause.");
     for (auto const& [peer, cause] : problems) out.sample(1, {{"peer", peer}, {"cause", cause}});
 }

@@ -64,8 +64,9 @@ PEERKIT_DECL std::size_t flushing::backlog_left() const {
 }
 
 PEERKIT_DECL asio::awaitable<void> flushing::wait(duration timeout, bool leaves) {
-    time_point const end = saturating_add(on_->now(), timeout);
+    time_point end = saturating_add(on_->now(), timeout);
     while (!on_->stopped() && on_->logic().running()) {
+        if (leaves) end = std::max(end, saturating_add(on_->last_backlog_progress(), timeout));
         while (!sends_.empty() && sends_.back()->finished()) sends_.pop_back();
         std::erase_if(questions_, [](auto const& one) { return one->finished(); });
         for (auto& question : spread_.step(on_->logic().engine(), on_->now())) ask(std::move(question));

@@ -25,6 +25,7 @@
 #include <asio/use_awaitable.hpp>
 
 #include <algorithm>
+#include <iterator>
 #ifndef PEERKIT_COMPILED
 #    include <filesystem> // released programs may rely on it
 #endif
@@ -510,14 +511,14 @@ PEERKIT_NODE_DECL std::vector<peerkit::node::trouble> node_base::troubles() cons
     std::vector<peerkit::node::trouble> copies;
     runtime_->logic().for_each_trouble(runtime_->now(),
                                        [&](peerkit::node::trouble const& one) { copies.push_back(with_cause(one)); });
+    for (auto const& weak : runtime_->trouble_sources()) {
+        if (auto const source = weak.lock()) std::ranges::move((*source)(), std::back_inserter(copies));
+    }
     return copies;
 }
 
 PEERKIT_NODE_DECL bool node_base::ready() const {
-    bool lasting = false;
-    runtime_->logic().for_each_trouble(runtime_->now(),
-                                       [&](peerkit::node::trouble const& one) { lasting |= one.lasting; });
-    return !lasting;
+    return std::ranges::none_of(troubles(), &peerkit::node::trouble::lasting);
 }
 
 PEERKIT_NODE_DECL std::size_t node_base::alive_count() const noexcept { return runtime_->logic().alive_count(); }
@@ -661,6 +662,17 @@ PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_backlog(backlog_source so
     runtime_->backlog_sources().push_back(made);
     return made;
 }
+
+PEERKIT_NODE_DECL void node_base::postpone_leave() noexcept { runtime_->on_backlog_progress(); }
+
+PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_troubles(trouble_source source) {
+    auto shared = std::make_shared<trouble_source>(std::move(source));
+    std::erase_if(runtime_->trouble_sources(), [](auto const& weak) { return weak.expired(); });
+    runtime_->trouble_sources().push_back(shared);
+    return shared;
+}
+
+PEERKIT_NODE_DECL bool node_base::may_have_unseen_peers() const noexcept { return runtime_->may_have_unseen_peers(); }
 
 PEERKIT_NODE_DECL std::shared_ptr<stop_state> const& node_base::stopping() const noexcept {
     return runtime_->stopping();

@@ -3,10 +3,23 @@
 #ifndef PEERKIT_NET_IMPL_NODE_NODE_RUNTIME_IPP
 #define PEERKIT_NET_IMPL_NODE_NODE_RUNTIME_IPP
 
+#include <peerkit/discovery/error.hpp>
 #include <peerkit/net/detail/node/node_runtime.hpp>
+
+#include <cerrno>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
+namespace detail {
+
+/// Whether a failed search shows that the source lists no peers or does not exist, as opposed to being unreachable.
+[[nodiscard]] inline bool means_no_peers(std::optional<error> const& failure) noexcept {
+    using enum discovery::discovery_error;
+    if (failure == unavailable) return failure->position() == ENOENT;
+    return failure == unresolved || failure == nobody_found || failure == unsupported || failure == not_running;
+}
+
+} // namespace detail
 
 PEERKIT_DECL node_runtime::node_runtime(asio::any_io_executor on, options from)
     : node_context{std::move(on), std::move(from.logic), from.tunables}, sockets_{std::move(from.sockets)},
@@ -239,6 +252,8 @@ PEERKIT_DECL void node_runtime::emit_event(gossip::event const& in_outbox) {
         duration const patience = may_get_answers ? 3 * tunables().probe_period : duration{};
         knows_members_at_ = std::min(knows_members_at_, now() + patience);
     }
+    if (event.kind == discovery_found || (event.kind == discovery_failed && detail::means_no_peers(event.what)))
+        has_search_result_ = true;
     if (event.kind == joined) {
         knows_members_at_ = time_point::min();
         for (auto const& caller : std::exchange(joining_, {})) caller->finish({});

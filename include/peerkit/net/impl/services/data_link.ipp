@@ -51,6 +51,17 @@ PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> mach
         });
 }
 
+PEERKIT_DECL std::vector<peerkit::node::trouble> data_link::troubles_of(data::detail::map_machine const& map) {
+    std::vector<peerkit::node::trouble> troubles;
+    for (auto& [code, text] : map.problems())
+        troubles.push_back({.why = code, .lasting = code == data::data_error::not_ready, .nodes = std::move(text)});
+    return troubles;
+}
+
+PEERKIT_DECL void data_link::report_problems(data::detail::map_machine const& map) {
+    troubles_ = node_->add_troubles([&map] { return troubles_of(map); });
+}
+
 PEERKIT_DECL void data_link::close() {
     auto const keep_alive = shared_from_this();
     if (machine_) machine_->on_stop();
@@ -59,6 +70,7 @@ PEERKIT_DECL void data_link::close() {
     node_ = {};
     events_.reset();
     backlog_.reset();
+    troubles_.reset();
     timer_.cancel();
     deferred_.clear();
     if (auto const callback = std::exchange(after_input, nullptr)) callback(true);
@@ -121,7 +133,7 @@ PEERKIT_DECL std::uint64_t data_link::wall_clock() const {
 PEERKIT_DECL data::detail::digest data_link::hash(byte_view content) const { return crypto::content_hash(content); }
 
 PEERKIT_DECL std::size_t data_link::cluster_size() const {
-    return node_ && node_->knows_members() ? node_->alive_count() : 0;
+    return node_ && node_->knows_members() && !node_->may_have_unseen_peers() ? node_->alive_count() : 0;
 }
 
 PEERKIT_DECL std::optional<data_link::member> data_link::find(node_id const& id) const {
@@ -188,6 +200,10 @@ PEERKIT_DECL void data_link::wake_at(time_point when) {
             tick(*self);
         });
     }
+}
+
+PEERKIT_DECL void data_link::postpone_leave() {
+    if (node_) node_->postpone_leave();
 }
 
 PEERKIT_DECL void data_link::notify(error code, std::string text) {

@@ -30,7 +30,7 @@ PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& local_node
     if (auto const checked = data::check_map_name(name); !checked) return fail(checked.error());
     if (auto const checked = data::detail::placement::check(partitioning); !checked) return fail(checked.error());
     if (auto const checked = data::detail::map_store::check(options); !checked) return fail(checked.error());
-    auto link = detail::data_link::open(local_node, "peerkit/shards/" + std::string{name});
+    auto link = detail::data_link::open(local_node, std::string{data::detail::partitioned_topic_prefix}.append(name));
     if (!link) return fail(link.error());
     auto const machine = std::make_shared<data::detail::partitioned_machine>(**link, options, partitioning);
     partitioned_map map{std::make_shared<state>(state{*link, machine, partitioning.timeout}), local_node.executor()};
@@ -40,6 +40,7 @@ PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& local_node
     if (!attached) return fail(attached.error());
     machine->begin();
     (*link)->run(machine);
+    (*link)->report_problems(*machine);
     return map;
 }
 
@@ -92,6 +93,16 @@ PEERKIT_DECL std::vector<node_id> partitioned_map::owners(std::string_view key) 
 
 PEERKIT_DECL data::map_status partitioned_map::status() const { return state_->machine->status(); }
 
+PEERKIT_DECL std::vector<peerkit::node::trouble> partitioned_map::troubles() const {
+    return detail::data_link::troubles_of(*state_->machine);
+}
+
+PEERKIT_DECL data::replication_status partitioned_map::replication() const { return state_->machine->replication(); }
+
+PEERKIT_DECL result<void> partitioned_map::prepare_restart() {
+    return state_->link->change([this] { return state_->machine->prepare_restart(); });
+}
+
 PEERKIT_DECL void partitioned_map::start_get(state& self, std::string_view key,
                                              completer<std::optional<std::string>> const& done) {
     self.link->begin(done, [&] { self.machine->get(key, self.timeout, done, done.interest()); });
@@ -127,6 +138,11 @@ PEERKIT_DECL void partitioned_map::start_list(state& self, std::string const& pr
 
 PEERKIT_DECL void partitioned_map::start_handoff(state& self, duration timeout, completer<void> const& done) {
     self.link->begin(done, [&] { self.machine->hand_over(timeout, done); });
+}
+
+PEERKIT_DECL void partitioned_map::start_forget(state& self, std::optional<node_id> const& node,
+                                                completer<void> const& done) {
+    self.link->begin(done, [&] { self.machine->forget(node, self.timeout, done); });
 }
 
 } // namespace net

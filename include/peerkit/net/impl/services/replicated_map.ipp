@@ -65,7 +65,7 @@ PEERKIT_DECL result<replicated_map> replicated_map::open(node_base& local_node, 
                                                          data::map_options const& options) {
     if (auto const checked = data::check_map_name(name); !checked) return fail(checked.error());
     if (auto const checked = data::detail::map_store::check(options); !checked) return fail(checked.error());
-    auto link = detail::data_link::open(local_node, "peerkit/map/" + std::string{name});
+    auto link = detail::data_link::open(local_node, std::string{data::detail::replicated_topic_prefix}.append(name));
     if (!link) return fail(link.error());
     replicated_map map{std::make_shared<state>(*link, options), local_node.executor()};
     map.closer_ = subscription{[self = map.state_] { self->link->close(); }};
@@ -74,6 +74,7 @@ PEERKIT_DECL result<replicated_map> replicated_map::open(node_base& local_node, 
     if (!attached) return fail(attached.error());
     map.state_->machine->begin();
     (*link)->run(map.state_->machine);
+    (*link)->report_problems(*map.state_->machine);
     return map;
 }
 
@@ -133,6 +134,10 @@ PEERKIT_DECL subscription replicated_map::watch_queued(std::string_view prefix,
 }
 
 PEERKIT_DECL data::map_status replicated_map::status() const { return state_->machine->status(); }
+
+PEERKIT_DECL std::vector<peerkit::node::trouble> replicated_map::troubles() const {
+    return detail::data_link::troubles_of(*state_->machine);
+}
 
 PEERKIT_DECL void replicated_map::start_confirm(state& self, std::size_t replicas, duration timeout,
                                                 completer<void> const& done) {

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <cstddef>
@@ -32,7 +33,17 @@ enum class request_kind : std::uint8_t {
     list_keys,
     poll_changes,
     wake_watcher,
+    survey,
+    forget_replica,
+    ping,
+    forward,
 };
+
+[[nodiscard]] inline node_id read_node_id(byte_reader& in) noexcept {
+    node_id id;
+    copy_bytes(in.bytes(id.bytes.size()), id.bytes);
+    return id;
+}
 
 struct request_envelope {
     static constexpr std::size_t header_size = 9;
@@ -81,6 +92,35 @@ struct response_envelope {
 /// A success with nothing to report.
 struct empty_response {
     static void write(byte_sink&) noexcept {}
+};
+
+/// Tests the path to a map's participant. It has no body.
+struct ping_request {
+    static constexpr request_kind kind = request_kind::ping;
+
+    static void write(byte_sink&) noexcept {}
+};
+
+/// Carries a request around a broken link. The origin sends it to a third participant, which passes it on to the target
+/// and returns the target's response unchanged.
+struct forward_request {
+    static constexpr request_kind kind = request_kind::forward;
+
+    node_id origin{}, target{};
+    std::uint32_t timeout_ms = 0;
+    byte_view request{}; ///< including its envelope
+
+    void write(byte_sink& out) const {
+        out.raw(origin.bytes);
+        out.raw(target.bytes);
+        out.u32(timeout_ms);
+        out.raw(request);
+    }
+    [[nodiscard]] static std::optional<forward_request> parse(byte_view bytes) noexcept {
+        byte_reader in{bytes};
+        forward_request const message{read_node_id(in), read_node_id(in), in.u32(), in.bytes(in.remaining())};
+        return in ? std::optional{message} : std::nullopt;
+    }
 };
 
 /// The value of a gossiped entry with which a member announces that it has opened pub/sub or a map.

@@ -20,8 +20,8 @@ TEST_CASE("rebalancing gives a new node its share and keeps the replication fact
     CHECK(c.map(3).status().keys > 800);
 }
 
-TEST_CASE("a failed node's keys are re-replicated only after wait_for_return") {
-    partitioned_cluster c{4};
+TEST_CASE("a failed node's keys are re-replicated only after wait_for_return if it has a directory") {
+    partitioned_cluster c{4, {}, {.directory = "maps"}};
     c.fill(0, 2'000, "v");
     c.power_off(3);
     std::size_t const left = c.copies();

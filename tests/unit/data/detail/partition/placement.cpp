@@ -19,6 +19,7 @@ struct placement_fixture {
         peerkit::byte_sink part;
         entry.write(part);
         REQUIRE(members.on_event(host.add_member(tests::numbered_id(number), number, part.take())));
+        known.update();
         layout.update();
     }
     [[nodiscard]] std::size_t partitions_of(std::uint64_t number) const {
@@ -29,7 +30,9 @@ struct placement_fixture {
 
     tests::lone_host host;
     group members{host, {}};
-    placement layout{members, std::chrono::minutes{1}};
+    map_store store{host, {}, partition_count};
+    roster known{members, store, std::chrono::minutes{1}};
+    placement layout{members, known};
 };
 
 } // namespace

@@ -40,6 +40,6 @@ TEST_CASE("each log change has the documented layout and is rejected if truncate
 }
 
 TEST_CASE("a log change with an unknown kind or an oversized partition is rejected") {
-    CHECK_FALSE(decode(peerkit::as_bytes("\x08\x01")));
+    CHECK_FALSE(decode(peerkit::as_bytes("\x0b\x01")));
     CHECK_FALSE(decode(peerkit::as_bytes("\x05\x80\x80\x04"))); // 65,536 must not wrap to partition 0
 }

@@ -120,7 +120,7 @@ TEST_CASE("a newer format, the wrong kind of map and a corrupt header are reject
     tests::lone_host host;
     map_store store{host, {}, 1};
     map_loader loader{store};
-    CHECK(loader.load(map_file_header{.format = 2}.encode(), false) == map_loader::load_error::newer_format);
+    CHECK(loader.load(map_file_header{.format = 3}.encode(), false) == map_loader::load_error::newer_format);
     CHECK(loader.load(map_file_header{.partitions = 1'024}.encode(), false) == map_loader::load_error::wrong_map_kind);
     CHECK(loader.load(bytes(100), false) == map_loader::load_error::bad_header);
 }

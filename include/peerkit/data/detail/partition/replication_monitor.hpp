@@ -1,0 +1,65 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Derives a partitioned map's readiness and problems from its roster and handoff.
+#ifndef PEERKIT_DATA_DETAIL_PARTITION_REPLICATION_MONITOR_HPP
+#define PEERKIT_DATA_DETAIL_PARTITION_REPLICATION_MONITOR_HPP
+
+#include <peerkit/core/clock.hpp>
+#include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/partition/handoff.hpp>
+#include <peerkit/data/detail/partition/placement.hpp>
+#include <peerkit/data/detail/partition/roster.hpp>
+#include <peerkit/data/detail/replica/map_problems.hpp>
+#include <peerkit/data/map.hpp>
+#include <peerkit/detail/config.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+/// A node becomes ready once no node in its view has a partition left to receive, so that a rollout may stop the next
+/// one. Unavailable partitions do not count: the nodes that have them may be waiting for this one to be ready. It then
+/// stays ready, or one crash would take every node out of its load balancer.
+class replication_monitor {
+public:
+    replication_monitor(group const& participants, map_problems const& common, roster const& known,
+                        placement const& layout, handoff const& transfers) noexcept
+        : group_{participants}, common_{common}, roster_{known}, placement_{layout}, handoff_{transfers} {}
+
+    /// Fills in all but the fields about outgoing partitions.
+    [[nodiscard]] PEERKIT_DECL replication_status status() const;
+    [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const;
+    /// Stops reporting past losses as a problem.
+    void acknowledge_loss() noexcept { recently_lost_ = 0; }
+    PEERKIT_DECL void on_tick();
+
+private:
+    static constexpr duration loss_report_time = std::chrono::minutes{15};
+
+    [[nodiscard]] PEERKIT_DECL map_problem loss(std::uint64_t partitions) const;
+    /// "node A" or "nodes A, B"
+    [[nodiscard]] PEERKIT_DECL static std::string names_of(std::vector<node_id> const& nodes);
+    PEERKIT_DECL void add_option_mismatch(std::vector<map_problem>& problems) const;
+
+    group const& group_;
+    map_problems const& common_;
+    roster const& roster_;
+    placement const& placement_;
+    handoff const& handoff_;
+    std::uint64_t logged_lost_ = 0, recently_lost_ = 0;
+    time_point last_loss_ = time_point::min();
+    bool is_ready_ = false;
+};
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/data/impl/partition/replication_monitor.ipp>
+#endif
+
+#endif

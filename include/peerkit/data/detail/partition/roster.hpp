@@ -1,0 +1,87 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Remembers which nodes hold a partitioned map's data, whether or not they are reachable.
+#ifndef PEERKIT_DATA_DETAIL_PARTITION_ROSTER_HPP
+#define PEERKIT_DATA_DETAIL_PARTITION_ROSTER_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/replica/map_store.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/data/placement_messages.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+/// The nodes that may have acknowledged writes. Those with files are stored with the data, so a node that restarts knows
+/// whom to wait for.
+///
+/// Invariant: an absent node stays on the roster until every partition is complete without it, or an operator forgets it.
+/// Rosters are not exchanged. Each node reports whether it is waiting, and a partition waits while any node is.
+class roster {
+public:
+    struct holder {
+        msg::placement_entry entry{};
+        time_point absent_since = never;
+        bool is_suspect = false;
+        bool is_expected = false; ///< it has failed or is restarting, as opposed to having left
+    };
+
+    roster(group const& participants, map_store& store, duration wait_for_return) noexcept
+        : group_{participants}, store_{store}, wait_for_return_{wait_for_return} {}
+
+    /// Reads the stored roster, or starts one.
+    PEERKIT_DECL void load();
+    /// @see msg::placement_entry::storage_id
+    [[nodiscard]] std::uint64_t storage_id() const noexcept { return storage_id_; }
+    /// Whether the stored roster named other nodes.
+    [[nodiscard]] bool was_shared() const noexcept { return was_shared_; }
+    /// Whether the latest change is on disk, or cannot get there.
+    [[nodiscard]] bool is_stored() const noexcept { return store_.is_durable(log_position_) || store_.disk_error(); }
+
+    /// Applies the group's current state. Call it again at `next_deadline`.
+    PEERKIT_DECL void update();
+    [[nodiscard]] PEERKIT_DECL time_point next_deadline() const noexcept;
+    /// Removes the absent nodes, because every partition is complete without them. With fewer nodes than the
+    /// replication factor, those that are awaited stay.
+    PEERKIT_DECL void retire_absent(bool has_enough_nodes);
+    /// Removes an absent node, or all of them.
+    PEERKIT_DECL void forget(std::optional<node_id> const& node);
+
+    /// Excludes this node.
+    [[nodiscard]] std::map<node_id, holder> const& holders() const noexcept { return holders_; }
+    [[nodiscard]] PEERKIT_DECL std::vector<node_id> absent() const;
+    /// Whether a node is absent, but may still return with its data. Without files, only a suspect may.
+    [[nodiscard]] PEERKIT_DECL bool is_awaited(holder const& node) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_waiting() const noexcept;
+
+private:
+    /// Returns nullopt unless the participant is a storage node.
+    [[nodiscard]] PEERKIT_DECL static std::optional<msg::placement_entry> entry_of(group::participant const& node);
+    PEERKIT_DECL void add_participants();
+    PEERKIT_DECL void store();
+
+    group const& group_;
+    map_store& store_;
+    duration wait_for_return_;
+    std::uint64_t storage_id_ = 0, log_position_ = 0;
+    std::map<node_id, holder> holders_;
+    time_point updated_at_ = never;
+    bool was_shared_ = false;
+};
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/data/impl/partition/roster.ipp>
+#endif
+
+#endif

@@ -1,0 +1,142 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Implementation of data/detail/partition/survey_client.hpp.
+#ifndef PEERKIT_DATA_IMPL_PARTITION_SURVEY_CLIENT_IPP
+#define PEERKIT_DATA_IMPL_PARTITION_SURVEY_CLIENT_IPP
+
+#include <peerkit/data/detail/partition/retry.hpp>
+#include <peerkit/data/detail/partition/survey_client.hpp>
+
+#include <algorithm>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+PEERKIT_DECL void survey_client::restart(bool owns_any) {
+    round_start_ = sent_;
+    peers_.clear();
+    for (storage_node const& peer : placement_.storage_nodes()) {
+        if (owns_any && peer.id != group_.node().id())
+            peers_[peer.id] = {peer.token, peer.is_release_0_2, peer.is_draining};
+    }
+    missing_responses_ = peers_.size();
+    next_stall_log_ = group_.node().now() + stall_log_delay;
+}
+
+PEERKIT_DECL msg::node_report survey_client::combined_with(msg::node_report own) const noexcept {
+    for (auto const& [id, peer] : peers_) {
+        own.has_history |= peer.report.has_history;
+        own.is_waiting |= peer.report.is_waiting;
+        own.is_receiving |= peer.report.is_receiving;
+        own.has_unavailable |= peer.report.has_unavailable;
+        own.is_established |= peer.report.is_established;
+        own.absent = std::max(own.absent, peer.report.absent);
+    }
+    return own;
+}
+
+PEERKIT_DECL void survey_client::acknowledge(node_id const& peer, msg::partition_fingerprint const& merged) {
+    peer_state& former_owner = peers_.at(peer);
+    if (former_owner.is_release_0_2 && merged.fingerprint == 0) return; // it never listed the partition
+    former_owner.pending_acks[merged.partition] = merged.fingerprint;
+    former_owner.ack_log_position = store_.log_position();
+}
+
+PEERKIT_DECL void survey_client::refresh() {
+    refresh_start_ = sent_;
+    group_.node().wake_at(group_.node().now());
+}
+
+PEERKIT_DECL bool survey_client::is_fresh() const noexcept {
+    return std::ranges::all_of(peers_, [this](auto const& peer) { return peer.second.answered > refresh_start_; });
+}
+
+PEERKIT_DECL void survey_client::on_tick(bool needs_news, bool is_syncing) {
+    time_point const now = group_.node().now();
+    if (now >= next_repair_ && !peers_.empty()) {
+        next_repair_ = now + repair_interval;
+        auto const last_request = [](auto const& peer) { return peer.second.last_request; };
+        peer_state& peer = std::ranges::min_element(peers_, {}, last_request)->second;
+        if (peer.next_request == never) peer.next_request = now;
+    }
+    for (auto& [id, peer] : peers_) {
+        if (peer.has_request_in_flight) continue;
+        time_point due = peer.next_request;
+        if (peer.failures == 0 && peer.answered != 0) {
+            bool const can_ack = !peer.pending_acks.empty() && store_.is_durable(peer.ack_log_position);
+            bool const has_news = peer.report.is_receiving || peer.report.has_unavailable;
+            if (needs_news || has_news || can_ack) due = std::min(due, peer.last_request + news_interval);
+            if ((can_ack && !is_syncing) || peer.answered <= refresh_start_) due = now;
+        }
+        if (due <= now)
+            send(id, peer);
+        else
+            group_.node().wake_at(due);
+    }
+    log_if_stalled(now);
+}
+
+PEERKIT_DECL void survey_client::send(node_id const& id, peer_state& peer) {
+    peer.has_request_in_flight = true;
+    peer.last_request = group_.node().now();
+    msg::survey_request request{placement_.view(), peer.digest};
+    if (!peer.pending_acks.empty() && store_.is_durable(peer.ack_log_position)) {
+        // If these are lost, the peer lists the partitions again, which queues new acknowledgements.
+        for (auto const& [partition, fingerprint] : std::exchange(peer.pending_acks, {}))
+            request.merged.push_back({partition, fingerprint});
+        request.known_digest = 0;
+    }
+    auto on_body = [this, id, number = ++sent_](result<byte_view> const& body) {
+        if (number > round_start_) on_response(id, number, body);
+    };
+    if (!peer.is_release_0_2) return group_.send(id, peer.token, request, timeout, on_body);
+    group_.send(id, peer.token, msg::list_partitions_request{request.view, std::move(request.merged)}, timeout,
+                on_body);
+}
+
+PEERKIT_DECL void survey_client::on_response(node_id const& from, std::uint64_t number, result<byte_view> const& body) {
+    time_point const now = group_.node().now();
+    peer_state& peer = peers_.at(from);
+    peer.has_request_in_flight = false;
+    group_.node().wake_at(now);
+    auto const response = peer.is_release_0_2 ? parse_release_0_2(body) : group::parse<msg::survey_response>(body);
+    if (!response) { // usually the views differ until gossip catches up
+        peer.digest = 0;
+        peer.next_request = now + 2 * retry_backoff(peer.failures++);
+        return;
+    }
+    bool const is_first = std::exchange(peer.answered, number) == 0;
+    if (is_first) --missing_responses_;
+    peer.failures = 0;
+    peer.next_request = never;
+    peer.digest = response->digest;
+    peer.report = response->report;
+    store_.clock().add_sample(from, response->clock);
+    on_response_(from, *response, is_first);
+}
+
+/// Release 0.2 keeps no evidence and takes every replica for complete, so its word counts for all partitions.
+PEERKIT_DECL result<msg::survey_response> survey_client::parse_release_0_2(result<byte_view> const& body) {
+    auto const list = group::parse<msg::list_partitions_response>(body);
+    if (!list) return fail(list.error());
+    msg::survey_response response{list->clock, {.has_history = true}};
+    for (std::size_t i = 0; i < partition_count; ++i) response.replicas.push_back({i, 0, msg::evidence::current});
+    for (auto const& [partition, fingerprint] : list->partitions)
+        response.replicas[partition].fingerprint = fingerprint;
+    return response;
+}
+
+PEERKIT_DECL void survey_client::log_if_stalled(time_point now) {
+    if (has_all_responses() || now < next_stall_log_) return;
+    next_stall_log_ = now + stall_log_interval;
+    auto const silent = std::ranges::find_if(peers_, [](auto const& peer) { return peer.second.answered == 0; });
+    group_.node().notify(data_error::owners_changing,
+                         "some keys of " + group_.node().topic() + " are unavailable: node " +
+                             to_string(silent->first.short_id()) +
+                             " is not responding or sees a different set of replicas; check its connectivity");
+}
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#endif

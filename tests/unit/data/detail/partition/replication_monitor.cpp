@@ -1,0 +1,85 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Readiness paces rollouts, and the problems of a map reach its node.
+#include <peerkit/data/detail/partition/replication_monitor.hpp>
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <utility>
+
+#include <support/data_clusters.hpp>
+
+using namespace std::chrono_literals;
+using peerkit::data::data_error;
+using tests::node_index;
+using tests::partitioned_cluster;
+
+TEST_CASE("a rollout that kills each node once its predecessor is ready loses nothing, at 100 ms RTT") {
+    for (std::size_t const nodes : {2U, 4U}) {
+        partitioned_cluster c{nodes};
+        c.set_seeds({0, 1});
+        c.fill(0, 1'000, "v");
+        c.net().set_profile(peerkit::sim::link_profile::intercontinental);
+        for (node_index i = 0; i < nodes; ++i) {
+            c.crash(i);
+            c.restart(i, peerkit::sim::memory::lost);
+            REQUIRE(c.eventually([&] { return c.ready(i); }));
+        }
+        CHECK(c.count_of(0, 1'000, "v") == 1'000);
+    }
+}
+
+TEST_CASE("a replicated map keeps its node from being ready until it has synced") {
+    tests::replicated_cluster c{2};
+    c.fill(0, 20'000);
+    c.net().set_profile(peerkit::sim::link_profile::intercontinental);
+    node_index const joiner = c.spawn();
+    REQUIRE(c.eventually([&] { return c.ready(joiner); }));
+    CHECK(c.map(joiner).status().keys == 20'000);
+}
+
+TEST_CASE("a node stays ready when another one crashes") {
+    partitioned_cluster c{3, {}, {.directory = "maps"}};
+    c.fill(0, 200, "v");
+    c.power_off(2);
+    CHECK_FALSE(c.eventually([&] { return !c.ready(0); }, 30s));
+    CHECK_FALSE(c.map(0).replication().is_synced);
+}
+
+TEST_CASE("too few nodes are a trouble until enough have joined") {
+    partitioned_cluster c{1, {.copies = 3}};
+    CHECK(c.has_trouble(0, data_error::too_few_owners));
+    c.spawn();
+    c.run_for(5s);
+    CHECK(c.has_trouble(0, data_error::under_replicated));
+    c.spawn();
+    c.run_for(5s);
+    CHECK(c[0].troubles().empty());
+}
+
+TEST_CASE("different replication factors are a trouble on both sides") {
+    partitioned_cluster const c{
+        3, [](node_index i) { return peerkit::data::partition_options{.copies = i == 0 ? 3U : 2U}; }};
+    CHECK(c.all([&](node_index i) { return c.has_trouble(i, data_error::options_differ); }));
+}
+
+TEST_CASE("a name that is used for both kinds of map is a trouble, unless one node opens both") {
+    partitioned_cluster c{2};
+    auto const other = peerkit::net::replicated_map::open(c[1], "test");
+    c.run_for(5s);
+    CHECK_FALSE(c.has_trouble(0, data_error::options_differ));
+    { auto const closed = std::move(c.apps[1].map); }
+    c.run_for(5s);
+    CHECK(c.all([&](node_index i) { return c.has_trouble(i, data_error::options_differ); }));
+}
+
+TEST_CASE("a full map is a trouble until it has room again") {
+    tests::replicated_cluster const c{1, {.max_bytes = 1'000}};
+    REQUIRE(c.map(0).set("a", std::string(800, 'v')));
+    REQUIRE_FALSE(c.map(0).set("b", std::string(800, 'v')));
+    CHECK(c.has_trouble(0, data_error::map_full));
+    REQUIRE(c.map(0).erase("a"));
+    CHECK(c[0].troubles().empty());
+}
