@@ -61,8 +61,10 @@ set(peerkit_core_headers
     peerkit/data/detail/group.hpp
     peerkit/data/detail/host.hpp
     peerkit/data/detail/partition/call_batcher.hpp
+    peerkit/data/detail/partition/completeness.hpp
     peerkit/data/detail/partition/counter_totals.hpp
     peerkit/data/detail/partition/handoff.hpp
+    peerkit/data/detail/partition/handoff_source.hpp
     peerkit/data/detail/partition/list_client.hpp
     peerkit/data/detail/partition/list_server.hpp
     peerkit/data/detail/partition/partition_client.hpp
@@ -70,7 +72,10 @@ set(peerkit_core_headers
     peerkit/data/detail/partition/partitioned_machine.hpp
     peerkit/data/detail/partition/pending_calls.hpp
     peerkit/data/detail/partition/placement.hpp
+    peerkit/data/detail/partition/replication_monitor.hpp
     peerkit/data/detail/partition/retry.hpp
+    peerkit/data/detail/partition/roster.hpp
+    peerkit/data/detail/partition/survey_client.hpp
     peerkit/data/detail/partition/watch_client.hpp
     peerkit/data/detail/partition/watch_server.hpp
     peerkit/data/detail/prefix_handlers.hpp
@@ -84,6 +89,7 @@ set(peerkit_core_headers
     peerkit/data/detail/replica/key_index.hpp
     peerkit/data/detail/replica/map_clock.hpp
     peerkit/data/detail/replica/map_machine.hpp
+    peerkit/data/detail/replica/map_problems.hpp
     peerkit/data/detail/replica/map_store.hpp
     peerkit/data/detail/replica/presence.hpp
     peerkit/data/detail/replica/record.hpp
@@ -94,6 +100,7 @@ set(peerkit_core_headers
     peerkit/data/detail/replica/stored_record.hpp
     peerkit/data/detail/replica/version_vector.hpp
     peerkit/data/detail/replica/write_acks.hpp
+    peerkit/data/detail/request_router.hpp
     peerkit/data/detail/storage/log_change.hpp
     peerkit/data/detail/storage/map_file.hpp
     peerkit/data/detail/storage/map_loader.hpp

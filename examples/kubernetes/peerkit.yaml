@@ -68,7 +68,7 @@ spec:
     spec:
       serviceAccountName: peerkit
       enableServiceLinks: false # would set PEERKIT_PORT to an address
-      terminationGracePeriodSeconds: 20 # for the leave message
+      terminationGracePeriodSeconds: 600 # for handing off partitioned maps; a node without any stops at once
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -101,7 +101,7 @@ spec:
             - name: api
               containerPort: 8000
               protocol: TCP
-          readinessProbe: # not ready: a wrong key or network name keeps the node from the others
+          readinessProbe: # paces a rollout: fails until the maps have synced, and with a wrong key or network name
             httpGet:
               path: /ready
               port: api

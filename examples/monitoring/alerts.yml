@@ -52,8 +52,8 @@ groups:
         for: 1m
         annotations:
           summary: >-
-            {{ $labels.node }} cannot join the other nodes. Run `peerkit-node status` on {{ $labels.node }} to see which
-            setting is wrong.
+            {{ $labels.node }} cannot join the other nodes, or is still syncing its maps. Run `peerkit-node status` on
+            {{ $labels.node }} to see why.
 
       # The nodes of the largest group report the address. They remember the problem for up to 5 minutes after it ends.
       - alert: PeerkitWrongKey
@@ -117,3 +117,48 @@ groups:
         annotations:
           summary: >-
             {{ $labels.node }} cannot store its state. Run `peerkit-node status` on {{ $labels.node }} to see why.
+
+      - alert: PeerkitMapUnavailable
+        expr: sum by (map) (peerkit_node_map_unavailable_partitions) > 0
+        for: 30s
+        annotations:
+          summary: >-
+            {{ $value }} partitions of the map {{ $labels.map }} have no replica within reach. Run `peerkit-node
+            status` to see which nodes to start.
+
+      - alert: PeerkitMapLostData
+        expr: group by (map) (increase(peerkit_node_map_lost_partitions_total[15m]) > 0)
+        annotations:
+          summary: >-
+            The map {{ $labels.map }} has lost partitions, and continues without their keys. Start the nodes that had
+            them, or restore a backup.
+
+      - alert: PeerkitMapUnderReplicated
+        expr: group by (map) (peerkit_node_map_under_replicated_partitions > 0)
+        for: 5m
+        annotations:
+          summary: >-
+            The map {{ $labels.map }} has fewer replicas than its replication factor. Run `peerkit-node status` to see
+            which nodes are missing.
+
+      - alert: PeerkitMapFull
+        expr: group by (node, map) (peerkit_node_map_full == 1)
+        for: 1m
+        annotations:
+          summary: >-
+            The map {{ $labels.map }} is full on {{ $labels.node }}. Erase keys, raise --map-size, or use --map-evict.
+
+      - alert: PeerkitMapDiskFails
+        expr: group by (node, map) (peerkit_node_map_disk_failing == 1)
+        for: 1m
+        annotations:
+          summary: >-
+            {{ $labels.node }} cannot store the map {{ $labels.map }}. Run `peerkit-node status` there to see why.
+
+      - alert: PeerkitMapOptionsDiffer
+        expr: group by (map) (peerkit_node_map_options_differ == 1)
+        for: 10m
+        annotations:
+          summary: >-
+            Nodes have opened the map {{ $labels.map }} with different options. Run `peerkit-node status` to see
+            which.

@@ -9,6 +9,7 @@
 #include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
 #include <node/commands/make_key.hpp>
+#include <node/commands/replicas.hpp>
 #include <node/commands/revoke.hpp>
 #include <node/commands/rotate_key.hpp>
 #include <node/commands/status.hpp>
@@ -45,7 +46,8 @@ settings. With --record, SIGUSR1 writes the recording so far.
 
 Exit status: 0 clean shutdown or successful command; 1 runtime failure (port in use, file exists, disk full, no
 response, a member without the new key); 2 invalid flag, variable or file; 3 stopped by a second signal, without a
-leave message; 4 the node's identity was revoked, so do not restart it.
+leave message; 4 the node's identity was revoked, so do not restart it; 5 stopped before handing off map keys that
+may have no other copy.
 
 A two-node cluster on one machine:
   peerkit-node psk net.key
@@ -293,6 +295,11 @@ void add_erasure(reader& all, data_request& to) {
     add_confirmations(all, to);
 }
 
+void add_whole_map(reader& all, data_request& to) {
+    add_map(all, to);
+    add_api_and_token(all, to.api);
+}
+
 void add_watch(reader& all, data_request& to) {
     add_map(all, to);
     add_prefix(all, to);
@@ -390,6 +397,12 @@ command_line all_commands() {
     add(all, {"set", "Data", "Set a map key"}, add_writing, set_value);
     add(all, {"erase", "Data", "Erase a map key"}, add_erasure, erase_value);
     add(all, {"watch", "Data", "Stream changes to a map"}, add_watch, watch_map);
+    add(all, {"drain", "Data", "Hand off a node's share of its partitioned maps, and wait until it is safe to remove"},
+        add_api_and_token, drain);
+    add(all, {"forget", "Data", "Stop waiting for a replica that will not return, and re-replicate its keys"},
+        add_removal, forget_replica);
+    add(all, {"accept-loss", "Data", "Let a map's unavailable partitions continue without their keys"}, add_whole_map,
+        accept_loss);
     return all;
 }
 

@@ -235,7 +235,7 @@ tests:
           - exp_labels: {node: c}
             exp_annotations:
               summary: >-
-                c cannot join the other nodes. Run `peerkit-node status` on c to see which setting is wrong.
+                c cannot join the other nodes, or is still syncing its maps. Run `peerkit-node status` on c to see why.
       - alertname: PeerkitNodeNotReady
         eval_time: 20m
         exp_alerts: []
@@ -261,7 +261,7 @@ tests:
           - exp_labels: {node: c}
             exp_annotations:
               summary: >-
-                c cannot join the other nodes. Run `peerkit-node status` on c to see which setting is wrong.
+                c cannot join the other nodes, or is still syncing its maps. Run `peerkit-node status` on c to see why.
       - alertname: PeerkitNodeNotReady
         eval_time: 20m
         exp_alerts: []
@@ -454,4 +454,64 @@ tests:
     promql_expr_test: # no other alert ever fires
       - expr: last_over_time(ALERTS{alertstate="firing",alertname!~"PeerkitStoreFails"}[1h])
         eval_time: 30m
+        exp_samples: []
+
+  - name: each problem of a map is reported while it lasts
+    interval: 1m
+    input_series:
+      - {series: 'peerkit_node_map_unavailable_partitions{job="peerkit",instance="a",node="a",map="m"}', values: '0x1 7x23 0x35'}
+      - {series: 'peerkit_node_map_lost_partitions_total{job="peerkit",instance="a",node="a",map="m"}', values: '0x14 7x45'}
+      - {series: 'peerkit_node_map_under_replicated_partitions{job="peerkit",instance="a",node="a",map="m"}', values: '0x1 7x23 0x35'}
+      - {series: 'peerkit_node_map_full{job="peerkit",instance="a",node="a",map="m"}', values: '0x1 1x23 0x35'}
+      - {series: 'peerkit_node_map_disk_failing{job="peerkit",instance="a",node="a",map="m"}', values: '0x1 1x23 0x35'}
+      - {series: 'peerkit_node_map_options_differ{job="peerkit",instance="a",node="a",map="m"}', values: '0x1 1x23 0x35'}
+    alert_rule_test:
+      - alertname: PeerkitMapUnavailable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {map: m}
+            exp_annotations:
+              summary: >-
+                7 partitions of the map m have no replica within reach. Run `peerkit-node status` to see which nodes
+                to start.
+      - alertname: PeerkitMapLostData
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {map: m}
+            exp_annotations:
+              summary: >-
+                The map m has lost partitions, and continues without their keys. Start the nodes that had them, or
+                restore a backup.
+      - alertname: PeerkitMapUnderReplicated
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {map: m}
+            exp_annotations:
+              summary: >-
+                The map m has fewer replicas than its replication factor. Run `peerkit-node status` to see which nodes
+                are missing.
+      - alertname: PeerkitMapFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {node: a, map: m}
+            exp_annotations:
+              summary: >-
+                The map m is full on a. Erase keys, raise --map-size, or use --map-evict.
+      - alertname: PeerkitMapDiskFails
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {node: a, map: m}
+            exp_annotations:
+              summary: >-
+                a cannot store the map m. Run `peerkit-node status` there to see why.
+      - alertname: PeerkitMapOptionsDiffer
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {map: m}
+            exp_annotations:
+              summary: >-
+                Nodes have opened the map m with different options. Run `peerkit-node status` to see which.
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 50m
         exp_samples: []

@@ -22,20 +22,19 @@ BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).res
 FIRST = BUILD / "peerkit-node"
 
 
-def build_first() -> None:
-    """Builds peerkit-node as it was at the first commit of this version of the protocol."""
-    commit = (SOURCE / "tests/versions/first_commit.txt").read_text().strip()
-    BUILD.mkdir(parents=True, exist_ok=True)
-    archive = BUILD / "source.tar"
+def build_release(commit: str, folder: pathlib.Path) -> None:
+    """Builds peerkit-node as it was at a commit, and puts it in the folder."""
+    folder.mkdir(parents=True, exist_ok=True)
+    archive = folder / "source.tar"
     taken = subprocess.run(["git", "-C", SOURCE, "archive", "-o", archive, commit], capture_output=True, text=True)
     if taken.returncode:
         skipping.skip(f"the history of this tree lacks commit {commit}: {taken.stderr.strip()}")
     with tarfile.open(archive) as files:
-        files.extractall(BUILD / "source")
+        files.extractall(folder / "source")
     options = ["-DCMAKE_BUILD_TYPE=None", "-DPEERKIT_BUILD_TESTS=OFF", "-DPEERKIT_BUILD_EXAMPLES=ON"]
-    subprocess.run(["cmake", "-S", BUILD / "source", "-B", BUILD / "build", *options], check=True)
-    subprocess.run(["cmake", "--build", BUILD / "build", "--target", "peerkit_node", "-j", "2"], check=True)
-    (BUILD / "build/examples/peerkit-node").rename(FIRST)
+    subprocess.run(["cmake", "-S", folder / "source", "-B", folder / "build", *options], check=True)
+    subprocess.run(["cmake", "--build", folder / "build", "--target", "peerkit_node", "-j", "2"], check=True)
+    (folder / "build/examples/peerkit-node").rename(folder / "peerkit-node")
 
 
 class TwoReleases(unittest.TestCase):
@@ -126,5 +125,5 @@ if __name__ == "__main__":
     if INSIDE not in os.environ and PROGRAM.exists() and not FIRST.exists():
         if os.environ.get("PEERKIT_FULL") != "1":
             skipping.skip(f"{FIRST} was not built: set PEERKIT_FULL=1")
-        build_first()
+        build_release((SOURCE / "tests/versions/first_commit.txt").read_text().strip(), BUILD)
     main()

@@ -5,6 +5,7 @@
 #include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
 #include <node/commands/make_key.hpp>
+#include <node/commands/replicas.hpp>
 #include <node/commands/revoke.hpp>
 #include <node/commands/rotate_key.hpp>
 #include <node/commands/status.hpp>
@@ -40,6 +41,9 @@ int leave(api_target const&) { return 0; }
 int reload(api_target const&) { return 0; }
 int publish(data_request const&) { return 0; }
 int subscribe(data_request const&) { return 0; }
+int drain(api_target const&) { return 0; }
+int forget_replica(member_choice const&) { return 0; }
+int accept_loss(data_request const&) { return 0; }
 int print_value(data_request const&) { return 0; }
 int set_value(data_request const&) { return 0; }
 int erase_value(data_request const&) { return 0; }

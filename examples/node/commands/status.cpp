@@ -45,6 +45,12 @@ std::string count_text(std::uint64_t count, std::string const& noun) {
 /// A node of the first release has no such route.
 bool is_ready(std::string const& api) { return ask(api, "/ready").status != 503; }
 
+/// Whether only maps keep the node from being ready, which ends by itself.
+bool is_syncing(std::string const& api) {
+    std::vector<std::string> const reasons = texts_in(node_answer{api, "/ready"}.root(), "reasons");
+    return std::ranges::all_of(reasons, [](std::string const& reason) { return reason.starts_with("the map "); });
+}
+
 /// Adds the first of these lines to `to`, and the number of the others with the command that lists them.
 void add_some(std::vector<std::string> lines, char const* command, std::vector<std::string>& to) {
     constexpr std::size_t most = 8;
@@ -89,9 +95,12 @@ std::string map_text(element const& map) {
                        count_text(number_of(map, "holders"), "holder") + ".";
     std::uint64_t const lag = number_of(map, "lag");
     if (!field_of<bool>(map, "ready")) return text + " It waits for the other holders.";
+    element replication;
+    if (map["replication"].get(replication) == simdjson::SUCCESS && field_of<bool>(replication, "draining"))
+        text += lag == 0 ? " This node is drained." : " This node is draining.";
     if (lag == 0) return text;
     if (text_of(map, "kind") == "replicated") return text + " It is " + count_text(lag, "write") + " behind.";
-    return text + " It moves " + count_text(lag, "partition") + ".";
+    return text + " It has " + count_text(lag, "partition") + " to rebalance.";
 }
 
 void print_words(std::string const& api, node_answer const& health, bool ready) {
@@ -101,17 +110,20 @@ void print_words(std::string const& api, node_answer const& health, bool ready) 
     if (element memory; root["memory"].get(memory) == simdjson::SUCCESS && !text_of(memory, "trouble").empty())
         problems.push_back("this node cannot store its state: " + text_of(memory, "trouble"));
     for (element const& map : list_in(root, "maps")) {
-        if (std::string const why = text_of(map, "trouble"); !why.empty())
-            problems.push_back("this node cannot store the map " + text_of(map, "name") + ": " + why);
+        // Only release 0.2 leaves this out of its troubles.
+        std::string const why = text_of(map, "trouble");
+        std::string const problem = "this node cannot store the map " + text_of(map, "name") + ": " + why;
+        if (!why.empty() && std::ranges::find(problems, problem) == problems.end()) problems.push_back(problem);
     }
     add_some(dead_members(root), "members --state dead", problems);
     add_some(failing_services(api), "services", problems);
     put_line(problems.empty() ? "No problems." : "Problems:");
     for (std::string const& one : problems) put_line("  " + one);
     std::string const name = text_of(root, "name"), network = "the network '" + text_of(root, "network") + "'";
-    put_line(!health.ok() ? name + " is leaving " + network + "."
-             : !ready     ? name + " cannot join " + network + " until you change a setting."
-                          : name + " has run in " + network + " for " + age_text(number_of(root, "uptime_s")) +
+    put_line(!health.ok()                ? name + " is leaving " + network + "."
+             : !ready && is_syncing(api) ? name + " is not ready until its maps have synced."
+             : !ready                    ? name + " cannot join " + network + " until you change a setting."
+                      : name + " has run in " + network + " for " + age_text(number_of(root, "uptime_s")) +
                             ". Members: " + counts_text(root, false) + ".");
     for (element const& map : list_in(root, "maps")) put_line(map_text(map));
 }
@@ -138,7 +150,7 @@ int print_info(api_target const& node) {
     std::string const& api = node.where;
     node_answer const answer{api, "/health"};
     element const& health = answer.root();
-    bool const cannot_join = answer.ok() && !is_ready(api);
+    bool const cannot_join = answer.ok() && !is_ready(api) && !is_syncing(api);
     std::vector<std::vector<std::string>> rows{{"name", text_of(health, "name")},
                                                {"id", text_of(health, "id")},
                                                {"network", text_of(health, "network")},

@@ -146,6 +146,8 @@ void check_maps(run_settings const& s, reader const& given) {
         if (std::ranges::count(s.maps, map.name, &held_map::name) > 1)
             refuse(given.where("--map") + ": the map " + map.name + " is named twice");
     }
+    if (s.map_keep_on_stop && s.state_directory.empty())
+        refuse(given.where("--map-keep-on-stop") + " needs --state-dir; without one, a stopped node keeps nothing");
 }
 
 void check_dns(run_settings const& s, reader const& given) {

@@ -19,8 +19,9 @@ using program_settings::refuse;
 
 /// Exit codes that only a node has.
 enum node_exit_code : int {
-    exit_hurried = 3, ///< told to stop a second time: stopped without a leave message
-    exit_revoked = 4, ///< the identity of the node was revoked, so starting it again does not help
+    exit_hurried = 3,   ///< told to stop a second time: stopped without a leave message
+    exit_revoked = 4,   ///< the identity of the node was revoked, so starting it again does not help
+    exit_sole_copy = 5, ///< stopped before handing off keys that no other node has
 };
 
 [[noreturn]] inline void refuse(std::string const& flag, peerkit::error const& why) {

@@ -190,6 +190,14 @@ void add_maps(reader& all, run_settings& s) {
              read_map)
         .variable = "PEERKIT_MAPS";
     all.number("--map-size", s.map_size, unit::mebibytes, "Size limit per map on this node", 1, 1'048'576);
+    all.yes_no("--map-evict", s.map_evict, "Evict old values from a full map instead of rejecting writes");
+    all.time("--map-wait-for-return", s.map_wait_for_return,
+             "How long to wait for an absent replica that has a --state-dir before re-replicating its keys");
+    all.yes_no("--map-fail-on-loss", s.map_fail_on_loss,
+               "Keep partitions that have lost all their replicas unavailable until `accept-loss`, instead of "
+               "continuing without their keys");
+    all.yes_no("--map-keep-on-stop", s.map_keep_on_stop,
+               "On stopping, keep this node's partitions in --state-dir for its restart instead of handing them off");
 }
 
 void add_dns(reader& all, dns_settings& s) {

@@ -167,6 +167,10 @@ struct run_settings {
 
     std::vector<held_map> maps{};
     std::uint32_t map_size = 512; ///< memory of each map in MiB
+    bool map_evict = false;
+    bool map_fail_on_loss = false;
+    bool map_keep_on_stop = false;
+    std::chrono::seconds map_wait_for_return{60};
 
     std::string state_directory{};
     store_kind store = store_kind::usual;

@@ -21,9 +21,11 @@ T opened(result<T> outcome, std::string const& what) {
 } // namespace
 
 held_data::held_data(net::node_base& node, run_settings const& settings)
-    : topics_{opened(net::pubsub::open(node), "the topics")} {
+    : topics_{opened(net::pubsub::open(node), "the topics")}, has_directory_{!settings.state_directory.empty()},
+      keeps_on_stop_{settings.map_keep_on_stop} {
     data::map_options const options{.max_bytes = std::size_t{settings.map_size} << 20U,
-                                    .directory = settings.state_directory};
+                                    .directory = settings.state_directory,
+                                    .evict_when_full = settings.map_evict};
     for (held_map const& map : settings.maps) {
         std::string const flag = "--map " + map.name;
         if (map.copies == 0) {
@@ -32,7 +34,9 @@ held_data::held_data(net::node_base& node, run_settings const& settings)
         }
         data::partition_options const division{.copies = map.copies,
                                                .confirmations = map.copies / 2 + 1,
-                                               .zone = std::string{node.self().label_value("zone").value_or("")}};
+                                               .zone = std::string{node.self().label_value("zone").value_or("")},
+                                               .wait_for_return = settings.map_wait_for_return,
+                                               .fail_on_loss = settings.map_fail_on_loss};
         partitioned_.emplace(map.name, opened(net::partitioned_map::open(node, map.name, division, options), flag));
     }
 }
@@ -41,6 +45,43 @@ void held_data::attach_to(net::node_api& api) {
     api.attach(topics_);
     for (auto& [name, map] : replicated_) api.attach(name, map);
     for (auto& [name, map] : partitioned_) api.attach(name, map);
+}
+
+void held_data::before_leaving(reporter& log) {
+    if (!keeps_on_stop_) return;
+    for (auto& [name, map] : partitioned_) {
+        if (auto const prepared = map.prepare_restart(); !prepared)
+            log.log(log_level::warning,
+                    "cannot keep the map " + name + " for a restart: " + prepared.error().message());
+    }
+}
+
+bool held_data::report_sole_copies(reporter& log) const {
+    auto const warn_if_last = [&](std::string const& name, data::map_status const& status) {
+        if (has_directory_ || status.keys == 0) return;
+        log.log(log_level::warning, "no node is left to take over the map " + name + ", so this node's " +
+                                        std::to_string(status.keys) +
+                                        " keys are discarded; use --state-dir to keep them");
+    };
+    for (auto const& [name, map] : replicated_) {
+        if (map.status().holders == 1) warn_if_last(name, map.status());
+    }
+    bool has_sole_copies = false;
+    for (auto const& [name, map] : partitioned_) {
+        data::replication_status const now = map.replication();
+        // With no node left to take over, the whole cluster is shutting down.
+        if (now.replicas == 0) warn_if_last(name, map.status());
+        if (now.replicas == 0 || !now.is_draining || now.outgoing == 0) continue;
+        if (now.sole_copies == 0) {
+            log.log(log_level::warning, "stopped before the map " + name + " was fully re-replicated");
+            continue;
+        }
+        has_sole_copies = true;
+        log.log(log_level::error, "stopped before handing off " + std::to_string(now.sole_copies) +
+                                      " partitions of the map " + name + ", which may have no other copy" +
+                                      (has_directory_ ? "; start this node again and drain it" : ""));
+    }
+    return has_sole_copies;
 }
 
 } // namespace node_program

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NODE_HELD_DATA_HPP
 #define PEERKIT_NODE_HELD_DATA_HPP
 
+#include <node/common/report.hpp>
 #include <node/common/settings.hpp>
 
 #include <peerkit/net/node_api.hpp>
@@ -22,9 +23,14 @@ public:
     held_data(peerkit::net::node_base& node, run_settings const& settings);
 
     void attach_to(peerkit::net::node_api& api);
+    /// Applies --map-keep-on-stop.
+    void before_leaving(reporter& log);
+    /// Names the maps whose data stops with this node. Returns true if other nodes should have taken it over.
+    [[nodiscard]] bool report_sole_copies(reporter& log) const;
 
 private:
     peerkit::net::pubsub topics_;
+    bool has_directory_, keeps_on_stop_;
     std::map<std::string, peerkit::net::replicated_map> replicated_;
     std::map<std::string, peerkit::net::partitioned_map> partitioned_;
 };

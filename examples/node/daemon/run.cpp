@@ -98,6 +98,7 @@ public:
         schedule_members();
         count();
         loop_.run();
+        if (data_->report_sole_copies(reporter_) && code_ == exit_ok) code_ = exit_sole_copy;
         if (recorder_ && !write_recording() && code_ == exit_ok) code_ = exit_failed;
         return code_;
     }
@@ -304,6 +305,7 @@ private:
         if (std::exchange(leaving_, true)) return;
         manager_.notify("STOPPING=1");
         reporter_.log(log_level::info, "leaving; once more to stop at once");
+        data_->before_leaving(reporter_);
         asio::co_spawn(loop_, node_.leave(), [this](std::exception_ptr) { end(); });
     }
     /// Another node has given up the identity of this one.

@@ -49,7 +49,7 @@ struct map_options {
     /// if a replica is disconnected for longer.
     duration keep_erasures = std::chrono::hours{1};
     /// Makes room in a full map by evicting values that were written long ago, chosen by sampling. An eviction spreads
-    /// to the other replicas like an erasure. Counters and ephemeral keys are never evicted.
+    /// to the other replicas like a deletion. Counters and ephemeral keys are never evicted.
     bool evict_when_full = false;
 };
 
@@ -113,6 +113,7 @@ struct map_status {
 /// The redundancy of a partitioned map, as one node sees it. A map has 1,024 partitions.
 struct replication_status {
     std::size_t replicas = 0;    ///< nodes that each partition is assigned to; at most `partition_options::copies`
+    std::size_t successors = 0;  ///< other nodes that could take over partitions, because they are not draining
     std::size_t incoming = 0;    ///< partitions that this node has yet to receive
     std::size_t outgoing = 0;    ///< partitions that it has yet to hand off
     std::size_t sole_copies = 0; ///< outgoing partitions with keys that no other node has acknowledged

@@ -10,6 +10,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,6 @@ struct map_health {
     std::string name{};
     bool is_partitioned = false;
     data::map_status status{};
-    data::replication_status replication{}; ///< of a partitioned map
 };
 
 /// The health of a node at one moment. `node_api::on_health` lets a program change it before it is sent.
@@ -37,6 +37,7 @@ struct node_health {
     std::vector<std::string> troubles{};   ///< the problems that keep this node from others, as sentences
     std::vector<std::string> hindrances{}; ///< those that will not end by themselves; if there are any, it is not ready
     std::vector<map_health> maps{};
+    std::map<std::string, data::replication_status> replication{}; ///< of the partitioned maps, by name
 };
 
 /// Returns the health of a node. Call it on the node's executor.

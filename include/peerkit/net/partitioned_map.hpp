@@ -56,8 +56,8 @@ struct detail::braced<data::list_options> {
 /// compare-and-set, so do not use it for locks or elections.
 ///
 /// `node_base::ready` waits for the rebalancing that this node's arrival causes. `node_base::leave` hands off its
-/// partitions, and gives up after `tunables::leave_patience` without progress. This object and its node may be moved and
-/// destroyed in any order.
+/// partitions, and gives up after `tunables::leave_patience` without progress. This object and its node may be moved
+/// and destroyed in any order.
 ///
 /// @par Thread safety
 /// Functions that take a completion token may be called from any thread. Call the others on the node's executor, where
@@ -261,8 +261,8 @@ private:
                                 asio::cancellation_type::terminal);
     }
     template <typename Token>
-    auto forget_nodes(std::optional<node_id> const& node, Token&& token) {
-        auto begin = [state = state_, node](completer<void> const& done) { start_forget(*state, node, done); };
+    auto forget_nodes(std::optional<node_id> const& absent, Token&& token) {
+        auto begin = [state = state_, absent](completer<void> const& done) { start_forget(*state, absent, done); };
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
                                 asio::cancellation_type::terminal);
     }

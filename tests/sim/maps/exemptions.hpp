@@ -83,6 +83,7 @@ public:
     [[nodiscard]] bool may_fail(call const& made) const;
 
     // Manual (docs/data.md): "How long a call keeps retrying"
+    // Manual (docs/data.md): "It stays unavailable for as long as a replica may return with its data"
     // A stable cluster gives no reason to retry.
     [[nodiscard]] bool may_retry(call const& made) const;
 

@@ -106,7 +106,9 @@ timeline::failure timeline::exit_of(process const& node) const {
     instant const given_up = node.life.end + (is_awaited ? run_.settings.partitioning.wait_for_return : 0s);
     instant const restarted = next_start(node.life.end, node.machine);
     bool const wipes_data = node.disk_reopened == never;
-    instant const over = wipes_data ? std::min(restarted, given_up) : node.disk_reopened;
+    // A replacement ends the wait for re-replication, but an only replica is awaited until its partitions are lost.
+    instant const replaced = run_.settings.partitioning.copies == 1 ? given_up : std::min(restarted, given_up);
+    instant const over = wipes_data ? replaced : node.disk_reopened;
     auto const in_sync = std::ranges::upper_bound(run_.in_sync, over);
     return {.time = {node.serving().end, std::min(recovered(over), in_sync == run_.in_sync.end() ? never : *in_sync)},
             .machine = node.machine,

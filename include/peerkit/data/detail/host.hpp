@@ -5,6 +5,7 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
@@ -38,6 +39,7 @@ public:
     struct member {
         membership::member_state state{};
         std::optional<std::uint64_t> session{}; ///< changes when the member restarts
+        ip_endpoint endpoint{};
     };
     struct entry {
         node_id owner{};

@@ -11,6 +11,7 @@
 #include <peerkit/detail/config.hpp>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -22,8 +23,8 @@ namespace data::detail {
 
 /// Sends requests directly, or through a third participant if two live members cannot reach each other.
 ///
-/// It detects that as SWIM does: when a request fails or is slow, it pings the peer directly and then through a random
-/// participant. If only the second ping succeeds, the detour is used until a direct ping succeeds again. A false
+/// It detects that as SWIM does: when a request fails or is slow, it pings the peer directly and then through random
+/// participants. If only an indirect ping succeeds, that detour is used until a direct ping succeeds again. A false
 /// positive costs an extra hop and some retries.
 class request_router {
 public:
@@ -40,6 +41,7 @@ public:
     void stop() { in_flight_.clear(); }
 
 private:
+    static constexpr std::size_t detours_tried = 3;
     static constexpr duration scan_interval = std::chrono::milliseconds{250};
     static constexpr duration slow_request_age = std::chrono::seconds{1};
     /// A primary rejects a write that arrives this late, so the retry of an abandoned one cannot be overtaken by it.
@@ -67,9 +69,11 @@ private:
                                host::response_handler on_response);
     PEERKIT_DECL void on_response(std::uint64_t id, result<bytes> const& outcome);
     PEERKIT_DECL void check_link(node_id const& peer);
-    /// Pings through `route`, or directly, and records the route if that succeeds.
-    PEERKIT_DECL void ping(node_id const& peer, std::optional<detour> const& route);
-    [[nodiscard]] PEERKIT_DECL std::optional<detour> random_detour(node_id const& peer);
+    /// Calls `done(succeeded)` after a ping through `route`, or a direct one.
+    PEERKIT_DECL void ping(node_id const& peer, std::optional<detour> const& route, std::function<void(bool)> done);
+    /// Pings through several participants at once, and takes the first that works.
+    PEERKIT_DECL void find_detour(node_id const& peer);
+    PEERKIT_DECL void settle(node_id const& peer, std::optional<detour> const& route);
 
     host& node_;
     std::function<peer_tokens()> live_peers_;

@@ -10,8 +10,8 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <iterator>
 #include <limits>
+#include <memory>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -30,7 +30,7 @@ PEERKIT_DECL void request_router::send(node_id const& to, bytes payload, duratio
 
 PEERKIT_DECL void request_router::on_member_changed(node_id const& member) {
     for (auto& [peer, link] : links_) {
-        if (link.route && link.route->via == member) link.route = random_detour(peer);
+        if (link.route && link.route->via == member) link.route.reset();
     }
 }
 
@@ -75,43 +75,49 @@ PEERKIT_DECL void request_router::check_link(node_id const& peer) {
     link_state& link = links_[peer];
     if (node_.now() < link.next_ping) return;
     link.next_ping = never;
-    ping(peer, std::nullopt);
+    ping(peer, std::nullopt, [this, peer](bool succeeded) {
+        if (succeeded) return settle(peer, std::nullopt);
+        find_detour(peer);
+    });
 }
 
-PEERKIT_DECL void request_router::ping(node_id const& peer, std::optional<detour> const& route) {
-    auto const settle = [this, peer](std::optional<detour> const& chosen) {
-        links_[peer] = {chosen, node_.now() + ping_interval};
-        node_.wake_at(next_scan_ = node_.now());
-    };
+PEERKIT_DECL void request_router::ping(node_id const& peer, std::optional<detour> const& route,
+                                       std::function<void(bool)> done) {
     peer_tokens const peers = live_peers_();
     auto const target = peers.find(peer);
-    if (target == peers.end()) {
-        links_[peer] = {std::nullopt, node_.now() + ping_interval};
-        return;
-    }
+    if (target == peers.end()) return done(false);
     byte_sink payload;
     wire::detail::request_envelope{wire::detail::ping_request::kind, target->second}.write(payload);
-    transmit(peer, route, payload.take(), ping_timeout, [this, peer, route, settle](result<bytes> const& outcome) {
-        // Any direct response proves the link, whereas a rejection on a detour may be the third participant's.
-        auto const response = outcome ? wire::detail::response_envelope::parse(*outcome) : std::nullopt;
-        if (response && (!route || response->status == 0)) return settle(route);
-        if (route) return settle(std::nullopt);
-        // A detour that works is kept.
-        std::optional<detour> const next = links_[peer].route ? links_[peer].route : random_detour(peer);
-        if (!next) return settle(std::nullopt);
-        ping(peer, next);
-    });
+    transmit(peer, route, payload.take(), ping_timeout,
+             [is_direct = !route, done = std::move(done)](result<bytes> const& outcome) {
+                 // Any direct response proves the link, whereas a rejection on a detour may be the third participant's.
+                 auto const response = outcome ? wire::detail::response_envelope::parse(*outcome) : std::nullopt;
+                 done(response && (is_direct || response->status == 0));
+             });
 }
 
-PEERKIT_DECL std::optional<request_router::detour> request_router::random_detour(node_id const& peer) {
-    peer_tokens candidates = live_peers_();
-    std::erase_if(candidates, [&](auto const& candidate) {
-        auto const link = links_.find(candidate.first);
-        return candidate.first == peer || (link != links_.end() && link->second.route);
-    });
-    if (candidates.empty()) return std::nullopt;
-    auto const chosen = std::next(candidates.begin(), static_cast<std::ptrdiff_t>(node_.random() % candidates.size()));
-    return detour{chosen->first, chosen->second};
+PEERKIT_DECL void request_router::find_detour(node_id const& peer) {
+    std::vector<detour> candidates;
+    for (auto const& [id, token] : live_peers_()) {
+        if (id != peer) candidates.push_back({id, token});
+    }
+    if (candidates.empty()) return settle(peer, std::nullopt);
+    auto const first = static_cast<std::size_t>(node_.random() % candidates.size());
+    std::size_t const count = std::min(candidates.size(), detours_tried);
+    auto const remaining = std::make_shared<std::size_t>(count); // 0 once settled
+    for (std::size_t i = 0; i < count; ++i) {
+        detour const route = candidates[(first + i) % candidates.size()];
+        ping(peer, route, [this, peer, route, remaining](bool succeeded) {
+            if (*remaining == 0) return;
+            *remaining = succeeded ? 0 : *remaining - 1;
+            if (*remaining == 0) settle(peer, succeeded ? std::optional{route} : std::nullopt);
+        });
+    }
+}
+
+PEERKIT_DECL void request_router::settle(node_id const& peer, std::optional<detour> const& route) {
+    links_[peer] = {route, node_.now() + ping_interval};
+    if (route) node_.wake_at(next_scan_ = node_.now());
 }
 
 } // namespace data::detail

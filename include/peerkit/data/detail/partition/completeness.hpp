@@ -21,7 +21,8 @@ namespace data::detail {
 
 using msg::evidence;
 
-/// Tracks the `evidence` of each local replica, and judges partitions by it. tests/model/ownership.pml models the rules.
+/// Tracks the `evidence` of each local replica, and judges partitions by it. The rules are modelled in
+/// tests/model/ownership.pml.
 ///
 /// A replica gains evidence by merging one that has it, by being part of a new map, or by being declared lost. Evidence
 /// decays whenever the replica may have missed writes. Every acknowledged write is on a write quorum of nodes, so a

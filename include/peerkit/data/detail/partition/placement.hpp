@@ -48,9 +48,9 @@ struct storage_node {
 
 /// Chooses each partition's owners among the storage nodes by weighted, zone-aware rendezvous hashing.
 ///
-/// Nodes with the same `view` compute the same owners. These say where calls go, not where the data is: a suspected node
-/// is replaced at once, but stays on the `roster`. If nodes announce different replication factors or write quorums,
-/// the highest applies.
+/// Nodes with the same `view` compute the same owners. These say where calls go, not where the data is: a suspect is
+/// replaced at once, but stays on the `roster`. If nodes announce different replication factors or write quorums, the
+/// highest applies.
 class placement {
 public:
     placement(group const& participants, roster const& known) noexcept : group_{participants}, roster_{known} {}
@@ -71,6 +71,9 @@ public:
     [[nodiscard]] std::size_t write_quorum() const noexcept { return write_quorum_; }
     /// Whether every owner must acknowledge a write, so that any of them can serve reads.
     [[nodiscard]] bool writes_reach_all() const noexcept { return write_quorum_ == replication_factor_; }
+
+    /// The number of other nodes that accept partitions.
+    [[nodiscard]] PEERKIT_DECL std::size_t successors() const noexcept;
 
     /// The nodes that should have a replica of the partition, starting with its primary.
     [[nodiscard]] std::vector<storage_node> const& owners(std::size_t partition) const noexcept {

@@ -33,8 +33,11 @@ public:
     /// Fills in all but the fields about outgoing partitions.
     [[nodiscard]] PEERKIT_DECL replication_status status() const;
     [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const;
-    /// Stops reporting past losses as a problem.
-    void acknowledge_loss() noexcept { recently_lost_ = 0; }
+    /// Stops listing past losses as a problem, as well as the one that the acceptance is about to cause.
+    void acknowledge_loss() {
+        recently_lost_ = 0;
+        is_loss_expected_ = status().unavailable != 0;
+    }
     PEERKIT_DECL void on_tick();
 
 private:
@@ -52,7 +55,7 @@ private:
     handoff const& handoff_;
     std::uint64_t logged_lost_ = 0, recently_lost_ = 0;
     time_point last_loss_ = time_point::min();
-    bool is_ready_ = false;
+    bool is_ready_ = false, is_loss_expected_ = false;
 };
 
 } // namespace data::detail

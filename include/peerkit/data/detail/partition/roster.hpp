@@ -20,11 +20,11 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-/// The nodes that may have acknowledged writes. Those with files are stored with the data, so a node that restarts knows
-/// whom to wait for.
+/// The nodes that may have acknowledged writes. Those with files are stored with the data, so a node that restarts
+/// knows whom to wait for. Rosters are not exchanged: each node reports whether it is waiting, and a partition waits
+/// while any node is.
 ///
-/// Invariant: an absent node stays on the roster until every partition is complete without it, or an operator forgets it.
-/// Rosters are not exchanged. Each node reports whether it is waiting, and a partition waits while any node is.
+/// Invariant: an absent node stays until every partition is complete without it, or an operator forgets it.
 class roster {
 public:
     struct holder {
@@ -32,6 +32,7 @@ public:
         time_point absent_since = never;
         bool is_suspect = false;
         bool is_expected = false; ///< it has failed or is restarting, as opposed to having left
+        bool is_replaced = false; ///< another storage node has its address, so re-replication does not wait for it
     };
 
     roster(group const& participants, map_store& store, duration wait_for_return) noexcept
@@ -66,6 +67,7 @@ private:
     /// Returns nullopt unless the participant is a storage node.
     [[nodiscard]] PEERKIT_DECL static std::optional<msg::placement_entry> entry_of(group::participant const& node);
     PEERKIT_DECL void add_participants();
+    PEERKIT_DECL void find_replaced();
     PEERKIT_DECL void store();
 
     group const& group_;

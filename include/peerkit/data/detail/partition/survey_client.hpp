@@ -22,8 +22,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-/// Surveys each peer at the start of a round, often while it has news or awaits acknowledgements, and otherwise in turn.
-/// At most one request per peer is in flight. A response omits an unchanged list, which keeps an idle map quiet.
+/// Surveys each peer at the start of a round, often while it has news or awaits acknowledgements, and otherwise in
+/// turn. At most one request per peer is in flight. A response omits an unchanged list, which keeps an idle map quiet.
 class survey_client {
 public:
     /// `is_first` marks a peer's first response in the round.

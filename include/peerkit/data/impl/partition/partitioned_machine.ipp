@@ -312,10 +312,7 @@ PEERKIT_DECL void partitioned_machine::start_draining() {
 
 PEERKIT_DECL void partitioned_machine::follow_disk_state() {
     if (!store_.disk_error() && announcement_.weight == weight_) return;
-    auto const others = std::ranges::count_if(placement_.storage_nodes(), [this](storage_node const& node) {
-        return !node.is_draining && node.id != node_.id();
-    });
-    bool const steps_down = store_.disk_error() && std::cmp_greater_equal(others, placement_.write_quorum());
+    bool const steps_down = store_.disk_error() && placement_.successors() >= placement_.write_quorum();
     std::uint32_t const weight = steps_down ? 0 : weight_;
     if (weight == announcement_.weight || (!steps_down && node_.now() < stepped_down_until_)) return;
     announcement_.weight = weight;

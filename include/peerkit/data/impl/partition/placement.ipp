@@ -35,7 +35,7 @@ PEERKIT_DECL bool placement::update() {
     // Each node has its own deadlines for awaited nodes, so these must not affect the view or the owners.
     bool has_awaited = false;
     for (auto const& [id, node] : roster_.holders()) {
-        if (!node.is_expected || !roster_.is_awaited(node)) continue;
+        if (!node.is_expected || node.is_replaced || !roster_.is_awaited(node)) continue;
         live_or_awaited.add(id, node.entry.weight, node.entry.zone);
         has_awaited = true;
     }
@@ -76,6 +76,12 @@ PEERKIT_DECL bool placement::update() {
                                     [&](auto const& nodes) { return !nodes.empty() && nodes.front() == candidate; });
     });
     return view_changed;
+}
+
+PEERKIT_DECL std::size_t placement::successors() const noexcept {
+    return static_cast<std::size_t>(std::ranges::count_if(storage_nodes_, [this](storage_node const& node) {
+        return !node.is_draining && node.id != group_.node().id();
+    }));
 }
 
 PEERKIT_DECL std::optional<std::size_t> placement::rank(std::size_t partition, node_id const& id) const noexcept {

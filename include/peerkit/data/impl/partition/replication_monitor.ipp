@@ -13,6 +13,7 @@ namespace data::detail {
 
 PEERKIT_DECL replication_status replication_monitor::status() const {
     replication_status now{.replicas = placement_.owner_count(),
+                           .successors = placement_.successors(),
                            .incoming = handoff_.incoming(),
                            .lost = handoff_.lost(),
                            .absent = roster_.absent()};
@@ -60,12 +61,13 @@ PEERKIT_DECL void replication_monitor::on_tick() {
     time_point const now = group_.node().now();
     is_ready_ = is_ready_ || !handoff_.view_report().is_receiving;
     if (std::uint64_t const lost = handoff_.lost() - std::exchange(logged_lost_, handoff_.lost()); lost != 0) {
-        recently_lost_ += lost;
+        if (!is_loss_expected_) recently_lost_ += lost;
         last_loss_ = now;
         auto [code, text] = loss(lost);
         group_.node().notify(code, std::move(text));
     }
-    if (recently_lost_ != 0 && now - last_loss_ >= loss_report_time) acknowledge_loss();
+    if (recently_lost_ != 0 && now - last_loss_ >= loss_report_time) recently_lost_ = 0;
+    is_loss_expected_ = is_loss_expected_ && handoff_.report().has_unavailable;
 }
 
 PEERKIT_DECL map_problem replication_monitor::loss(std::uint64_t partitions) const {

@@ -42,12 +42,13 @@ PEERKIT_DECL void roster::update() {
         node.is_expected |= node.entry.is_restarting || (participant != nullptr && !participant->is_alive());
     }
     std::erase_if(holders_, [&](auto const& known) {
-        holder const& node = known.second;
-        if (node.absent_since == never) return false;
+        holder const& gone = known.second;
+        if (gone.absent_since == never) return false;
         // A drained node without files leaves nothing behind. One with files may be back under a new identity.
-        if (node.entry.storage_id.value_or(0) == 0) return node.entry.weight == 0 && !node.is_expected;
-        return present_storage.contains(*node.entry.storage_id);
+        if (gone.entry.storage_id.value_or(0) == 0) return gone.entry.weight == 0 && !gone.is_expected;
+        return present_storage.contains(*gone.entry.storage_id);
     });
+    find_replaced();
     store();
 }
 
@@ -62,8 +63,8 @@ PEERKIT_DECL time_point roster::next_deadline() const noexcept {
 
 PEERKIT_DECL void roster::retire_absent(bool has_enough_nodes) {
     auto const retired = std::erase_if(holders_, [&](auto const& known) {
-        holder const& node = known.second;
-        return node.absent_since != never && (has_enough_nodes || node.entry.weight == 0 || !is_awaited(node));
+        holder const& gone = known.second;
+        return gone.absent_since != never && (has_enough_nodes || gone.entry.weight == 0 || !is_awaited(gone));
     });
     if (retired != 0) store();
 }
@@ -111,6 +112,19 @@ PEERKIT_DECL void roster::add_participants() {
     }
     // The dead may have been retired long ago, so a new node counts them only if no other node can tell.
     if (updated_at_ == never && !has_live_peer) holders_.merge(unreachable);
+}
+
+PEERKIT_DECL void roster::find_replaced() {
+    host const& self = group_.node();
+    for (auto& [id, node] : holders_) {
+        auto const member = node.absent_since != never && !node.is_replaced ? self.find(id) : std::nullopt;
+        if (!member || !member->endpoint) continue;
+        node.is_replaced = std::ranges::any_of(group_.members(), [&, absent = id](auto const& other) {
+            if (other.first == absent || !other.second.is_alive() || !entry_of(other.second)) return false;
+            auto const successor = self.find(other.first);
+            return successor && successor->endpoint == member->endpoint;
+        });
+    }
 }
 
 PEERKIT_DECL void roster::store() {

@@ -52,6 +52,7 @@ public:
     PEERKIT_DECL void attach(std::string_view name, attached_map map, bool has_routes);
     /// @}
     [[nodiscard]] PEERKIT_DECL std::vector<map_health> health() const;
+    [[nodiscard]] PEERKIT_DECL std::map<std::string, data::replication_status> replication() const;
     PEERKIT_DECL void write_metrics(metrics_writer& out) const;
     void keep_alive() { streams_.keep_alive(); }
     void stop() noexcept { streams_.clear(); }

@@ -9,7 +9,6 @@
 #include <peerkit/data/error.hpp>
 #include <peerkit/net/detail/api/data_routes.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -92,7 +91,7 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
     routes_.add("DELETE", "/maps/", on_write, api_parameters::own);
     add_operation("/drain/", [](partitioned_map& shards, std::string const&, http_responder to) {
         data::replication_status const now = shards.replication();
-        if (!now.is_draining && shards.status().holders < 2)
+        if (!now.is_draining && now.successors == 0)
             return to(api_error(409, "no other node stores this map, so there is nowhere to drain to"));
         // The drain continues after this call times out, and clients follow it in GET /health.
         shards.hand_over(duration::zero(), [answer = answer_when_done(std::move(to))](result<void> const& done) {
@@ -118,8 +117,7 @@ PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
         out.gauge("topic_queued_bytes", "Bytes queued for subscribers.").sample(counted.queued_bytes);
     }
     if (maps_.empty()) return;
-    std::vector<map_health> const all = health();
-    auto const of_each_map = [&](auto const& figure) {
+    auto const of_each_map = [&out, all = health()](auto const& figure) {
         for (map_health const& map : all) out.sample(figure(map.status), {{"map", map.name}});
     };
     out.gauge("map_keys", "Keys stored on this node, by map.");
@@ -138,11 +136,10 @@ PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
     out.gauge("map_options_differ", "1 while participants have opened a map with different options.");
     for (auto const& [name, map] : maps_)
         out.sample(map.has_problem(data::data_error::options_differ) ? 1U : 0U, {{"map", name}});
-    if (std::ranges::none_of(all, &map_health::is_partitioned)) return;
+    auto const partitioned = replication();
+    if (partitioned.empty()) return;
     auto const of_each_partitioned = [&](auto figure) {
-        for (map_health const& map : all) {
-            if (map.is_partitioned) out.sample(std::uint64_t{map.replication.*figure}, {{"map", map.name}});
-        }
+        for (auto const& [name, status] : partitioned) out.sample(std::uint64_t{status.*figure}, {{"map", name}});
     };
     out.gauge("map_unavailable_partitions", "Partitions of this primary that have no complete replica within reach.");
     of_each_partitioned(&data::replication_status::unavailable);
@@ -172,9 +169,14 @@ PEERKIT_DECL bool data_routes::may_read(api_call const& call, http_responder& to
 
 PEERKIT_DECL std::vector<map_health> data_routes::health() const {
     std::vector<map_health> all;
+    for (auto const& [name, map] : maps_) all.push_back({name, map.partitioned != nullptr, map.status()});
+    return all;
+}
+
+PEERKIT_DECL std::map<std::string, data::replication_status> data_routes::replication() const {
+    std::map<std::string, data::replication_status> all;
     for (auto const& [name, map] : maps_) {
-        all.push_back({name, map.partitioned != nullptr, map.status()});
-        if (map.partitioned != nullptr) all.back().replication = map.partitioned->replication();
+        if (map.partitioned != nullptr) all.emplace(name, map.partitioned->replication());
     }
     return all;
 }

@@ -160,6 +160,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         node_health now = health_of(node());
         now.uptime = std::chrono::duration_cast<std::chrono::seconds>(clock::now() - started);
         now.maps = held.health();
+        now.replication = held.replication();
         if (complete) complete(now);
         return now;
     }

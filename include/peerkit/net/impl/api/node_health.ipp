@@ -24,7 +24,11 @@ inline void write_texts(json_writer& out, std::string_view name, std::vector<std
 }
 
 inline void write_replication(json_writer& out, data::replication_status const& now) {
-    out.key("replication").open('{').field("replicas", now.replicas).field("synced", now.is_synced);
+    out.key("replication")
+        .open('{')
+        .field("replicas", now.replicas)
+        .field("successors", now.successors)
+        .field("synced", now.is_synced);
     out.field("draining", now.is_draining).field("incoming", now.incoming).field("outgoing", now.outgoing);
     out.field("sole_copies", now.sole_copies).field("unavailable", now.unavailable);
     out.field("under_replicated", now.under_replicated).field("lost", now.lost).key("absent").open('[');
@@ -32,14 +36,14 @@ inline void write_replication(json_writer& out, data::replication_status const& 
     out.close(']').close('}');
 }
 
-inline void write_maps(json_writer& out, std::vector<map_health> const& maps) {
+inline void write_maps(json_writer& out, node_health const& health) {
     out.key("maps").open('[');
-    for (auto const& [name, is_partitioned, now, replication] : maps) {
+    for (auto const& [name, is_partitioned, now] : health.maps) {
         out.open('{').field("name", name).field("kind", is_partitioned ? "partitioned" : "replicated");
         out.field("keys", now.keys).field("bytes", now.bytes).field("holders", now.holders).field("lag", now.lag);
         out.field("ready", now.is_ready);
         if (now.disk) out.field("trouble", now.disk->message());
-        if (is_partitioned) write_replication(out, replication);
+        if (health.replication.contains(name)) write_replication(out, health.replication.at(name));
         out.close('}');
     }
     out.close(']');
@@ -83,7 +87,7 @@ PEERKIT_DECL std::string to_json(node_health const& h) {
     out.close(']').key("candidates").open('[');
     for (candidate_info const& c : h.candidates) write_json(out, c);
     out.close(']');
-    if (!h.maps.empty()) detail::write_maps(out, h.maps);
+    if (!h.maps.empty()) detail::write_maps(out, h);
     detail::write_texts(out, "troubles", h.troubles);
     return std::move(out.close('}')).text();
 }

@@ -139,7 +139,7 @@ PEERKIT_DECL std::size_t data_link::cluster_size() const {
 PEERKIT_DECL std::optional<data_link::member> data_link::find(node_id const& id) const {
     auto const found = node_ && node_->check_running() ? node_->find(id) : std::nullopt;
     if (!found) return std::nullopt;
-    return member{found->state, node_->run_of(id)};
+    return member{found->state, node_->run_of(id), found->endpoint};
 }
 
 PEERKIT_DECL std::vector<data_link::entry> data_link::entries(std::string_view prefix,

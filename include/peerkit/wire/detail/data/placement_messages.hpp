@@ -45,7 +45,7 @@ struct partition_fingerprint {
     std::uint64_t fingerprint = 0;
 };
 
-/// Release 0.2's form of `survey_request`: asks which of the sender's partitions the receiver has, and acknowledges those already merged from it.
+/// Release 0.2's form of `survey_request`. Its response has neither evidence nor a report.
 struct list_partitions_request {
     static constexpr request_kind kind = request_kind::list_partitions;
 

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A missing key means that it does not exist: absent replicas make a partition unavailable or lost, never silently empty.
+// Absent replicas make a partition unavailable or lost, never silently empty.
 #include <peerkit/data/detail/partition/completeness.hpp>
 
 #include <doctest/doctest.h>
@@ -114,6 +114,7 @@ TEST_CASE("fail_on_loss rejects reads and writes until the loss is accepted") {
     CHECK(c.run(0, c.map(0).get(key)).value() == std::nullopt);
     CHECK(c.run(0, c.map(0).set(key, "new")));
     CHECK(c.total(&replication_status::lost) != 0);
+    CHECK_FALSE(c.has_trouble(0, data_error::partitions_lost));
 }
 
 TEST_CASE("fail_on_loss serves the keys again when a replica returns late") {

@@ -102,6 +102,13 @@ TEST_CASE("files that return under a new identity end the wait") {
     CHECK(c.count_of(0, 200, "v") == 200);
 }
 
+TEST_CASE("re-replication does not wait for a node whose address a new one has taken") {
+    stored_cluster c{4};
+    c.replace(3);
+    c.run_for(15s);
+    CHECK(c.copies() == 400);
+}
+
 TEST_CASE("prepare_restart stops a node without moving its keys") {
     stored_cluster c{4};
     std::size_t const elsewhere = c.copies() - c.map(3).status().keys;

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# Rollouts, drains and lost replicas of the maps in real peerkit-node processes.
+"""Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
+import concurrent.futures
+import json
+import urllib.error
+
+from node_data import DataCase
+from replaced_nodes import PATIENCE, main
+
+KEYS = [f"k{number}" for number in range(60)]
+
+
+class OperationsCase(DataCase):
+    def form(self, count, *flags, stored=False):
+        for number in range(count):
+            self.start(number, *flags, *(["--state-dir", self.scratch / f"state{number}"] if stored else []))
+        self.settle(*range(count))
+
+    def fill(self, name, value=b"v", keys=KEYS):
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            statuses = set(pool.map(lambda key: self.request("PUT", f"/maps/{name}/{key}", value)[0], keys))
+        self.assertEqual(statuses, {200})
+
+    def keys(self, name, node=0):
+        status, body = self.request("GET", f"/maps/{name}?limit=1000", node=node)
+        self.assertEqual(status, 200, body)
+        return {item["key"] for item in json.loads(body)["values"]}
+
+    def is_ready(self, node):
+        try:
+            return self.request("GET", "/ready", node=node)[0] == 200
+        except (urllib.error.URLError, ConnectionError):
+            return False
+
+    def stop(self, node):
+        self.nodes[node].process.terminate()
+        return self.nodes[node].process.wait(timeout=PATIENCE)
+
+    def restart(self, node):
+        self.assertEqual(self.stop(node), 0, self.nodes[node].log.read_text())
+        self.nodes[node].start()
+        self.until(lambda: self.is_ready(node), "the restarted node is ready")
+
+    def metric(self, name, node=0):
+        lines = self.request("GET", "/metrics", node=node)[1].decode().splitlines()
+        return next(float(line.split()[-1]) for line in lines if line.startswith(f"peerkit_node_{name}{{"))
+
+
+class Operations(OperationsCase):
+    def test_a_rollout_gated_on_readiness_keeps_in_memory_maps(self):
+        self.form(2, "--map", "flags,sessions=2")
+        self.fill("flags")
+        self.fill("sessions")
+        for node in 0, 1:
+            self.restart(node)
+        self.assertEqual([self.keys("flags"), self.keys("sessions")], [set(KEYS)] * 2)
+
+    def test_drain_moves_the_only_copies(self):
+        self.form(2, "--map", "sessions=1")
+        self.fill("sessions")
+        self.assertIn("is drained", self.call("drain", node=1))
+        self.nodes[1].kill()
+        self.assertEqual(self.keys("sessions"), set(KEYS))
+        self.assertIn("nowhere to drain to", self.call("drain", status=1))
+
+    def test_a_node_that_cannot_hand_off_names_the_map_and_fails(self):
+        self.form(2, "--map", "files=1", "--map-size", "1")
+        self.fill("files", b"v" * 20_000)
+        self.assertEqual(self.stop(1), 5)
+        self.assertRegex(self.nodes[1].log.read_text(), r"stopped before handing off \d+ partitions of the map files")
+        self.assertIn("the map files is full", self.call("status", "--format", "text"))
+        self.assertEqual(self.metric("map_full"), 1)
+
+    def test_keep_on_stop_moves_nothing_until_the_node_is_forgotten(self):
+        self.form(3, "--map", "sessions=2", "--map-keep-on-stop", stored=True)
+        self.fill("sessions")
+        before = self.maps(0)["sessions"]["keys"]
+        self.assertEqual(self.stop(2), 0)
+        self.until(lambda: self.metric("map_under_replicated_partitions") > 0, "the replica is missed")
+        self.assertEqual(self.maps(0)["sessions"]["keys"], before)
+        self.assertIn("no absent replica called n1", self.call("forget", "n1", status=1))
+        self.call("forget", "n2")
+        self.until(lambda: self.maps(0)["sessions"]["keys"] == len(KEYS), "the keys are re-replicated")
+
+    def test_a_loss_is_unavailable_until_it_is_accepted(self):
+        self.form(2, "--map", "sessions=1", "--map-fail-on-loss")
+        self.fill("sessions")
+        kept = self.maps(0)["sessions"]["keys"]
+        self.nodes[1].kill()
+        self.until(lambda: self.metric("map_unavailable_partitions") > 0, "partitions are unavailable")
+        self.assertIn("unavailable partitions", self.call("status", "--format", "text"))
+        self.assertEqual(self.request("GET", "/maps/sessions")[0], 503)
+        self.call("accept-loss", "sessions")
+        self.assertEqual(len(self.keys("sessions")), kept)
+        self.assertGreater(self.metric("map_lost_partitions_total"), 0)
+
+
+if __name__ == "__main__":
+    main()
