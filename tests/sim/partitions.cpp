@@ -135,3 +135,36 @@ TEST_CASE("a node that hears nothing accuses, and is not believed about the heal
     CHECK(wrong == 0);
     PEERKIT_CHECK_WORLD(world);
 }
+
+TEST_CASE("a node that returns from isolation casts no suspicion on healthy members") {
+    for (peerkit::duration const away : {4s, 6s, 12s, 90s}) {
+        cluster world{8, 33};
+        REQUIRE(world.joined);
+        world.run_for(30s);
+        unsigned suspicions = 0;
+        world.on_event([&](node_index observer, peerkit::gossip::event const& event) {
+            bool const is_suspicion = event.kind == peerkit::gossip::event_kind::member_suspected;
+            if (is_suspicion && observer != 7 && event.subject != world.id_of(7)) ++suspicions;
+        });
+        world.net().partition({{7}});
+        world.run_for(away);
+        world.net().heal();
+        CHECK(world.run_until([&] { return world.all_see_all(); }, 30s));
+        world.run_for(30s);
+        CHECK(suspicions == 0);
+        PEERKIT_CHECK_WORLD(world);
+    }
+}
+
+TEST_CASE("a seed that restarts without knowing anybody is found again within seconds") {
+    for (peerkit::duration const away : {1s, 30s, 300s}) {
+        cluster world{4, 34};
+        REQUIRE(world.joined);
+        world.set_seeds({0});
+        world.run_for(2min);
+        world.leave(0);
+        world.run_for(away);
+        world.replace(0);
+        CHECK(world.run_until([&] { return world.all_see_all(); }, 8s));
+    }
+}

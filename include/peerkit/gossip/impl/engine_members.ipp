@@ -7,11 +7,33 @@
 #include <peerkit/membership/detail/eviction.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
+namespace detail {
+
+/// Whether a member is suspected or dead, or was until a few seconds ago.
+[[nodiscard]] inline bool was_cut_off(membership::member_table const& table, journal const& history, short_id key,
+                                      time_point now) noexcept {
+    constexpr duration recently = std::chrono::seconds{5};
+    membership::slot const at = table.find(key);
+    if (at == membership::no_slot) return false;
+    if (table[at].state == membership::member_state::suspect || table[at].state == membership::member_state::dead)
+        return true;
+    bool has_died = false, has_returned = false;
+    history.for_each(key, [&](journal_entry const& entry) {
+        has_died = has_died || entry.kind == event_kind::member_dead;
+        bool const is_return =
+            entry.kind == event_kind::member_refuted || (has_died && entry.kind == event_kind::member_up);
+        has_returned = has_returned || (is_return && now - entry.at < recently);
+    });
+    return has_returned;
+}
+
+} // namespace detail
 
 PEERKIT_DECL void engine_core::on_record(byte_view bytes, origin const& from, reply& answer) {
     if (!is_held(bytes, from.in_exchange)) on_new_record(bytes, from, answer);
@@ -342,6 +364,18 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
     }
     if (row.state >= member_state::dead) return;
     if (traits_.detector.bury == burying::after_a_look) {
+        // A node that was cut off has accused everybody it could not reach. Its word alone makes nobody a suspect: the
+        // subject gets to refute it, and this node probes for itself.
+        auto const was_cut_off = [&](short_id accuser) {
+            return detail::was_cut_off(table_, journal_, accuser, now());
+        };
+        if (row.state == member_state::alive && std::ranges::all_of(accusers, was_cut_off)) {
+            if (probing_.probes(row.key) || accusations_.concerns(*this, row.key) || !probing_.can_doubt()) return;
+            send(at, [&](wire::packet_writer& packet) {
+                (void)packet.accuse(wire::message_type::suspect, row.key, row.incarnation(), accusers);
+            });
+            return probing_.doubt(*this, at);
+        }
         // The last pings give the member its chance to refute, wherever the news comes from.
         suspect(at, accusers, cause::accused);
         if (final && table_[at].state == member_state::suspect) suspicions_.hurry(table_, at);
