@@ -123,15 +123,15 @@ groups:
         for: 30s
         annotations:
           summary: >-
-            {{ $value }} partitions of the map {{ $labels.map }} have no replica within reach. Run `peerkit-node
-            status` to see which nodes to start.
+            {{ $value }} partitions of the map {{ $labels.map }} have no replica within reach. Run
+            `peerkit-node status` to see which nodes to start.
 
       - alert: PeerkitMapLostData
         expr: group by (map) (increase(peerkit_node_map_lost_partitions_total[15m]) > 0)
         annotations:
           summary: >-
-            The map {{ $labels.map }} has lost partitions, and continues without their keys. Start the nodes that had
-            them, or restore a backup.
+            The map {{ $labels.map }} has lost partitions, and continues without their keys. Run
+            `peerkit-node status`, then start the nodes that had them or restore a backup.
 
       - alert: PeerkitMapUnderReplicated
         expr: group by (map) (peerkit_node_map_under_replicated_partitions > 0)
@@ -146,7 +146,8 @@ groups:
         for: 1m
         annotations:
           summary: >-
-            The map {{ $labels.map }} is full on {{ $labels.node }}. Erase keys, raise --map-size, or use --map-evict.
+            The map {{ $labels.map }} is full on {{ $labels.node }}. Run `peerkit-node status` there, then erase keys,
+            raise --map-size or use --map-evict.
 
       - alert: PeerkitMapDiskFails
         expr: group by (node, map) (peerkit_node_map_disk_failing == 1)

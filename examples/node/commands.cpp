@@ -399,7 +399,7 @@ command_line all_commands() {
     add(all, {"watch", "Data", "Stream changes to a map"}, add_watch, watch_map);
     add(all, {"drain", "Data", "Hand off a node's share of its partitioned maps, and wait until it is safe to remove"},
         add_api_and_token, drain);
-    add(all, {"forget", "Data", "Stop waiting for a replica that will not return, and re-replicate its keys"},
+    add(all, {"forget", "Change", "Stop waiting for a replica that will not return, and re-replicate its keys"},
         add_removal, forget_replica);
     add(all, {"accept-loss", "Data", "Let a map's unavailable partitions continue without their keys"}, add_whole_map,
         accept_loss);

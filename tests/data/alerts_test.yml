@@ -480,8 +480,8 @@ tests:
           - exp_labels: {map: m}
             exp_annotations:
               summary: >-
-                The map m has lost partitions, and continues without their keys. Start the nodes that had them, or
-                restore a backup.
+                The map m has lost partitions, and continues without their keys. Run `peerkit-node status`, then start
+                the nodes that had them or restore a backup.
       - alertname: PeerkitMapUnderReplicated
         eval_time: 20m
         exp_alerts:
@@ -496,7 +496,8 @@ tests:
           - exp_labels: {node: a, map: m}
             exp_annotations:
               summary: >-
-                The map m is full on a. Erase keys, raise --map-size, or use --map-evict.
+                The map m is full on a. Run `peerkit-node status` there, then erase keys, raise --map-size or use
+                --map-evict.
       - alertname: PeerkitMapDiskFails
         eval_time: 20m
         exp_alerts:

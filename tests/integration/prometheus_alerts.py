@@ -10,6 +10,7 @@ import shutil
 import signal
 import subprocess
 import time
+import urllib.error
 import urllib.request
 
 from harness import skipping
@@ -20,6 +21,7 @@ HOST = "192.0.2.1"  # of gossip and metrics; the API is on 127.0.0.1
 METRICS = BASE + 100
 RANGE = 60  # seconds, instead of 15 minutes
 SHORTER = {"for: 1m": "for: 6s", "for: 2m": "for: 12s", "for: 5m": "for: 6s", "[15m]": f"[{RANGE}s]"}
+SHORTER |= {"for: 30s": "for: 3s", "for: 10m": "for: 6s"}
 # A busy machine really causes these, so a test cannot demand that they never fire.
 OVERLOAD = {"PeerkitNodeStandsStill", "PeerkitMembersComeAndGo"}
 
@@ -31,6 +33,17 @@ def run(*words):
 def metrics(node):
     with urllib.request.urlopen(f"http://127.0.0.1:{node.api}/metrics", timeout=PATIENCE) as answer:
         return answer.read().decode()
+
+
+def put(node, key, value):
+    """Sets a key of the map "m", and returns the status."""
+    request = urllib.request.Request(f"http://127.0.0.1:{node.api}/maps/m/{key}", value, method="PUT")
+    try:
+        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
+            return answer.status
+    except urllib.error.HTTPError as refused:
+        with refused:
+            return refused.code
 
 
 class Alerts(PrometheusCase):
@@ -281,6 +294,36 @@ class Alerts(PrometheusCase):
         obstacle.rmdir()
         self.ends("PeerkitStoreFails", 2 * PATIENCE)  # the pause between tries doubles
         self.only_fired("PeerkitStoreFails")
+
+    def test_a_map_that_loses_replicas_is_under_replicated_then_unavailable_then_lost(self):
+        for _ in range(4):
+            self.add("--map", "m=2", "--map-wait-for-return", "600")
+        nodes = self.start(4)
+        for number in range(20):
+            self.assertEqual(put(nodes[0], f"k{number}", b"v"), 200)
+        nodes[3].kill()
+        self.assertIn("fewer than 2 replicas", self.follow(self.fires("PeerkitMapUnderReplicated", "map", "m"), nodes[0]))
+        nodes[2].kill()
+        self.assertIn("unavailable partitions", self.follow(self.fires("PeerkitMapUnavailable", "map", "m"), nodes[0]))
+        run(PROGRAM, "accept-loss", "m", "--api", f"127.0.0.1:{nodes[0].api}")
+        self.fires("PeerkitMapLostData", "map", "m")
+        self.ends("PeerkitMapUnavailable")
+        self.ends("PeerkitMapUnderReplicated")
+
+    def test_a_map_that_is_full_misconfigured_or_not_stored_is_named(self):
+        obstacle = self.where / "state2/m.shards-next"
+        self.add("--map", "m", "--map-size", "1")
+        self.add("--map", "m", "--map-size", "1")
+        self.add("--map", "m=1")
+        nodes = self.start(3)
+        self.assertIn("one kind everywhere", self.follow(self.fires("PeerkitMapOptionsDiffer", "map", "m"), nodes[0]))
+        self.assertIn(507, [put(nodes[0], f"k{number}", b"v" * 50_000) for number in range(25)])
+        self.assertIn("is full", self.follow(self.fires("PeerkitMapFull", "node", "n0"), nodes[0]))
+        obstacle.mkdir()  # compaction cannot create this file while it is a folder
+        self.until(lambda: put(nodes[2], "k", b"v" * 50_000) != 200, "the log is due for compaction")
+        self.assertIn("cannot store the map m", self.follow(self.fires("PeerkitMapDiskFails", "node", "n2"), nodes[2]))
+        obstacle.rmdir()
+        self.ends("PeerkitMapDiskFails")
 
 
 if __name__ == "__main__":

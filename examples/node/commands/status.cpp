@@ -143,7 +143,7 @@ int print_status(status_request const& which) {
             std::fprintf(stderr, "peerkit-node: %s is not ready: %s", api.c_str(), reasons.c_str());
         }
     }
-    return ready ? exit_ok : exit_failed;
+    return ready || (health.ok() && is_syncing(api)) ? exit_ok : exit_failed;
 }
 
 int print_info(api_target const& node) {

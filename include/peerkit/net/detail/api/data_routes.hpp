@@ -73,7 +73,7 @@ private:
     PEERKIT_DECL void write(api_call const& call, http_responder to) const;
     /// Adds a route that calls `operate(map, rest of the path, responder)` for the partitioned map in its path.
     template <typename Operation>
-    void add_operation(std::string_view path, Operation operate);
+    void add_operation(std::string_view method, std::string_view path, Operation operate);
 
     api_router& routes_;
     data_streams streams_;

@@ -61,8 +61,8 @@ namespace net::detail {
 }
 
 template <typename Operation>
-void data_routes::add_operation(std::string_view path, Operation operate) {
-    routes_.add("POST", path, [this, operate](api_call const& call, http_responder to) {
+void data_routes::add_operation(std::string_view method, std::string_view path, Operation operate) {
+    routes_.add(method, path, [this, operate](api_call const& call, http_responder to) {
         auto const found = find(call, to);
         if (!found) return;
         if (found->map.partitioned == nullptr) return to(api_error(400, "this applies only to a partitioned map"));
@@ -89,7 +89,7 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
     routes_.add("GET", "/maps/", on_read, api_parameters::own);
     routes_.add("PUT", "/maps/", on_write, api_parameters::own);
     routes_.add("DELETE", "/maps/", on_write, api_parameters::own);
-    add_operation("/drain/", [](partitioned_map& shards, std::string const&, http_responder to) {
+    add_operation("POST", "/drain/", [](partitioned_map& shards, std::string const&, http_responder to) {
         data::replication_status const now = shards.replication();
         if (!now.is_draining && now.successors == 0)
             return to(api_error(409, "no other node stores this map, so there is nowhere to drain to"));
@@ -98,12 +98,12 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
             answer(!done && done.error() == data::data_error::not_handed_over ? result<void>{} : done);
         });
     });
-    add_operation("/forget/", [](partitioned_map& shards, std::string const& node, http_responder to) {
+    add_operation("POST", "/forget/", [](partitioned_map& shards, std::string const& node, http_responder to) {
         auto const id = node_id::parse(node);
         if (!id) return to(api_error(400, "name a node by its full id, as in /forget/MAP/ID: " + id.error().message()));
         shards.forget(*id, answer_when_done(std::move(to)));
     });
-    add_operation("/accept-loss/", [](partitioned_map& shards, std::string const&, http_responder to) {
+    add_operation("POST", "/accept-loss/", [](partitioned_map& shards, std::string const&, http_responder to) {
         shards.accept_loss(answer_when_done(std::move(to)));
     });
 }
