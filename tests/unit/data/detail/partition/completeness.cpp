@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <support/data_clusters.hpp>
+#include <support/lone_host.hpp>
 
 using namespace std::chrono_literals;
 using peerkit::data::data_error;
@@ -31,6 +32,23 @@ std::string key_of_last_two(partitioned_cluster const& c) {
 }
 
 } // namespace
+
+TEST_CASE("a replica that was suspected cannot vouch for its partition while a write quorum is absent") {
+    namespace detail = peerkit::data::detail;
+    tests::lone_host host;
+    detail::group const members{host, {}};
+    detail::map_store store{host, {}, detail::partition_count};
+    detail::roster const known{members, store, 1min};
+    detail::placement const layout{members, known};
+    detail::completeness replicas{members, store, known, layout};
+    detail::msg::node_report const waiting{.has_history = true, .is_waiting = true, .absent = 1};
+
+    replicas.on_complete(0);
+    CHECK(replicas.judge(replicas.of(0), waiting) == detail::completeness::verdict::available);
+    replicas.on_refuted();
+    CHECK(replicas.judge(replicas.of(0), waiting) == detail::completeness::verdict::unavailable);
+    CHECK(replicas.judge(replicas.of(0), {.has_history = true}) == detail::completeness::verdict::available);
+}
 
 TEST_CASE("a new map reports no loss, however its nodes start") {
     for (auto const spread : {0ms, 300ms, 3'000ms}) {

@@ -95,9 +95,12 @@ TEST_CASE("forget re-replicates an absent node's keys at once, and refuses a liv
 TEST_CASE("files that return under a new identity end the wait") {
     stored_cluster c{4};
     c.power_off(3);
-    c.disk_of(3).files.erase("node.key");
     c.run_for(10s);
-    c.restart(3);
+    node_index const successor = c.spawn();
+    c.power_off(successor);
+    c.disk_of(successor) = c.disk_of(3);
+    c.disk_of(successor).files.erase("node.key");
+    c.restart(successor);
     CHECK(c.eventually([&] { return c.all([&](node_index i) { return c.map(i).replication().is_synced; }); }, 10s));
     CHECK(c.count_of(0, 200, "v") == 200);
 }
