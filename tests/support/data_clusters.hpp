@@ -17,6 +17,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -145,7 +146,8 @@ struct topic_cluster : data_cluster<topic_app> {
 using listing = std::vector<std::pair<std::string, std::string>>;
 
 struct replicated_cluster : data_cluster<peerkit::net::replicated_map> {
-    replicated_cluster(std::size_t nodes, per_node<peerkit::data::map_options> const& options)
+    template <std::invocable<node_index> Options>
+    replicated_cluster(std::size_t nodes, Options options)
         : data_cluster{nodes, [options](peerkit::net::node_base& self, node_index i) {
                            return std::make_unique<peerkit::net::replicated_map>(
                                peerkit::net::or_throw(peerkit::net::replicated_map::open(self, "test", options(i))));
@@ -205,8 +207,10 @@ struct partitioned_app {
 
 /// Bulk operations use the keys "0", "1" and so on, and start all their calls at once.
 struct partitioned_cluster : data_cluster<partitioned_app> {
-    partitioned_cluster(std::size_t nodes, per_node<peerkit::data::partition_options> const& partitioning,
-                        per_node<peerkit::data::map_options> const& options = everywhere(peerkit::data::map_options{}))
+    /// A template, because clang 14 fails when it tries designated initialisers on a `std::function`.
+    template <std::invocable<node_index> Partitioning, typename Options = per_node<peerkit::data::map_options>>
+    partitioned_cluster(std::size_t nodes, Partitioning partitioning,
+                        Options options = everywhere(peerkit::data::map_options{}))
         : data_cluster{nodes, [partitioning, options](peerkit::net::node_base& self, node_index i) {
                            return std::make_unique<partitioned_app>(self, partitioning(i), options(i));
                        }} {}
