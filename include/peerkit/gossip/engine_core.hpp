@@ -181,6 +181,8 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> ban(node_id const& id, time_point now, outbox& out);
     /// @copydoc net::node_base::unban
     [[nodiscard]] PEERKIT_DECL result<void> unban(node_id const& id, time_point now, outbox& out);
+    /// @copydoc net::node_base::compare_with
+    PEERKIT_DECL void compare_with(node_id const& id, time_point now, outbox& out);
     /// @copydoc net::node_base::force_leave
     /// @note An engine that does not run returns `not_running`.
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, outbox& out);

@@ -54,6 +54,7 @@ enum class input_kind : std::uint8_t {
     report_failure = 34,
     measure = 35,
     defer_confirmation = 36,
+    compare_with = 37,
 };
 
 /// Returns the kind in words, such as "discovery failed".
@@ -95,12 +96,13 @@ enum class input_kind : std::uint8_t {
     case input_kind::report_failure: return "report failure";
     case input_kind::measure: return "measure";
     case input_kind::defer_confirmation: return "defer confirmation";
+    case input_kind::compare_with: return "compare with";
     }
     return "unknown";
 }
 
 /// The kind with the highest number.
-inline constexpr input_kind last_input_kind = input_kind::defer_confirmation;
+inline constexpr input_kind last_input_kind = input_kind::compare_with;
 
 /// What a policy returned while the node handled an input. Recordings have these answers in the order of the calls,
 /// each followed by the data that the comment names.

@@ -190,6 +190,8 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> ban(node_id const& id, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::unban
     [[nodiscard]] PEERKIT_DECL result<void> unban(node_id const& id, time_point now, gossip::outbox& out);
+    /// @copydoc gossip::engine_core::compare_with
+    PEERKIT_DECL void compare_with(node_id const& id, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::force_leave
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::measure

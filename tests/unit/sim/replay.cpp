@@ -212,6 +212,7 @@ TEST_CASE("every kind of input is recorded and replayed: streams, discovery, hos
         CHECK(n.unban(world.id_of(3), now, out));
         n.recheck_access(now, out);
         CHECK(n.measure(other, now, out));
+        n.compare_with(world.id_of(1), now, out);
         CHECK(n.force_leave(world.id_of(2), now, out));
     });
     world.run_for(1s);

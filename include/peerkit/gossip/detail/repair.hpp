@@ -47,6 +47,8 @@ public:
 
     /// Asks a member whether it holds the same.
     PEERKIT_DECL void ask(engine_context& node, slot at);
+    /// Does so ahead of the schedule, at most once per `tunables::exchange_least`.
+    PEERKIT_DECL void ask_early(engine_context& node, slot at);
     /// Takes one message of a comparison out of a packet; the packet is answered as a whole by `on_comparison`.
     PEERKIT_DECL static void note(engine_context& node, wire::message const& m, origin const& from,
                                   reply& answer) noexcept;
@@ -131,7 +133,7 @@ private:
     bool connects_ = true;     ///< a stream has opened since this node last dialled one for an exchange
     std::uint32_t turn_ = 0;   ///< of `table_comparison::choose_in_turn`
     std::uint32_t deaths_ = 0; ///< since this node last suspected no member
-    time_point next_ = never;
+    time_point next_ = never, next_early_ = time_point::min();
     time_point by_stream_{};  ///< a member answered a comparison over a stream
     time_point next_whole_{}; ///< a comparison leads to no exchange of everything before
 };

@@ -42,6 +42,13 @@ PEERKIT_DECL result<void> engine_core::unban(node_id const& id, time_point now, 
     return {};
 }
 
+PEERKIT_DECL void engine_core::compare_with(node_id const& id, time_point now, outbox& out) {
+    slot const at = active() && id != id_ ? row_of(id) : no_slot;
+    if (!lives(at)) return;
+    enter(now, &out);
+    repair_.ask_early(*this, at);
+}
+
 PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point now, outbox& out) {
     if (!active()) return fail(gossip_error::not_running, 0, "force_leave");
     if (id == id_) return fail(contact_error::is_this_node, 0, "force_leave");

@@ -30,6 +30,12 @@ PEERKIT_DECL std::size_t repair::much_news(engine_context const& node) noexcept 
     return 1 + node.table().reachable() / 100;
 }
 
+PEERKIT_DECL void repair::ask_early(engine_context& node, slot at) {
+    if (node.now() < next_early_) return;
+    next_early_ = node.now() + node.numbers().exchange_least;
+    ask(node, at);
+}
+
 PEERKIT_DECL void repair::ask(engine_context& node, slot at) {
     partners_.begin(node.table()[at].key, node.news(), true);
     ++node.counted().comparisons;

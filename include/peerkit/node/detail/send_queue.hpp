@@ -19,10 +19,23 @@ namespace node {
 
 /// Sends to one member begin in their order. A member gets a place only while it has fewer than are free: one that
 /// does not answer holds half of the places at most, a second one a quarter, and the others go on.
+///
+/// The receiver of a *nested* request makes requests of its own before it responds. If nested requests could take all
+/// of two nodes' places, the nodes would deadlock. They therefore queue separately, and leave some places free.
 template <typename Send>
 class send_queue {
 public:
     using ticket = std::uint64_t;
+
+    struct destination {
+        // NOLINTNEXTLINE(*-explicit-*)
+        destination(short_id to, std::size_t places_to_leave = 0) noexcept : member{to}, reserve{places_to_leave} {}
+
+        short_id member;
+        std::size_t reserve; ///< nonzero for nested requests
+
+        friend auto operator<=>(destination const&, destination const&) = default;
+    };
 
     explicit send_queue(std::size_t most_bytes) noexcept : most_bytes_{most_bytes} {}
 
@@ -30,13 +43,14 @@ public:
     /// Whether a send of that size may wait as well.
     [[nodiscard]] bool fits(std::size_t bytes) const noexcept { return bytes <= most_bytes_ - bytes_; }
     /// Whether a send may begin without waiting, if the node has `free` places.
-    [[nodiscard]] bool may_begin(short_id to, std::size_t free) const {
+    [[nodiscard]] bool may_begin(destination to, std::size_t free) const {
         auto const found = lanes_.find(to);
-        return found == lanes_.end() ? free != 0 : found->second.tickets.empty() && found->second.under_way < free;
+        if (found == lanes_.end()) return to.reserve < free;
+        return found->second.tickets.empty() && to.reserve + found->second.under_way < free;
     }
 
     /// Adds a send that `fits`.
-    ticket push(short_id to, std::size_t bytes, time_point deadline, Send send) {
+    ticket push(destination to, std::size_t bytes, time_point deadline, Send send) {
         ticket const made = ++last_;
         waiting_.emplace(made, entry{std::move(send), to, bytes, deadline});
         deadlines_.emplace(deadline, made);
@@ -76,10 +90,10 @@ public:
 
     /// A send to that member has taken a place, or has given it back.
     /// @{
-    void on_begun(short_id to) {
+    void on_begun(destination to) {
         change_lane(to, [](lane& of) { ++of.under_way; });
     }
-    void on_ended(short_id to) {
+    void on_ended(destination to) {
         change_lane(to, [](lane& of) { --of.under_way; });
     }
     /// @}
@@ -87,7 +101,7 @@ public:
 private:
     struct entry {
         Send send;
-        short_id to;
+        destination to;
         std::size_t bytes;
         time_point deadline;
     };
@@ -98,12 +112,12 @@ private:
     };
 
     template <typename Change>
-    void change_lane(short_id to, Change change) {
+    void change_lane(destination to, Change change) {
         lane& of = lanes_[to];
-        if (!of.tickets.empty()) turns_.erase({of.under_way, *of.tickets.begin()});
+        if (!of.tickets.empty()) turns_.erase({to.reserve + of.under_way, *of.tickets.begin()});
         change(of);
         if (!of.tickets.empty())
-            turns_.emplace(of.under_way, *of.tickets.begin());
+            turns_.emplace(to.reserve + of.under_way, *of.tickets.begin());
         else if (of.under_way == 0)
             lanes_.erase(to);
     }
@@ -112,7 +126,7 @@ private:
     std::size_t bytes_ = 0;
     ticket last_ = 0;
     std::map<ticket, entry> waiting_;
-    std::map<short_id, lane> lanes_;
+    std::map<destination, lane> lanes_;
     std::set<std::pair<std::size_t, ticket>> turns_; ///< of each lane with tickets: its sends under way, its first
     std::set<std::pair<time_point, ticket>> deadlines_;
 };

@@ -265,6 +265,10 @@ PEERKIT_DECL result<void> node_core::unban(node_id const& id, time_point now, go
     });
 }
 
+PEERKIT_DECL void node_core::compare_with(node_id const& id, time_point now, gossip::outbox& out) {
+    handle(input::compare_with, now, out, arguments(id), [&] { engine().compare_with(id, now, out); });
+}
+
 PEERKIT_DECL result<void> node_core::force_leave(node_id const& id, time_point now, gossip::outbox& out) {
     return handle(input::force_leave, now, out, arguments(id), [&] { return engine().force_leave(id, now, out); });
 }

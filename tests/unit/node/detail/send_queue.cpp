@@ -78,3 +78,15 @@ TEST_CASE("sends expire by their deadlines, and give their bytes back") {
     CHECK_FALSE(queue.expired(start + 1s));
     CHECK(queue.fits(40));
 }
+
+TEST_CASE("nested requests leave their reserve free, and do not hold up other sends to the same member") {
+    sender s;
+    for (std::uint64_t member = 1; member <= 10; ++member) {
+        node::send_queue<char>::destination const nested{short_id{member}, 2};
+        for (; s.queue.may_begin(nested, s.free); --s.free) s.queue.on_begun(nested);
+        s.queue.push(nested, 1, never, 'n');
+    }
+    CHECK(s.free == 2);
+    CHECK_FALSE(s.queue.next(s.free));
+    CHECK(s.queue.may_begin(short_id{1}, s.free));
+}

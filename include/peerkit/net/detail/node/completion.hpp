@@ -58,6 +58,8 @@ public:
     /// Finishes the operation with `net_error::cancelled`.
     PEERKIT_DECL void cancel();
 
+    std::size_t reserved_places = 0; ///< for a nested request, how many places it must leave to the others
+
 private:
     virtual void complete(completion how) = 0;
     virtual void complete_now(completion how) { complete(std::move(how)); }

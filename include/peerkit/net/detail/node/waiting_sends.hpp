@@ -38,8 +38,8 @@ public:
     [[nodiscard]] bool empty() const noexcept { return queue_.empty(); }
     [[nodiscard]] time_point next_deadline() const noexcept { return queue_.next_deadline(); }
     /// Whether a send may begin without waiting, if the node has `free` places.
-    [[nodiscard]] bool may_begin(node_id const& to, std::size_t free) const {
-        return queue_.may_begin(to.short_id(), free);
+    [[nodiscard]] bool may_begin(node_id const& to, caller const& by, std::size_t free) const {
+        return queue_.may_begin({to.short_id(), by->reserved_places}, free);
     }
     void append_callers(std::vector<caller>& to) const {
         queue_.for_each([&](send const& one) { to.push_back(one.by); });
@@ -66,7 +66,7 @@ public:
                 taken.by->finish({fail(id.error())});
                 continue;
             }
-            on_begun(*id, taken.what.to);
+            on_begun(*id, taken.what.to, taken.by);
             begun(*id, taken.by);
             any = true;
         }
@@ -74,9 +74,8 @@ public:
     }
 
     /// A send that would have waited has begun.
-    void on_begun(gossip::request_id id, node_id const& to) {
-        under_way_.emplace(id, to.short_id());
-        queue_.on_begun(to.short_id());
+    void on_begun(gossip::request_id id, node_id const& to, caller const& by) {
+        queue_.on_begun(under_way_.try_emplace(id, to.short_id(), by->reserved_places).first->second);
     }
     /// Any request of the node has ended.
     void on_ended(gossip::request_id id) {
@@ -97,7 +96,7 @@ private:
     };
 
     peerkit::node::send_queue<send> queue_;
-    std::unordered_map<gossip::request_id, short_id> under_way_;
+    std::unordered_map<gossip::request_id, peerkit::node::send_queue<send>::destination> under_way_;
 };
 
 } // namespace net

@@ -399,6 +399,13 @@ PEERKIT_NODE_DECL result<void> node_base::unban(node_id const& id) {
     return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.unban(id, now, out); });
 }
 
+PEERKIT_NODE_DECL void node_base::compare_with(node_id const& member) {
+    static_cast<void>(runtime_->call_if_running([&](auto& logic, auto now, auto& out) -> result<void> {
+        logic.compare_with(member, now, out);
+        return {};
+    }));
+}
+
 PEERKIT_NODE_DECL result<void> node_base::force_leave(node_id const& id) {
     return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.force_leave(id, now, out); });
 }
@@ -586,6 +593,18 @@ PEERKIT_NODE_DECL void node_base::end() noexcept {
 PEERKIT_NODE_DECL void node_base::begin(runtime_pointer const& on, outgoing_request what,
                                         std::shared_ptr<pending_operation> caller) {
     on->requests().begin(std::move(what), std::move(caller));
+}
+
+PEERKIT_NODE_DECL void node_base::request_nested(outgoing_request request,
+                                                 std::function<void(result<std::vector<std::byte>>)> on_response) {
+    request.waits = true;
+    auto start = [on = runtime_, request = std::move(request),
+                  reserve = logic_core().engine().numbers().max_requests / 4](auto caller) mutable {
+        caller->reserved_places = reserve;
+        begin(on, std::move(request), std::move(caller));
+    };
+    start_operation<result<std::vector<std::byte>>>(executor(), std::move(start), std::move(on_response),
+                                                    asio::cancellation_type::terminal);
 }
 
 PEERKIT_NODE_DECL void node_base::begin_detached(outgoing_request what) {

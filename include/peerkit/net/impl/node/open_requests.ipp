@@ -69,13 +69,13 @@ PEERKIT_DECL void open_requests::send_or_wait(outgoing_request request, caller b
     auto const ready = request.while_leaving ? context_.check_running() : check_accepting();
     if (!ready) return by->finish({fail(ready.error())});
     bool const waits = request.waits || wait_for_room_;
-    if (waits && !waiting_.may_begin(request.to, free_places()))
+    if (waits && !waiting_.may_begin(request.to, by, free_places()))
         return waiting_.add(std::move(request), std::move(by), now);
     auto const id = send(request, now);
     if (!id && waits && id.error() == gossip::gossip_error::too_many_requests)
         return waiting_.add(std::move(request), std::move(by), now);
     if (!id) return by->finish({fail(id.error())});
-    if (waits) waiting_.on_begun(*id, request.to);
+    if (waits) waiting_.on_begun(*id, request.to, by);
     await_result(*id, std::move(by));
 }
 

@@ -15,7 +15,7 @@ PEERKIT_DECL void waiting_sends::add(outgoing_request what, caller by, time_poin
     time_point const deadline =
         now + std::clamp<duration>(what.timeout, milliseconds{1}, milliseconds{limits::patience});
     short_id const to = what.to.short_id();
-    auto const ticket = queue_.push(to, bytes, deadline, {std::move(what), by, deadline});
+    auto const ticket = queue_.push({to, by->reserved_places}, bytes, deadline, {std::move(what), by, deadline});
     by->on_cancel([this, ticket] { (void)queue_.take(ticket); });
 }
 
