@@ -78,6 +78,7 @@ set(peerkit_core_headers
     peerkit/data/detail/partition/survey_client.hpp
     peerkit/data/detail/partition/watch_client.hpp
     peerkit/data/detail/partition/watch_server.hpp
+    peerkit/data/detail/partition/when_all.hpp
     peerkit/data/detail/prefix_handlers.hpp
     peerkit/data/detail/pubsub/publisher.hpp
     peerkit/data/detail/pubsub/pubsub_machine.hpp
@@ -86,6 +87,7 @@ set(peerkit_core_headers
     peerkit/data/detail/replica/anti_entropy_client.hpp
     peerkit/data/detail/replica/anti_entropy_server.hpp
     peerkit/data/detail/replica/counter.hpp
+    peerkit/data/detail/replica/deadline_queue.hpp
     peerkit/data/detail/replica/key_index.hpp
     peerkit/data/detail/replica/map_clock.hpp
     peerkit/data/detail/replica/map_machine.hpp
@@ -97,12 +99,15 @@ set(peerkit_core_headers
     peerkit/data/detail/replica/repair_schedule.hpp
     peerkit/data/detail/replica/replica.hpp
     peerkit/data/detail/replica/replicated_machine.hpp
+    peerkit/data/detail/replica/retired_replicas.hpp
     peerkit/data/detail/replica/stored_record.hpp
     peerkit/data/detail/replica/version_vector.hpp
     peerkit/data/detail/replica/write_acks.hpp
     peerkit/data/detail/request_router.hpp
+    peerkit/data/detail/storage/backup_format.hpp
     peerkit/data/detail/storage/log_change.hpp
     peerkit/data/detail/storage/map_file.hpp
+    peerkit/data/detail/storage/map_journal.hpp
     peerkit/data/detail/storage/map_loader.hpp
     peerkit/data/detail/storage/map_log.hpp
     peerkit/data/error.hpp
@@ -360,7 +365,9 @@ set(peerkit_core_headers
     peerkit/sim/world.hpp
     peerkit/sim/world_options.hpp
     peerkit/store/any_store.hpp
+    peerkit/store/detail/backup_file.hpp
     peerkit/store/detail/checksum.hpp
+    peerkit/store/detail/file_errors.hpp
     peerkit/store/detail/map_directory.hpp
     peerkit/store/detail/map_files.hpp
     peerkit/store/detail/node_memory.hpp
@@ -509,6 +516,7 @@ set(peerkit_net_headers
     peerkit/net/detail/node/waiting_sends.hpp
     peerkit/net/detail/services/check_schedule.hpp
     peerkit/net/detail/services/data_link.hpp
+    peerkit/net/detail/services/map_backup.hpp
     peerkit/net/detail/services/map_writer.hpp
     peerkit/net/detail/services/on_node_thread.hpp
     peerkit/net/detail/services/polled_changes.hpp

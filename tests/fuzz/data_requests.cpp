@@ -38,7 +38,9 @@ void play(tests::lone_host& node, machine& with, byte_reader steps, byte_view vi
             byte_sink request = group::begin_request(kind, load_big<std::uint64_t>(&own_entry[8]));
             std::size_t const view_at = kind == request_kind::poll_changes ? std::min<std::size_t>(body.size(), 3) : 0;
             request.raw(body.first(view_at));
-            if (kind == request_kind::list_keys || kind == request_kind::poll_changes) request.raw(view);
+            if (kind == request_kind::list_keys || kind == request_kind::export_keys ||
+                kind == request_kind::poll_changes)
+                request.raw(view);
             request.raw(body.subspan(view_at));
             with.on_request(tests::numbered_id(1), static_cast<gossip::request_id>(++requests), request.bytes());
         } else {

@@ -18,11 +18,11 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
     file.raw(map_file_header{.partitions = partitions}.encode());
     append_frame(file, 0, file.size(), input);
     file.raw(input); // as the end of a write that was cut off
-    tests::memory_disk disk{.current = file.take(), .next = {}};
+    tests::memory_disk disk{.current = file.take()};
 
     tests::lone_host node;
     map_store first{node, {}, partitions};
-    disk.load(first);
+    disk.load(first, /*part_size=*/7);
     disk.write_all(first);
     map_store second{node, {}, partitions};
     disk.load(second);

@@ -40,6 +40,9 @@ enum class data_error : std::uint16_t {
     under_replicated,       ///< Partitions have fewer replicas than the replication factor; position is how many.
     options_differ,         ///< Participants have opened a map with different options, or as different kinds.
     replica_is_present,     ///< The node to forget is a live participant.
+    needs_upgrade,          ///< A replica runs a release that does not support the call.
+    not_key_owner,          ///< Only the node that set an ephemeral key in a replicated map can change its TTL.
+    bad_backup,             ///< A backup is truncated or corrupt, or not a backup at all.
 };
 
 } // namespace data
@@ -77,6 +80,9 @@ struct domain_of<data::data_error> {
         {under_replicated, "partitions have fewer replicas than the replication factor", count},
         {options_differ, "the participants have opened the map with different options"},
         {replica_is_present, "the node is a live participant of the map; drain or stop it first"},
+        {needs_upgrade, "a replica runs a release that does not support this call; upgrade it first"},
+        {not_key_owner, "only the node that set an ephemeral key can change its TTL"},
+        {bad_backup, "the file is not an intact backup of a map"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -38,7 +38,7 @@ inline constexpr std::size_t most_value = 60'000;
 /// Options for both replicated and partitioned maps.
 struct map_options {
     /// Size limit on this node, in bytes; must be positive. Each key counts with its value and 96 bytes of overhead. A
-    /// full map rejects writes unless `evict_when_full` is set. With many tombstones, actual memory use can be higher.
+    /// full map rejects writes unless `evict_when_full` is set. With very small values, actual memory use is higher.
     std::size_t max_bytes = std::size_t{512} << 20U;
     /// Directory in which this node persists the map, or empty to keep it in memory only. Maps may share a directory.
     std::string directory{};
@@ -94,6 +94,13 @@ struct list_options {
     std::size_t most = std::numeric_limits<std::size_t>::max();
     /// Lists only the keys that sort after this one. Pass the last key of the previous page.
     std::optional<std::string> after{};
+};
+
+/// The contents of a backup file.
+struct backup_summary {
+    std::uint64_t keys = 0;     ///< values, including any that have expired since the backup
+    std::uint64_t counters = 0; ///< distinct counter names
+    std::uint64_t bytes = 0;    ///< the size of the file
 };
 
 /// The state of a map on one node.

@@ -37,7 +37,8 @@ struct node_health {
     std::vector<std::string> troubles{};   ///< the problems that keep this node from others, as sentences
     std::vector<std::string> hindrances{}; ///< those that will not end by themselves; if there are any, it is not ready
     std::vector<map_health> maps{};
-    std::map<std::string, data::replication_status> replication{}; ///< of the partitioned maps, by name
+    std::map<std::string, data::replication_status> replication{};  ///< of the partitioned maps, by name
+    std::map<std::string, std::vector<std::string>> map_problems{}; ///< the `troubles` that concern each map
 };
 
 /// Returns the health of a node. Call it on the node's executor.
@@ -62,7 +63,8 @@ struct node_health {
 /// @endcode
 /// Without maps, `maps` is left out.
 [[nodiscard]] PEERKIT_DECL std::string to_json(node_health const& health);
-/// Returns whether the node is ready as JSON, as `GET /ready` does: `{"ready":false,"reasons":[..]}`.
+/// Returns whether the node is ready as JSON, as `GET /ready` does: `{"ready":false,"reasons":[..]}`. It adds
+/// `"syncing":true` if the node is only waiting for its maps.
 [[nodiscard]] PEERKIT_DECL std::string readiness_json(node_health const& health);
 
 } // namespace net

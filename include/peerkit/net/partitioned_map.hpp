@@ -34,6 +34,10 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 class node_api;
+namespace detail {
+class data_routes;
+class map_backup;
+} // namespace detail
 
 /// @cond
 template <>
@@ -63,7 +67,7 @@ struct detail::braced<data::list_options> {
 /// Functions that take a completion token may be called from any thread. Call the others on the node's executor, where
 /// watchers also run.
 /// @par Cancellation
-/// `get`, `count` and `list` support `terminal`, `partial` and `total` cancellation. The other calls support
+/// `get`, `ttl`, `count` and `list` support `terminal`, `partial` and `total` cancellation. The other calls support
 /// only `terminal`, and may still take effect.
 /// @par Example
 /// @code
@@ -134,14 +138,38 @@ public:
         return write(key, std::nullopt, {}, std::forward<Token>(token));
     }
 
+    /// Reads the time until a key expires. The completion signature is `void(result<std::optional<duration>>)`, with
+    /// zero for a key without a TTL, and nullopt for a missing key.
+    /// @par Errors
+    /// those of `get`; `data_error::needs_upgrade`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto ttl(std::string_view key, Token&& token = {}) {
+        auto begin = [state = state_, key = std::string{key}](completer<std::optional<duration>> const& done) {
+            start_ttl(*state, key, done);
+        };
+        return async_call<std::optional<duration>>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+    /// Replaces a key's TTL without changing its value; zero means no expiry. The completion signature is
+    /// `void(result<bool>)`, with false for a missing key.
+    /// @par Errors
+    /// those of `set`; `data_error::needs_upgrade`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto expire(std::string_view key, duration time_to_live, Token&& token = {}) {
+        auto begin = [state = state_, key = std::string{key}, time_to_live](completer<bool> const& done) {
+            start_expire(*state, key, time_to_live, done);
+        };
+        return async_call<bool>(executor_, std::move(begin), std::forward<Token>(token),
+                                asio::cancellation_type::terminal);
+    }
+
     /// Adds to a CRDT counter and waits for the write quorum. Concurrent additions never conflict. Counters have their
-    /// own key space and cannot be erased.
+    /// own key space.
     ///
     /// A failed call is safe to retry on the same object: its amount may be counted for now, but this object's next
     /// successful addition to the counter replaces it.
     /// @param counter the counter's name
     /// @param amount may be negative
-    /// @param time_to_live replaces the TTL of this object's whole contribution to the counter; zero means no expiry
+    /// @param time_to_live replaces the TTL of this node's whole contribution to the counter; zero means no expiry
     /// @param token a completion token for `void(result<void>)`
     /// @par Errors
     /// those of `set`
@@ -152,11 +180,23 @@ public:
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
                                 asio::cancellation_type::terminal);
     }
-    /// Adds to a counter, and clears any TTL on this object's contribution.
+    /// Adds to a counter, and clears any TTL on this node's contribution.
     template <typename Token = asio::use_awaitable_t<>>
         requires(!std::convertible_to<Token, duration>)
     auto add(std::string_view counter, std::int64_t amount, Token&& token = {}) {
         return add(counter, amount, duration{}, std::forward<Token>(token));
+    }
+    /// Erases every participant's contribution to a counter, one at a time. Additions that run concurrently may be
+    /// erased too. The completion signature is `void(result<void>)`.
+    /// @par Errors
+    /// those of `set`; `data_error::needs_upgrade`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto erase_counter(std::string_view counter, Token&& token = {}) {
+        auto begin = [state = state_, counter = std::string{counter}](completer<void> const& done) {
+            start_erase_counter(*state, counter, done);
+        };
+        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
+                                asio::cancellation_type::terminal);
     }
     /// Reads a counter's value, or 0 if it does not exist. Overflow wraps around. The completion signature is
     /// `void(result<std::int64_t>)`.
@@ -203,6 +243,26 @@ public:
         return watch_queued(prefix, detail::to_coroutine_handler<map_change>(std::move(handler)));
     }
 
+    /// Writes all keys and counters, with their TTLs, to a file while the map stays in use. The file has every write
+    /// that was acknowledged before the call, and may have later ones. It leaves out ephemeral keys, and replaces
+    /// `path` only once it is complete. The completion signature is `void(result<data::backup_summary>)`.
+    /// @par Errors
+    /// those of `get`, if a step makes no progress for a minute; `data_error::needs_upgrade`; those of
+    /// `store::store_error` for the file
+    template <typename Token = asio::use_awaitable_t<>>
+    auto back_up(std::string_view path, Token&& token = {}) {
+        return use_file(&start_backup, path, std::forward<Token>(token));
+    }
+    /// Writes the contents of a backup into the map, each with a write quorum. The backup may be of either kind of map.
+    /// It is verified first, and its keys then overwrite any of the same name. A restore that has failed can be
+    /// repeated. The completion signature is `void(result<data::backup_summary>)`.
+    /// @par Errors
+    /// `data_error::bad_backup`; those of `store::store_error` for the file; those of `set`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto restore(std::string_view path, Token&& token = {}) {
+        return use_file(&start_restore, path, std::forward<Token>(token));
+    }
+
     /// Drains this node: sets its weight to 0 and waits until the new replicas have its partitions. The node remains a
     /// client until the map is reopened, even if the call fails. The completion signature is `void(result<void>)`.
     /// @par Errors
@@ -244,6 +304,7 @@ public:
 
 private:
     friend class node_api;
+    friend class detail::data_routes;
     struct state;
 
     partitioned_map(std::shared_ptr<state> shared, asio::any_io_executor executor) noexcept
@@ -276,11 +337,30 @@ private:
                                          data::value_options const& options, completer<void> const& done);
     PEERKIT_DECL static void start_add(state& self, std::string_view counter, std::int64_t amount,
                                        duration time_to_live, completer<void> const& done);
+    PEERKIT_DECL static void start_ttl(state& self, std::string_view key,
+                                       completer<std::optional<duration>> const& done);
+    PEERKIT_DECL static void start_expire(state& self, std::string_view key, duration time_to_live,
+                                          completer<bool> const& done);
+    PEERKIT_DECL static void start_erase_counter(state& self, std::string_view counter, completer<void> const& done);
     PEERKIT_DECL static void start_count(state& self, std::string_view counter, completer<std::int64_t> const& done);
     PEERKIT_DECL static void start_list(state& self, std::string const& prefix, data::list_options const& options,
                                         completer<values> const& done);
     PEERKIT_DECL static void start_handoff(state& self, duration timeout, completer<void> const& done);
     PEERKIT_DECL static void start_forget(state& self, std::optional<node_id> const& node, completer<void> const& done);
+
+    template <typename Start, typename Token>
+    auto use_file(Start start, std::string_view path, Token&& token) {
+        auto begin = [start, state = state_, path = std::string{path}](completer<data::backup_summary> const& done) {
+            start(*state, path, done);
+        };
+        return async_call<data::backup_summary>(executor_, std::move(begin), std::forward<Token>(token),
+                                                asio::cancellation_type::terminal);
+    }
+    [[nodiscard]] PEERKIT_DECL detail::map_backup backup_access() const;
+    PEERKIT_DECL static void start_backup(state& self, std::string const& path,
+                                          completer<data::backup_summary> const& done);
+    PEERKIT_DECL static void start_restore(state& self, std::string const& path,
+                                           completer<data::backup_summary> const& done);
 
     std::shared_ptr<state> state_;
     asio::any_io_executor executor_;

@@ -33,6 +33,10 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 class node_api;
+namespace detail {
+class data_routes;
+class map_backup;
+} // namespace detail
 
 /// A key-value map with a full replica on every member that opens it under the same name. Reads and writes are local.
 /// Writes are pushed to the other replicas asynchronously, and anti-entropy repairs anything they miss.
@@ -41,13 +45,12 @@ class node_api;
 /// the value that its node has seen; timestamps decide only between concurrent writes. Both sides of a network
 /// partition stay writable and merge afterwards. There is no compare-and-set, so do not use it for locks or elections.
 ///
-/// `node_base::flush` and `leave` wait until two other replicas, or all if there are fewer, have this node's own
-/// writes. They do not wait for a new replica's initial sync, so a fast rolling restart of an in-memory map can lose
-/// data. This object and its node may be moved and destroyed in any order; the replica stays readable after the node
-/// stops.
+/// `node_base::ready` waits for the initial sync. `flush` and `leave` wait until two other replicas, or all if there
+/// are fewer, have this node's own writes. This object and its node may be moved and destroyed in any order; the
+/// replica stays readable after the node stops.
 ///
 /// @par Thread safety
-/// `confirm` and `async_ready` may be called from any thread. Call everything else on the node's executor, where
+/// Functions that take a completion token may be called from any thread. Call the others on the node's executor, where
 /// watchers also run.
 /// @par Example
 /// @code
@@ -94,13 +97,26 @@ public:
     /// those of `set`
     [[nodiscard]] PEERKIT_DECL result<void> erase(std::string_view key);
     /// Adds `amount`, which may be negative, to a CRDT counter. Concurrent additions never conflict. Counters have
-    /// their own key space and cannot be erased.
-    /// @param time_to_live replaces the TTL of this object's whole contribution to the counter; zero means no expiry
+    /// their own key space.
+    /// @param time_to_live replaces the TTL of this node's whole contribution to the counter; zero means no expiry
     /// @par Errors
     /// those of `set`
     [[nodiscard]] PEERKIT_DECL result<void> add(std::string_view counter, std::int64_t amount,
                                                 duration time_to_live = {});
 
+    /// Erases a counter, as far as the local replica has it. A node that adds to it concurrently may keep its whole
+    /// contribution, so to reset a busy counter, add its negated value instead.
+    /// @par Errors
+    /// those of `set`
+    [[nodiscard]] PEERKIT_DECL result<void> erase_counter(std::string_view counter);
+    /// Replaces a key's TTL without changing its value; zero means no expiry. Returns false if the key has no value. It
+    /// never undoes a concurrent write or deletion.
+    /// @par Errors
+    /// those of `set`; `data_error::not_key_owner` for another node's ephemeral key
+    [[nodiscard]] PEERKIT_DECL result<bool> expire(std::string_view key, duration time_to_live);
+
+    /// Returns the time until a key expires, zero if it has no TTL, or nullopt if it has no value.
+    [[nodiscard]] PEERKIT_DECL std::optional<duration> ttl(std::string_view key) const;
     /// Returns a key's value in the local replica, or nullopt if it has none.
     [[nodiscard]] PEERKIT_DECL std::optional<std::string> get(std::string_view key) const;
     /// Returns a counter's value, or 0 if it does not exist. Overflow wraps around.
@@ -149,6 +165,28 @@ public:
         };
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
     }
+    /// Writes all keys and counters, with their TTLs, to a file while the map stays in use. The file has every write
+    /// that this replica had before the call, and may have later ones. It leaves out ephemeral keys, and replaces
+    /// `path` only once it is complete. The completion signature is `void(result<data::backup_summary>)`.
+    /// @par Errors
+    /// `data_error::not_ready` if the initial sync takes more than a minute; those of `node_base::check_accepting`;
+    /// those of `store::store_error` for the file
+    template <typename Token = asio::use_awaitable_t<>>
+    auto back_up(std::string_view path, Token&& token = {}) {
+        return use_file(&start_backup, path, std::forward<Token>(token));
+    }
+    /// Writes the contents of a backup into the map, and waits until two other replicas have them, or all if there are
+    /// fewer. The backup may be of either kind of map. It is verified first, and its keys then overwrite any of the
+    /// same name. A restore that has failed can be repeated. The completion signature is
+    /// `void(result<data::backup_summary>)`.
+    /// @par Errors
+    /// `data_error::bad_backup`; those of `store::store_error` for the file; those of `set`, `confirm` and
+    /// `async_ready`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto restore(std::string_view path, Token&& token = {}) {
+        return use_file(&start_restore, path, std::forward<Token>(token));
+    }
+
     /// Returns the local replica's size, readiness, replication lag and disk error.
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
     /// Returns this map's part of `node_base::troubles`.
@@ -156,6 +194,7 @@ public:
 
 private:
     friend class node_api;
+    friend class detail::data_routes;
     class state;
 
     replicated_map(std::shared_ptr<state> shared, asio::any_io_executor executor) noexcept
@@ -168,6 +207,20 @@ private:
     PEERKIT_DECL static void start_confirm(state& self, std::size_t replicas, duration timeout,
                                            completer<void> const& done);
     PEERKIT_DECL static void start_wait_ready(state& self, duration timeout, completer<void> const& done);
+
+    template <typename Start, typename Token>
+    auto use_file(Start start, std::string_view path, Token&& token) {
+        auto begin = [start, state = state_, path = std::string{path}](completer<data::backup_summary> const& done) {
+            start(*state, path, done);
+        };
+        return async_call<data::backup_summary>(executor_, std::move(begin), std::forward<Token>(token),
+                                                asio::cancellation_type::terminal);
+    }
+    [[nodiscard]] PEERKIT_DECL detail::map_backup backup_access() const;
+    PEERKIT_DECL static void start_backup(state& self, std::string const& path,
+                                          completer<data::backup_summary> const& done);
+    PEERKIT_DECL static void start_restore(state& self, std::string const& path,
+                                           completer<data::backup_summary> const& done);
 
     std::shared_ptr<state> state_;
     asio::any_io_executor executor_;

@@ -87,6 +87,21 @@ public:
     [[nodiscard]] result<void> wait_ready(duration timeout) {
         return map_->call([&](replicated_map& map) { return map.async_ready(timeout); });
     }
+    [[nodiscard]] std::optional<duration> ttl(std::string_view key) const {
+        return map_->call([&](replicated_map& map) { return map.ttl(key); });
+    }
+    [[nodiscard]] result<bool> expire(std::string_view key, duration time_to_live) {
+        return map_->call([&](replicated_map& map) { return map.expire(key, time_to_live); });
+    }
+    [[nodiscard]] result<void> erase_counter(std::string_view counter) {
+        return map_->call([&](replicated_map& map) { return map.erase_counter(counter); });
+    }
+    [[nodiscard]] result<data::backup_summary> back_up(std::string_view path) {
+        return map_->call([&](replicated_map& map) { return map.back_up(path); });
+    }
+    [[nodiscard]] result<data::backup_summary> restore(std::string_view path) {
+        return map_->call([&](replicated_map& map) { return map.restore(path); });
+    }
     [[nodiscard]] data::map_status status() const {
         return map_->call([](replicated_map& map) { return map.status(); });
     }

@@ -35,10 +35,13 @@
 #include <peerkit/data/impl/replica/version_vector.ipp>
 #include <peerkit/data/impl/replica/write_acks.ipp>
 #include <peerkit/data/impl/request_router.ipp>
+#include <peerkit/data/impl/storage/backup_format.ipp>
 #include <peerkit/data/impl/storage/log_change.ipp>
 #include <peerkit/data/impl/storage/map_file.ipp>
+#include <peerkit/data/impl/storage/map_journal.ipp>
 #include <peerkit/data/impl/storage/map_loader.ipp>
 #include <peerkit/data/impl/storage/map_log.ipp>
+#include <peerkit/store/impl/backup_file.ipp>
 #include <peerkit/store/impl/map_files.ipp>
 #include <peerkit/wire/impl/data/key_messages.ipp>
 #include <peerkit/wire/impl/data/map_record.ipp>

@@ -73,6 +73,9 @@ public:
     /// Schedules `machine::on_tick` for `when` or earlier. A tick cancels all pending wake-ups, so each component must
     /// renew its own on every tick.
     virtual void wake_at(time_point when) = 0;
+    /// Asks the membership layer to reconcile with a peer that keeps seeing other participants than this node does.
+    /// Gossip can miss a node, and periodic anti-entropy takes longer than a call may wait.
+    virtual void compare_with(node_id const&) {}
     /// Restarts the time limit of a `leave` that is in progress, because a handoff has advanced.
     virtual void postpone_leave() {}
     /// Logs a problem for the operator.

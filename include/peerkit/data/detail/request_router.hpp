@@ -26,6 +26,9 @@ namespace data::detail {
 /// It detects that as SWIM does: when a request fails or is slow, it pings the peer directly and then through random
 /// participants. If only an indirect ping succeeds, that detour is used until a direct ping succeeds again. A false
 /// positive costs an extra hop and some retries.
+///
+/// Pings are datagrams, so they miss a TCP connection that is still backing off after packet loss. A request that times
+/// out therefore also starts a detour, for a limited time.
 class request_router {
 public:
     /// The tokens of the live participants other than this node.
@@ -34,7 +37,8 @@ public:
     request_router(host& node, std::function<peer_tokens()> live_peers)
         : node_{node}, live_peers_{std::move(live_peers)} {}
 
-    /// Like `host::request`. A request that is stuck on a broken link fails early, so that its caller retries.
+    /// Like `host::request`. A request that is stuck on a broken link or at a suspect fails early, so that its caller
+    /// retries.
     PEERKIT_DECL void send(node_id const& to, bytes payload, duration timeout, host::response_handler on_response);
     PEERKIT_DECL void on_member_changed(node_id const& member);
     PEERKIT_DECL void on_tick();
@@ -44,10 +48,11 @@ private:
     static constexpr std::size_t detours_tried = 3;
     static constexpr duration scan_interval = std::chrono::milliseconds{250};
     static constexpr duration slow_request_age = std::chrono::seconds{1};
-    /// A primary rejects a write that arrives this late, so the retry of an abandoned one cannot be overtaken by it.
+    /// A write that arrives this late replaces nothing newer, so an abandoned one cannot undo its retry.
     static constexpr duration abandoned_request_age = std::chrono::seconds{2};
     static constexpr duration ping_timeout = std::chrono::milliseconds{1'500};
     static constexpr duration ping_interval = std::chrono::seconds{2};
+    static constexpr duration timeout_detour_time = std::chrono::seconds{10};
 
     struct detour {
         node_id via;
@@ -63,6 +68,8 @@ private:
     struct link_state {
         std::optional<detour> route{};
         time_point next_ping = time_point::min(); ///< `never` while a ping is in flight
+        bool is_broken = false;                   ///< the latest direct ping failed
+        time_point avoid_until = time_point::min();
     };
 
     PEERKIT_DECL void transmit(node_id const& to, std::optional<detour> const& route, bytes payload, duration timeout,

@@ -147,9 +147,14 @@ PEERKIT_DECL byte_sink group::begin_request(request_kind kind, std::uint64_t tok
 }
 
 PEERKIT_DECL void group::send(node_id const& to, byte_sink payload, duration timeout, response_handler on_response) {
-    auto unwrap = [on_response = std::move(on_response)](result<bytes> const& outcome) {
+    auto const kind = msg::request_envelope::parse(payload.bytes())->kind;
+    auto unwrap = [kind, on_response = std::move(on_response)](result<bytes> const& outcome) {
         if (!outcome) return on_response(fail(outcome.error()));
-        on_response(read_response(*outcome));
+        result<byte_view> const body = read_response(*outcome);
+        // That is how release 0.2 rejects a kind of request that it does not know.
+        if (!body && body.error() == data_error::malformed && kind >= request_kind::read_ttl)
+            return on_response(fail(data_error::needs_upgrade));
+        on_response(body);
     };
     if (router_ && to != node_.id()) return router_->send(to, payload.take(), timeout, std::move(unwrap));
     node_.request(to, payload.take(), timeout, std::move(unwrap));
@@ -172,9 +177,10 @@ PEERKIT_DECL byte_sink group::rejection(error const& reason) {
 PEERKIT_DECL result<byte_view> group::read_response(byte_view payload) noexcept {
     constexpr auto max_status = static_cast<std::uint8_t>(data_error::too_many_watchers);
     auto const envelope = msg::response_envelope::parse(payload);
-    if (!envelope || envelope->status > max_status) return fail(data_error::malformed);
+    if (!envelope) return fail(data_error::malformed);
     if (envelope->status == 0) return envelope->body;
     auto const reason = static_cast<data_error>(envelope->status);
+    if (envelope->status > max_status && reason != data_error::partitions_lost) return fail(data_error::malformed);
     if (reason == data_error::owners_changing && envelope->error_detail == unavailable_detail)
         return fail(data_error::unavailable);
     return fail(reason, envelope->error_detail);

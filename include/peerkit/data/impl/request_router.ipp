@@ -44,11 +44,14 @@ PEERKIT_DECL void request_router::on_tick() {
     std::erase_if(links_, [now](auto const& link) { return !link.second.route && link.second.next_ping <= now; });
     for (auto const& [peer, link] : links_) check_link(peer);
     std::vector<std::uint64_t> stuck;
+    std::optional<peer_tokens> live;
     for (auto const& [id, request] : in_flight_) {
         if (now - request.sent_at < slow_request_age) break;
         check_link(request.to);
-        if (request.is_direct && links_[request.to].route && now - request.sent_at >= abandoned_request_age)
-            stuck.push_back(id);
+        if (now - request.sent_at < abandoned_request_age) continue;
+        if (!live) live = live_peers_();
+        link_state const& link = links_[request.to];
+        if (!live->contains(request.to) || (request.is_direct && link.route && link.is_broken)) stuck.push_back(id);
     }
     for (std::uint64_t const id : stuck) on_response(id, fail(gossip::gossip_error::no_path));
 }
@@ -67,8 +70,15 @@ PEERKIT_DECL void request_router::transmit(node_id const& to, std::optional<deto
 PEERKIT_DECL void request_router::on_response(std::uint64_t id, result<bytes> const& outcome) {
     auto const request = in_flight_.extract(id);
     if (!request) return; // abandoned
-    if (!outcome) check_link(request.mapped().to);
-    request.mapped().on_response(outcome);
+    attempt const& ended = request.mapped();
+    bool const has_timed_out = !outcome && outcome.error() == gossip::gossip_error::request_timed_out;
+    if (has_timed_out && ended.is_direct && node_.now() - ended.sent_at >= abandoned_request_age) {
+        link_state& link = links_[ended.to];
+        link.avoid_until = node_.now() + timeout_detour_time;
+        if (link.next_ping != never && !link.route) link.next_ping = time_point::min();
+    }
+    if (!outcome) check_link(ended.to);
+    ended.on_response(outcome);
 }
 
 PEERKIT_DECL void request_router::check_link(node_id const& peer) {
@@ -76,7 +86,9 @@ PEERKIT_DECL void request_router::check_link(node_id const& peer) {
     if (node_.now() < link.next_ping) return;
     link.next_ping = never;
     ping(peer, std::nullopt, [this, peer](bool succeeded) {
-        if (succeeded) return settle(peer, std::nullopt);
+        link_state& checked = links_[peer];
+        checked.is_broken = !succeeded;
+        if (succeeded && node_.now() >= checked.avoid_until) return settle(peer, std::nullopt);
         find_detour(peer);
     });
 }
@@ -116,7 +128,9 @@ PEERKIT_DECL void request_router::find_detour(node_id const& peer) {
 }
 
 PEERKIT_DECL void request_router::settle(node_id const& peer, std::optional<detour> const& route) {
-    links_[peer] = {route, node_.now() + ping_interval};
+    link_state& link = links_[peer];
+    link.route = route;
+    link.next_ping = node_.now() + ping_interval;
     if (route) node_.wake_at(next_scan_ = node_.now());
 }
 

@@ -16,6 +16,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -59,9 +60,11 @@ public:
     simulated_directory(mounted_disk& mount, std::string const& path)
         : mount_{mount}, prefix_{path.ends_with('/') ? path : path + '/'} {}
 
-    [[nodiscard]] result<std::optional<std::string>> read(std::string const& name) const override {
+    [[nodiscard]] result<bool> read_parts(std::string const& name,
+                                          std::function<void(byte_view)> const& consume) const override {
         auto const file = files().find(prefix_ + name);
-        return file != files().end() ? std::optional{file->second} : std::nullopt;
+        if (file != files().end()) consume(as_bytes(file->second));
+        return file != files().end();
     }
     result<void> replace(std::string const& name, std::string_view content) override {
         auto const admitted = mount_.admit(content.size());

@@ -8,7 +8,7 @@
 #include <peerkit/detail/config.hpp>
 
 #include <cstdint>
-#include <optional>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -20,7 +20,8 @@ class map_directory {
 public:
     virtual ~map_directory() = default;
 
-    [[nodiscard]] virtual result<std::optional<std::string>> read(std::string const& name) const = 0;
+    [[nodiscard]] virtual result<bool> read_parts(std::string const& name,
+                                                  std::function<void(byte_view)> const& consume) const = 0;
     [[nodiscard]] virtual result<void> replace(std::string const& name, std::string_view content) = 0;
     [[nodiscard]] virtual result<bool> append(std::string const& name, std::uint64_t offset, byte_view bytes) = 0;
     [[nodiscard]] virtual result<void> rename(std::string const& from, std::string const& to) = 0;

@@ -17,7 +17,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace store {
 
-/// Performs the file I/O for `map_loader` and `map_log`. All calls block. Use it from one thread at a time.
+/// Performs the file I/O for `map_loader` and `map_journal`. All calls block. Use it from one thread at a time.
 class map_files {
 public:
     /// Locks the map's files against other processes.
@@ -25,22 +25,24 @@ public:
     /// those of `state_directory::open`
     [[nodiscard]] PEERKIT_DECL static result<map_files> open(std::string const& path, std::string const& name);
     map_files(std::unique_ptr<map_directory> directory, std::string const& name)
-        : directory_{std::move(directory)}, current_name_{name}, snapshot_name_{name + "-next"} {}
+        : directory_{std::move(directory)}, current_name_{name}, snapshot_name_{name + "-tmp"},
+          continuation_name_{name + "-next"} {}
 
     /// Replays the files into `target` and starts its log. Returns true if they were damaged.
     /// @par Errors
-    /// `bad_checksum` if a header is damaged; `newer_format`; `not_ours`; those of `state_directory::read`
+    /// `bad_checksum` if a header is damaged; `newer_format`; `not_ours`; those of `state_directory::read_parts`
     [[nodiscard]] PEERKIT_DECL result<bool> load(data::detail::map_store& target) const;
-    /// Writes and syncs. After an error the next call must retry the same request, unless the error's field is
-    /// `disk_write::file_lost`.
+    /// Writes and syncs. Any error also discards the snapshot file.
     [[nodiscard]] PEERKIT_DECL result<void> write(data::detail::disk_write const& request);
+    /// Deletes an unfinished snapshot. One that cannot be deleted is harmless, because it is never loaded.
+    void discard_snapshot() const { static_cast<void>(directory_->remove(snapshot_name_)); }
 
 private:
-    [[nodiscard]] PEERKIT_DECL result<void> sync_rename();
+    [[nodiscard]] PEERKIT_DECL result<void> append(data::detail::disk_write const& request);
+    [[nodiscard]] PEERKIT_DECL result<void> install_snapshot();
 
     std::unique_ptr<map_directory> directory_;
-    std::string current_name_, snapshot_name_;
-    bool has_unsynced_rename_ = false;
+    std::string current_name_, snapshot_name_, continuation_name_;
 };
 
 } // namespace store

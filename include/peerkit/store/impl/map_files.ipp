@@ -8,7 +8,6 @@
 #include <peerkit/store/error.hpp>
 
 #include <cstddef>
-#include <limits>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace store {
@@ -18,8 +17,9 @@ class real_map_directory final : public map_directory {
 public:
     explicit real_map_directory(state_directory directory) : directory_{std::move(directory)} {}
 
-    [[nodiscard]] result<std::optional<std::string>> read(std::string const& name) const override {
-        return directory_.read(name.c_str(), std::numeric_limits<std::size_t>::max());
+    [[nodiscard]] result<bool> read_parts(std::string const& name,
+                                          std::function<void(byte_view)> const& consume) const override {
+        return directory_.read_parts(name, consume);
     }
     result<void> replace(std::string const& name, std::string_view content) override {
         return directory_.replace(name.c_str(), name.c_str(), content);
@@ -46,42 +46,59 @@ PEERKIT_DECL result<map_files> map_files::open(std::string const& path, std::str
 PEERKIT_DECL result<bool> map_files::load(data::detail::map_store& target) const {
     using enum data::detail::map_loader::load_error;
     data::detail::map_loader loader{target};
-    for (bool const is_snapshot_file : {false, true}) {
-        auto const file = directory_->read(is_snapshot_file ? snapshot_name_ : current_name_);
-        if (!file) return fail(file.error());
-        switch (*file ? loader.load(as_bytes(**file), is_snapshot_file) : none) {
+    for (bool const is_continuation : {false, true}) {
+        bool has_begun = false;
+        auto const exists =
+            directory_->read_parts(is_continuation ? continuation_name_ : current_name_, [&](byte_view part) {
+                if (!std::exchange(has_begun, true)) loader.begin_file(is_continuation);
+                loader.feed(part);
+            });
+        if (!exists) return fail(exists.error());
+        switch (*exists ? loader.end_file() : none) {
         case none: break;
         case bad_header: return fail(store_error::bad_checksum, 0, "header of the map");
         case wrong_map_kind: return fail(store_error::not_ours, 0, "map");
-        case newer_format:
-            return fail(store_error::newer_format, data::detail::map_file_header::read(as_bytes(**file))->format,
-                        "map");
+        case newer_format: return fail(store_error::newer_format, loader.format(), "map");
         }
     }
+    discard_snapshot();
     return loader.finish();
 }
 
 PEERKIT_DECL result<void> map_files::write(data::detail::disk_write const& request) {
-    // This is a retry, and only the final directory sync failed. The snapshot file no longer has its old name.
-    if (has_unsynced_rename_) return sync_rename();
+    result<void> outcome = append(request);
+    if (outcome && request.completes_snapshot) outcome = install_snapshot();
+    if (outcome) return outcome;
+    discard_snapshot();
+    if (!request.is_map_empty || outcome.error() != store_error::full) return outcome;
+    // Both files hold only superseded records, and nothing else would ever free their space.
+    static_cast<void>(directory_->remove(continuation_name_));
+    static_cast<void>(directory_->remove(current_name_));
+    return fail(store_error::full, outcome.error().position(), data::detail::disk_write::file_lost);
+}
+
+PEERKIT_DECL result<void> map_files::append(data::detail::disk_write const& request) {
     std::string const& name = request.is_snapshot_file ? snapshot_name_ : current_name_;
     if (!request.header.empty()) {
         if (auto const removed = directory_->remove(name); !removed) return removed;
-        // Create the file atomically, so that a power loss cannot leave half a header.
         if (auto const created = directory_->replace(name, as_text(request.header)); !created) return created;
     }
     auto const appended = directory_->append(name, request.offset, request.frames);
     if (!appended) return fail(appended.error());
-    if (!*appended) return fail(store_error::unusable, ENOENT, data::detail::disk_write::file_lost);
-    if (!request.completes_snapshot) return {};
-    if (auto const renamed = directory_->rename(snapshot_name_, current_name_); !renamed) return renamed;
-    return sync_rename();
+    if (*appended) return {};
+    return fail(store_error::unusable, ENOENT,
+                request.is_snapshot_file ? "snapshot file" : data::detail::disk_write::file_lost);
 }
 
-PEERKIT_DECL result<void> map_files::sync_rename() {
-    auto const synced = directory_->sync();
-    has_unsynced_rename_ = !synced;
-    return synced;
+PEERKIT_DECL result<void> map_files::install_snapshot() {
+    // The continuation may go only once the rename is durable.
+    auto const installed = directory_->rename(snapshot_name_, current_name_)
+                               .and_then([this] { return directory_->sync(); })
+                               .and_then([this] { return directory_->remove(continuation_name_); });
+    if (installed) return {};
+    // The rename may have happened, so the old log cannot be continued.
+    return fail(static_cast<store_error>(installed.error().value()), installed.error().position(),
+                data::detail::disk_write::file_lost);
 }
 
 } // namespace store

@@ -36,3 +36,18 @@ TEST_CASE("a replicated map confirms writes across a broken link") {
     c.fill(0, 10);
     CHECK(c.confirm(0, 2));
 }
+
+TEST_CASE("calls fail over from a primary that stalls, but keeps refuting its suspicions") {
+    tests::partitioned_cluster c{4, {.copies = 3, .confirmations = 2}};
+    c.fill(0, 100, "v");
+    c.pause(3);
+    for (int i = 1; i < 20; ++i) {
+        c.after(i * 4500ms, [&] { c.resume(3); });
+        c.after(i * 4500ms + 20ms, [&] { c.pause(3); });
+    }
+    for (int i = 0; i < 5; ++i) {
+        c.fill(1, 100, "v");
+        CHECK(c.count_of(2, 100, "v") == 100);
+        c.run_for(3s);
+    }
+}

@@ -25,7 +25,7 @@ struct stored_map {
         REQUIRE(all.get_or_create(0).write({{key}, "value"}, 1));
         while (auto const order = all.next_write()) {
             REQUIRE(files.write(*order));
-            REQUIRE(files.write(*order)); // as after a failure
+            if (!order->is_snapshot_file) REQUIRE(files.write(*order)); // as after a failure
             all.on_written({});
         }
     }

@@ -29,16 +29,25 @@ namespace data::detail {
 /// Writing the total rather than the increment makes retries idempotent. Each counter has at most one write in flight,
 /// and increments that arrive meanwhile are coalesced into the next. A failed increment may have been stored, but the
 /// next total excludes it.
+///
+/// The totals here are a cache of the stored ones. Before its first increment without a TTL, a node looks for a slot of
+/// its own to continue, and each write names the total that it builds on, so that it does not revive an erased counter.
 class counter_totals {
 public:
     using value_handler = partition_client::value_handler;
 
-    counter_totals(group const& participants, partition_client& client, std::size_t max_bytes) noexcept
+    counter_totals(group& participants, partition_client& client, std::size_t max_bytes) noexcept
         : group_{participants}, client_{client}, max_bytes_{max_bytes} {}
 
     /// On success, `done` receives nullopt.
     PEERKIT_DECL void add(std::string_view name, std::int64_t amount, duration ttl, duration timeout,
                           value_handler done, map_machine::interest is_wanted);
+    /// Erases the totals of all participants, one page at a time.
+    PEERKIT_DECL void erase(std::string name, duration timeout, map_machine::completion done);
+    /// Makes every reachable participant reload its totals of these counters before its next increment.
+    PEERKIT_DECL void reload_everywhere(msg::reload_totals_request const& counters, std::function<void()> done);
+    PEERKIT_DECL void handle(group::request const& request, msg::reload_totals_request const& counters);
+
     /// @see pending_calls::backlog
     [[nodiscard]] std::function<std::size_t()> backlog() const { return pending_.backlog(); }
     /// Times out increments and frees expired totals.
@@ -53,6 +62,11 @@ private:
     /// Extra time for an increment in flight, whose write may be about to fail with a more useful error than a timeout.
     static constexpr duration timeout_grace = std::chrono::milliseconds{50};
 
+    /// After this long, an increment takes a new slot instead of waiting to continue an old one.
+    static constexpr duration max_lookup_time = std::chrono::seconds{2};
+
+    static constexpr duration reload_timeout = std::chrono::seconds{10};
+
     struct increment {
         std::uint64_t amount; ///< two's complement, so that sums wrap instead of overflowing
         duration ttl;
@@ -66,26 +80,33 @@ private:
     struct running_total {
         std::uint64_t sum = 0; ///< of the acknowledged increments
         time_point expires = time_point::min();
+        std::optional<std::uint64_t> slot{};
+        std::optional<msg::total_version> base{}; ///< the stored record that has `sum`
         std::vector<increment> in_flight{}, queued{};
     };
     using total_map = std::map<std::string, running_total, std::less<>>;
 
-    [[nodiscard]] static std::size_t cost_of(std::string_view name) noexcept { return name.size() + 160; }
+    [[nodiscard]] static std::size_t cost_of(std::string_view name) noexcept { return name.size() + 208; }
     PEERKIT_DECL void write(total_map::value_type& counter);
+    PEERKIT_DECL void find_slot(total_map::value_type& counter);
+    /// Frees some idle totals that can be looked up again.
+    PEERKIT_DECL void evict();
     PEERKIT_DECL void on_written(total_map::value_type& counter, duration ttl,
                                  result<std::optional<std::string>> const& outcome);
     /// Moves the calls that were cancelled or have timed out to `abandoned`.
     PEERKIT_DECL static void take_abandoned(std::vector<increment>& calls, time_point now,
                                             std::vector<increment>& abandoned);
     PEERKIT_DECL void complete(std::vector<increment> const& calls, result<std::optional<std::string>> const& outcome);
-    PEERKIT_DECL void free_expired(time_point now);
+    /// Examines the next few totals, and frees the idle ones that are disposable.
+    PEERKIT_DECL void sweep(std::function<bool(running_total const&)> const& is_disposable);
 
-    group const& group_;
+    group& group_;
     partition_client& client_;
     std::size_t max_bytes_, used_bytes_ = 0;
     total_map totals_;
     std::set<std::string_view> writing_; ///< the keys of `totals_` that have a write in flight
     pending_calls pending_;
+    std::uint64_t session_ = group_.token(); ///< for new slots; changes with each eviction
     std::string sweep_cursor_;
     time_point next_sweep_ = time_point::min();
 };

@@ -34,6 +34,7 @@ public:
     struct range {
         std::string prefix{}, first{};
         std::size_t limit = 0;
+        bool is_export = false; ///< lists encoded backup entries, and stops after one round
     };
 
     list_client(group& participants, placement const& layout) noexcept : group_{participants}, placement_{layout} {}

@@ -28,9 +28,8 @@ namespace data::detail {
 
 /// Sends each call to an owner, and retries with exponential backoff until its deadline.
 ///
-/// An unfinished call is either queued, in flight or waiting to retry, so it has one attempt at a time. The number in
-/// flight is limited because a primary needs request slots of its own to replicate a write: if calls used up every
-/// node's slots, the nodes would wait for each other. The limit is per map, although a node's maps share its slots.
+/// An unfinished call is queued, in flight or waiting to retry, so it has one attempt at a time. Calls beyond the
+/// in-flight limit are queued per owner, so that one slow owner does not delay the calls to the others.
 class partition_client {
 public:
     using value_handler = std::function<void(result<std::optional<std::string>>)>;
@@ -38,12 +37,20 @@ public:
     partition_client(group& participants, call_batcher& batcher, placement const& layout, bool allow_fewer) noexcept
         : group_{participants}, batcher_{batcher}, placement_{layout}, allow_fewer_{allow_fewer} {}
 
-    PEERKIT_DECL void read(msg::read_key_request const& request, duration timeout, value_handler done,
-                           map_machine::interest is_wanted);
-    /// Sets the key, or erases it if `value` is nullopt. On success, `done` receives nullopt.
-    PEERKIT_DECL void write(record_key key, std::optional<byte_view> value, value_options const& options,
-                            duration timeout, value_handler done, map_machine::interest is_wanted);
-    /// Excludes counter writes, which `counter_totals` tracks. @see pending_calls::backlog
+    /// `done` receives the value of the `read_key_response`.
+    /// @param kind `read_key` or `read_ttl`
+    PEERKIT_DECL void read(request_kind kind, msg::read_key_request const& request, duration timeout,
+                           value_handler done, map_machine::interest is_wanted);
+    /// `done` receives the body of the response.
+    PEERKIT_DECL void list_totals(msg::list_totals_request const& request, duration timeout, value_handler done,
+                                  map_machine::interest is_wanted);
+    /// Fills in `allow_fewer`, and the token of an ephemeral value. `done` receives the body of the response, or for
+    /// `expire_key` its value.
+    /// @param kind `write_key` or `expire_key`
+    PEERKIT_DECL void write(request_kind kind, msg::write_key_request request, duration timeout, value_handler done,
+                            map_machine::interest is_wanted);
+
+    /// Excludes increments, which `counter_totals` tracks. @see pending_calls::backlog
     [[nodiscard]] std::function<std::size_t()> backlog() const { return pending_writes_.backlog(); }
     PEERKIT_DECL void on_tick();
     void stop() {
@@ -68,6 +75,9 @@ private:
         unsigned retries = 0;
         error last_error = data_error::not_ready;
 
+        [[nodiscard]] bool is_write() const noexcept {
+            return kind == request_kind::write_key || kind == request_kind::expire_key;
+        }
         [[nodiscard]] bool is_cancelled() const { return is_wanted && !is_wanted(); }
     };
     using call_pointer = std::shared_ptr<call_state>;
@@ -76,6 +86,7 @@ private:
     [[nodiscard]] std::size_t free_slots() const noexcept { return max_in_flight - in_flight_; }
     /// Returns null if the partition has no owner.
     [[nodiscard]] PEERKIT_DECL storage_node const* choose_owner(call_state const& call) const noexcept;
+    PEERKIT_DECL void start(call_state call, duration timeout);
     /// Sends the call if its owner may have another slot, and otherwise queues it.
     PEERKIT_DECL void submit(call_pointer const& call, time_point now);
     /// Sends the call in a slot that has just become free, bypassing the queue.

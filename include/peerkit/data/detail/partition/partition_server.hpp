@@ -26,6 +26,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -57,15 +58,23 @@ public:
 
 private:
     static constexpr duration request_timeout = std::chrono::seconds{5};
-    /// A write can sit in a TCP connection during an outage and arrive after its sender has retried and moved on. It
-    /// would then overwrite newer values, so it is rejected unless it arrives this close to its expected time.
+    /// A write can sit in a TCP connection during an outage and arrive after its sender has retried and moved on. One
+    /// that is later than this therefore keeps the timestamp that it would have had, and replaces nothing newer.
     static constexpr duration arrival_tolerance = std::chrono::seconds{1};
 
     using ticket = call_batcher::ticket;
+    struct incoming_write {
+        ticket call;
+        msg::write_key_request request;
+        bool changes_only_ttl;
+        std::uint64_t delay = 0; ///< in microseconds, if it exceeds `arrival_tolerance`
+    };
+
     struct quorum_wait {
         ticket call;
-        std::size_t missing_acks; ///< 0 once the call has succeeded or failed
-        std::size_t tolerated_failures;
+        std::variant<msg::stored_response, msg::read_key_response, msg::total_response> response{};
+        std::size_t missing_acks = 0; ///< 0 once the call has succeeded or failed
+        std::size_t tolerated_failures = 0;
     };
     struct key_fetch {
         ticket call;
@@ -81,16 +90,24 @@ private:
         group::response_handler resume;
     };
 
-    PEERKIT_DECL void on_read(ticket const& call, msg::read_key_request const& request);
-    PEERKIT_DECL void on_write(ticket const& call, msg::write_key_request const& request, time_point now);
+    PEERKIT_DECL void on_read(ticket const& call, request_kind kind, msg::read_key_request const& request);
+    PEERKIT_DECL void on_list_totals(ticket const& call, msg::list_totals_request const& request);
+    /// Rejects a call that needs all of a counter's records while the partition is incomplete.
+    PEERKIT_DECL void reject_incomplete(ticket const& call, std::size_t partition);
+    PEERKIT_DECL void on_write(incoming_write incoming, time_point now);
     PEERKIT_DECL void on_replicate(ticket const& call, node_id const& from, record const& version);
     /// Merges the sources' versions of a key and calls `on_fetched`, or else rejects the call.
     PEERKIT_DECL void fetch_key(ticket const& call, record_key key, std::function<void()> on_fetched);
     PEERKIT_DECL void on_fetch_response(key_fetch& fetch, result<byte_view> const& body);
     [[nodiscard]] PEERKIT_DECL result<void> merge(key_fetch const& fetch);
-    PEERKIT_DECL void read_local(ticket const& call, std::size_t partition, msg::read_key_request const& request);
-    PEERKIT_DECL void write(ticket const& call, std::size_t partition, msg::write_key_request const& request,
-                            time_point now);
+    PEERKIT_DECL void read_local(ticket const& call, request_kind kind, std::size_t partition,
+                                 msg::read_key_request const& request);
+    PEERKIT_DECL void write(incoming_write const& incoming, std::size_t partition, time_point now);
+    PEERKIT_DECL void expire(incoming_write const& incoming, replica& local, time_point now);
+    [[nodiscard]] PEERKIT_DECL static bool is_erased(replica const& local, record_key key,
+                                                     msg::total_version const& base);
+    /// Sends a record to the backups, and responds once a quorum has stored it.
+    PEERKIT_DECL void replicate(record const& written, std::size_t partition, quorum_wait wait, time_point now);
     PEERKIT_DECL void on_ack(quorum_wait& quorum, result<byte_view> const& outcome);
     /// Calls `resume` once all changes so far are durable, which may be immediately.
     template <typename Function>

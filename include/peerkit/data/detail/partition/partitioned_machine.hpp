@@ -48,7 +48,7 @@ public:
     PEERKIT_DECL partitioned_machine(host& node, map_options const& options, partition_options const& partitioning);
 
     PEERKIT_DECL void get(std::string_view key, duration timeout, value_handler done, interest is_wanted = {});
-    /// Sets the key, or erases it if `value` is nullopt. On success, `done` receives nullopt.
+    /// Sets the key, or erases it if `value` is nullopt. On success, `done` receives nothing of interest.
     PEERKIT_DECL void set(std::string_view key, std::optional<byte_view> value, value_options const& options,
                           duration timeout, value_handler done, interest is_wanted = {});
     /// On success, `done` receives nullopt.
@@ -56,9 +56,20 @@ public:
                           value_handler done, interest is_wanted = {});
     PEERKIT_DECL void count(std::string_view counter, duration timeout, std::function<void(result<std::int64_t>)> done,
                             interest is_wanted = {});
+    PEERKIT_DECL void erase_counter(std::string_view counter, duration timeout, completion done);
+    PEERKIT_DECL void ttl(std::string_view key, duration timeout,
+                          std::function<void(result<std::optional<duration>>)> done, interest is_wanted = {});
+    /// `done` receives false if the key has no value.
+    PEERKIT_DECL void expire(std::string_view key, duration time_to_live, duration timeout,
+                             std::function<void(result<bool>)> done, interest is_wanted = {});
     PEERKIT_DECL void list(list_client::range keys, duration timeout, list_client::handler done,
                            interest is_wanted = {});
     [[nodiscard]] watch_client& watchers() noexcept { return watch_client_; }
+    /// Reads the backup page that starts at `cursor`.
+    PEERKIT_DECL void read_backup_page(std::string cursor, page_handler done);
+    /// Writes the entries of a backup frame.
+    PEERKIT_DECL void restore_frame(std::string const& frame, completion done);
+
     /// Drains this node, and waits until the new owners have acknowledged all its partitions.
     PEERKIT_DECL void hand_over(duration timeout, completion done);
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key);

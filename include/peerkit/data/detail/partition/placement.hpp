@@ -72,6 +72,8 @@ public:
     /// Whether every owner must acknowledge a write, so that any of them can serve reads.
     [[nodiscard]] bool writes_reach_all() const noexcept { return write_quorum_ == replication_factor_; }
 
+    /// Whether a node without partitions will take some as soon as it is needed.
+    [[nodiscard]] bool has_standby() const noexcept { return has_standby_; }
     /// The number of other nodes that accept partitions.
     [[nodiscard]] PEERKIT_DECL std::size_t successors() const noexcept;
 
@@ -107,7 +109,7 @@ private:
     std::uint64_t view_ = 0;
     std::size_t replication_factor_ = 1, write_quorum_ = 1;
     std::vector<storage_node> storage_nodes_, primaries_;
-    bool fails_on_loss_ = false;
+    bool fails_on_loss_ = false, has_standby_ = false;
     std::vector<std::vector<storage_node>> owners_{partition_count};
     std::vector<bool> is_fallback_ = std::vector<bool>(partition_count);
 };

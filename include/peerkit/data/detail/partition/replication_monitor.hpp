@@ -33,6 +33,8 @@ public:
     /// Fills in all but the fields about outgoing partitions.
     [[nodiscard]] PEERKIT_DECL replication_status status() const;
     [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const;
+    /// The number of lost partitions that are still listed as a problem.
+    [[nodiscard]] std::uint64_t recently_lost() const noexcept { return recently_lost_; }
     /// Stops listing past losses as a problem, as well as the one that the acceptance is about to cause.
     void acknowledge_loss() {
         recently_lost_ = 0;

@@ -17,7 +17,13 @@ namespace data::detail {
 /// Whether a call should fail at once, because a retry is unlikely to help.
 [[nodiscard]] inline bool is_permanent(error const& reason) noexcept {
     using enum data_error;
-    return reason == map_full || reason == disk_behind || reason == not_allowed || reason == malformed;
+    return reason == map_full || reason == disk_behind || reason == not_allowed || reason == malformed ||
+           reason == needs_upgrade || reason == partitions_lost;
+}
+
+/// Whether a peer has rejected this node's view for so long that gossip has probably missed one of the two.
+[[nodiscard]] inline bool suggests_missed_gossip(error const& reason, unsigned earlier_retries) noexcept {
+    return earlier_retries % 8 == 7 && (reason == data_error::owners_changing || reason == data_error::other_run);
 }
 
 /// Exponential backoff from 5 ms to 160 ms.

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/replica/record.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -35,10 +36,24 @@ namespace data::detail {
     return byte_reader{as_bytes(text)}.u64();
 }
 
-/// Each writer keeps its running total under a key of its own, so concurrent additions never conflict. The counter's
+/// Each writer keeps its running total in a *slot* of its own, so concurrent additions never conflict. The counter's
 /// value is the sum of those totals, modulo 2^64.
-[[nodiscard]] inline std::string counter_key(std::string_view name, std::uint64_t writer) {
-    return counter_prefix(name) + encode_u64(writer);
+[[nodiscard]] inline std::string counter_key(std::string_view name, std::uint64_t slot) {
+    return counter_prefix(name) + encode_u64(slot);
+}
+
+/// `key` must be the valid key of a total.
+[[nodiscard]] inline std::uint64_t slot_of(record_key key) { return decode_u64(key.text.substr(key.text.size() - 8)); }
+
+/// A slot starts with 40 bits of its node's id, so that a node can find and continue its totals after a restart. The
+/// rest comes from `session`, so that one that cannot find them never overwrites them.
+[[nodiscard]] inline std::uint64_t make_slot(node_id const& owner, std::uint64_t session) noexcept {
+    constexpr std::uint64_t session_mask = 0xff'ffff;
+    return (static_cast<std::uint64_t>(owner.short_id()) & ~session_mask) | (session & session_mask);
+}
+
+[[nodiscard]] inline bool is_slot_of(node_id const& owner, std::uint64_t slot) noexcept {
+    return make_slot(owner, slot) == slot;
 }
 
 /// The counter name or key as the application knows it. `key` must be valid.

@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,9 @@ public:
     /// Replaces `before` with `after`, which has the same key. A null `before` inserts, and a null `after` erases.
     PEERKIT_DECL void replace(stored_record const* before, stored_record const* after);
 
+    /// Replaces the contents with these records, except for tombstones. It is much faster than inserting them in turn.
+    PEERKIT_DECL void assign(std::vector<stored_record const*> records);
+
     /// Calls `visit(record)` in key order, starting at `first`, until it returns false.
     template <typename Visit>
     void for_each(record_key first, Visit&& visit) const {
@@ -43,6 +47,13 @@ public:
                 }
             }
         }
+    }
+
+    /// @see replica::dismantle
+    bool dismantle(std::size_t& budget) noexcept {
+        for (; !branches_.empty() && budget != 0; branches_.pop_back())
+            budget -= std::min(budget, branches_.back().leaves->size);
+        return branches_.empty();
     }
 
 private:
@@ -122,6 +133,15 @@ private:
             std::make_unique<sorted_node<std::unique_ptr<leaf>>>();
     };
 
+    struct sort_entry {
+        std::uint64_t head;
+        stored_record const* stored;
+    };
+
+    /// An MSD radix sort on heads, which reads each record once per seven bytes of common prefix.
+    PEERKIT_DECL static void sort_by_key(std::span<sort_entry> entries, std::size_t prefix_size);
+    /// The shortest key that is above `below` and not above `first`. It usually fits in the string's inline buffer.
+    [[nodiscard]] PEERKIT_DECL static bound separator(record_key below, record_key first);
     /// Preserves the order of keys that share `prefix_size` bytes, though different keys may have equal heads.
     [[nodiscard]] PEERKIT_DECL static std::uint64_t head_of(record_key key, std::size_t prefix_size) noexcept;
     [[nodiscard]] PEERKIT_DECL static std::size_t common_prefix_size(record_key left, record_key right) noexcept;

@@ -10,6 +10,7 @@
 #include <peerkit/data/detail/replica/map_problems.hpp>
 #include <peerkit/data/detail/replica/map_store.hpp>
 #include <peerkit/data/detail/replica/presence.hpp>
+#include <peerkit/data/detail/storage/backup_format.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -28,6 +29,10 @@ public:
     using completion = std::function<void(result<void>)>;
     /// Returns false once the caller has stopped waiting.
     using interest = std::function<bool()>;
+    using page_handler = std::function<void(result<backup_page>)>;
+
+    /// How long each step of a backup or restore may take, which is enough to ride out a rebalancing or failover.
+    static constexpr duration backup_step_timeout = std::chrono::minutes{1};
 
     [[nodiscard]] map_store& store() noexcept { return store_; }
     [[nodiscard]] map_store const& store() const noexcept { return store_; }

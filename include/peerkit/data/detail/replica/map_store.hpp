@@ -11,6 +11,9 @@
 #include <peerkit/data/detail/replica/map_clock.hpp>
 #include <peerkit/data/detail/replica/record.hpp>
 #include <peerkit/data/detail/replica/replica.hpp>
+#include <peerkit/data/detail/replica/retired_replicas.hpp>
+#include <peerkit/data/detail/storage/log_change.hpp>
+#include <peerkit/data/detail/storage/map_journal.hpp>
 #include <peerkit/data/detail/storage/map_log.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/map.hpp>
@@ -29,7 +32,7 @@ namespace data::detail {
 
 /// Owns one replica per locally stored partition; a replicated map has a single partition. Every change to a replica
 /// passes through here, which keeps the memory accounting, the expiry timers and the log in step with the records.
-class map_store final : private replica::owner {
+class map_store final : private replica::owner, private map_journal::snapshot_source {
 public:
     PEERKIT_DECL map_store(host& node, map_options const& options, std::size_t partitions);
     map_store(map_store const&) = delete;
@@ -52,6 +55,10 @@ public:
     PEERKIT_DECL replica& get_or_create(std::size_t partition, std::uint64_t writer = 0);
     /// Discards a replica, in memory and in the log. If it is created again, it gets a new writer id.
     PEERKIT_DECL void release(std::size_t partition);
+    /// Frees the released replicas at once, instead of over the next ticks.
+    void free_released() noexcept { retired_ = {}; }
+    /// Gives up all replicas, for the caller to free. The store may then only be destroyed.
+    [[nodiscard]] PEERKIT_DECL retired_replicas retire_all();
 
     /// @name A partitioned map's metadata, which is stored with its records
     /// @{
@@ -66,6 +73,8 @@ public:
     /// Prepares a record for `replica::write`. Without a value it is a tombstone.
     [[nodiscard]] PEERKIT_DECL record make_record(record_key key, std::optional<std::string_view> value,
                                                   value_options const& options) const;
+    /// The time left until a record's deadline: zero if it has none, and otherwise at least a microsecond.
+    [[nodiscard]] PEERKIT_DECL duration ttl_until(std::uint64_t deadline) const;
     /// Returns false for a remote timestamp so high that later writes might be unable to exceed it.
     [[nodiscard]] PEERKIT_DECL bool is_plausible(std::uint64_t timestamp) const;
     /// Logs that a replicated write could not be stored, at most once a minute.
@@ -89,21 +98,25 @@ public:
     /// @name Persistence
     /// @{
     /// Starts logging changes, once the existing files have been loaded.
-    /// @param is_damaged forces a snapshot to replace the files
-    PEERKIT_DECL void begin_log(map_log::file_state const& file, bool is_damaged);
+    PEERKIT_DECL void begin_log(map_journal::file_state const& file, bool is_damaged);
     /// Identifies all changes so far, for a later call to `is_durable`.
-    [[nodiscard]] std::uint64_t log_position() const noexcept { return log_ ? log_->log_position() : 0; }
+    [[nodiscard]] std::uint64_t log_position() const noexcept { return journal_ ? journal_->log_position() : 0; }
     /// Always true for a map without a log.
     [[nodiscard]] bool is_durable(std::uint64_t log_position) const noexcept {
-        return !log_ || log_->durable_position() >= log_position;
+        return !journal_ || journal_->durable_position() >= log_position;
     }
-    [[nodiscard]] bool has_log() const noexcept { return log_.has_value(); }
+    [[nodiscard]] bool has_log() const noexcept { return journal_.has_value(); }
     [[nodiscard]] bool was_damaged() const noexcept { return was_damaged_; }
-    [[nodiscard]] std::optional<error> const& disk_error() const noexcept { return disk_error_; }
-    /// Returns null if there is nothing to write, a write is in flight, or the last one failed under a second ago.
-    /// @param is_closing suspends compaction, and retries a failed write without waiting
-    [[nodiscard]] PEERKIT_DECL std::shared_ptr<disk_write const> next_write(bool is_closing = false);
-    PEERKIT_DECL void on_written(result<void> const& outcome);
+    [[nodiscard]] std::optional<error> disk_error() const noexcept {
+        return journal_ ? journal_->disk_error() : std::nullopt;
+    }
+    /// Whether even a deletion cannot become durable for now.
+    [[nodiscard]] bool is_log_failing() const noexcept { return disk_error() && !journal_->is_logging(); }
+    /// @see map_journal::next_write
+    [[nodiscard]] std::shared_ptr<disk_write const> next_write(bool is_closing = false) {
+        return journal_ ? journal_->next_write(is_closing) : nullptr;
+    }
+    void on_written(result<void> const& outcome) { journal_->on_written(outcome); }
     /// @}
 
 private:
@@ -113,10 +126,11 @@ private:
     static constexpr std::size_t eviction_samples = 8;
 
     struct usage {
-        std::size_t memory = 0, values = 0, tombstones = 0;
+        std::size_t memory = 0, values = 0, counter_totals = 0, tombstones = 0;
 
-        PEERKIT_DECL void add(record const& version) noexcept;
-        PEERKIT_DECL void remove(record const& version) noexcept;
+        [[nodiscard]] PEERKIT_DECL static usage of(record const& version) noexcept;
+        PEERKIT_DECL void add(usage const& part) noexcept;
+        PEERKIT_DECL void remove(usage const& part) noexcept;
         friend bool operator==(usage const&, usage const&) = default;
     };
     struct snapshot_cursor {
@@ -124,13 +138,20 @@ private:
         std::uint64_t hash = 0;
     };
 
-    [[nodiscard]] PEERKIT_DECL result<void> make_room(std::size_t size) override;
+    [[nodiscard]] PEERKIT_DECL result<void> make_room(std::size_t size, bool is_deletion) override;
     [[nodiscard]] std::uint64_t tombstone_deadline() const override {
         return age() + to_microseconds(tombstone_retention_);
     }
     PEERKIT_DECL void on_changed(replica const& source, record const* before, record const* after) override;
     PEERKIT_DECL void on_version_raised(replica const& source, std::uint64_t writer, std::uint64_t sequence) override;
     PEERKIT_DECL void on_floor_raised(replica const& source) override;
+
+    [[nodiscard]] std::size_t live_size() const override { return size(); }
+    [[nodiscard]] bool has_values() const override { return usage_.values + usage_.counter_totals != 0; }
+    PEERKIT_DECL bool write_snapshot(bool restart, map_journal::change_sink const& emit) override;
+    void log(log_change const& change) {
+        if (journal_) journal_->append(change);
+    }
 
     /// Expiry is irreversible and spreads to other replicas, so it needs a majority of clocks. A map loaded from disk
     /// also waits for a peer's clock, for up to `keep_erasures`, in case the machine booted with the wrong time.
@@ -149,7 +170,6 @@ private:
     PEERKIT_DECL bool expire_early();
     PEERKIT_DECL bool evict_value();
     /// @}
-    PEERKIT_DECL void advance_snapshot();
 
     host& node_;
     time_point opened_at_ = node_.now();
@@ -161,6 +181,8 @@ private:
     bytes roster_;
     map_clock clock_;
     usage usage_;
+    std::vector<usage> partition_usage_;
+    retired_replicas retired_;
     std::size_t refused_size_ = 0;
     std::uint64_t reported_until_ = 0; ///< the map's clock at the latest tick
     std::size_t eviction_cursor_ = 0;  ///< the next partition to evict tombstones from
@@ -168,12 +190,9 @@ private:
     std::uint64_t next_expiry_ = 0, next_collection_ = 0;
     time_point trust_local_clock_at_ = time_point::min(), next_rejection_warning_ = time_point::min();
 
-    std::optional<map_log> log_;
-    std::optional<snapshot_cursor> snapshot_;
-    bool needs_snapshot_ = false, is_writing_ = false, was_damaged_ = false;
-    std::shared_ptr<disk_write const> current_write_; ///< in flight, or awaiting a retry
-    std::optional<error> disk_error_;
-    time_point retry_at_{};
+    std::optional<map_journal> journal_;
+    snapshot_cursor snapshot_;
+    bool was_damaged_ = false;
 };
 
 } // namespace data::detail

@@ -50,6 +50,13 @@ public:
         auto const version = local != nullptr ? local->find(key) : std::nullopt;
         return version ? value_of(*local, *version) : std::nullopt;
     }
+    /// The record behind the value that `read` returns.
+    [[nodiscard]] std::optional<record> find(replica const* local, record_key key) const {
+        auto const version = local != nullptr ? local->find(key) : std::nullopt;
+        return version && value_of(*local, *version) ? version : std::nullopt;
+    }
+    /// Returns nullopt if the key has no value, and zero if it does not expire.
+    [[nodiscard]] PEERKIT_DECL std::optional<duration> ttl(replica const* local, std::string_view key) const;
     /// Sums a counter's unexpired totals over all writers.
     /// @param local null counts as an empty replica
     [[nodiscard]] PEERKIT_DECL std::uint64_t count(replica const* local, std::string_view counter) const;

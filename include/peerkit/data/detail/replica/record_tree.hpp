@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DATA_DETAIL_REPLICA_RECORD_TREE_HPP
 #define PEERKIT_DATA_DETAIL_REPLICA_RECORD_TREE_HPP
 
+#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/data/detail/replica/record.hpp>
 #include <peerkit/data/detail/replica/stored_record.hpp>
 #include <peerkit/detail/config.hpp>
@@ -38,10 +39,14 @@ struct range_summary {
 /// never pauses to rehash.
 class record_tree {
 public:
+    /// Starts loading the leaf of a hash into the CPU cache.
+    void prefetch_leaf(std::uint64_t hash) const noexcept {
+        std::vector<slot> const& slots = leaf_of(hash).slots;
+        if (!slots.empty()) prefetch(slots.data(), slots.data() + slots.size());
+    }
+
     [[nodiscard]] stored_record const* find(std::uint64_t hash, record_key key) const noexcept {
-        tree_node const* node = &root_;
-        for (unsigned depth = 0; node->children; ++depth) node = &(*node->children)[child_index(hash, depth)];
-        for (slot const& entry : node->slots) {
+        for (slot const& entry : leaf_of(hash).slots) {
             if (entry.hash == hash && entry.stored->key() == key) return entry.stored.get();
         }
         return nullptr;
@@ -55,8 +60,13 @@ public:
     /// Calls `visit(hash, record)` in hash order. Stops and returns false as soon as `visit` does.
     template <typename Visit>
     bool for_each(hash_range range, Visit&& visit) const {
-        return for_each(root_, {}, range, visit);
+        auto visit_slot = [&](slot const& entry) { return visit(entry.hash, entry.stored->view()); };
+        return for_each(root_, {}, range, visit_slot);
     }
+    [[nodiscard]] PEERKIT_DECL std::vector<stored_record const*> all() const;
+
+    /// @see replica::dismantle
+    bool dismantle(std::size_t& budget) noexcept { return dismantle(root_, budget); }
 
     [[nodiscard]] std::string_view check_invariants() const { return check_subtree(root_, {}); }
 
@@ -81,18 +91,24 @@ private:
     [[nodiscard]] static std::size_t child_index(std::uint64_t hash, unsigned depth) noexcept {
         return static_cast<std::size_t>(hash >> (60 - 4 * depth)) % fanout;
     }
+    [[nodiscard]] tree_node const& leaf_of(std::uint64_t hash) const noexcept {
+        tree_node const* node = &root_;
+        for (unsigned depth = 0; node->children; ++depth) node = &(*node->children)[child_index(hash, depth)];
+        return *node;
+    }
+
     template <typename Visit>
     static bool for_each(tree_node const& node, hash_range bounds, hash_range range, Visit& visit) {
         if (bounds.last < range.first || bounds.first > range.last) return true;
         for (std::size_t i = 0; node.children && i < fanout; ++i) {
             if (!for_each((*node.children)[i], bounds.subrange(i), range, visit)) return false;
         }
-        return std::ranges::all_of(node.slots, [&](slot const& entry) {
-            return !range.contains(entry.hash) || visit(entry.hash, entry.stored->view());
-        });
+        return std::ranges::all_of(node.slots,
+                                   [&](slot const& entry) { return !range.contains(entry.hash) || visit(entry); });
     }
     [[nodiscard]] PEERKIT_DECL static range_summary summary(tree_node const& node, hash_range bounds,
                                                             hash_range range) noexcept;
+    PEERKIT_DECL static bool dismantle(tree_node& node, std::size_t& budget) noexcept;
     PEERKIT_DECL static void split(tree_node& leaf, unsigned depth);
     PEERKIT_DECL static void gather_slots(tree_node& parent, std::vector<slot>& target);
     [[nodiscard]] PEERKIT_DECL static std::string_view check_subtree(tree_node const& node, hash_range bounds);

@@ -42,6 +42,8 @@ public:
     /// The replica becomes ready after syncing with one ready peer, or with every peer that is not dead. A node that
     /// finds no peers therefore becomes ready even if unreachable ones have data.
     [[nodiscard]] msg::sync_status status() const noexcept { return {is_ready_, active_ && active_->is_catching_up()}; }
+    /// Whether the replica has merged every participant's, including those that are believed dead, since it was opened.
+    [[nodiscard]] bool has_synced_with_all() const noexcept { return has_synced_with_all_; }
     /// @see map_status::lag
     [[nodiscard]] std::uint64_t lag() const noexcept {
         return store_.find(0)->versions().lag_behind(active_ ? active_->peer_versions() : unmerged_);
@@ -55,6 +57,7 @@ private:
     static constexpr duration full_backoff = std::chrono::seconds{10};
 
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> live_peers() const;
+    PEERKIT_DECL void update_readiness();
     PEERKIT_DECL void on_finished(result<void> const& outcome);
 
     group& group_;
@@ -62,10 +65,10 @@ private:
     std::shared_ptr<anti_entropy_client> active_;
     node_id peer_;
     std::deque<node_id> queue_;
-    std::set<node_id> synced_peers_; ///< recorded only until the replica is ready
+    std::set<node_id> synced_peers_; ///< recorded only until it has synced with all
     version_vector unmerged_;        ///< the peer's vector, if a sync has run out of room since the last success
     time_point next_periodic_ = time_point::min(), not_before_ = time_point::min();
-    bool is_ready_ = false;
+    bool is_ready_ = false, has_synced_with_all_ = false;
     bool has_failed_ = false; ///< the latest sync
 };
 

@@ -7,6 +7,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/crypto/detail/siphash.hpp>
 #include <peerkit/data/detail/replica/counter.hpp>
+#include <peerkit/data/detail/replica/deadline_queue.hpp>
 #include <peerkit/data/detail/replica/key_index.hpp>
 #include <peerkit/data/detail/replica/record.hpp>
 #include <peerkit/data/detail/replica/record_tree.hpp>
@@ -48,7 +49,8 @@ public:
     class owner {
     public:
         /// Fails unless the map may grow by `size` bytes. May remove records from any replica.
-        [[nodiscard]] virtual result<void> make_room(std::size_t size) = 0;
+        /// @param is_deletion a tombstone replaces a value
+        [[nodiscard]] virtual result<void> make_room(std::size_t size, bool is_deletion) = 0;
         /// The deadline for a tombstone stored now. Never 0.
         [[nodiscard]] virtual std::uint64_t tombstone_deadline() const = 0;
         /// `before` is null for an insertion, and `after` for a removal.
@@ -102,7 +104,17 @@ public:
         return found != nullptr ? std::optional{found->view()} : std::nullopt;
     }
 
-    /// Assigns a timestamp, writer and sequence number to a local write, and stores it.
+    /// Calls `visit(record)` for a counter's totals from `first_slot` onwards, until it returns false.
+    template <typename Visit>
+    void for_each_total(std::string_view counter, std::uint64_t first_slot, Visit const& visit) const {
+        std::string const first = counter_key(counter, first_slot);
+        std::string_view const prefix = std::string_view{first}.substr(0, first.size() - sizeof first_slot);
+        index_.for_each({first, true},
+                        [&](record const& total) { return total.key.text.starts_with(prefix) && visit(total); });
+    }
+
+    /// Assigns a timestamp, writer and sequence number to a local write, and stores it. `proposal` must not point into
+    /// this replica. With a `clock` of 0 it barely outranks the current record, and so loses to any concurrent write.
     [[nodiscard]] PEERKIT_DECL result<record> write(record proposal, std::uint64_t clock);
     /// Stores a remote record unless it is covered or loses to the current one. Fails only if `make_room` does.
     /// @param peer_versions the sender's version vector, if `remote` is its current record for the key
@@ -114,6 +126,10 @@ public:
     /// Stores `after`, or removes the key if it is null, bypassing the merge rules and the memory limit.
     PEERKIT_DECL void restore(record_key key, record const* after);
 
+    /// Like `restore`, but suspends the key index. Call `finish_loading` before using it again.
+    PEERKIT_DECL void load(std::uint64_t hash, record_key key, record const* after);
+    PEERKIT_DECL void finish_loading();
+
     /// Requires that all of the writer's records up to `sequence` have been merged.
     PEERKIT_DECL void raise_version(std::uint64_t writer, std::uint64_t sequence);
     PEERKIT_DECL void raise_floor(std::uint64_t timestamp);
@@ -121,14 +137,15 @@ public:
     /// The earliest deadline of that kind, or 0 if there is none.
     [[nodiscard]] std::uint64_t next_deadline(deadline_kind kind) const noexcept {
         deadline_queue const& queue = kind == deadline_kind::tombstone ? tombstone_deadlines_ : value_deadlines_;
-        return queue.empty() ? 0 : queue.begin()->first;
+        return queue.empty() ? 0 : queue.front().first;
     }
     /// Calls `visit(record)` for each value whose deadline is after `from` and no later than `until`.
     template <typename Visit>
     void for_each_expiring(std::uint64_t from, std::uint64_t until, Visit const& visit) const {
-        auto entry = value_deadlines_.lower_bound({from + 1, 0});
-        for (; entry != value_deadlines_.end() && entry->first <= until; ++entry)
-            visit(record_at(deadline_kind::value, *entry));
+        value_deadlines_.for_each({from + 1, 0}, [&](deadline_queue::entry const& entry) {
+            if (entry.first <= until) visit(record_at(deadline_kind::value, entry));
+            return entry.first <= until;
+        });
     }
     /// Handles `next_deadline`: a value becomes a tombstone, and a tombstone is collected or gets a new deadline.
     PEERKIT_DECL void expire_next(deadline_kind kind);
@@ -138,11 +155,13 @@ public:
     /// anti-entropy would then bring it back.
     PEERKIT_DECL bool collect(record const& version);
 
+    /// Frees about `budget` records, and reduces it by as many. Returns true once the destructor has little left to do.
+    /// After the first call, the replica may only be dismantled further or destroyed.
+    PEERKIT_DECL bool dismantle(std::size_t& budget) noexcept;
+
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
-    /// Pairs of deadline and key hash.
-    using deadline_queue = std::multiset<std::pair<std::uint64_t, std::uint64_t>>;
     struct sequence_range {
         std::uint64_t first = 0, last = 0;
     };
@@ -153,13 +172,14 @@ private:
     PEERKIT_DECL void track(std::uint64_t hash, record const& version);
     PEERKIT_DECL void untrack(std::uint64_t hash, record const& version);
     [[nodiscard]] PEERKIT_DECL std::string_view check_indexes() const;
-    [[nodiscard]] PEERKIT_DECL record record_at(deadline_kind kind, deadline_queue::value_type entry) const;
+    [[nodiscard]] PEERKIT_DECL record record_at(deadline_kind kind, deadline_queue::entry entry) const;
 
     owner& owner_;
     options options_;
     std::uint64_t last_sequence_ = 0, floor_ = 0;
     record_tree records_;
     key_index index_;
+    bool is_loading_ = false;
     version_vector versions_;
     deadline_queue value_deadlines_, tombstone_deadlines_;
     std::map<std::uint64_t, std::set<std::string>> ephemeral_keys_;

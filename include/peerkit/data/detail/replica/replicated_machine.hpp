@@ -41,11 +41,15 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> set(std::string_view key, byte_view value, value_options const& options);
     [[nodiscard]] PEERKIT_DECL result<void> erase(std::string_view key);
     [[nodiscard]] PEERKIT_DECL result<void> add(std::string_view counter, std::int64_t amount, duration time_to_live);
+    [[nodiscard]] PEERKIT_DECL result<void> erase_counter(std::string_view counter);
+    /// Returns false if the key has no value.
+    [[nodiscard]] PEERKIT_DECL result<bool> expire(std::string_view key, duration time_to_live);
 
     /// The view is valid until the next input or write.
     [[nodiscard]] std::optional<std::string_view> get(std::string_view key) const {
         return presence_.read(&local_, {key});
     }
+    [[nodiscard]] std::optional<duration> ttl(std::string_view key) const { return presence_.ttl(&local_, key); }
     [[nodiscard]] std::int64_t count(std::string_view counter) const {
         return static_cast<std::int64_t>(presence_.count(&local_, counter));
     }
@@ -56,6 +60,11 @@ public:
     /// Waits until `acks` peers have acknowledged all local writes so far.
     PEERKIT_DECL void confirm(std::size_t acks, duration timeout, completion done, interest is_wanted = {});
     PEERKIT_DECL void wait_until_ready(duration timeout, completion done);
+
+    /// Reads the backup page that starts at `cursor`, once the replica is ready.
+    PEERKIT_DECL void read_backup_page(std::string cursor, page_handler done);
+    /// Writes the entries of a backup frame once the replica is ready, and waits as a flush does.
+    PEERKIT_DECL void restore_frame(std::string frame, completion done);
 
     PEERKIT_DECL void begin() override;
     [[nodiscard]] PEERKIT_DECL map_status status() const override;
@@ -70,7 +79,10 @@ public:
 private:
     void on_durable() override { acks_.poll(); }
 
-    [[nodiscard]] PEERKIT_DECL result<void> write(record const& proposal);
+    [[nodiscard]] result<void> write(record const& proposal) { return write(proposal, store_.clock().now()); }
+    [[nodiscard]] PEERKIT_DECL result<void> write(record const& proposal, std::uint64_t clock);
+    /// The slot in which this node keeps its total of a counter.
+    [[nodiscard]] PEERKIT_DECL std::uint64_t slot_for(std::string_view counter, bool has_ttl) const;
     PEERKIT_DECL void on_batch(received_batch const& batch);
     PEERKIT_DECL void on_record_changed(record const* before, record const* after);
     PEERKIT_DECL void on_member_changed(node_id const& member);
@@ -83,6 +95,7 @@ private:
     write_acks acks_;
     byte_sink encoded_; ///< reused to avoid an allocation per write
     std::multimap<time_point, completion> ready_waiters_;
+    bool has_stored_totals_ = false; ///< the files had every total that this node confirmed before its restart
 };
 
 } // namespace data::detail

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DATA_DETAIL_REPLICA_STORED_RECORD_HPP
 #define PEERKIT_DATA_DETAIL_REPLICA_STORED_RECORD_HPP
 
+#include <peerkit/core/detail/prefetch.hpp>
 #include <peerkit/data/detail/replica/record.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -31,6 +32,10 @@ public:
     }
 
     [[nodiscard]] record_key key() const noexcept { return {{text(), key_size_}, is_counter_}; }
+    void prefetch_key() const noexcept {
+        prefetch(&key_size_);
+        prefetch(text());
+    }
     /// The key and value remain valid as long as this object does.
     [[nodiscard]] record view() const noexcept {
         return {

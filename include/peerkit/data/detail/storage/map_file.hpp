@@ -26,7 +26,7 @@ struct map_file_header {
     std::uint16_t format = 1;
     std::uint16_t partitions = 1;
     std::uint64_t salt = 0;          ///< random, so that a stored value cannot pass for a frame
-    std::uint64_t previous_salt = 0; ///< with `previous_size`, identifies the file that this one continues
+    std::uint64_t previous_salt = 0; ///< with `previous_size`, identifies the file that a continuation follows
     std::uint64_t previous_size = 0;
 
     /// Only partitioned maps need format 2, so earlier releases can still open a replicated map's files.
@@ -40,8 +40,13 @@ inline constexpr std::size_t frame_header_size = 16;
 
 /// Appends a frame that is valid only at `offset` in the file with this `salt`.
 PEERKIT_DECL void append_frame(byte_sink& out, std::uint64_t salt, std::uint64_t offset, byte_view changes);
+/// Returns the total size that a frame at `offset` claims, or nullopt if no intact frame header starts there.
+/// @param rest the file from `offset` onwards
+[[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> frame_size_at(byte_view rest, std::uint64_t salt,
+                                                                      std::uint64_t offset);
 /// Returns the encoded changes in the frame at `offset`, or nullopt if no intact frame starts there.
-[[nodiscard]] PEERKIT_DECL std::optional<byte_view> frame_at(byte_view file, std::uint64_t salt, std::size_t offset);
+/// @param rest the file from `offset` onwards
+[[nodiscard]] PEERKIT_DECL std::optional<byte_view> frame_at(byte_view rest, std::uint64_t salt, std::uint64_t offset);
 
 } // namespace data::detail
 PEERKIT_END_NAMESPACE

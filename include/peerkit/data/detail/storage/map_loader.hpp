@@ -8,10 +8,13 @@
 #include <peerkit/data/detail/replica/map_store.hpp>
 #include <peerkit/data/detail/storage/log_change.hpp>
 #include <peerkit/data/detail/storage/map_file.hpp>
-#include <peerkit/data/detail/storage/map_log.hpp>
+#include <peerkit/data/detail/storage/map_journal.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
@@ -25,22 +28,41 @@ public:
 
     explicit map_loader(map_store& store) noexcept : store_{store} {}
 
-    /// Call this for the current file and then for the snapshot file, skipping any that does not exist.
-    [[nodiscard]] PEERKIT_DECL load_error load(byte_view file, bool is_snapshot_file);
+    /// Starts on the current file, or then on its continuation, which an earlier release leaves behind if it stops
+    /// during a compaction.
+    PEERKIT_DECL void begin_file(bool is_continuation);
+    /// Replays the next bytes of the file, and buffers at most one frame. After an error the rest is ignored.
+    PEERKIT_DECL void feed(byte_view part);
+    [[nodiscard]] PEERKIT_DECL load_error end_file();
+    /// The format of the latest file.
+    [[nodiscard]] std::uint16_t format() const noexcept { return header_ ? header_->format : 0; }
+
     /// Starts the store's log. Returns true if damage was found; a torn final write does not count.
     PEERKIT_DECL bool finish();
 
 private:
+    PEERKIT_DECL void read_header();
+    PEERKIT_DECL void replay_buffer(bool is_at_end);
     /// Stops and returns false at a malformed change.
     [[nodiscard]] PEERKIT_DECL bool replay_frame(byte_view changes);
-    PEERKIT_DECL void apply(log_change const& change);
+    PEERKIT_DECL void apply(log_change const& change, std::uint64_t key_hash);
     void on_damage() noexcept {
         is_damaged_ = true;
         is_complete_ = is_snapshot_intact_ = false;
     }
 
     map_store& store_;
-    map_log::file_state last_file_;
+    map_journal::file_state current_file_;
+    bool has_continuation_ = false;
+
+    // The file being read.
+    std::optional<map_file_header> header_;
+    load_error error_ = load_error::none;
+    bool is_skipped_ = false;
+    bytes buffer_;
+    std::vector<std::pair<log_change, std::uint64_t>> frame_; ///< the changes and their key hashes
+    std::uint64_t buffer_offset_ = 0, intact_end_ = 0;
+
     bool is_damaged_ = false, is_complete_ = false, is_snapshot_intact_ = false;
 };
 

@@ -4,6 +4,7 @@
 #define PEERKIT_DATA_IMPL_PARTITION_COUNTER_TOTALS_IPP
 
 #include <peerkit/data/detail/partition/counter_totals.hpp>
+#include <peerkit/data/detail/partition/when_all.hpp>
 #include <peerkit/data/detail/replica/counter.hpp>
 #include <peerkit/gossip/error.hpp>
 
@@ -19,6 +20,7 @@ PEERKIT_DECL void counter_totals::add(std::string_view name, std::int64_t amount
     if (pending_.size() >= max_pending) return done(fail(gossip::gossip_error::too_many_requests));
     auto found = totals_.find(name);
     if (found == totals_.end()) {
+        if (used_bytes_ + cost_of(name) > max_bytes_) evict();
         if (used_bytes_ + cost_of(name) > max_bytes_) return done(fail(data_error::map_full, max_bytes_));
         used_bytes_ += cost_of(name);
         found = totals_.emplace(name, running_total{}).first;
@@ -29,11 +31,50 @@ PEERKIT_DECL void counter_totals::add(std::string_view name, std::int64_t amount
     if (!writing_.contains(name)) write(*found);
 }
 
+PEERKIT_DECL void counter_totals::erase(std::string name, duration timeout, map_machine::completion done) {
+    auto on_listed = [this, name, timeout, done = std::move(done)](result<std::optional<std::string>> const& body) {
+        auto const page =
+            group::parse<msg::list_totals_response>(body.map([](auto const& text) { return as_bytes(*text); }));
+        if (!page) return done(fail(page.error()));
+        if (page->totals.empty()) return done({});
+        bool const is_last = page->totals.size() < msg::list_totals_request::max_limit;
+        auto const on_erased = when_all(page->totals.size(), [this, name, timeout, done, is_last](result<void> erased) {
+            if (!erased || is_last) return done(erased);
+            erase(name, timeout, done);
+        });
+        std::string const no_sum = encode_u64(0); // a counter's request needs a value even to erase it
+        for (auto const& total : page->totals) {
+            std::string const key = counter_key(name, total.slot);
+            client_.write(request_kind::write_key, {.key = {key, true}, .value = no_sum, .is_erase = true}, timeout,
+                          on_erased, {});
+        }
+    };
+    client_.list_totals({name}, timeout, std::move(on_listed), {});
+}
+
+PEERKIT_DECL void counter_totals::reload_everywhere(msg::reload_totals_request const& counters,
+                                                    std::function<void()> done) {
+    if (counters.names.empty() || group_.members().empty()) return done();
+    auto const on_reloaded = when_all(group_.members().size(), [done = std::move(done)](auto const&) { done(); });
+    // A participant that is down has no cache left, so its failure must not fail the restore.
+    for (auto const& [id, participant] : group_.members())
+        group_.send(id, participant.token, counters, reload_timeout,
+                    [on_reloaded](auto const&) { on_reloaded(result<void>{}); });
+}
+
+PEERKIT_DECL void counter_totals::handle(group::request const& request, msg::reload_totals_request const& counters) {
+    ++session_; // as in `evict`
+    for (std::string const& name : counters.names) {
+        if (!writing_.contains(name) && totals_.erase(name) != 0) used_bytes_ -= cost_of(name);
+    }
+    group_.respond(request.id, msg::empty_response{});
+}
+
 PEERKIT_DECL void counter_totals::on_tick() {
     time_point const now = group_.node().now();
     if (now < next_sweep_) return;
     next_sweep_ = now + sweep_interval;
-    free_expired(now);
+    sweep([now](running_total const& total) { return total.expires <= now; });
     // Collect first, because a completion handler may call `add` and change these containers.
     std::vector<increment> abandoned;
     for (std::string_view const name : writing_) {
@@ -64,11 +105,16 @@ PEERKIT_DECL std::string_view counter_totals::check_invariants() const {
 
 PEERKIT_DECL void counter_totals::write(total_map::value_type& counter) {
     auto& [name, total] = counter;
-    total.in_flight = std::exchange(total.queued, {});
     writing_.insert(name);
+    if (!total.slot && total.queued.back().ttl == duration::zero()) return find_slot(counter);
+    if (!total.slot) total.slot = make_slot(group_.node().id(), session_);
+    total.in_flight = std::exchange(total.queued, {});
     time_point const now = group_.node().now();
     // The sweep may not have reached an expired total yet, and this write must not revive it.
-    if (total.expires <= now) total.sum = 0;
+    if (total.expires <= now) {
+        total.sum = 0;
+        total.base.reset();
+    }
 
     // The write runs until the latest deadline; `on_tick` enforces the earlier ones.
     std::uint64_t sum = total.sum;
@@ -77,25 +123,62 @@ PEERKIT_DECL void counter_totals::write(total_map::value_type& counter) {
         sum += call.amount;
         deadline = std::max(deadline, call.deadline);
     }
-    std::string const key = counter_key(name, group_.token());
+    std::string const key = counter_key(name, *total.slot);
     std::string const value = encode_u64(sum);
     duration const ttl = total.in_flight.back().ttl;
-    client_.write({.text = key, .is_counter = true}, as_bytes(value), {ttl}, deadline - now,
-                  [this, &counter, ttl](auto const& outcome) { on_written(counter, ttl, outcome); }, {});
+    client_.write(request_kind::write_key, {.key = {key, true}, .value = value, .ttl = ttl, .base = total.base},
+                  deadline - now, [this, &counter, ttl](auto const& outcome) { on_written(counter, ttl, outcome); },
+                  {});
+}
+
+PEERKIT_DECL void counter_totals::find_slot(total_map::value_type& counter) {
+    auto on_listed = [this, &counter](result<std::optional<std::string>> const& body) {
+        auto& [name, total] = counter;
+        node_id const& self = group_.node().id();
+        total.slot = make_slot(self, session_);
+        // Keep the total even if its first write fails, or the next lookup would find the failed increment.
+        total.expires = never;
+        auto const page = body ? msg::list_totals_response::parse(as_bytes(**body)) : std::nullopt;
+        for (auto const& stored : page.value_or(msg::list_totals_response{}).totals) {
+            if (!is_slot_of(self, stored.slot) || stored.expires) continue;
+            total.slot = stored.slot;
+            total.sum = stored.sum;
+            total.base = stored.version;
+        }
+        writing_.erase(name);
+        if (!total.queued.empty()) write(counter);
+    };
+    constexpr std::uint16_t slots_examined = 8;
+    duration const time_left = counter.second.queued.back().deadline - group_.node().now();
+    client_.list_totals({counter.first, make_slot(group_.node().id(), 0), slots_examined},
+                        std::min(time_left / 4, max_lookup_time), std::move(on_listed), {});
+}
+
+PEERKIT_DECL void counter_totals::evict() {
+    ++session_; // a lookup can fail, and the new slot must then differ from the evicted one
+    sweep([](running_total const& total) { return total.expires == never; });
 }
 
 PEERKIT_DECL void counter_totals::on_written(total_map::value_type& counter, duration ttl,
                                              result<std::optional<std::string>> const& outcome) {
     auto& [name, total] = counter;
-    std::vector<increment> const finished = std::exchange(total.in_flight, {});
+    std::vector<increment> finished = std::exchange(total.in_flight, {});
     writing_.erase(name);
-    if (outcome) {
+    auto const response = outcome ? msg::total_response::parse(as_bytes(**outcome)) : msg::total_response{};
+    if (response.is_base_erased) {
+        total.sum = 0;
+        total.base.reset();
+        total.queued.insert(total.queued.begin(), std::move_iterator{finished.begin()},
+                            std::move_iterator{finished.end()});
+        finished.clear();
+    } else if (outcome) {
+        total.base = response.stored;
         // The application saw a cancelled increment fail, so the next write takes it back out.
         for (increment const& call : finished) total.sum += call.is_cancelled() ? 0 : call.amount;
         total.expires = ttl == duration::zero() ? never : saturating_add(group_.node().now(), ttl);
     }
     if (!total.queued.empty()) write(counter);
-    complete(finished, outcome);
+    complete(finished, outcome.map([](auto const&) { return std::optional<std::string>{}; }));
 }
 
 PEERKIT_DECL void counter_totals::take_abandoned(std::vector<increment>& calls, time_point now,
@@ -114,11 +197,11 @@ PEERKIT_DECL void counter_totals::complete(std::vector<increment> const& calls,
     }
 }
 
-PEERKIT_DECL void counter_totals::free_expired(time_point now) {
+PEERKIT_DECL void counter_totals::sweep(std::function<bool(running_total const&)> const& is_disposable) {
     auto it = totals_.lower_bound(sweep_cursor_);
     for (std::size_t visited = 0; visited < max_totals_per_sweep && it != totals_.end(); ++visited) {
         // A write in flight holds a reference to its total.
-        bool const can_free = it->second.expires <= now && !writing_.contains(it->first);
+        bool const can_free = is_disposable(it->second) && !writing_.contains(it->first);
         if (can_free) used_bytes_ -= cost_of(it->first);
         it = can_free ? totals_.erase(it) : std::next(it);
     }

@@ -5,6 +5,7 @@
 
 #include <peerkit/data/detail/partition/list_client.hpp>
 #include <peerkit/data/detail/partition/retry.hpp>
+#include <peerkit/data/detail/storage/backup_format.hpp>
 
 #include <algorithm>
 #include <iterator>
@@ -55,21 +56,29 @@ PEERKIT_DECL void list_client::start_round(scan_pointer const& scan) {
     range const& keys = scan->remaining;
     msg::list_keys_request const request{placement_.view(), keys.prefix, keys.first, keys.limit};
     for (storage_node const& primary : primaries) {
-        group_.send(primary.id, primary.token, request, scan->deadline - group_.node().now(),
+        byte_sink payload =
+            group::begin_request(keys.is_export ? request_kind::export_keys : request.kind, primary.token);
+        request.write(payload);
+        group_.send(primary.id, std::move(payload), scan->deadline - group_.node().now(),
                     [this, scan, round](result<byte_view> const& body) { on_page(scan, *round, body); });
     }
 }
 
 PEERKIT_DECL void list_client::on_page(scan_pointer const& scan, round_state& round, result<byte_view> const& body) {
     if (round.missing_pages == 0) return;
-    auto page = group::parse<msg::key_page>(body, scan->remaining.prefix, scan->remaining.first);
+    std::size_t const max_key_size = scan->remaining.is_export ? backup_entry::max_encoded_key_size : most_key;
+    auto page = group::parse<msg::key_page>(body, scan->remaining.prefix, scan->remaining.first, max_key_size);
     if (page) {
         round.pages.push_back(std::move(*page));
         if (--round.missing_pages == 0) finish_round(scan, std::move(round.pages));
         return;
     }
     round.missing_pages = 0;
-    if (is_permanent(page.error())) return scan->done(fail(page.error()));
+    // A backup's long timeout is meant for rebalancing. Waiting for absent replicas would only hide the outage.
+    constexpr unsigned retries_in_outage = 16;
+    bool const is_outage =
+        scan->remaining.is_export && page.error() == data_error::unavailable && scan->retries >= retries_in_outage;
+    if (is_outage || is_permanent(page.error())) return scan->done(fail(page.error()));
     // An attempt cut short by the deadline says less about the cause than the one before it.
     if (scan->retries == 0 || group_.node().now() < scan->deadline) scan->last_error = page.error();
     schedule_retry(scan);
@@ -91,7 +100,7 @@ PEERKIT_DECL void list_client::finish_round(scan_pointer const& scan, std::vecto
     merged.resize(std::min(merged.size(), scan->remaining.limit));
     scan->remaining.limit -= merged.size();
     std::ranges::move(merged, std::back_inserter(scan->results));
-    if (!cutoff || scan->remaining.limit == 0) return scan->done(std::move(scan->results));
+    if (!cutoff || scan->remaining.limit == 0 || scan->remaining.is_export) return scan->done(std::move(scan->results));
 
     scan->remaining.first = msg::key_after(*cutoff);
     scan->retries = 0;

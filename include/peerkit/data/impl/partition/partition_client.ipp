@@ -14,35 +14,44 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-PEERKIT_DECL void partition_client::read(msg::read_key_request const& request, duration timeout, value_handler done,
-                                         map_machine::interest is_wanted) {
+PEERKIT_DECL void partition_client::read(request_kind kind, msg::read_key_request const& request, duration timeout,
+                                         value_handler done, map_machine::interest is_wanted) {
     byte_sink encoded;
     encoded.reserve(request.name.size() + msg::read_key_request::max_overhead);
     request.write(encoded);
-    time_point const now = group_.node().now();
-    call_state call{msg::read_key_request::kind,  partition_of(request.name),
-                    saturating_add(now, timeout), std::move(done),
-                    std::move(is_wanted),         encoded.take()};
-    submit(std::make_shared<call_state>(std::move(call)), now);
+    start({kind, partition_of(request.name), {}, std::move(done), std::move(is_wanted), encoded.take()}, timeout);
 }
 
-PEERKIT_DECL void partition_client::write(record_key key, std::optional<byte_view> value, value_options const& options,
-                                          duration timeout, value_handler done, map_machine::interest is_wanted) {
-    msg::write_key_request const request{.key = key,
-                                         .value = as_text(value.value_or(byte_view{})),
-                                         .ttl = options.time_to_live,
-                                         .is_erase = !value,
-                                         .is_ephemeral = value && options.with_writer,
-                                         .allow_fewer = allow_fewer_};
+PEERKIT_DECL void partition_client::list_totals(msg::list_totals_request const& request, duration timeout,
+                                                value_handler done, map_machine::interest is_wanted) {
+    byte_sink encoded;
+    request.write(encoded);
+    start({request.kind, partition_of(request.name), {}, std::move(done), std::move(is_wanted), encoded.take()},
+          timeout);
+}
+
+PEERKIT_DECL void partition_client::write(request_kind kind, msg::write_key_request request, duration timeout,
+                                          value_handler done, map_machine::interest is_wanted) {
+    request.allow_fewer = allow_fewer_;
     std::string const token = request.is_ephemeral ? encode_u64(group_.token()) : std::string{};
     byte_sink encoded;
-    encoded.reserve(key.text.size() + token.size() + request.value.size() + msg::write_key_request::max_overhead);
+    encoded.reserve(request.key.text.size() + token.size() + request.value.size() +
+                    msg::write_key_request::max_overhead);
     request.write(encoded, token);
+    bool const is_increment = request.key.is_counter && !request.is_erase;
+    start({kind,
+           partition_of_record(request.key),
+           {},
+           std::move(done),
+           std::move(is_wanted),
+           encoded.take(),
+           is_increment ? 0 : pending_writes_.add()},
+          timeout);
+}
+
+PEERKIT_DECL void partition_client::start(call_state call, duration timeout) {
     time_point const now = group_.node().now();
-    call_state call{msg::write_key_request::kind, partition_of_record(key),
-                    saturating_add(now, timeout), std::move(done),
-                    std::move(is_wanted),         encoded.take()};
-    if (!key.is_counter) call.pending_id = pending_writes_.add();
+    call.deadline = saturating_add(now, timeout);
     submit(std::make_shared<call_state>(std::move(call)), now);
 }
 
@@ -85,7 +94,7 @@ PEERKIT_DECL storage_node const* partition_client::choose_owner(call_state const
     std::vector<storage_node> const& owners = placement_.owners(call.partition);
     if (owners.empty()) return nullptr;
     // With a smaller write quorum, only the primary is sure to have seen every write.
-    bool const can_fail_over = call.kind == request_kind::read_key && placement_.writes_reach_all();
+    bool const can_fail_over = !call.is_write() && placement_.writes_reach_all();
     return &owners[can_fail_over ? call.retries % owners.size() : 0];
 }
 
@@ -112,7 +121,7 @@ PEERKIT_DECL void partition_client::send(call_pointer const& call, storage_node 
     ++in_flight_;
     queue_.on_begun(to);
     std::uint64_t sent_at = 0;
-    if (call->kind == request_kind::write_key) {
+    if (call->is_write()) {
         sent_at = group_.node().wall_clock();
         msg::write_key_request::set_expected_arrival(call->encoded, sent_at + arrival_offsets_[to]);
     }
@@ -141,7 +150,8 @@ PEERKIT_DECL void partition_client::send(call_pointer const& call, storage_node 
 }
 
 PEERKIT_DECL void partition_client::on_success(call_state& call, byte_view body) {
-    if (call.kind == request_kind::write_key) return complete(call, std::nullopt);
+    if (call.kind == request_kind::write_key || call.kind == request_kind::list_totals)
+        return complete(call, std::string{as_text(body)});
     auto const response = msg::read_key_response::parse(body);
     if (!response) return complete(call, fail(data_error::malformed));
     complete(call, std::optional<std::string>{response->value});
@@ -153,6 +163,9 @@ PEERKIT_DECL void partition_client::on_failure(call_pointer const& call, error c
         ++call->retries;
         return resume(call);
     }
+    if (storage_node const* const owner = choose_owner(*call);
+        owner != nullptr && suggests_missed_gossip(reason, call->retries))
+        group_.node().compare_with(owner->id);
     // An attempt cut short by the deadline says less about the cause than the one before it.
     if (call->retries == 0 || group_.node().now() < call->deadline) call->last_error = reason;
     schedule_retry(call);

@@ -18,13 +18,18 @@ PEERKIT_DECL bool partition_server::can_read(std::size_t partition) const noexce
 }
 
 PEERKIT_DECL void partition_server::handle(group::request const& request, msg::call_batch_request const& batch) {
-    if (request.kind == request_kind::read_key) {
+    request_kind const kind = request.kind;
+    if (kind == request_kind::read_key || kind == request_kind::read_ttl) {
         batcher_.unpack<msg::read_key_request>(
-            request.id, batch, [&](ticket const& call, auto const& message) { on_read(call, message); });
-    } else if (request.kind == request_kind::write_key) {
+            request.id, batch, [&](ticket const& call, auto const& message) { on_read(call, kind, message); });
+    } else if (kind == request_kind::write_key || kind == request_kind::expire_key) {
         time_point const now = group_.node().now();
-        batcher_.unpack<msg::write_key_request>(
-            request.id, batch, [&](ticket const& call, auto const& message) { on_write(call, message, now); });
+        batcher_.unpack<msg::write_key_request>(request.id, batch, [&](ticket const& call, auto const& message) {
+            on_write({call, message, kind == request_kind::expire_key}, now);
+        });
+    } else if (kind == request_kind::list_totals) {
+        batcher_.unpack<msg::list_totals_request>(
+            request.id, batch, [&](ticket const& call, auto const& message) { on_list_totals(call, message); });
     } else {
         batcher_.unpack<msg::replicate_record_request>(request.id, batch, [&](ticket const& call, auto const& message) {
             on_replicate(call, request.from, message.record);
@@ -62,47 +67,70 @@ PEERKIT_DECL std::string_view partition_server::check_invariants() const {
     return {};
 }
 
-PEERKIT_DECL void partition_server::on_read(ticket const& call, msg::read_key_request const& request) {
+PEERKIT_DECL void partition_server::on_read(ticket const& call, request_kind kind,
+                                            msg::read_key_request const& request) {
     std::size_t const partition = partition_of(request.name);
-    if (can_read(partition)) return read_local(call, partition, request);
-    if (handoff_.is_unavailable(partition)) return batcher_.reject(call, data_error::unavailable);
-    if (request.is_counter) {
-        // A counter's record keys contain writer ids that we do not know, so it needs the whole partition.
-        handoff_.prioritise(partition);
-        return batcher_.reject(call, data_error::owners_changing);
-    }
-    fetch_key(call, {request.name},
-              [this, call, partition, key = std::string{request.name}] { read_local(call, partition, {key}); });
+    if (can_read(partition)) return read_local(call, kind, partition, request);
+    if (request.is_counter || handoff_.is_unavailable(partition)) return reject_incomplete(call, partition);
+    fetch_key(call, {request.name}, [this, call, kind, partition, key = std::string{request.name}] {
+        read_local(call, kind, partition, {key});
+    });
 }
 
-PEERKIT_DECL void partition_server::on_write(ticket const& call, msg::write_key_request const& request,
-                                             time_point now) {
-    // An early write is rejected too: a sender that overestimates our clock could not have its late writes detected.
+PEERKIT_DECL void partition_server::on_list_totals(ticket const& call, msg::list_totals_request const& request) {
+    std::size_t const partition = partition_of(request.name);
+    if (!can_read(partition)) return reject_incomplete(call, partition);
+    msg::list_totals_response response;
+    if (replica const* const local = store_.find(partition)) {
+        local->for_each_total(request.name, request.first_slot, [&](record const& total) {
+            if (response.totals.size() == request.limit) return false;
+            response.totals.push_back(
+                {slot_of(total.key), decode_u64(total.value), total.deadline != 0, msg::total_version::of(total)});
+            return true;
+        });
+    }
+    batcher_.respond(call, response);
+}
+
+PEERKIT_DECL void partition_server::reject_incomplete(ticket const& call, std::size_t partition) {
+    if (handoff_.is_unavailable(partition)) return batcher_.reject(call, data_error::unavailable);
+    handoff_.prioritise(partition);
+    batcher_.reject(call, data_error::owners_changing);
+}
+
+PEERKIT_DECL void partition_server::on_write(incoming_write incoming, time_point now) {
+    ticket const& call = incoming.call;
+    msg::write_key_request const& request = incoming.request;
     std::uint64_t const clock = group_.node().wall_clock();
     auto const [earlier, later] = std::minmax(clock, request.expected_arrival);
-    if (later - earlier > to_microseconds(arrival_tolerance))
-        return batcher_.reject(call, {data_error::write_is_late, clock});
+    if (later - earlier > to_microseconds(arrival_tolerance)) {
+        // A sender that overestimates our clock could not have its late writes detected. A very late write more likely
+        // comes from a slow clock, and a change of TTL has no timestamp that could order it.
+        if (later != clock || later - earlier > to_microseconds(map_clock::tolerance) || incoming.changes_only_ttl)
+            return batcher_.reject(call, {data_error::write_is_late, clock});
+        incoming.delay = later - earlier;
+    }
     // Until the sender's announcement arrives, its ephemeral key would be stored but unreadable.
     if (request.is_ephemeral && !presence_.is_live(decode_u64(request.value)))
         return batcher_.reject(call, data_error::owners_changing);
 
     std::size_t const partition = partition_of_record(request.key);
-    if (placement_.is_primary(partition) && handoff_.is_complete(partition))
-        return write(call, partition, request, now);
+    if (placement_.is_primary(partition) && handoff_.is_complete(partition)) return write(incoming, partition, now);
     // Unlike a read, a write needs no history: it is merged by last-writer-wins if the absent replicas return.
     if (handoff_.is_unavailable(partition)) {
-        if (placement_.fails_on_loss()) return batcher_.reject(call, data_error::unavailable);
+        if (placement_.fails_on_loss() || incoming.changes_only_ttl)
+            return batcher_.reject(call, data_error::unavailable);
         if (placement_.is_primary(partition) && handoff_.sources(partition).empty())
-            return write(call, partition, request, now);
+            return write(incoming, partition, now);
     }
 
     // The new timestamp must exceed that of the current version, which may still be on another node. The request's
     // buffer does not outlive this call, so the continuation needs its own key and value.
-    auto on_fetched = [this, call, partition, deferred = request, key = std::string{request.key.text},
+    auto on_fetched = [this, partition, deferred = incoming, key = std::string{request.key.text},
                        value = std::string{request.value}]() mutable {
-        deferred.key.text = key;
-        deferred.value = value;
-        write(call, partition, deferred, group_.node().now());
+        deferred.request.key.text = key;
+        deferred.request.value = value;
+        write(deferred, partition, group_.node().now());
         batcher_.flush();
     };
     fetch_key(call, request.key, std::move(on_fetched));
@@ -183,9 +211,14 @@ PEERKIT_DECL result<void> partition_server::merge(key_fetch const& fetch) {
     return {};
 }
 
-PEERKIT_DECL void partition_server::read_local(ticket const& call, std::size_t partition,
+PEERKIT_DECL void partition_server::read_local(ticket const& call, request_kind kind, std::size_t partition,
                                                msg::read_key_request const& request) {
     replica const* const local = store_.find(partition);
+    if (kind == request_kind::read_ttl) {
+        auto const ttl = presence_.ttl(local, request.name);
+        std::string const encoded = encode_u64(static_cast<std::uint64_t>(ttl.value_or(duration{}).count()));
+        return batcher_.respond(call, ttl ? msg::read_key_response{encoded} : msg::read_key_response{});
+    }
     if (request.is_counter) {
         std::string const sum = encode_u64(presence_.count(local, request.name));
         return batcher_.respond(call, msg::read_key_response{sum});
@@ -193,26 +226,65 @@ PEERKIT_DECL void partition_server::read_local(ticket const& call, std::size_t p
     batcher_.respond(call, msg::read_key_response{presence_.read(local, {request.name})});
 }
 
-PEERKIT_DECL void partition_server::write(ticket const& call, std::size_t partition,
-                                          msg::write_key_request const& request, time_point now) {
-    std::vector<storage_node> const& owners = placement_.owners(partition);
-    if (owners.size() < placement_.write_quorum() && !request.allow_fewer)
-        return batcher_.reject(call, {data_error::too_few_owners, owners.size()});
-    if (store_.disk_error()) return batcher_.reject(call, data_error::disk_behind);
+PEERKIT_DECL void partition_server::write(incoming_write const& incoming, std::size_t partition, time_point now) {
+    auto const& [call, request, changes_only_ttl, delay] = incoming;
+    std::size_t const owner_count = placement_.owner_count();
+    if (owner_count < placement_.write_quorum() && !request.allow_fewer)
+        return batcher_.reject(call, {data_error::too_few_owners, owner_count});
+    // Deletions are what frees a full disk.
+    if (store_.disk_error() && !request.is_erase) return batcher_.reject(call, data_error::disk_behind);
+
+    replica& local = store_.get_or_create(partition);
+    if (changes_only_ttl) return expire(incoming, local, now);
+    if (request.base && is_erased(local, request.key, *request.base))
+        return batcher_.respond(call, msg::total_response{.is_base_erased = true});
+    std::uint64_t const clock = store_.clock().now();
+    std::uint64_t const timestamp = clock - std::min(clock, delay);
+    if (delay != 0) {
+        auto const current = local.find(request.key);
+        if ((current ? current->timestamp : local.floor()) > timestamp + to_microseconds(arrival_tolerance))
+            return batcher_.reject(call, {data_error::write_is_late, group_.node().wall_clock()});
+    }
 
     auto const value = request.is_erase ? std::nullopt : std::optional{request.value};
-    record const proposal = store_.make_record(request.key, value, {request.ttl, request.is_ephemeral});
-    auto const written = store_.get_or_create(partition).write(proposal, store_.clock().now());
+    auto const written =
+        local.write(store_.make_record(request.key, value, {request.ttl, request.is_ephemeral}), timestamp);
     if (!written) return batcher_.reject(call, written.error());
+    quorum_wait wait{call};
+    if (request.key.is_counter) wait.response = msg::total_response{msg::total_version::of(*written)};
+    replicate(*written, partition, std::move(wait), now);
+}
 
-    std::size_t const required_acks = std::min(placement_.write_quorum(), owners.size());
-    auto const quorum = std::make_shared<quorum_wait>(quorum_wait{call, required_acks, owners.size() - required_acks});
+PEERKIT_DECL void partition_server::expire(incoming_write const& incoming, replica& local, time_point now) {
+    auto const current = presence_.find(&local, incoming.request.key);
+    if (!current) return batcher_.respond(incoming.call, msg::read_key_response{});
+    std::string const value{current->value};
+    record const proposal =
+        store_.make_record(incoming.request.key, value, {incoming.request.ttl, current->is_ephemeral});
+    auto const written = local.write(proposal, /*clock=*/0);
+    if (!written) return batcher_.reject(incoming.call, written.error());
+    replicate(*written, local.partition(), {incoming.call, msg::read_key_response{""}}, now);
+}
+
+PEERKIT_DECL bool partition_server::is_erased(replica const& local, record_key key, msg::total_version const& base) {
+    if (auto const current = local.find(key)) return current->is_tombstone && current->timestamp >= base.timestamp;
+    // A replica that has never seen the total, for example during a network partition, cannot have collected it.
+    return local.versions().covers({.writer = base.writer, .sequence = base.sequence});
+}
+
+PEERKIT_DECL void partition_server::replicate(record const& written, std::size_t partition, quorum_wait wait,
+                                              time_point now) {
+    std::vector<storage_node> const& owners = placement_.owners(partition);
+    wait.missing_acks = std::min(placement_.write_quorum(), owners.size());
+    wait.tolerated_failures = owners.size() - wait.missing_acks;
+    auto const quorum = std::make_shared<quorum_wait>(std::move(wait));
     scratch_.clear();
-    msg::replicate_record_request{*written}.write(scratch_);
+    msg::replicate_record_request{written}.write(scratch_);
     for (storage_node const& backup : std::span{owners}.subspan(1)) {
         batcher_.enqueue(backup, msg::replicate_record_request::kind, scratch_.bytes(), now + request_timeout,
                          [this, quorum](result<byte_view> const& outcome) { on_ack(*quorum, outcome); });
     }
+    if (store_.is_log_failing()) return on_ack(*quorum, fail(data_error::disk_behind));
     // The local disk write runs in parallel with replication, and counts like any other acknowledgement.
     when_durable([this, quorum](result<byte_view> const& stored) { on_ack(*quorum, stored); });
 }
@@ -220,7 +292,8 @@ PEERKIT_DECL void partition_server::write(ticket const& call, std::size_t partit
 PEERKIT_DECL void partition_server::on_ack(quorum_wait& quorum, result<byte_view> const& outcome) {
     if (quorum.missing_acks == 0) return;
     if (outcome) {
-        if (--quorum.missing_acks == 0) batcher_.respond(quorum.call, msg::stored_response{});
+        if (--quorum.missing_acks == 0)
+            std::visit([&](auto const& response) { batcher_.respond(quorum.call, response); }, quorum.response);
     } else if (quorum.tolerated_failures != 0) {
         --quorum.tolerated_failures;
     } else {

@@ -4,9 +4,11 @@
 #define PEERKIT_DATA_IMPL_PARTITION_PARTITIONED_MACHINE_IPP
 
 #include <peerkit/data/detail/partition/partitioned_machine.hpp>
+#include <peerkit/data/detail/partition/when_all.hpp>
 
 #include <algorithm>
 #include <initializer_list>
+#include <limits>
 #include <memory>
 #include <string>
 #include <utility>
@@ -44,7 +46,8 @@ PEERKIT_DECL void partitioned_machine::get(std::string_view key, duration timeou
     if (auto const checked = map_store::check(key, {}, {}); !checked) return done(fail(checked.error()));
     refresh_placement();
     std::size_t const partition = partition_of(key);
-    if (!server_.can_read(partition)) return client_.read({key}, timeout, std::move(done), std::move(is_wanted));
+    if (!server_.can_read(partition))
+        return client_.read(request_kind::read_key, {key}, timeout, std::move(done), std::move(is_wanted));
     auto const value = presence_.read(store_.find(partition), {key});
     done(value ? std::optional{std::string{*value}} : std::nullopt);
 }
@@ -55,7 +58,12 @@ PEERKIT_DECL void partitioned_machine::set(std::string_view key, std::optional<b
     if (auto const checked = map_store::check(key, value.value_or(byte_view{}), options); !checked)
         return done(fail(checked.error()));
     refresh_placement();
-    client_.write({key}, value, options, timeout, std::move(done), std::move(is_wanted));
+    msg::write_key_request const request{.key = {key},
+                                         .value = as_text(value.value_or(byte_view{})),
+                                         .ttl = options.time_to_live,
+                                         .is_erase = !value,
+                                         .is_ephemeral = value && options.with_writer};
+    client_.write(request_kind::write_key, request, timeout, std::move(done), std::move(is_wanted));
 }
 
 PEERKIT_DECL void partitioned_machine::add(std::string_view counter, std::int64_t amount, duration ttl,
@@ -76,7 +84,40 @@ PEERKIT_DECL void partitioned_machine::count(std::string_view counter, duration 
         if (!sum) return done(fail(sum.error()));
         done(static_cast<std::int64_t>(decode_u64(sum->value_or(""))));
     };
-    client_.read({.name = counter, .is_counter = true}, timeout, std::move(on_sum), std::move(is_wanted));
+    client_.read(request_kind::read_key, {.name = counter, .is_counter = true}, timeout, std::move(on_sum),
+                 std::move(is_wanted));
+}
+
+PEERKIT_DECL void partitioned_machine::erase_counter(std::string_view counter, duration timeout, completion done) {
+    if (auto const checked = map_store::check(counter, {}, {}); !checked) return done(checked);
+    refresh_placement();
+    totals_.erase(std::string{counter}, timeout, std::move(done));
+}
+
+PEERKIT_DECL void partitioned_machine::ttl(std::string_view key, duration timeout,
+                                           std::function<void(result<std::optional<duration>>)> done,
+                                           interest is_wanted) {
+    if (auto const checked = map_store::check(key, {}, {}); !checked) return done(fail(checked.error()));
+    refresh_placement();
+    std::size_t const partition = partition_of(key);
+    if (server_.can_read(partition)) return done(presence_.ttl(store_.find(partition), key));
+    auto on_read = [done = std::move(done)](result<std::optional<std::string>> const& encoded) {
+        if (!encoded) return done(fail(encoded.error()));
+        if (!*encoded) return done(std::nullopt);
+        done(duration{static_cast<duration::rep>(decode_u64(**encoded))});
+    };
+    client_.read(request_kind::read_ttl, {key}, timeout, std::move(on_read), std::move(is_wanted));
+}
+
+PEERKIT_DECL void partitioned_machine::expire(std::string_view key, duration time_to_live, duration timeout,
+                                              std::function<void(result<bool>)> done, interest is_wanted) {
+    if (auto const checked = map_store::check(key, {}, {time_to_live}); !checked) return done(fail(checked.error()));
+    refresh_placement();
+    auto on_written = [done = std::move(done)](result<std::optional<std::string>> const& found) {
+        done(found.map([](auto const& value) { return value.has_value(); }));
+    };
+    client_.write(request_kind::expire_key, {.key = {key}, .ttl = time_to_live}, timeout, std::move(on_written),
+                  std::move(is_wanted));
 }
 
 PEERKIT_DECL void partitioned_machine::list(list_client::range keys, duration timeout, list_client::handler done,
@@ -86,6 +127,37 @@ PEERKIT_DECL void partitioned_machine::list(list_client::range keys, duration ti
         return done(fail(data_error::key_too_long, most_key));
     refresh_placement();
     list_client_.list(std::move(keys), timeout, std::move(done), std::move(is_wanted));
+}
+
+PEERKIT_DECL void partitioned_machine::read_backup_page(std::string cursor, page_handler done) {
+    refresh_placement();
+    list_client::range keys{.first = cursor, .limit = std::numeric_limits<std::size_t>::max(), .is_export = true};
+    auto on_listed = [cursor = std::move(cursor), done = std::move(done)](result<list_client::values> const& entries) {
+        done(entries.map([&](auto const& listed) { return backup_page::encode(cursor, listed); }));
+    };
+    list_client_.list(std::move(keys), backup_step_timeout, std::move(on_listed), {});
+}
+
+PEERKIT_DECL void partitioned_machine::restore_frame(std::string const& frame, completion done) {
+    auto entries = parse_backup_frame(as_bytes(frame));
+    if (!entries) return done(fail(data_error::bad_backup));
+    std::erase_if(*entries, [now = store_.clock().now()](backup_entry const& entry) {
+        return entry.deadline != 0 && entry.deadline <= now;
+    });
+    if (entries->empty()) return done({});
+    refresh_placement();
+    msg::reload_totals_request counters;
+    for (backup_entry const& entry : *entries) {
+        if (entry.key.is_counter) counters.names.emplace_back(name_of(entry.key));
+    }
+    auto const on_written = when_all(entries->size(), [this, counters, done = std::move(done)](result<void> stored) {
+        if (!stored) return done(stored);
+        totals_.reload_everywhere(counters, [done] { done({}); });
+    });
+    for (auto const& [key, value, deadline] : *entries) {
+        client_.write(request_kind::write_key, {.key = key, .value = value, .ttl = store_.ttl_until(deadline)},
+                      backup_step_timeout, on_written, {});
+    }
 }
 
 PEERKIT_DECL void partitioned_machine::hand_over(duration timeout, completion done) {
@@ -116,19 +188,9 @@ PEERKIT_DECL void partitioned_machine::forget(std::optional<node_id> const& node
     std::erase_if(peers, [](storage_node const& peer) { return peer.is_release_0_2; }); // they keep no roster
     if (!announcement_.may_have_data) peers.push_back({node_.id(), group_.token()});
 
-    struct progress {
-        std::size_t remaining;
-        completion done;
-        result<void> outcome{};
-    };
-    auto const all = std::make_shared<progress>(progress{peers.size(), std::move(done)});
-    for (storage_node const& peer : peers) {
-        group_.send(peer.id, peer.token, msg::forget_replica_request{node}, timeout,
-                    [all](result<byte_view> const& body) {
-                        if (!body) all->outcome = fail(body.error());
-                        if (--all->remaining == 0) all->done(all->outcome);
-                    });
-    }
+    auto const on_response = when_all(peers.size(), std::move(done));
+    for (storage_node const& peer : peers)
+        group_.send(peer.id, peer.token, msg::forget_replica_request{node}, timeout, on_response);
 }
 
 PEERKIT_DECL void partitioned_machine::handle(group::request const& request,
@@ -167,7 +229,8 @@ PEERKIT_DECL std::function<std::size_t()> partitioned_machine::backlog(bool is_l
     if (is_leaving && !announcement_.is_restarting) start_draining();
     return [this, is_leaving, writes = client_.backlog(), increments = totals_.backlog()] {
         // Without a successor, this node stops with its data.
-        bool const hands_off = is_leaving && is_draining_ && placement_.owner_count() != 0;
+        bool const hands_off =
+            is_leaving && is_draining_ && (placement_.owner_count() != 0 || placement_.has_standby());
         return writes() + increments() + (hands_off ? source_.outgoing() : 0);
     };
 }
@@ -178,8 +241,16 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
     refresh_placement();
     switch (request->kind) {
     case request_kind::read_key:
+    case request_kind::read_ttl:
     case request_kind::write_key:
+    case request_kind::expire_key:
+    case request_kind::list_totals:
     case request_kind::replicate_record: return group_.dispatch<msg::call_batch_request>(*request, server_);
+    case request_kind::reload_totals: return group_.dispatch<msg::reload_totals_request>(*request, totals_);
+    case request_kind::export_keys:
+        // The backup would be incomplete, and might replace the one that has the lost keys.
+        if (auto const lost = monitor_.recently_lost()) return group_.reject(id, {data_error::partitions_lost, lost});
+        [[fallthrough]];
     case request_kind::list_keys: return group_.dispatch<msg::list_keys_request>(*request, list_server_);
     case request_kind::poll_changes: return group_.dispatch<msg::poll_changes_request>(*request, watch_server_);
     case request_kind::wake_watcher: return group_.dispatch<msg::wake_watcher_request>(*request, watch_client_);
@@ -307,15 +378,18 @@ PEERKIT_DECL void partitioned_machine::start_draining() {
     is_draining_ = true;
     weight_ = 0;
     bool const was_restarting = std::exchange(announcement_.is_restarting, false);
-    if (std::exchange(announcement_.weight, 0) != 0 || was_restarting) announce();
+    bool const was_standby = std::exchange(announcement_.is_standby, false);
+    if (std::exchange(announcement_.weight, 0) != 0 || was_restarting || was_standby) announce();
 }
 
 PEERKIT_DECL void partitioned_machine::follow_disk_state() {
     if (!store_.disk_error() && announcement_.weight == weight_) return;
-    bool const steps_down = store_.disk_error() && placement_.successors() >= placement_.write_quorum();
+    bool const is_dispensable = placement_.successors() >= placement_.write_quorum();
+    bool const steps_down = store_.disk_error() && is_dispensable;
     std::uint32_t const weight = steps_down ? 0 : weight_;
-    if (weight == announcement_.weight || (!steps_down && node_.now() < stepped_down_until_)) return;
+    if (weight == announcement_.weight || (!steps_down && is_dispensable && node_.now() < stepped_down_until_)) return;
     announcement_.weight = weight;
+    announcement_.is_standby = steps_down;
     stepped_down_until_ = node_.now() + disk_hold_time;
     announce();
     if (steps_down) server_.abandon_disk_waits();

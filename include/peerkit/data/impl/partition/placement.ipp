@@ -30,7 +30,7 @@ PEERKIT_DECL result<void> placement::check(partition_options const& options) {
 PEERKIT_DECL bool placement::update() {
     storage_nodes_.clear();
     replication_factor_ = write_quorum_ = 1;
-    fails_on_loss_ = false;
+    fails_on_loss_ = has_standby_ = false;
     rendezvous live, live_or_awaited;
     // Each node has its own deadlines for awaited nodes, so these must not affect the view or the owners.
     bool has_awaited = false;
@@ -50,6 +50,7 @@ PEERKIT_DECL bool placement::update() {
         replication_factor_ = std::max(replication_factor_, entry->replication_factor);
         write_quorum_ = std::max(write_quorum_, entry->write_quorum);
         fails_on_loss_ = fails_on_loss_ || entry->fails_on_loss;
+        has_standby_ = has_standby_ || entry->is_standby;
         // Hashing the token makes a restart change the view, even if nobody noticed that the node was down.
         byte_sink hash_input;
         hash_input.raw(id.bytes);

@@ -101,6 +101,7 @@ PEERKIT_DECL void survey_client::on_response(node_id const& from, std::uint64_t 
     group_.node().wake_at(now);
     auto const response = peer.is_release_0_2 ? parse_release_0_2(body) : group::parse<msg::survey_response>(body);
     if (!response) { // usually the views differ until gossip catches up
+        if (suggests_missed_gossip(response.error(), peer.failures)) group_.node().compare_with(from);
         peer.digest = 0;
         peer.next_request = now + 2 * retry_backoff(peer.failures++);
         return;

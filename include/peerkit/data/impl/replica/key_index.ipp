@@ -37,6 +37,58 @@ PEERKIT_DECL void key_index::replace(stored_record const* before, stored_record 
     if (records.size == 0) remove_leaf(branch_index, leaf_index);
 }
 
+PEERKIT_DECL void key_index::assign(std::vector<stored_record const*> records) {
+    std::vector<sort_entry> entries;
+    entries.reserve(records.size());
+    for (stored_record const* const stored : std::exchange(records, {})) {
+        if (!stored->view().is_tombstone) entries.push_back({0, stored});
+    }
+    sort_by_key(entries, 0);
+
+    *this = key_index{};
+    constexpr std::size_t fill = leaf::capacity * 7 / 8;
+    for (std::size_t first = 0; first < entries.size(); first += fill) {
+        if (first != 0) {
+            auto next = std::make_unique<leaf>();
+            next->lower = separator(entries[first - 1].stored->key(), entries[first].stored->key());
+            if (branches_.back().leaves->size == fill) branches_.push_back({next->lower});
+            branches_.back().leaves->insert(branches_.back().leaves->size, std::move(next));
+        }
+        leaf& target = *branches_.back().leaves->items[branches_.back().leaves->size - 1];
+        for (target.size = 0; target.size < std::min(fill, entries.size() - first); ++target.size)
+            target.items[target.size] = entries[first + target.size].stored;
+        target.prefix_size = std::string::npos; // so that `refresh_heads` computes them
+    }
+    for (std::size_t branch_index = 0; branch_index < branches_.size(); ++branch_index) {
+        for (std::size_t leaf_index = 0; leaf_index < branches_[branch_index].leaves->size; ++leaf_index) {
+            leaf const& target = *branches_[branch_index].leaves->items[leaf_index];
+            for (std::size_t i = 0; i < target.size; ++i) target.items[i]->prefetch_key();
+            refresh_heads(branch_index, leaf_index);
+        }
+    }
+}
+
+PEERKIT_DECL void key_index::sort_by_key(std::span<sort_entry> entries, std::size_t prefix_size) {
+    constexpr std::size_t min_entries = 16, max_prefix_size = 128, prefetch_distance = 8, head_size = 7;
+    if (entries.size() < min_entries || prefix_size > max_prefix_size) {
+        std::ranges::sort(entries, {}, [](sort_entry const& entry) { return entry.stored->key(); });
+        return;
+    }
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        entries[std::min(i + prefetch_distance, entries.size() - 1)].stored->prefetch_key();
+        entries[i].head = head_of(entries[i].stored->key(), prefix_size);
+    }
+    if (!std::ranges::is_sorted(entries, {}, &sort_entry::head)) std::ranges::sort(entries, {}, &sort_entry::head);
+    for (std::size_t first = 0, last = 1; first < entries.size(); first = last++) {
+        while (last < entries.size() && entries[last].head == entries[first].head) ++last;
+        if (last - first > 1) sort_by_key(entries.subspan(first, last - first), prefix_size + head_size);
+    }
+}
+
+PEERKIT_DECL key_index::bound key_index::separator(record_key below, record_key first) {
+    return {std::string{first.text.substr(0, common_prefix_size(below, first) + 1)}, first.is_counter};
+}
+
 PEERKIT_DECL std::uint64_t key_index::head_of(record_key key, std::size_t prefix_size) noexcept {
     // Counters sort after values, so the top byte holds the key space and the other seven hold text.
     std::uint64_t head = key.is_counter ? 1 : 0;
@@ -54,10 +106,7 @@ PEERKIT_DECL void key_index::split_leaf(std::size_t branch_index, std::size_t le
     auto& leaves = *branches_[branch_index].leaves;
     leaf& lower = *leaves.items[leaf_index];
     auto upper = std::make_unique<leaf>();
-    record_key const first = lower.items[leaf::capacity / 2]->key();
-    // Use the shortest separator, which usually fits in the string's inline buffer.
-    std::size_t const separator_size = common_prefix_size(lower.items[(leaf::capacity / 2) - 1]->key(), first) + 1;
-    upper->lower = {std::string{first.text.substr(0, separator_size)}, first.is_counter};
+    upper->lower = separator(lower.items[(leaf::capacity / 2) - 1]->key(), lower.items[leaf::capacity / 2]->key());
     lower.move_upper_half(*upper);
     leaves.insert(leaf_index + 1, std::move(upper));
     refresh_heads(branch_index, leaf_index);

@@ -14,7 +14,8 @@ namespace data::detail {
 
 PEERKIT_DECL map_store::map_store(host& node, map_options const& options, std::size_t partitions)
     : node_{node}, max_bytes_{options.max_bytes}, tombstone_retention_{options.keep_erasures},
-      evicts_values_{options.evict_when_full}, replicas_(partitions), complete_marks_(partitions), clock_{node} {}
+      evicts_values_{options.evict_when_full}, replicas_(partitions), complete_marks_(partitions), clock_{node},
+      partition_usage_(partitions) {}
 
 PEERKIT_DECL result<void> map_store::check(map_options const& options) {
     if (options.max_bytes == 0) return fail(data_error::bad_option, 0, "max_bytes");
@@ -41,26 +42,30 @@ PEERKIT_DECL replica& map_store::get_or_create(std::size_t partition, std::uint6
 }
 
 PEERKIT_DECL void map_store::release(std::size_t partition) {
-    std::unique_ptr<replica> const released = std::move(replicas_[partition]);
-    if (!released) return;
-    released->records().for_each({}, [this](std::uint64_t, record const& version) {
-        usage_.remove(version);
-        return true;
-    });
+    if (!replicas_[partition]) return;
+    retired_.add(std::move(replicas_[partition]));
+    usage_.remove(std::exchange(partition_usage_[partition], {}));
     if (usage_.memory + refused_size_ <= max_bytes_) refused_size_ = 0;
-    if (log_) log_->release(released->partition());
+    log({change_kind::release_partition, static_cast<std::uint16_t>(partition)});
+    node_.wake_at(node_.now());
+}
+
+PEERKIT_DECL retired_replicas map_store::retire_all() {
+    for (auto& local : replicas_) retired_.add(std::move(local));
+    return std::move(retired_);
 }
 
 PEERKIT_DECL void map_store::mark_complete(std::size_t partition, bool is_complete) {
     if (complete_marks_[partition] == is_complete) return;
     complete_marks_[partition] = is_complete;
-    if (log_) log_->mark_complete(static_cast<std::uint16_t>(partition), is_complete);
+    log({is_complete ? change_kind::mark_complete : change_kind::unmark_complete,
+         static_cast<std::uint16_t>(partition)});
 }
 
 PEERKIT_DECL void map_store::set_roster(byte_view encoded) {
     if (std::ranges::equal(roster_, encoded)) return;
     roster_.assign(encoded.begin(), encoded.end());
-    if (log_) log_->set_roster(roster_);
+    log({change_kind::set_roster, 0, {.value = as_text(roster_)}});
 }
 
 PEERKIT_DECL record map_store::make_record(record_key key, std::optional<std::string_view> value,
@@ -71,6 +76,13 @@ PEERKIT_DECL record map_store::make_record(record_key key, std::optional<std::st
             .deadline = ttl == duration::zero() ? 0 : clock_.now() + to_microseconds(ttl),
             .is_tombstone = !value,
             .is_ephemeral = value && options.with_writer};
+}
+
+PEERKIT_DECL duration map_store::ttl_until(std::uint64_t deadline) const {
+    if (deadline == 0) return {};
+    constexpr std::uint64_t longest = duration::max() / std::chrono::microseconds{1};
+    std::uint64_t const left = deadline - std::min(deadline, clock_.now());
+    return std::chrono::microseconds{std::clamp<std::uint64_t>(left, 1, longest)};
 }
 
 PEERKIT_DECL bool map_store::is_plausible(std::uint64_t timestamp) const {
@@ -86,7 +98,9 @@ PEERKIT_DECL void map_store::report_rejected_write(error const& reason) {
 }
 
 PEERKIT_DECL void map_store::on_tick() {
-    if (disk_error_ && !is_writing_) node_.wake_at(retry_at_);
+    if (journal_) journal_->on_tick();
+    retired_.free_some();
+    if (!retired_.empty()) node_.wake_at(node_.now());
     if (next_expiry_ != 0) {
         std::uint64_t const now = clock_.now();
         report_unfreed(now);
@@ -124,55 +138,15 @@ PEERKIT_DECL void map_store::report_unfreed(std::uint64_t now) {
     }
 }
 
-PEERKIT_DECL void map_store::begin_log(map_log::file_state const& file, bool is_damaged) {
-    log_.emplace(file);
+PEERKIT_DECL void map_store::begin_log(map_journal::file_state const& file, bool is_damaged) {
+    journal_.emplace(node_, static_cast<map_journal::snapshot_source&>(*this), file);
     was_damaged_ = is_damaged;
-    // Every file needs a complete snapshot, so a new map writes one and an interrupted snapshot starts again.
-    needs_snapshot_ = is_damaged || file.size == 0 || file.is_snapshot_file;
     if (size() != 0) trust_local_clock_at_ = saturating_add(node_.now(), tombstone_retention_);
 }
 
-PEERKIT_DECL std::shared_ptr<disk_write const> map_store::next_write(bool is_closing) {
-    if (!log_ || is_writing_ || (disk_error_ && !is_closing && node_.now() < retry_at_)) return nullptr;
-    if (!current_write_) {
-        if (!is_closing || needs_snapshot_ || log_->is_rewriting()) advance_snapshot();
-        if (auto next = log_->next_write()) current_write_ = std::make_shared<disk_write const>(std::move(*next));
-    }
-    is_writing_ = current_write_ != nullptr;
-    return current_write_;
-}
-
-PEERKIT_DECL void map_store::on_written(result<void> const& outcome) {
-    is_writing_ = false;
-    if (outcome) {
-        log_->on_written();
-        current_write_.reset();
-        disk_error_.reset();
-        return;
-    }
-    if (outcome.error().field() == disk_write::file_lost) {
-        // Memory still has everything, so start a new file. If that is lost too, back off as for any other error.
-        bool const is_lost_again = log_->is_rewriting();
-        log_->begin_rewrite();
-        needs_snapshot_ = true;
-        current_write_.reset();
-        if (!is_lost_again) {
-            disk_error_.reset();
-            return node_.notify(outcome.error(),
-                                "the file of " + node_.topic() + " was deleted or truncated; rewriting it from memory");
-        }
-    }
-    if (!std::exchange(disk_error_, outcome.error())) {
-        node_.notify(outcome.error(), node_.topic() +
-                                          " cannot be stored; no writes are acknowledged until the disk recovers: " +
-                                          outcome.error().message());
-    }
-    retry_at_ = node_.now() + std::chrono::seconds{1};
-    node_.wake_at(retry_at_);
-}
-
-PEERKIT_DECL result<void> map_store::make_room(std::size_t size) {
-    if (log_ && log_->queued_bytes() > max_queued_bytes) return fail(data_error::disk_behind);
+PEERKIT_DECL result<void> map_store::make_room(std::size_t size, bool is_deletion) {
+    // Deletions are what frees a full disk, and there can be only one per value.
+    if (journal_ && journal_->queued_bytes() > max_queued_bytes && !is_deletion) return fail(data_error::disk_behind);
     // A write that needs no extra memory is allowed even when the map is over its limit.
     if (size == 0) return {};
     while (usage_.memory + size > max_bytes_) {
@@ -226,75 +200,78 @@ PEERKIT_DECL bool map_store::evict_value() {
     return source != nullptr && source->collect(oldest);
 }
 
-PEERKIT_DECL void map_store::usage::add(record const& version) noexcept {
-    memory += memory_cost(version);
-    if (version.is_tombstone) ++tombstones;
-    if (!version.is_tombstone && !version.key.is_counter) ++values;
+PEERKIT_DECL map_store::usage map_store::usage::of(record const& version) noexcept {
+    usage single{memory_cost(version)};
+    (version.is_tombstone ? single.tombstones : version.key.is_counter ? single.counter_totals : single.values) = 1;
+    return single;
 }
 
-PEERKIT_DECL void map_store::usage::remove(record const& version) noexcept {
-    memory -= memory_cost(version);
-    if (version.is_tombstone) --tombstones;
-    if (!version.is_tombstone && !version.key.is_counter) --values;
+PEERKIT_DECL void map_store::usage::add(usage const& part) noexcept {
+    memory += part.memory;
+    values += part.values;
+    counter_totals += part.counter_totals;
+    tombstones += part.tombstones;
+}
+
+PEERKIT_DECL void map_store::usage::remove(usage const& part) noexcept {
+    memory -= part.memory;
+    values -= part.values;
+    counter_totals -= part.counter_totals;
+    tombstones -= part.tombstones;
 }
 
 PEERKIT_DECL void map_store::on_changed(replica const& source, record const* before, record const* after) {
-    if (before != nullptr) usage_.remove(*before);
-    if (after != nullptr) usage_.add(*after);
+    for (usage* const total : {&usage_, &partition_usage_[source.partition()]}) {
+        if (before != nullptr) total->remove(usage::of(*before));
+        if (after != nullptr) total->add(usage::of(*after));
+    }
     if (usage_.memory + refused_size_ <= max_bytes_) refused_size_ = 0;
     std::uint64_t& next = after != nullptr && after->is_tombstone ? next_collection_ : next_expiry_;
     if (after != nullptr && after->deadline != 0 && (next == 0 || after->deadline < next)) {
         next = after->deadline;
         node_.wake_at(node_.now());
     }
-    if (log_ && after != nullptr) log_->store(source.partition(), *after);
-    if (log_ && after == nullptr) log_->drop(source.partition(), before->key);
+    if (journal_ && after != nullptr) log({change_kind::store, source.partition(), *after});
+    if (journal_ && after == nullptr) log({change_kind::drop, source.partition(), {.key = before->key}});
     if (on_change) on_change(before, after);
 }
 
 PEERKIT_DECL void map_store::on_version_raised(replica const& source, std::uint64_t writer, std::uint64_t sequence) {
-    if (log_) log_->raise_version(source.partition(), writer, sequence);
+    log({change_kind::raise_version, source.partition(), {.writer = writer, .sequence = sequence}});
 }
 
 PEERKIT_DECL void map_store::on_floor_raised(replica const& source) {
-    if (log_) log_->raise_floor(source.partition(), source.floor());
+    log({change_kind::raise_floor, source.partition(), {.timestamp = source.floor()}});
 }
 
-PEERKIT_DECL void map_store::advance_snapshot() {
-    // Compacting only after proportional growth bounds the write amplification.
-    constexpr std::uint64_t min_garbage = std::uint64_t{1} << 20U;
-    bool const needs_compaction =
-        !log_->is_snapshotting() && (log_->is_outdated() || log_->file_size() > size() + size() / 2 + min_garbage);
-    if (std::exchange(needs_snapshot_, false) || needs_compaction) {
-        log_->begin_snapshot(node_.random());
-        snapshot_ = snapshot_cursor{};
-    }
-    if (!snapshot_) return;
+PEERKIT_DECL bool map_store::write_snapshot(bool restart, map_journal::change_sink const& emit) {
+    if (restart) snapshot_ = {};
     std::size_t written = 0;
-    for (; snapshot_->partition < partitions(); snapshot_ = snapshot_cursor{snapshot_->partition + 1}) {
-        replica const* const local = find(snapshot_->partition);
-        auto const log_record = [&](std::uint64_t hash, record const& version) {
+    for (; snapshot_.partition < partitions(); snapshot_ = {snapshot_.partition + 1}) {
+        replica const* const local = find(snapshot_.partition);
+        auto const emit_record = [&](std::uint64_t hash, record const& version) {
             // The cursor is a hash, so it survives concurrent writes but can stop only between different hashes.
-            if (std::exchange(snapshot_->hash, hash) != hash && written >= snapshot_bytes_per_write) return false;
-            log_->store(local->partition(), version);
+            if (std::exchange(snapshot_.hash, hash) != hash && written >= snapshot_bytes_per_write) return false;
+            emit({change_kind::store, local->partition(), version});
             written += memory_cost(version);
             return true;
         };
-        if (local != nullptr && !local->records().for_each({snapshot_->hash}, log_record)) return;
+        if (local != nullptr && !local->records().for_each({snapshot_.hash}, emit_record)) return false;
     }
-    snapshot_.reset();
-    log_->end_snapshot([this] {
-        for (auto const& local : replicas_) {
-            if (!local) continue;
-            on_floor_raised(*local);
-            for (auto const& [writer, sequence] : local->versions().entries())
-                on_version_raised(*local, writer, sequence);
-        }
-        for (std::size_t i = 0; i < partitions(); ++i) {
-            if (complete_marks_[i]) log_->mark_complete(static_cast<std::uint16_t>(i), true);
-        }
-        if (!roster_.empty()) log_->set_roster(roster_);
-    });
+
+    // The marker comes first, because the loader trusts version vectors only after a complete snapshot.
+    emit({change_kind::end_snapshot});
+    for (auto const& local : replicas_) {
+        if (!local) continue;
+        emit({change_kind::raise_floor, local->partition(), {.timestamp = local->floor()}});
+        for (auto const& [writer, sequence] : local->versions().entries())
+            emit({change_kind::raise_version, local->partition(), {.writer = writer, .sequence = sequence}});
+    }
+    for (std::size_t i = 0; i < partitions(); ++i) {
+        if (complete_marks_[i]) emit({change_kind::mark_complete, static_cast<std::uint16_t>(i)});
+    }
+    if (!roster_.empty()) emit({change_kind::set_roster, 0, {.value = as_text(roster_)}});
+    return true;
 }
 
 PEERKIT_DECL std::string_view map_store::check_invariants() const {
@@ -309,15 +286,12 @@ PEERKIT_DECL std::string_view map_store::check_invariants() const {
             !is_scheduled(local->next_deadline(deadline_kind::tombstone), next_collection_))
             return "the expiry timer would miss a deadline";
         local->records().for_each({}, [&](std::uint64_t, record const& version) {
-            expected.add(version);
+            expected.add(usage::of(version));
             return true;
         });
     }
     if (expected != usage_) return "the map's memory accounting does not match its records";
-    if (!log_) return {};
-    if (is_writing_ && !current_write_) return "a disk write is in flight but could not be retried";
-    if (snapshot_ && !needs_snapshot_ && !log_->is_snapshotting()) return "a snapshot is in progress without a file";
-    return log_->check_invariants();
+    return journal_ ? journal_->check_invariants() : "";
 }
 
 } // namespace data::detail

@@ -22,12 +22,16 @@ PEERKIT_DECL std::size_t presence::hidden_values() const {
     return hidden;
 }
 
+PEERKIT_DECL std::optional<duration> presence::ttl(replica const* local, std::string_view key) const {
+    auto const version = find(local, {key});
+    if (!version) return std::nullopt;
+    return store_.ttl_until(version->deadline);
+}
+
 PEERKIT_DECL std::uint64_t presence::count(replica const* local, std::string_view counter) const {
     if (local == nullptr) return 0;
-    std::string const prefix = counter_prefix(counter);
     std::uint64_t sum = 0;
-    local->index().for_each({prefix, true}, [&](record const& total) {
-        if (!total.key.text.starts_with(prefix)) return false;
+    local->for_each_total(counter, 0, [&](record const& total) {
         if (auto const value = value_of(*local, total)) sum += decode_u64(*value);
         return true;
     });

@@ -41,6 +41,17 @@ PEERKIT_DECL stored_record::pointer record_tree::replace(std::uint64_t hash, sto
     return replaced;
 }
 
+PEERKIT_DECL std::vector<stored_record const*> record_tree::all() const {
+    std::vector<stored_record const*> records;
+    records.reserve(static_cast<std::size_t>(root_.total.count));
+    auto add = [&](slot const& entry) {
+        records.push_back(entry.stored.get());
+        return true;
+    };
+    for_each(root_, {}, {}, add);
+    return records;
+}
+
 PEERKIT_DECL wire::detail::subrange_sums record_tree::subrange_sums(hash_range range) const noexcept {
     wire::detail::subrange_sums sums{};
     for (std::size_t i = 0; i < fanout; ++i) sums[i] = summary(range.subrange(i)).sum;
@@ -57,6 +68,16 @@ PEERKIT_DECL range_summary record_tree::summary(tree_node const& node, hash_rang
         if (range.contains(entry.hash)) total.add({entry.stored->view().id(), 1});
     }
     return total;
+}
+
+PEERKIT_DECL bool record_tree::dismantle(tree_node& node, std::size_t& budget) noexcept {
+    if (budget == 0) return false;
+    for (std::size_t i = 0; node.children && i < fanout; ++i) {
+        if (!dismantle((*node.children)[i], budget)) return false;
+    }
+    budget -= std::min(budget, node.slots.size());
+    node = {};
+    return true;
 }
 
 PEERKIT_DECL void record_tree::split(tree_node& leaf, unsigned depth) {

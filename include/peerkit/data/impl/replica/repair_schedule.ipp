@@ -22,6 +22,7 @@ PEERKIT_DECL void repair_schedule::request_sync(node_id const& peer) {
 PEERKIT_DECL void repair_schedule::on_member_changed(node_id const& member) {
     // The peer may have failed or reopened the map, so do not wait for the requests to time out.
     if (active_ && member == peer_) active_.reset();
+    if (group_.find(member) == nullptr) synced_peers_.erase(member);
     request_sync(member);
     group_.node().wake_at(not_before_);
 }
@@ -34,12 +35,8 @@ PEERKIT_DECL void repair_schedule::on_tick() {
 
     std::vector<node_id> peers = live_peers();
     std::erase_if(queue_, [&](node_id const& id) { return !std::ranges::binary_search(peers, id); });
-    // When all replicas start together, none is ready. Visiting each peer once breaks the deadlock.
+    update_readiness();
     auto const is_synced = [&](node_id const& id) { return synced_peers_.contains(id); };
-    is_ready_ = is_ready_ || (group_.is_settled() && std::ranges::all_of(group_.members(), [&](auto const& member) {
-                                  return member.first == group_.node().id() || !member.second.may_be_alive() ||
-                                         is_synced(member.first);
-                              }));
     // If the remaining peers are unreachable, one of the others may have become ready in the meantime.
     if (!is_ready_ && !std::exchange(has_failed_, false)) std::erase_if(peers, is_synced);
     if (queue_.empty() && !peers.empty())
@@ -63,6 +60,20 @@ PEERKIT_DECL std::vector<node_id> repair_schedule::live_peers() const {
     return peers;
 }
 
+PEERKIT_DECL void repair_schedule::update_readiness() {
+    if (has_synced_with_all_ || !(is_ready_ || group_.is_settled())) return;
+    bool lacks_live = false, lacks_any = false;
+    for (auto const& [id, participant] : group_.members()) {
+        if (id == group_.node().id() || synced_peers_.contains(id)) continue;
+        lacks_any = true;
+        lacks_live = lacks_live || participant.may_be_alive();
+    }
+    // When all replicas start together, none is ready. Visiting each peer once breaks the deadlock.
+    is_ready_ = is_ready_ || !lacks_live;
+    has_synced_with_all_ = !lacks_any;
+    if (has_synced_with_all_) synced_peers_.clear();
+}
+
 PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
     auto const finished = std::exchange(active_, nullptr);
     bool const is_full =
@@ -70,7 +81,8 @@ PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
     if (outcome) {
         unmerged_ = {};
         is_ready_ = is_ready_ || finished->is_peer_ready();
-        if (!is_ready_) synced_peers_.insert(peer_);
+        if (!has_synced_with_all_) synced_peers_.insert(peer_);
+        update_readiness();
     }
     has_failed_ = !outcome;
     if (is_full) unmerged_ = finished->peer_versions();

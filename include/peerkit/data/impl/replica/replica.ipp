@@ -60,6 +60,16 @@ PEERKIT_DECL void replica::restore(record_key key, record const* after) {
     if (before != nullptr || after != nullptr) store(hash, before, after);
 }
 
+PEERKIT_DECL void replica::load(std::uint64_t hash, record_key key, record const* after) {
+    is_loading_ = true;
+    stored_record const* const before = records_.find(hash, key);
+    if (before != nullptr || after != nullptr) store(hash, before, after);
+}
+
+PEERKIT_DECL void replica::finish_loading() {
+    if (std::exchange(is_loading_, false)) index_.assign(records_.all());
+}
+
 PEERKIT_DECL void replica::raise_version(std::uint64_t writer_id, std::uint64_t sequence) {
     if (auto const range = out_of_order_.find(writer_id);
         range != out_of_order_.end() && range->second.first <= sequence + 1) {
@@ -82,7 +92,7 @@ PEERKIT_DECL void replica::raise_floor(std::uint64_t timestamp) {
 
 PEERKIT_DECL void replica::expire_next(deadline_kind kind) {
     record expired =
-        record_at(kind, *(kind == deadline_kind::tombstone ? tombstone_deadlines_ : value_deadlines_).begin());
+        record_at(kind, (kind == deadline_kind::tombstone ? tombstone_deadlines_ : value_deadlines_).front());
     if (expired.is_tombstone && collect(expired)) return;
     // The tombstone keeps the record's id, so digests still match replicas where it has not expired yet.
     expired.value = {};
@@ -92,12 +102,13 @@ PEERKIT_DECL void replica::expire_next(deadline_kind kind) {
 }
 
 PEERKIT_DECL bool replica::evict_tombstone() {
-    constexpr int max_attempts = 16;
-    auto entry = tombstone_deadlines_.begin();
-    for (int i = 0; i < max_attempts && entry != tombstone_deadlines_.end(); ++i, ++entry) {
-        if (collect(record_at(deadline_kind::tombstone, *entry))) return true;
-    }
-    return false;
+    int attempts_left = 16;
+    bool has_evicted = false;
+    tombstone_deadlines_.for_each({}, [&](deadline_queue::entry const& entry) {
+        has_evicted = collect(record_at(deadline_kind::tombstone, entry));
+        return !has_evicted && --attempts_left != 0;
+    });
+    return has_evicted;
 }
 
 PEERKIT_DECL bool replica::collect(record const& version) {
@@ -107,12 +118,21 @@ PEERKIT_DECL bool replica::collect(record const& version) {
     return true;
 }
 
+PEERKIT_DECL bool replica::dismantle(std::size_t& budget) noexcept {
+    for (; !ephemeral_keys_.empty() && budget != 0; --budget) {
+        auto const owner_keys = ephemeral_keys_.begin();
+        owner_keys->second.erase(owner_keys->second.begin());
+        if (owner_keys->second.empty()) ephemeral_keys_.erase(owner_keys);
+    }
+    return ephemeral_keys_.empty() && index_.dismantle(budget) && records_.dismantle(budget);
+}
+
 PEERKIT_DECL result<void> replica::store_if_room(std::uint64_t hash, record const& after) {
     stored_record const* const before = records_.find(hash, after.key);
     // Making room may evict `before` if it is a tombstone, so do not count that as freed, and look it up again.
     std::size_t const freed = before != nullptr && !before->view().is_tombstone ? memory_cost(before->view()) : 0;
-    if (auto const room = owner_.make_room(memory_cost(after) - std::min(freed, memory_cost(after))); !room)
-        return room;
+    std::size_t const growth = memory_cost(after) - std::min(freed, memory_cost(after));
+    if (auto const room = owner_.make_room(growth, after.is_tombstone && freed != 0); !room) return room;
     stored_record const* const current = records_.find(hash, after.key);
     // If the old value has expired or been evicted meanwhile, its memory was counted twice.
     if (freed != 0 && (current == nullptr || current->view().is_tombstone)) return store_if_room(hash, after);
@@ -128,8 +148,10 @@ PEERKIT_DECL void replica::store(std::uint64_t hash, stored_record const* before
         after = &tombstone;
     }
     stored_record::pointer copy = after != nullptr ? stored_record::copy_of(*after) : nullptr;
-    index_.replace(before != nullptr && !before->view().is_tombstone ? before : nullptr,
-                   after != nullptr && !after->is_tombstone ? copy.get() : nullptr);
+    if (!is_loading_) {
+        index_.replace(before != nullptr && !before->view().is_tombstone ? before : nullptr,
+                       after != nullptr && !after->is_tombstone ? copy.get() : nullptr);
+    }
     // Keep the old record alive until the end, because `after` may point into it.
     stored_record::pointer const replaced = records_.replace(hash, before, std::move(copy));
     record const old = replaced ? replaced->view() : record{};
@@ -140,21 +162,21 @@ PEERKIT_DECL void replica::store(std::uint64_t hash, stored_record const* before
 
 PEERKIT_DECL void replica::track(std::uint64_t hash, record const& version) {
     if (version.deadline != 0)
-        (version.is_tombstone ? tombstone_deadlines_ : value_deadlines_).emplace(version.deadline, hash);
+        (version.is_tombstone ? tombstone_deadlines_ : value_deadlines_).insert({version.deadline, hash});
     if (version.is_ephemeral && !version.key.is_counter)
         ephemeral_keys_[owner_token_of(version)].emplace(version.key.text);
 }
 
 PEERKIT_DECL void replica::untrack(std::uint64_t hash, record const& version) {
     deadline_queue& queue = version.is_tombstone ? tombstone_deadlines_ : value_deadlines_;
-    if (version.deadline != 0) queue.erase(queue.find({version.deadline, hash}));
+    if (version.deadline != 0) queue.erase({version.deadline, hash});
     if (!version.is_ephemeral || version.key.is_counter) return;
     std::set<std::string>& keys = ephemeral_keys_[owner_token_of(version)];
     keys.erase(std::string{version.key.text});
     if (keys.empty()) ephemeral_keys_.erase(owner_token_of(version));
 }
 
-PEERKIT_DECL record replica::record_at(deadline_kind kind, deadline_queue::value_type entry) const {
+PEERKIT_DECL record replica::record_at(deadline_kind kind, deadline_queue::entry entry) const {
     record found;
     // Several keys may share a hash.
     records_.for_each({entry.second, entry.second}, [&](std::uint64_t, record const& version) {

@@ -23,6 +23,7 @@ PEERKIT_DECL replicated_machine::replicated_machine(host& node, map_options cons
       acks_{group_, store_, [this](node_id const& peer) { repair_.request_sync(peer); }} {}
 
 PEERKIT_DECL void replicated_machine::begin() {
+    has_stored_totals_ = store_.size() != 0 && !store_.was_damaged();
     store_.on_change = [this](record const* before, record const* after) { on_record_changed(before, after); };
     presence_.on_change = [this](std::string_view key) {
         if (on_change) on_change(key, false);
@@ -52,11 +53,35 @@ PEERKIT_DECL result<void> replicated_machine::erase(std::string_view key) {
 PEERKIT_DECL result<void> replicated_machine::add(std::string_view counter, std::int64_t amount,
                                                   duration time_to_live) {
     if (auto const checked = map_store::check(counter, {}, {time_to_live}); !checked) return checked;
-    std::string const key = counter_key(counter, local_.writer());
+    std::string const key = counter_key(counter, slot_for(counter, time_to_live != duration::zero()));
     // Unsigned arithmetic wraps, which handles both negative amounts and overflow.
     std::uint64_t const before = decode_u64(presence_.read(&local_, {key, true}).value_or(""));
     std::string const total = encode_u64(before + static_cast<std::uint64_t>(amount));
     return write(store_.make_record({key, true}, total, {time_to_live}));
+}
+
+PEERKIT_DECL result<void> replicated_machine::erase_counter(std::string_view counter) {
+    if (auto const checked = map_store::check(counter, {}, {}); !checked) return checked;
+    std::vector<std::string> keys;
+    local_.for_each_total(counter, 0, [&](record const& total) {
+        keys.emplace_back(total.key.text);
+        return true;
+    });
+    for (std::string const& key : keys) {
+        if (auto const erased = write(store_.make_record({key, true}, std::nullopt, {})); !erased) return erased;
+    }
+    return {};
+}
+
+PEERKIT_DECL result<bool> replicated_machine::expire(std::string_view key, duration time_to_live) {
+    if (auto const checked = map_store::check(key, {}, {time_to_live}); !checked) return fail(checked.error());
+    auto const current = presence_.find(&local_, {key});
+    if (!current) return false;
+    // An ephemeral value belongs to whoever wrote its record.
+    if (current->is_ephemeral && current->writer != local_.writer()) return fail(data_error::not_key_owner);
+    std::string const value{current->value};
+    record const proposal = store_.make_record({key}, value, {time_to_live, current->is_ephemeral});
+    return write(proposal, /*clock=*/0).map([] { return true; });
 }
 
 PEERKIT_DECL void replicated_machine::for_each(
@@ -76,6 +101,37 @@ PEERKIT_DECL void replicated_machine::confirm(std::size_t acks, duration timeout
 PEERKIT_DECL void replicated_machine::wait_until_ready(duration timeout, completion done) {
     ready_waiters_.emplace(saturating_add(node_.now(), timeout), std::move(done));
     node_.wake_at(node_.now());
+}
+
+PEERKIT_DECL void replicated_machine::read_backup_page(std::string cursor, page_handler done) {
+    wait_until_ready(backup_step_timeout,
+                     [this, cursor = std::move(cursor), done = std::move(done)](auto const& ready) {
+                         if (!ready) return done(fail(ready.error()));
+                         constexpr std::size_t target_page_size = std::size_t{256} << 10U;
+                         std::vector<backup_entry::encoded> entries;
+                         std::size_t size = 0;
+                         local_.index().for_each(backup_entry::decode_key(cursor),
+                                                 [&, now = store_.clock().now()](record const& version) {
+                                                     if (!backup_entry::includes(version, now)) return true;
+                                                     entries.push_back(backup_entry::encode(version));
+                                                     return (size += memory_cost(version)) < target_page_size;
+                                                 });
+                         done(backup_page::encode(cursor, entries));
+                     });
+}
+
+PEERKIT_DECL void replicated_machine::restore_frame(std::string frame, completion done) {
+    wait_until_ready(backup_step_timeout, [this, frame = std::move(frame), done = std::move(done)](auto const& ready) {
+        if (!ready) return done(ready);
+        auto const entries = parse_backup_frame(as_bytes(frame));
+        if (!entries) return done(fail(data_error::bad_backup));
+        for (auto const& [key, value, deadline] : *entries) {
+            if (deadline != 0 && deadline <= store_.clock().now()) continue;
+            if (auto const written = write(store_.make_record(key, value, {store_.ttl_until(deadline)})); !written)
+                return done(written);
+        }
+        acks_.wait({.acks = 2, .deadline = node_.now() + backup_step_timeout, .done = done});
+    });
 }
 
 PEERKIT_DECL map_status replicated_machine::status() const {
@@ -163,13 +219,27 @@ PEERKIT_DECL std::string_view replicated_machine::check_invariants() const {
     return {};
 }
 
-PEERKIT_DECL result<void> replicated_machine::write(record const& proposal) {
-    auto const written = local_.write(proposal, store_.clock().now());
+PEERKIT_DECL result<void> replicated_machine::write(record const& proposal, std::uint64_t clock) {
+    auto const written = local_.write(proposal, clock);
     if (!written) return fail(written.error());
     encoded_.clear();
     written->write(encoded_);
     publisher_.publish("", encoded_.bytes());
     return {};
+}
+
+PEERKIT_DECL std::uint64_t replicated_machine::slot_for(std::string_view counter, bool has_ttl) const {
+    // Continuing a stale total would lose the increments that it lacks. A total with a TTL frees itself.
+    bool const can_continue =
+        !has_ttl && repair_.status().is_ready && (has_stored_totals_ || repair_.has_synced_with_all());
+    std::uint64_t chosen = make_slot(node_.id(), local_.writer());
+    local_.for_each_total(counter, make_slot(node_.id(), 0), [&](record const& total) {
+        if (!is_slot_of(node_.id(), slot_of(total.key))) return false;
+        bool const is_in_use = total.writer == local_.writer();
+        if (is_in_use || (can_continue && total.deadline == 0)) chosen = slot_of(total.key);
+        return !is_in_use;
+    });
+    return chosen;
 }
 
 PEERKIT_DECL void replicated_machine::on_batch(received_batch const& batch) {

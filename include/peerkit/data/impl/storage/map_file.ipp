@@ -59,12 +59,19 @@ PEERKIT_DECL void append_frame(byte_sink& out, std::uint64_t salt, std::uint64_t
     out.raw(changes);
 }
 
-PEERKIT_DECL std::optional<byte_view> frame_at(byte_view file, std::uint64_t salt, std::size_t offset) {
-    byte_reader in{file.subspan(offset)};
+PEERKIT_DECL std::optional<std::uint64_t> frame_size_at(byte_view rest, std::uint64_t salt, std::uint64_t offset) {
+    byte_reader in{rest};
     std::uint32_t const size = in.u32();
-    if (in.u32() != size_checksum(salt ^ offset, size)) return std::nullopt;
+    if (in.u32() != size_checksum(salt ^ offset, size) || !in) return std::nullopt;
+    return std::uint64_t{size} + frame_header_size;
+}
+
+PEERKIT_DECL std::optional<byte_view> frame_at(byte_view rest, std::uint64_t salt, std::uint64_t offset) {
+    auto const size = frame_size_at(rest, salt, offset);
+    if (!size || *size > rest.size()) return std::nullopt;
+    byte_reader in{rest.subspan(8)};
     std::uint64_t const checksum = in.u64();
-    byte_view const changes = in.bytes(size);
+    byte_view const changes = in.bytes(static_cast<std::size_t>(*size - frame_header_size));
     if (!in || checksum != checksum_of(salt ^ offset, changes)) return std::nullopt;
     return changes;
 }

@@ -38,9 +38,12 @@ public:
         [[nodiscard]] data::map_status status() const {
             return replicated != nullptr ? replicated->status() : partitioned->status();
         }
+        [[nodiscard]] std::vector<peerkit::node::trouble> troubles() const {
+            return replicated != nullptr ? replicated->troubles() : partitioned->troubles();
+        }
         [[nodiscard]] bool has_problem(data::data_error code) const {
-            auto const all = replicated != nullptr ? replicated->troubles() : partitioned->troubles();
-            return std::ranges::any_of(all, [code](peerkit::node::trouble const& found) { return found.why == code; });
+            return std::ranges::any_of(troubles(),
+                                       [code](peerkit::node::trouble const& found) { return found.why == code; });
         }
     };
 
@@ -53,6 +56,7 @@ public:
     /// @}
     [[nodiscard]] PEERKIT_DECL std::vector<map_health> health() const;
     [[nodiscard]] PEERKIT_DECL std::map<std::string, data::replication_status> replication() const;
+    [[nodiscard]] PEERKIT_DECL std::map<std::string, std::vector<std::string>> problems() const;
     PEERKIT_DECL void write_metrics(metrics_writer& out) const;
     void keep_alive() { streams_.keep_alive(); }
     void stop() noexcept { streams_.clear(); }
@@ -71,6 +75,11 @@ private:
     PEERKIT_DECL void read(api_call const& call, http_responder to);
     PEERKIT_DECL void list_or_watch(attached_map map, api_call const& call, http_responder to);
     PEERKIT_DECL void write(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void read_ttl(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void write_ttl(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void read_backup_page(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void restore_frame(api_call const& call, http_responder to) const;
+    [[nodiscard]] PEERKIT_DECL static map_backup backup_of(attached_map const& map);
     /// Adds a route that calls `operate(map, rest of the path, responder)` for the partitioned map in its path.
     template <typename Operation>
     void add_operation(std::string_view method, std::string_view path, Operation operate);

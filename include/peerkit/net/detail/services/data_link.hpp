@@ -9,6 +9,7 @@
 #include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/data/detail/replica/map_machine.hpp>
+#include <peerkit/data/detail/replica/retired_replicas.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/io/virtual_host.hpp>
@@ -26,6 +27,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -60,12 +62,15 @@ public:
     /// Stops the machine and discards deferred calls. Idempotent.
     PEERKIT_DECL void close();
 
+    /// Frees a closed map's records over several turns of the event loop, or at once if the node has stopped.
+    PEERKIT_DECL void dispose(data::detail::map_machine& map) const;
+
     /// Applies an application's `call` to the machine, unless the node no longer accepts calls. Handlers run later.
     template <typename Call>
-    result<void> change(Call&& call) {
+    std::invoke_result_t<Call> change(Call&& call) {
         if (!node_) return fail(net_error::stopped);
-        if (auto const ready = node_->check_accepting(); !ready) return ready;
-        result<void> const outcome = std::forward<Call>(call)();
+        if (auto const ready = node_->check_accepting(); !ready) return fail(ready.error());
+        auto outcome = std::forward<Call>(call)();
         flush_outputs();
         return outcome;
     }
@@ -87,6 +92,7 @@ public:
     /// Returns a queue for the coroutine handler called `name`. It starts no calls after `close`.
     [[nodiscard]] PEERKIT_DECL std::shared_ptr<handler_queue> make_queue(
         std::string const& name, std::size_t capacity = handler_queue::default_capacity);
+    [[nodiscard]] std::shared_ptr<stop_state> const& stopping() const noexcept { return stop_; }
     [[nodiscard]] bool is_closed() const noexcept { return !node_; }
     [[nodiscard]] asio::any_io_executor const& executor() const noexcept { return executor_; }
 
@@ -106,14 +112,18 @@ public:
                               response_handler on_response) override;
     PEERKIT_DECL void respond(gossip::request_id to, data::detail::bytes response) override;
     PEERKIT_DECL void wake_at(time_point when) override;
+    PEERKIT_DECL void compare_with(node_id const& peer) override;
     PEERKIT_DECL void postpone_leave() override;
     PEERKIT_DECL void notify(error code, std::string text) override;
 
 private:
     PEERKIT_DECL void connect(std::shared_ptr<data::detail::machine> machine, backlog_source source);
     PEERKIT_DECL void flush_outputs();
+    PEERKIT_DECL static void free_in_steps(asio::any_io_executor const& executor,
+                                           data::detail::retired_replicas replicas);
 
     node_ref node_;
+    std::shared_ptr<stop_state> stop_;
     asio::any_io_executor executor_;
     executor_clock clock_ = executor_clock::of(executor_);
     virtual_host* simulation_ = virtual_host::of(executor_);

@@ -8,9 +8,11 @@
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/net/detail/api/data_routes.hpp>
+#include <peerkit/net/detail/services/map_backup.hpp>
 
 #include <chrono>
 #include <memory>
+#include <span>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -20,8 +22,9 @@ namespace net::detail {
 [[nodiscard]] inline http_response data_refusal(error const& why) {
     using enum data::data_error;
     if (why == map_full || why == disk_behind) return api_error(507, why.message());
-    if (why == replica_is_present) return api_error(409, why.message());
-    bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large || why == bad_option;
+    if (why == replica_is_present || why == needs_upgrade || why == not_key_owner) return api_error(409, why.message());
+    bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large ||
+                          why == bad_option || why == bad_backup;
     return api_error(is_wrong ? 400 : 503, why.message());
 }
 
@@ -89,6 +92,13 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
     routes_.add("GET", "/maps/", on_read, api_parameters::own);
     routes_.add("PUT", "/maps/", on_write, api_parameters::own);
     routes_.add("DELETE", "/maps/", on_write, api_parameters::own);
+    auto const member = [this](auto handle) {
+        return [this, handle](api_call const& call, http_responder to) { (this->*handle)(call, std::move(to)); };
+    };
+    routes_.add("GET", "/ttl/", member(&data_routes::read_ttl));
+    routes_.add("PUT", "/ttl/", member(&data_routes::write_ttl), api_parameters::own);
+    routes_.add("GET", "/backup/", member(&data_routes::read_backup_page), api_parameters::own);
+    routes_.add("POST", "/restore/", member(&data_routes::restore_frame));
     add_operation("POST", "/drain/", [](partitioned_map& shards, std::string const&, http_responder to) {
         data::replication_status const now = shards.replication();
         if (!now.is_draining && now.successors == 0)
@@ -181,6 +191,14 @@ PEERKIT_DECL std::map<std::string, data::replication_status> data_routes::replic
     return all;
 }
 
+PEERKIT_DECL std::map<std::string, std::vector<std::string>> data_routes::problems() const {
+    std::map<std::string, std::vector<std::string>> all;
+    for (auto const& [name, map] : maps_) {
+        for (peerkit::node::trouble const& problem : map.troubles()) all[name].push_back(problem.message());
+    }
+    return all;
+}
+
 PEERKIT_DECL void data_routes::subscribe(api_call const& call, http_responder to) {
     if (!may_read(call, to)) return;
     parameter_reader from{call.target};
@@ -258,6 +276,74 @@ PEERKIT_DECL void data_routes::write(api_call const& call, http_responder to) co
         erases ? replicated->erase(*found->key) : replicated->set(*found->key, call.request.body, options);
     if (!done) return answer(done);
     replicated->confirm(static_cast<std::size_t>(holders.value_or(0)), std::chrono::seconds{10}, answer);
+}
+
+PEERKIT_DECL void data_routes::read_ttl(api_call const& call, http_responder to) const {
+    auto const found = may_read(call, to) ? find(call, to) : std::nullopt;
+    if (!found) return;
+    if (!found->key) return to(api_error(400, "name a key, as in /ttl/NAME/KEY"));
+    auto const respond =
+        [answer = std::make_shared<http_responder>(std::move(to))](result<std::optional<duration>> const& ttl) {
+            if (!ttl) return (*answer)(data_refusal(ttl.error()));
+            if (!*ttl) return (*answer)(value_response(std::nullopt));
+            json_writer out;
+            out.open('{').field("ttl", std::chrono::ceil<std::chrono::seconds>(**ttl).count());
+            (*answer)(api_document(200, std::move(out.close('}')).text()));
+        };
+    replicated_map const* const replicated = found->map.replicated.get();
+    if (replicated == nullptr) return found->map.partitioned->ttl(*found->key, respond);
+    if (!replicated->status().is_ready) return respond(fail(data::data_error::not_ready));
+    respond(replicated->ttl(*found->key));
+}
+
+PEERKIT_DECL void data_routes::write_ttl(api_call const& call, http_responder to) const {
+    auto const found = find(call, to);
+    if (!found) return;
+    parameter_reader from{call.target};
+    auto const seconds = from.number("ttl", 0, 1'000'000'000);
+    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+    if (!found->key || !seconds) return to(api_error(400, "name a key and its TTL, as in /ttl/NAME/KEY?ttl=SECONDS"));
+    auto const respond = [answer = std::make_shared<http_responder>(std::move(to))](result<bool> const& exists) {
+        (*answer)(!exists ? data_refusal(exists.error()) : *exists ? api_done({}) : value_response(std::nullopt));
+    };
+    std::chrono::seconds const ttl{*seconds};
+    replicated_map* const replicated = found->map.replicated.get();
+    if (replicated == nullptr) return found->map.partitioned->expire(*found->key, ttl, respond);
+    if (!replicated->status().is_ready) return respond(fail(data::data_error::not_ready));
+    auto const exists = replicated->expire(*found->key, ttl);
+    if (!exists || !*exists) return respond(exists);
+    replicated->confirm(0, std::chrono::seconds{10},
+                        [respond](result<void> const& stored) { respond(stored.map([] { return true; })); });
+}
+
+PEERKIT_DECL void data_routes::read_backup_page(api_call const& call, http_responder to) const {
+    auto const found = may_read(call, to) ? find(call, to) : std::nullopt;
+    if (!found) return;
+    if (found->key) return to(api_error(400, "a map's name cannot contain '/'"));
+    parameter_reader from{call.target};
+    std::string_view const hex = from.text("cursor").value_or("");
+    std::string cursor(hex.size() / 2, '\0');
+    if (!from_hex(hex, std::as_writable_bytes(std::span{cursor})))
+        from.refuse("cursor", "copy it from the Peerkit-Cursor header of the previous page");
+    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+    auto on_page = [answer = std::make_shared<http_responder>(std::move(to))](result<data::detail::backup_page> page) {
+        if (!page) return (*answer)(data_refusal(page.error()));
+        http_response response = value_response(std::move(page->bytes));
+        if (page->next) response.headers.emplace_back("Peerkit-Cursor", to_hex(as_bytes(*page->next)));
+        (*answer)(std::move(response));
+    };
+    backup_of(found->map).read_page(std::move(cursor), std::move(on_page));
+}
+
+PEERKIT_DECL void data_routes::restore_frame(api_call const& call, http_responder to) const {
+    auto const found = find(call, to);
+    if (!found) return;
+    if (found->key) return to(api_error(400, "a map's name cannot contain '/'"));
+    backup_of(found->map).restore_frame(call.request.body, answer_when_done(std::move(to)));
+}
+
+PEERKIT_DECL map_backup data_routes::backup_of(attached_map const& map) {
+    return map.replicated != nullptr ? map.replicated->backup_access() : map.partitioned->backup_access();
 }
 
 } // namespace net::detail

@@ -161,6 +161,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         now.uptime = std::chrono::duration_cast<std::chrono::seconds>(clock::now() - started);
         now.maps = held.health();
         now.replication = held.replication();
+        now.map_problems = held.problems();
         if (complete) complete(now);
         return now;
     }

@@ -7,6 +7,7 @@
 #include <peerkit/net/node_health.hpp>
 #include <peerkit/net/node_json.hpp>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <numeric>
@@ -43,6 +44,7 @@ inline void write_maps(json_writer& out, node_health const& health) {
         out.field("keys", now.keys).field("bytes", now.bytes).field("holders", now.holders).field("lag", now.lag);
         out.field("ready", now.is_ready);
         if (now.disk) out.field("trouble", now.disk->message());
+        if (health.map_problems.contains(name)) write_texts(out, "problems", health.map_problems.at(name));
         if (health.replication.contains(name)) write_replication(out, health.replication.at(name));
         out.close('}');
     }
@@ -96,6 +98,11 @@ PEERKIT_DECL std::string readiness_json(node_health const& h) {
     json_writer out;
     out.open('{').field("ready", h.hindrances.empty());
     detail::write_texts(out, "reasons", h.hindrances);
+    auto const is_about_map = [&](std::string const& reason) {
+        return std::ranges::any_of(h.map_problems,
+                                   [&](auto const& map) { return std::ranges::count(map.second, reason) != 0; });
+    };
+    if (!h.hindrances.empty() && std::ranges::all_of(h.hindrances, is_about_map)) out.field("syncing", true);
     return std::move(out.close('}')).text();
 }
 

@@ -7,6 +7,7 @@
 #include <peerkit/data/error.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
 #include <peerkit/net/system.hpp>
+#include <peerkit/wire/detail/data/envelope.hpp>
 
 #include <asio/post.hpp>
 
@@ -24,12 +25,13 @@ PEERKIT_DECL result<std::shared_ptr<data_link>> data_link::open(node_base& local
 }
 
 PEERKIT_DECL data_link::data_link(node_base& local_node, std::string topic, crypto::secure_rng random)
-    : node_{local_node.ref()}, executor_{local_node.executor()}, id_{local_node.id()}, topic_{std::move(topic)},
-      random_{std::move(random)}, stop_hook_{local_node.stopping(),
-                                             [this] {
-                                                 node_ = {}; // the node may already be in its destructor
-                                                 close();
-                                             }},
+    : node_{local_node.ref()}, stop_{local_node.stopping()}, executor_{local_node.executor()}, id_{local_node.id()},
+      topic_{std::move(topic)}, random_{std::move(random)},
+      stop_hook_{local_node.stopping(),
+                 [this] {
+                     node_ = {}; // the node may already be in its destructor
+                     close();
+                 }},
       timer_{executor_} {}
 
 PEERKIT_DECL void data_link::connect(std::shared_ptr<data::detail::machine> machine, backlog_source source) {
@@ -75,6 +77,18 @@ PEERKIT_DECL void data_link::close() {
     deferred_.clear();
     if (auto const callback = std::exchange(after_input, nullptr)) callback(true);
     machine_.reset();
+}
+
+PEERKIT_DECL void data_link::dispose(data::detail::map_machine& map) const {
+    if (!stop_->stopped()) free_in_steps(executor_, map.store().retire_all());
+}
+
+PEERKIT_DECL void data_link::free_in_steps(asio::any_io_executor const& executor,
+                                           data::detail::retired_replicas replicas) {
+    replicas.free_some();
+    if (replicas.empty()) return;
+    asio::post(executor,
+               [executor, rest = std::move(replicas)]() mutable { free_in_steps(executor, std::move(rest)); });
 }
 
 PEERKIT_DECL void data_link::input(std::function<void()> const& call) {
@@ -164,16 +178,19 @@ PEERKIT_DECL void data_link::erase(std::string_view key) {
 PEERKIT_DECL void data_link::request(node_id const& to, data::detail::bytes payload, duration timeout,
                                      response_handler on_response) {
     if (!node_) return;
-    node_->request(
-        outgoing_request{.to = to,
-                         .topic = topic_,
-                         .payload = std::move(payload),
-                         .timeout = timeout,
-                         .waits = true,
-                         .while_leaving = true},
-        [weak = weak_from_this(), on_response = std::move(on_response)](result<data::detail::bytes> const& outcome) {
-            if (auto const self = weak.lock()) self->input([&] { on_response(outcome); });
-        });
+    bool const is_nested = wire::detail::is_nested_request(payload);
+    outgoing_request outgoing{.to = to,
+                              .topic = topic_,
+                              .payload = std::move(payload),
+                              .timeout = timeout,
+                              .waits = true,
+                              .while_leaving = true};
+    auto deliver = [weak = weak_from_this(),
+                    on_response = std::move(on_response)](result<data::detail::bytes> const& outcome) {
+        if (auto const self = weak.lock()) self->input([&] { on_response(outcome); });
+    };
+    if (is_nested) return node_->request_nested(std::move(outgoing), std::move(deliver));
+    node_->request(std::move(outgoing), std::move(deliver));
 }
 
 PEERKIT_DECL void data_link::respond(gossip::request_id to, data::detail::bytes response) {
@@ -200,6 +217,10 @@ PEERKIT_DECL void data_link::wake_at(time_point when) {
             tick(*self);
         });
     }
+}
+
+PEERKIT_DECL void data_link::compare_with(node_id const& peer) {
+    later([this, peer] { node_->compare_with(peer); });
 }
 
 PEERKIT_DECL void data_link::postpone_leave() {

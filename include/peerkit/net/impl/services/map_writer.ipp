@@ -75,9 +75,11 @@ PEERKIT_DECL void map_writer::after_input(bool is_closed) {
     write_pending();
     if (auto const outcome = take_outcome()) map_.store().on_written(*outcome);
     while (auto const request = map_.store().next_write(/*is_closing=*/true)) {
-        map_.store().on_written(files_.write(*request));
-        if (map_.store().disk_error()) return;
+        result<void> const outcome = files_.write(*request);
+        map_.store().on_written(outcome);
+        if (!outcome && map_.store().disk_error()) break;
     }
+    files_.discard_snapshot();
 }
 
 PEERKIT_DECL void map_writer::join() {

@@ -6,6 +6,7 @@
 #include <peerkit/core/explain.hpp>
 #include <peerkit/data/detail/partition/partitioned_machine.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/net/detail/services/map_backup.hpp>
 #include <peerkit/net/detail/services/map_writer.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 
@@ -13,6 +14,13 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 struct partitioned_map::state {
+    state(std::shared_ptr<detail::data_link> host, std::shared_ptr<data::detail::partitioned_machine> map,
+          duration call_timeout) noexcept
+        : link{std::move(host)}, machine{std::move(map)}, timeout{call_timeout} {}
+    state(state const&) = delete;
+    state& operator=(state const&) = delete;
+    ~state() { link->dispose(*machine); }
+
     std::shared_ptr<detail::data_link> link;
     std::shared_ptr<data::detail::partitioned_machine> machine;
     duration timeout;
@@ -33,7 +41,7 @@ PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& local_node
     auto link = detail::data_link::open(local_node, std::string{data::detail::partitioned_topic_prefix}.append(name));
     if (!link) return fail(link.error());
     auto const machine = std::make_shared<data::detail::partitioned_machine>(**link, options, partitioning);
-    partitioned_map map{std::make_shared<state>(state{*link, machine, partitioning.timeout}), local_node.executor()};
+    partitioned_map map{std::make_shared<state>(*link, machine, partitioning.timeout), local_node.executor()};
     map.closer_ = subscription{[self = map.state_] { self->link->close(); }};
     auto const attached =
         detail::map_writer::attach(**link, *machine, options.directory, std::string{name} + ".shards");
@@ -91,6 +99,18 @@ PEERKIT_DECL std::vector<node_id> partitioned_map::owners(std::string_view key) 
     return state_->machine->owners(key);
 }
 
+PEERKIT_DECL detail::map_backup partitioned_map::backup_access() const { return {state_->link, state_->machine}; }
+
+PEERKIT_DECL void partitioned_map::start_backup(state& self, std::string const& path,
+                                                completer<data::backup_summary> const& done) {
+    detail::map_backup{self.link, self.machine}.to_file(path, done);
+}
+
+PEERKIT_DECL void partitioned_map::start_restore(state& self, std::string const& path,
+                                                 completer<data::backup_summary> const& done) {
+    detail::map_backup{self.link, self.machine}.from_file(path, done);
+}
+
 PEERKIT_DECL data::map_status partitioned_map::status() const { return state_->machine->status(); }
 
 PEERKIT_DECL std::vector<peerkit::node::trouble> partitioned_map::troubles() const {
@@ -124,6 +144,21 @@ PEERKIT_DECL void partitioned_map::start_add(state& self, std::string_view count
     });
 }
 
+PEERKIT_DECL void partitioned_map::start_ttl(state& self, std::string_view key,
+                                             completer<std::optional<duration>> const& done) {
+    self.link->begin(done, [&] { self.machine->ttl(key, self.timeout, done, done.interest()); });
+}
+
+PEERKIT_DECL void partitioned_map::start_expire(state& self, std::string_view key, duration time_to_live,
+                                                completer<bool> const& done) {
+    self.link->begin(done, [&] { self.machine->expire(key, time_to_live, self.timeout, done, done.interest()); });
+}
+
+PEERKIT_DECL void partitioned_map::start_erase_counter(state& self, std::string_view counter,
+                                                       completer<void> const& done) {
+    self.link->begin(done, [&] { self.machine->erase_counter(counter, self.timeout, done); });
+}
+
 PEERKIT_DECL void partitioned_map::start_count(state& self, std::string_view counter,
                                                completer<std::int64_t> const& done) {
     self.link->begin(done, [&] { self.machine->count(counter, self.timeout, done, done.interest()); });
@@ -140,9 +175,9 @@ PEERKIT_DECL void partitioned_map::start_handoff(state& self, duration timeout, 
     self.link->begin(done, [&] { self.machine->hand_over(timeout, done); });
 }
 
-PEERKIT_DECL void partitioned_map::start_forget(state& self, std::optional<node_id> const& node,
+PEERKIT_DECL void partitioned_map::start_forget(state& self, std::optional<node_id> const& absent,
                                                 completer<void> const& done) {
-    self.link->begin(done, [&] { self.machine->forget(node, self.timeout, done); });
+    self.link->begin(done, [&] { self.machine->forget(absent, self.timeout, done); });
 }
 
 } // namespace net

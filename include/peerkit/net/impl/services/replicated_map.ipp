@@ -6,6 +6,7 @@
 #include <peerkit/data/detail/prefix_handlers.hpp>
 #include <peerkit/data/detail/replica/replicated_machine.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/net/detail/services/map_backup.hpp>
 #include <peerkit/net/detail/services/map_writer.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
@@ -21,6 +22,10 @@ public:
           max_bytes{options.max_bytes} {
         machine->on_change = [this](std::string_view key, bool is_counter) { mark_changed(key, is_counter); };
     }
+
+    state(state const&) = delete;
+    state& operator=(state const&) = delete;
+    ~state() { link->dispose(*machine); }
 
     [[nodiscard]] map_change read(std::string const& key, bool is_counter) const {
         map_change change{key};
@@ -91,6 +96,18 @@ PEERKIT_DECL result<void> replicated_map::add(std::string_view counter, std::int
     return state_->link->change([&] { return state_->machine->add(counter, amount, time_to_live); });
 }
 
+PEERKIT_DECL result<void> replicated_map::erase_counter(std::string_view counter) {
+    return state_->link->change([&] { return state_->machine->erase_counter(counter); });
+}
+
+PEERKIT_DECL result<bool> replicated_map::expire(std::string_view key, duration time_to_live) {
+    return state_->link->change([&] { return state_->machine->expire(key, time_to_live); });
+}
+
+PEERKIT_DECL std::optional<duration> replicated_map::ttl(std::string_view key) const {
+    return state_->machine->ttl(key);
+}
+
 PEERKIT_DECL std::optional<std::string> replicated_map::get(std::string_view key) const {
     auto const value = state_->machine->get(key);
     return value ? std::optional{std::string{*value}} : std::nullopt;
@@ -131,6 +148,18 @@ PEERKIT_DECL subscription replicated_map::watch_queued(std::string_view prefix,
         queue->push(detail::deferred_call(handler, std::move(read)), change.key.size() + key_overhead,
                     change.key + (is_counter ? 'c' : 'v'));
     });
+}
+
+PEERKIT_DECL detail::map_backup replicated_map::backup_access() const { return {state_->link, state_->machine}; }
+
+PEERKIT_DECL void replicated_map::start_backup(state& self, std::string const& path,
+                                               completer<data::backup_summary> const& done) {
+    detail::map_backup{self.link, self.machine}.to_file(path, done);
+}
+
+PEERKIT_DECL void replicated_map::start_restore(state& self, std::string const& path,
+                                                completer<data::backup_summary> const& done) {
+    detail::map_backup{self.link, self.machine}.from_file(path, done);
 }
 
 PEERKIT_DECL data::map_status replicated_map::status() const { return state_->machine->status(); }

@@ -37,6 +37,11 @@ enum class request_kind : std::uint8_t {
     forget_replica,
     ping,
     forward,
+    read_ttl,
+    expire_key,
+    list_totals,
+    export_keys,
+    reload_totals,
 };
 
 [[nodiscard]] inline node_id read_node_id(byte_reader& in) noexcept {
@@ -122,6 +127,19 @@ struct forward_request {
         return in ? std::optional{message} : std::nullopt;
     }
 };
+
+/// Whether the receiver of this request may have to make requests of its own before it can respond.
+[[nodiscard]] inline bool is_nested_request(byte_view payload) noexcept {
+    using enum request_kind;
+    auto envelope = request_envelope::parse(payload);
+    if (envelope && envelope->kind == forward) {
+        auto const detour = forward_request::parse(envelope->body);
+        envelope = detour ? request_envelope::parse(detour->request) : std::nullopt;
+    }
+    if (!envelope) return false;
+    request_kind const kind = envelope->kind;
+    return kind == read_key || kind == write_key || kind == read_ttl || kind == expire_key;
+}
 
 /// The value of a gossiped entry with which a member announces that it has opened pub/sub or a map.
 struct participant_entry {

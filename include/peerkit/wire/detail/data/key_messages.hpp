@@ -14,12 +14,14 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace wire::detail {
 
-/// The body of a `read_key`, `write_key` or `replicate_record` request: length-prefixed calls of that one kind.
+/// The body of a request for single keys: length-prefixed calls of the request's kind.
 struct call_batch_request {
     static constexpr std::size_t max_calls = 128;
     static constexpr std::size_t call_overhead = 3; ///< the longest length prefix
@@ -71,6 +73,7 @@ private:
     [[nodiscard]] PEERKIT_DECL static bool begin_result(byte_sink& out, std::size_t index, std::size_t size);
 };
 
+/// `read_ttl` has the same body, and returns the TTL in nanoseconds as 8 big-endian bytes.
 struct read_key_request {
     static constexpr request_kind kind = request_kind::read_key;
     static constexpr std::size_t max_overhead = 3; ///< the encoded size, excluding the name
@@ -90,10 +93,25 @@ struct read_key_response {
     [[nodiscard]] PEERKIT_DECL static std::optional<read_key_response> parse(byte_view bytes) noexcept;
 };
 
-/// Asks the primary to set or erase a key.
+/// Identifies one write to a counter's total.
+struct total_version {
+    static constexpr std::size_t size = 24;
+
+    std::uint64_t timestamp = 0, writer = 0, sequence = 0;
+
+    [[nodiscard]] static total_version of(map_record const& total) noexcept {
+        return {total.timestamp, total.writer, total.sequence};
+    }
+    PEERKIT_DECL void write(byte_sink& out) const;
+    [[nodiscard]] static total_version read(byte_reader& in) noexcept { return {in.u64(), in.u64(), in.u64()}; }
+};
+
+/// Asks the primary to set or erase a key. `expire_key` has the same body without a value, changes only the TTL, and
+/// returns a `read_key_response` with an empty value if the key exists.
 struct write_key_request {
     static constexpr request_kind kind = request_kind::write_key;
-    static constexpr std::size_t max_overhead = 24; ///< the encoded size, excluding the key and value
+    static constexpr std::size_t max_overhead =
+        24 + total_version::size; ///< the encoded size, excluding the key and value
 
     std::uint64_t expected_arrival = 0; ///< Unix time in microseconds, by the primary's clock
     map_key key{};
@@ -102,6 +120,8 @@ struct write_key_request {
     bool is_erase = false;
     bool is_ephemeral = false;
     bool allow_fewer = false; ///< succeed even if there are fewer owners than the write quorum
+    /// For a counter, the total that this one builds on. If that has been erased, the write is not applied.
+    std::optional<total_version> base{};
 
     /// @param value_prefix is prepended to `value`, which saves copying an ephemeral value to add its token
     PEERKIT_DECL void write(byte_sink& out, std::string_view value_prefix = {}) const;
@@ -125,6 +145,53 @@ struct replicate_record_request {
 /// The result of a successful `write_key` or `replicate_record` call.
 struct stored_response : empty_response {
     [[nodiscard]] static constexpr std::size_t size() noexcept { return 0; }
+};
+
+/// The result of a `write_key` call that sets a counter's total. Release 0.2 sends a `stored_response` instead.
+struct total_response {
+    std::optional<total_version> stored{};
+    bool is_base_erased = false;
+
+    [[nodiscard]] std::size_t size() const noexcept { return 1 + (stored ? total_version::size : 0); }
+    PEERKIT_DECL void write(byte_sink& out) const;
+    [[nodiscard]] PEERKIT_DECL static total_response parse(byte_view bytes) noexcept;
+};
+
+/// Tells a participant that a restore has replaced these counters, so that its cached totals are out of date.
+struct reload_totals_request {
+    static constexpr request_kind kind = request_kind::reload_totals;
+
+    std::vector<std::string> names{};
+
+    PEERKIT_DECL void write(byte_sink& out) const;
+    [[nodiscard]] PEERKIT_DECL static std::optional<reload_totals_request> parse(byte_view bytes);
+};
+
+/// Lists the totals that make up a counter, in the order of their slots.
+struct list_totals_request {
+    static constexpr request_kind kind = request_kind::list_totals;
+    static constexpr std::uint16_t max_limit = 1'000;
+
+    std::string_view name{};
+    std::uint64_t first_slot = 0;
+    std::uint16_t limit = max_limit;
+
+    PEERKIT_DECL void write(byte_sink& out) const;
+    [[nodiscard]] PEERKIT_DECL static std::optional<list_totals_request> parse(byte_view bytes) noexcept;
+};
+
+struct list_totals_response {
+    struct total {
+        std::uint64_t slot = 0, sum = 0;
+        bool expires = false;
+        total_version version{};
+    };
+
+    std::vector<total> totals{};
+
+    [[nodiscard]] std::size_t size() const noexcept { return totals.size() * (17 + total_version::size); }
+    PEERKIT_DECL void write(byte_sink& out) const;
+    [[nodiscard]] PEERKIT_DECL static std::optional<list_totals_response> parse(byte_view bytes);
 };
 
 /// Fetches one key of a partition that the sender is still receiving. It is not batched.

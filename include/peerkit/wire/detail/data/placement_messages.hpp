@@ -35,6 +35,7 @@ struct placement_entry {
     std::optional<std::uint64_t> storage_id{};
     bool fails_on_loss = false;
     bool is_restarting = false; ///< the node is about to stop, and will return with its files
+    bool is_standby = false;    ///< its weight is 0 only while its disk fails and the others can do without it
 
     PEERKIT_DECL void write(byte_sink& out) const;
     [[nodiscard]] PEERKIT_DECL static std::optional<placement_entry> parse(byte_view bytes);

@@ -7,6 +7,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/wire/detail/data/envelope.hpp>
+#include <peerkit/wire/detail/data/map_record.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -22,7 +23,8 @@ namespace wire::detail {
 /// Returns the smallest key greater than `key`, which is where a scan resumes.
 [[nodiscard]] inline std::string key_after(std::string_view key) { return std::string{key} + '\0'; }
 
-/// Asks for a `key_page` from the partitions whose primary is the receiver.
+/// Asks for a `key_page` from the partitions whose primary is the receiver. `export_keys` has the same body without a
+/// prefix, and returns the keys and values of backup entries.
 struct list_keys_request {
     static constexpr request_kind kind = request_kind::list_keys;
 
@@ -77,7 +79,8 @@ struct key_page {
 
     /// Requires the keys to start with `prefix` and to ascend strictly from `first`, so that the scan advances.
     [[nodiscard]] PEERKIT_DECL static std::optional<key_page> parse(byte_view bytes, std::string_view prefix,
-                                                                    std::string_view first);
+                                                                    std::string_view first,
+                                                                    std::size_t max_key_size = map_key::max_size);
 };
 
 /// Encodes a `key_page` of up to `limits::payload` bytes, including its envelope.

@@ -13,7 +13,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace wire::detail {
 
 namespace write_key_flags {
-inline constexpr unsigned erase = 1, allow_fewer = 2, counter = 4, ephemeral = 8;
+inline constexpr unsigned erase = 1, allow_fewer = 2, counter = 4, ephemeral = 8, has_base = 16;
 } // namespace write_key_flags
 
 PEERKIT_DECL std::optional<call_batch_request> call_batch_request::parse(byte_view bytes) noexcept {
@@ -69,16 +69,24 @@ PEERKIT_DECL std::optional<read_key_response> read_key_response::parse(byte_view
     return read_key_response{as_text(bytes.subspan(1))};
 }
 
+PEERKIT_DECL void total_version::write(byte_sink& out) const {
+    out.u64(timestamp);
+    out.u64(writer);
+    out.u64(sequence);
+}
+
 PEERKIT_DECL void write_key_request::write(byte_sink& out, std::string_view value_prefix) const {
     namespace flag = write_key_flags;
     out.u64(expected_arrival);
     out.u8(static_cast<std::uint8_t>((is_erase ? flag::erase : 0) | (allow_fewer ? flag::allow_fewer : 0) |
-                                     (key.is_counter ? flag::counter : 0) | (is_ephemeral ? flag::ephemeral : 0)));
+                                     (key.is_counter ? flag::counter : 0) | (is_ephemeral ? flag::ephemeral : 0) |
+                                     (base ? flag::has_base : 0)));
     out.varint(static_cast<std::uint64_t>(ttl.count()));
     out.text(key.text);
     out.varint(value_prefix.size() + value.size());
     out.raw(as_bytes(value_prefix));
     out.raw(as_bytes(value));
+    if (base) base->write(out);
 }
 
 PEERKIT_DECL std::optional<write_key_request> write_key_request::parse(byte_view bytes) noexcept {
@@ -92,6 +100,7 @@ PEERKIT_DECL std::optional<write_key_request> write_key_request::parse(byte_view
     request.ttl = duration{static_cast<std::int64_t>(read_varint(in))};
     request.key = {read_text(in), (flags & flag::counter) != 0};
     request.value = read_text(in);
+    if ((flags & flag::has_base) != 0) request.base = total_version::read(in);
 
     map_record const proposal{.key = request.key, .value = request.value, .is_ephemeral = request.is_ephemeral};
     if (!in || !proposal.is_valid() || request.ttl < duration::zero()) return std::nullopt;
@@ -103,6 +112,61 @@ PEERKIT_DECL std::optional<replicate_record_request> replicate_record_request::p
     auto const parsed = map_record::read(in);
     if (!parsed) return std::nullopt;
     return replicate_record_request{*parsed};
+}
+
+PEERKIT_DECL void total_response::write(byte_sink& out) const {
+    out.u8(is_base_erased ? 1 : 0);
+    if (stored) stored->write(out);
+}
+
+PEERKIT_DECL total_response total_response::parse(byte_view bytes) noexcept {
+    byte_reader in{bytes};
+    total_response response{.is_base_erased = in.u8() != 0};
+    if (total_version const version = total_version::read(in); in) response.stored = version;
+    return response;
+}
+
+PEERKIT_DECL void reload_totals_request::write(byte_sink& out) const {
+    for (std::string const& name : names) out.text(name);
+}
+
+PEERKIT_DECL std::optional<reload_totals_request> reload_totals_request::parse(byte_view bytes) {
+    byte_reader in{bytes};
+    reload_totals_request request;
+    while (in && in.remaining() != 0) request.names.emplace_back(read_text(in));
+    if (!in) return std::nullopt;
+    return request;
+}
+
+PEERKIT_DECL void list_totals_request::write(byte_sink& out) const {
+    out.text(name);
+    out.u64(first_slot);
+    out.u16(limit);
+}
+
+PEERKIT_DECL std::optional<list_totals_request> list_totals_request::parse(byte_view bytes) noexcept {
+    byte_reader in{bytes};
+    list_totals_request const request{read_text(in), in.u64(), in.u16()};
+    if (!in || request.name.size() > map_key::max_size || request.limit > max_limit) return std::nullopt;
+    return request;
+}
+
+PEERKIT_DECL void list_totals_response::write(byte_sink& out) const {
+    for (total const& entry : totals) {
+        out.u64(entry.slot);
+        out.u64(entry.sum);
+        out.u8(entry.expires ? 1 : 0);
+        entry.version.write(out);
+    }
+}
+
+PEERKIT_DECL std::optional<list_totals_response> list_totals_response::parse(byte_view bytes) {
+    list_totals_response response;
+    byte_reader in{bytes};
+    while (in && in.remaining() != 0)
+        response.totals.push_back({in.u64(), in.u64(), in.u8() != 0, total_version::read(in)});
+    if (!in) return std::nullopt;
+    return response;
 }
 
 PEERKIT_DECL void fetch_record_request::write(byte_sink& out) const {

@@ -49,7 +49,7 @@ PEERKIT_DECL void placement_entry::write(byte_sink& out) const {
     out.text(zone);
     if (!storage_id) return;
     out.u64(*storage_id);
-    out.u8(pack_flags({fails_on_loss, is_restarting}));
+    out.u8(pack_flags({fails_on_loss, is_restarting, is_standby}));
 }
 
 PEERKIT_DECL std::optional<placement_entry> placement_entry::parse(byte_view bytes) {
@@ -57,7 +57,7 @@ PEERKIT_DECL std::optional<placement_entry> placement_entry::parse(byte_view byt
     placement_entry entry{in.u8(), in.u8(), in.u8(), in.u8() != 0, std::string{read_text(in)}};
     if (in && in.remaining() != 0) {
         entry.storage_id = in.u64();
-        unpack_flags(in.u8(), {&entry.fails_on_loss, &entry.is_restarting});
+        unpack_flags(in.u8(), {&entry.fails_on_loss, &entry.is_restarting, &entry.is_standby});
     }
     if (!in || entry.replication_factor > max_replication_factor || entry.weight > max_weight) return std::nullopt;
     if (entry.write_quorum == 0 || entry.write_quorum > entry.replication_factor) return std::nullopt;

@@ -52,7 +52,8 @@ PEERKIT_DECL std::optional<wake_watcher_request> wake_watcher_request::parse(byt
     return in ? std::optional{request} : std::nullopt;
 }
 
-PEERKIT_DECL std::optional<key_page> key_page::parse(byte_view bytes, std::string_view prefix, std::string_view first) {
+PEERKIT_DECL std::optional<key_page> key_page::parse(byte_view bytes, std::string_view prefix, std::string_view first,
+                                                     std::size_t max_key_size) {
     key_page page;
     byte_reader in{bytes};
     while (in.remaining() > 1) { // the last byte is `has_more`
@@ -60,7 +61,7 @@ PEERKIT_DECL std::optional<key_page> key_page::parse(byte_view bytes, std::strin
         std::string_view const key = read_text(in);
         auto value = has_value ? std::optional{std::string{read_text(in)}} : std::nullopt;
         bool const ascends = page.entries.empty() ? key >= first : key > page.entries.back().key;
-        if (!in || !ascends || !key.starts_with(prefix) || key.size() > map_key::max_size) return std::nullopt;
+        if (!in || !ascends || !key.starts_with(prefix) || key.size() > max_key_size) return std::nullopt;
         page.entries.push_back({std::string{key}, std::move(value)});
     }
     page.has_more = in.u8() != 0;

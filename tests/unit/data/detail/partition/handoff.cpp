@@ -72,3 +72,17 @@ TEST_CASE("a week-old disk resurrects neither erased keys nor old values") {
     CHECK(c.copies_at_rest() == 400);
     CHECK(c.count_of(3, 300, "new") == 200);
 }
+
+TEST_CASE("a node that has missed the gossip about a participant learns of it within seconds") {
+    partitioned_cluster c{4};
+    c.run_for(2min); // until anti-entropy has slowed down
+    for (int attempt = 0; attempt < 3; ++attempt) {
+        c.spawn();
+        c.run_for(700ms);
+        c.net().set_ingress_loss(1, 1'000'000);
+        c.run_for(1200ms);
+        c.net().set_ingress_loss(1, 0);
+        CHECK(c.eventually([&] { return c.map(1).status().holders == c.size(); }, 3s));
+        c.run_for(2min);
+    }
+}

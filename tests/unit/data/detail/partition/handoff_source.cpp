@@ -81,3 +81,14 @@ TEST_CASE("a node whose disk is full passes its partitions on, and takes them ba
     CHECK(c.map(3).status().keys > 50);
     CHECK(c.count_of(3, 200, "new") == 200);
 }
+
+TEST_CASE("the last healthy node hands off to one that stepped down for a full disk") {
+    partitioned_cluster c{2, {.copies = 1}, {.directory = "maps"}};
+    c.disk_of(0).fill();
+    c.fill(1, 200, "v");
+    REQUIRE(c.copies_at_rest() == 200);
+    REQUIRE(c.map(0).status().keys == 0);
+    c.after(2s, [&] { c.disk_of(0).capacity = peerkit::sim::disk::unlimited; });
+    c.shut_down(1);
+    CHECK(c.map(0).status().keys == 200);
+}

@@ -55,15 +55,35 @@ TEST_CASE("a write to a full map reports the limit") {
     CHECK(done.error().position() == 1'000);
 }
 
-TEST_CASE("a primary rejects a write that was delayed in the network") {
+TEST_CASE("a write that was delayed in the network replaces nothing newer") {
     tests::lone_host host;
     peerkit::data::detail::partitioned_machine map{host, {}, {.allow_fewer = true}};
     map.on_tick();
-    map.set("k", peerkit::byte_view{}, {}, 10s, [](auto const&) {});
+    auto const send = [&](char const* key) {
+        map.set(key, peerkit::byte_view{}, {}, 10s, [](auto const&) {});
+        for (int i = 0; i < 2; ++i) map.on_tick();
+        return host.requests.back().payload;
+    };
+    auto const is_accepted = [&](peerkit::data::detail::bytes const& request) {
+        map.on_request(host.self, {}, request);
+        constexpr std::size_t status_of_first_call = 3;
+        return static_cast<data_error>(host.answers.back().at(status_of_first_call)) != data_error::write_is_late;
+    };
+    auto const overtaken = send("k"), queued = send("other"), ancient = send("third");
     host.wall += 2'000'000;
-    map.on_request(host.self, {}, host.requests.at(0).payload);
-    constexpr std::size_t status_of_first_call = 3;
-    CHECK(static_cast<data_error>(host.answers.at(0).at(status_of_first_call)) == data_error::write_is_late);
+    REQUIRE(is_accepted(send("k")));
+    CHECK_FALSE(is_accepted(overtaken));
+    CHECK(is_accepted(queued));
+    host.wall += 10'000'000;
+    CHECK_FALSE(is_accepted(ancient));
+}
+
+TEST_CASE("writes that queue on a slow uplink are sent only once") {
+    partitioned_cluster c{3, partitioned_cluster::first_is_client};
+    c.net().set_stream_rate(100'000);
+    c.bytes_received.clear();
+    c.fill(0, 40, std::string(20'000, 'v'));
+    CHECK(c.bytes_received[1] + c.bytes_received[2] < 2 * 40 * 22'000);
 }
 
 TEST_CASE("owners accept writes from a node with a wrong clock") {

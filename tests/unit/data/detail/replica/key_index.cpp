@@ -8,6 +8,8 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -81,5 +83,32 @@ TEST_CASE("an index with many branches stays sorted as key ranges are erased and
         auto entry = model.lower_bound(first);
         for (int i = 0; i < 7'000 && entry != model.end(); ++i, entry = model.erase(entry))
             index.replace(entry->second.get(), nullptr);
+    }
+}
+
+TEST_CASE("an index that was built in bulk is sorted, and can be changed afterwards") {
+    peerkit::seeded_rng dice{1};
+    std::map<std::pair<bool, std::string>, stored_record::pointer> sorted;
+    while (sorted.size() < 8'000) {
+        std::string text(dice() % 3 * 70, 'p'); // long common prefixes, and keys that differ only in trailing zeros
+        for (auto length = dice() % 12; length != 0; --length) text += static_cast<char>(dice() % 3 * 127);
+        bool const is_counter = dice() % 4 == 0;
+        sorted[{is_counter, text}] = stored_record::copy_of({.key = {text, is_counter}});
+    }
+    auto const tombstone = stored_record::copy_of({.key = {"erased"}, .is_tombstone = true});
+    std::vector<stored_record const*> records{tombstone.get()};
+    for (auto const& [key, stored] : sorted) records.push_back(stored.get());
+    peerkit::shuffle(std::span{records}, dice);
+    key_index index;
+    index.assign(records);
+
+    for (auto entry = sorted.begin(); entry != sorted.end(); entry = sorted.erase(entry)) {
+        std::optional<record_key> found;
+        index.for_each(dice() % 2 == 0 ? entry->second->key() : record_key{}, [&](record const& version) {
+            found = version.key;
+            return false;
+        });
+        REQUIRE(found == entry->second->key());
+        index.replace(entry->second.get(), nullptr);
     }
 }

@@ -74,12 +74,15 @@ TEST_CASE("a failing disk eventually blocks writes, and loses none once it recov
     small_map s{std::size_t{1} << 30U};
     tests::memory_disk disk;
     disk.load(s.store);
+    disk.write_all(s.store);
+    REQUIRE(s.write("erased", "v"));
     REQUIRE(s.store.next_write());
     s.store.on_written(peerkit::fail(data_error::disk_behind));
     std::string const value(60'000, 'v');
     std::size_t written = 0;
     while (s.write(std::to_string(written), value)) REQUIRE(++written < 2'000);
     CHECK(s.host.notices.size() == 1);
+    CHECK(s.write("erased", std::nullopt));
 
     s.host.pass(1s);
     disk.write_all(s.store);

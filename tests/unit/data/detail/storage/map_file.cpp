@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <fstream>
 #include <iterator>
+#include <span>
 #include <string>
 
 using namespace peerkit::data::detail;
@@ -18,7 +19,8 @@ TEST_CASE("any flipped bit invalidates a header or frame") {
     bytes file = sink.take();
     auto const is_accepted = [&] {
         auto const header = map_file_header::read(file);
-        return header && header->format == 1 && frame_at(file, header->salt, map_file_header::size);
+        return header && header->format == 1 &&
+               frame_at(std::span{file}.subspan(map_file_header::size), header->salt, map_file_header::size);
     };
     REQUIRE(is_accepted());
     for (std::size_t bit = 0; bit < 8 * file.size(); ++bit) {
@@ -41,6 +43,7 @@ TEST_CASE("a released format 1 file is readable to its end") {
     auto const header = map_file_header::read(file);
     REQUIRE(header);
     std::size_t end = map_file_header::size;
-    while (auto const changes = frame_at(file, header->salt, end)) end += frame_header_size + changes->size();
+    while (auto const changes = frame_at(file.subspan(end), header->salt, end))
+        end += frame_header_size + changes->size();
     CHECK(end == file.size());
 }

@@ -3,6 +3,7 @@
 #include <peerkit/data/detail/storage/map_loader.hpp>
 
 #include <peerkit/core/rng.hpp>
+#include <peerkit/data/detail/storage/map_log.hpp>
 
 #include <doctest/doctest.h>
 
@@ -95,7 +96,7 @@ TEST_CASE("a map loaded from truncated or corrupt files covers no write that it 
         tests::memory_disk const intact = busy_disk(history, disk_writes);
         for (int trial = 0; trial < 6; ++trial) {
             tests::memory_disk disk = intact;
-            bytes& file = disk.next && trial % 3 == 0 ? *disk.next : *disk.current;
+            bytes& file = *disk.current;
             auto const offset =
                 static_cast<std::size_t>(map_file_header::size + dice() % (file.size() - map_file_header::size));
             file[offset] ^= std::byte{1};
@@ -119,8 +120,36 @@ TEST_CASE("recovery keeps the frames after a corrupt one, and rewrites the file"
 TEST_CASE("a newer format, the wrong kind of map and a corrupt header are rejected") {
     tests::lone_host host;
     map_store store{host, {}, 1};
-    map_loader loader{store};
-    CHECK(loader.load(map_file_header{.format = 3}.encode(), false) == map_loader::load_error::newer_format);
-    CHECK(loader.load(map_file_header{.partitions = 1'024}.encode(), false) == map_loader::load_error::wrong_map_kind);
-    CHECK(loader.load(bytes(100), false) == map_loader::load_error::bad_header);
+    auto const load = [&](bytes const& file) {
+        map_loader loader{store};
+        loader.begin_file(false);
+        loader.feed(file);
+        return loader.end_file();
+    };
+    CHECK(load(map_file_header{.format = 3}.encode()) == map_loader::load_error::newer_format);
+    CHECK(load(map_file_header{.partitions = 1'024}.encode()) == map_loader::load_error::wrong_map_kind);
+    CHECK(load(bytes(100)) == map_loader::load_error::bad_header);
+}
+
+TEST_CASE("a compaction that an earlier release left unfinished is loaded once") {
+    std::vector<record> history;
+    tests::memory_disk disk = busy_disk(history, 1);
+    map_log continuation{{.salt = 5,
+                          .previous_salt = map_file_header::read(*disk.current).value().salt,
+                          .previous_size = disk.current->size()},
+                         0};
+    continuation.append({change_kind::begin_snapshot}, 1);
+    continuation.append({change_kind::store, 0, {{"late"}, "v", 1, 9, 1}}, 2);
+    disk_write const unfinished = continuation.take(1).value();
+    disk.continuation = unfinished.header;
+    disk.continuation->insert(disk.continuation->end(), unfinished.frames.begin(), unfinished.frames.end());
+
+    disk_session upgraded{disk, 2};
+    CHECK_FALSE(upgraded.is_damaged);
+    CHECK(upgraded.store.values() == 31);
+    upgraded.store.get_or_create(0).drop({"late"});
+    disk.write_all(upgraded.store); // as if the power failed before the continuation was deleted
+    disk_session const restarted{disk, 3};
+    CHECK_FALSE(restarted.is_damaged);
+    CHECK(restarted.store.values() == 30);
 }

@@ -1,35 +1,28 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of log compaction and durability.
+// Tests of the order of changes in a log's frames.
 #include <peerkit/data/detail/storage/map_log.hpp>
 
 #include <doctest/doctest.h>
 
-#include <string>
-
-#include <support/lone_host.hpp>
-#include <support/memory_disk.hpp>
+#include <vector>
 
 using namespace peerkit::data::detail;
 
-TEST_CASE("compaction keeps the file small under repeated overwrites") {
-    tests::lone_host host;
-    map_store store{host, {}, 1};
-    tests::memory_disk disk;
-    disk.load(store);
-    std::string const value(10'000, 'v');
-    for (int i = 0; i < 2'000; ++i) {
-        REQUIRE(store.get_or_create(0).write({{std::to_string(i % 10)}, value}, 1));
-        disk.write_all(store);
-        REQUIRE(disk.current.value().size() < 1'300'000);
-    }
-}
+TEST_CASE("a version vector entry follows its records, precedes a mark and does not outlive a release") {
+    map_log log{{}, 0};
+    log.append({change_kind::raise_version, 0, {.writer = 1, .sequence = 1}}, 1);
+    log.append({change_kind::raise_version, 1, {.writer = 1, .sequence = 1}}, 2);
+    log.append({change_kind::release_partition, 1}, 3);
+    log.append({change_kind::raise_floor, 0}, 4);
+    log.append({change_kind::mark_complete, 0}, 5);
 
-TEST_CASE("a change is durable only once its disk write has completed") {
-    map_log log{{}};
-    log.raise_floor(0, 1);
-    REQUIRE(log.next_write());
-    log.raise_floor(0, 2);
-    CHECK(log.durable_position() == 0);
-    log.on_written();
-    CHECK(log.durable_position() == 1);
+    disk_write const first = log.take(1).value();
+    CHECK(first.log_position == 4);
+    std::vector<change_kind> kinds;
+    for (peerkit::byte_reader in{frame_at(first.frames, 0, first.offset).value()}; in.remaining() != 0;)
+        kinds.push_back(log_change::read(in).value().kind);
+    CHECK(kinds == std::vector{change_kind::release_partition, change_kind::raise_floor, change_kind::raise_version});
+    CHECK(log.take(1).value().log_position == 5);
+    CHECK(log.queued_bytes() == 0);
+    CHECK_FALSE(log.take(1));
 }

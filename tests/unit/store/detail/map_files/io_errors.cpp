@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 
+#include <cerrno>
 #include <chrono>
 #include <filesystem>
 #include <map>
@@ -97,7 +98,7 @@ void fail_each_map_call(std::size_t partitions, bool compacts) {
         if (disk_error) return false;
         CHECK(confirmed.size() == 4); // a transient error only delays
         CHECK(size < 1'000'000);
-        for (error const& notice : map.host.notices) CHECK(notice.field() != data::detail::disk_write::file_lost);
+        for (error const& notice : map.host.notices) CHECK(notice.position() != ENOENT); // no file counts as deleted
         return true;
     };
     tests::fail_each_io_call(initial, workload, [&](std::string const& directory) {
@@ -126,7 +127,11 @@ TEST_CASE("a lost file is rewritten in full before the next write is confirmed")
         bool is_closing = false;
         map.set("before");
         map.step();
-        SUBCASE("an unfinished snapshot is deleted") { REQUIRE(std::filesystem::remove(scratch.path("m-next"))); }
+        SUBCASE("the current file is deleted during a snapshot") {
+            map.step();
+            REQUIRE(scratch.has("m-tmp"));
+            std::filesystem::remove(scratch.path("m"));
+        }
         SUBCASE("the current file") {
             map.flush();
             SUBCASE("is deleted") { std::filesystem::remove(scratch.path("m")); }
@@ -150,7 +155,7 @@ TEST_CASE("a map backs off if its file is lost again during the rewrite") {
     map.fill();
     map.flush();
     map.set("last");
-    for (char const* const name : {"m", "m-next"}) {
+    for (char const* const name : {"m", "m-tmp"}) {
         REQUIRE(std::filesystem::remove(scratch.path(name)));
         map.step();
         map.step();

@@ -79,3 +79,16 @@ TEST_CASE("a batch response has at most one result per call") {
     CHECK_FALSE(call_batch_response::parse(bytes, 1));
     CHECK_FALSE(call_batch_response::parse(unhex("00 01 00 00 01 00"), 2));
 }
+
+TEST_CASE("the messages about a counter's totals have the documented encoding") {
+    std::string const version = "0000000000000001 0000000000000002 0000000000000003";
+    check_message(write_key_request{.base = total_version{1, 2, 3}}, "0000000000000000 10 00 00 00" + version);
+    check_message(list_totals_request{"k", 7, 8}, "016b 0000000000000007 0008");
+    CHECK_FALSE(parses(list_totals_request{.limit = list_totals_request::max_limit + 1}));
+    CHECK(encode(list_totals_response{{{7, 8, true, {1, 2, 3}}}}) ==
+          unhex("0000000000000007 0000000000000008 01" + version));
+    CHECK_FALSE(list_totals_response::parse(unhex(version)));
+    CHECK(total_response::parse(unhex("00" + version)).stored.value().sequence == 3);
+    CHECK(total_response::parse(encode(total_response{.is_base_erased = true})).is_base_erased);
+    CHECK_FALSE(total_response::parse({}).is_base_erased); // from release 0.2
+}

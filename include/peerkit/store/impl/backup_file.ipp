@@ -1,0 +1,126 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Implementation of store/detail/backup_file.hpp.
+#ifndef PEERKIT_STORE_IMPL_BACKUP_FILE_IPP
+#define PEERKIT_STORE_IMPL_BACKUP_FILE_IPP
+
+#include <peerkit/data/detail/replica/counter.hpp>
+#include <peerkit/data/detail/storage/backup_format.hpp>
+#include <peerkit/data/detail/storage/map_file.hpp>
+#include <peerkit/data/error.hpp>
+#include <peerkit/store/detail/backup_file.hpp>
+#include <peerkit/store/detail/file_errors.hpp>
+#include <peerkit/store/error.hpp>
+#include <peerkit/sys/directory.hpp>
+
+#include <cerrno>
+#include <span>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace store {
+
+PEERKIT_DECL result<data::backup_summary> backup_reader::open(std::string const& path) {
+    if (auto const opened = rewind(path); !opened) return fail(opened.error());
+    std::optional<std::string> last_counter;
+    for (;;) {
+        auto const frame = next_frame();
+        if (!frame) return fail(frame.error());
+        if (!*frame) break;
+        auto const entries = data::detail::parse_backup_frame(as_bytes(**frame));
+        if (!entries) return fail(data::data_error::bad_backup);
+        for (data::detail::backup_entry const& entry : *entries) {
+            std::string_view const name = data::detail::name_of(entry.key);
+            if (!entry.key.is_counter)
+                ++summary_.keys;
+            else if (std::exchange(last_counter, name) != name) // a counter's totals are adjacent
+                ++summary_.counters;
+        }
+    }
+    sys::file_state state;
+    if (int const failed = file_.state(state)) return detail::fail_reading("stat", failed);
+    if (state.size() != summary_.bytes) return fail(data::data_error::bad_backup);
+    data::backup_summary const verified = summary_;
+    return rewind(path).map([&] { return verified; });
+}
+
+PEERKIT_DECL result<std::optional<std::string>> backup_reader::next_frame() {
+    using data::detail::frame_header_size;
+    std::string frame;
+    if (auto const header = read(frame, frame_header_size); !header) return fail(header.error());
+    auto const size = data::detail::frame_size_at(as_bytes(frame), 0, 0);
+    if (!size || *size > data::detail::backup_page::max_frame_size) return fail(data::data_error::bad_backup);
+    if (*size == frame_header_size && data::detail::parse_backup_frame(as_bytes(frame))) return std::nullopt;
+    if (auto const rest = read(frame, static_cast<std::size_t>(*size) - frame_header_size); !rest)
+        return fail(rest.error());
+    return frame;
+}
+
+PEERKIT_DECL result<void> backup_reader::rewind(std::string const& path) {
+    using data::detail::backup_page;
+    sys::file_state state;
+    int failed = file_.open(path, sys::open_for::reading);
+    if (failed == 0) failed = file_.state(state);
+    if (failed != 0) return detail::fail_reading("open", failed);
+    if (!state.is_regular()) return fail(store_error::not_regular, 0, "backup");
+    summary_ = {};
+    std::string header;
+    if (auto const outcome = read(header, backup_page::header_size); !outcome) return outcome;
+    if (!header.starts_with(backup_page::magic)) return fail(data::data_error::bad_backup);
+    std::uint16_t const format = byte_reader{as_bytes(header).last(sizeof backup_page::format)}.u16();
+    if (format > backup_page::format) return fail(store_error::newer_format, format, "backup");
+    if (format == 0) return fail(data::data_error::bad_backup);
+    return {};
+}
+
+PEERKIT_DECL result<void> backup_reader::read(std::string& buffer, std::size_t size) {
+    summary_.bytes += size;
+    buffer.resize(buffer.size() + size);
+    for (std::size_t got = 0; size != 0; size -= got) {
+        if (int const failed = file_.read(std::as_writable_bytes(std::span{buffer}).last(size), got))
+            return detail::fail_reading("read", failed);
+        if (got == 0) return fail(data::data_error::bad_backup);
+    }
+    return {};
+}
+
+PEERKIT_DECL backup_writer::~backup_writer() {
+    if (!draft_path_.empty()) static_cast<void>(sys::remove_file(draft_path_));
+}
+
+PEERKIT_DECL result<void> backup_writer::open(std::string path) {
+    // Renaming would replace a device or a symbolic link, instead of writing to it.
+    if (sys::file_state existing; sys::state_of(path, existing) == 0) {
+        if (!existing.is_regular()) return fail(store_error::not_regular, 0, "backup");
+        if (int const failed = sys::resolve_links(path)) return detail::fail_reading("open", failed);
+    }
+    if (path.empty()) return detail::fail_reading("create", ENOENT);
+    std::string draft = path + ".partial";
+    int failed = file_.open(draft, sys::open_for::keeping);
+    if (failed == 0) failed = file_.lock();
+    if (failed == EWOULDBLOCK) return fail(store_error::in_use, 0, "backup");
+    if (failed != 0) return detail::fail_writing("create", failed);
+    path_ = std::move(path);
+    draft_path_ = std::move(draft);
+    return detail::written("create", file_.clear());
+}
+
+PEERKIT_DECL result<void> backup_writer::append(std::string_view page) {
+    return detail::written("write", file_.write(as_bytes(page)));
+}
+
+PEERKIT_DECL result<data::backup_summary> backup_writer::commit() {
+    if (int const failed = file_.sync()) return detail::fail_writing("sync", failed);
+    auto const summary = backup_reader{}.open(draft_path_);
+    if (!summary) return summary;
+    if (int const failed = sys::rename_file(draft_path_, path_)) return detail::fail_writing("rename", failed);
+    draft_path_.clear();
+    std::size_t const separator = path_.find_last_of(sys::path_separators);
+    if (int const failed = sys::sync_directory(separator == std::string::npos ? "." : path_.substr(0, separator + 1)))
+        return detail::fail_writing("sync directory", failed);
+    return summary;
+}
+
+} // namespace store
+PEERKIT_END_NAMESPACE
+
+#endif
