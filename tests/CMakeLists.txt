@@ -142,6 +142,12 @@ foreach(kind IN ITEMS replicated partitioned)
         peerkit_add_test(sim.sweep.${kind}.${mode}.long LONG LABELS sweep ${maps} --operations ${mode} --seeds 1..30)
     endforeach()
 endforeach()
+# Seeds that found defects: a TCP connection in backoff, a missed announcement, and scaling in beside a full disk.
+peerkit_add_test(sim.sweep.partitioned.284 LABELS short_sweep ${checked} --partitioned --seeds 284)
+peerkit_add_test(sim.sweep.partitioned.sequential.2171 LABELS short_sweep
+    ${checked} --partitioned --operations sequential --seeds 2171)
+peerkit_add_test(sim.sweep.partitioned.overlapping.2149 LABELS short_sweep
+    ${checked} --partitioned --operations overlapping --seeds 2149)
 # With default options: a backup, a full restart, a rollout, scaling in, an isolated node and successive crashes.
 foreach(seed IN ITEMS 147 47 65 421 579 1169)
     peerkit_add_test(sim.sweep.partitioned.single.${seed} LABELS short_sweep

@@ -53,6 +53,12 @@ bool exemptions::may_die_with_writer(call const& write) const {
 bool exemptions::may_be_destroyed(call const& write, instant time) const {
     return overlaps(timeline_.wipeouts, {write.time.start, time}) ||
            std::ranges::any_of(run_.faults, [&](fault const& injected) {
+               if (injected.kind == fault_kind::reshuffle) {
+                   interval const restore{injected.time.end, time};
+                   return write.time.start <= restore.start &&
+                          std::ranges::any_of(run_.loss_reports,
+                                              [&](instant report) { return restore.contains(report); });
+               }
                if (injected.kind != fault_kind::rollback || time < injected.time.end) return false;
                instant const stored = run_.settings.is_replicated()
                                           ? timeline_.repaired(write.time.end, timeline_.unhealthy)
@@ -129,7 +135,9 @@ bool exemptions::may_fail(call const& made) const {
     for (process_id id = 0; id < run_.processes.size(); ++id) {
         if (run_.processes[id].serving().overlaps(made.time) && is_disconnected(id, made.time)) ++needed;
     }
-    return timeline_.fewest_serving(made.time) < needed;
+    // A full disk fails a call at once, so the call cannot wait for a node that is still joining.
+    duration const join_time = full.empty() ? 0s : 2s;
+    return timeline_.fewest_serving({made.time.start - join_time, made.time.end}) < needed;
 }
 
 bool exemptions::may_retry(call const& made) const {

@@ -20,8 +20,8 @@ public:
     // the participants are connected and agree on membership."
     // Manual (docs/data.md): "A key whose replicas are all on the other side is unavailable, and **reads as missing
     // once its partition is declared lost**."
-    // Manual (docs/data.md): "A node that starts with neither seeds nor stored peers forms a side of its own until
-    // another node contacts it."
+    // Manual (docs/data.md): "A node that starts with neither a running seed nor stored peers forms a side of its own
+    // until it meets another node."
     // Only an outage or the reader's own failure counts. One failure elsewhere, or a join or leave, must be masked.
     [[nodiscard]] bool may_read_stale(process_id reader, interval time) const;
 
@@ -38,6 +38,9 @@ public:
     // Manual (docs/data.md): "With 1, a failover can lose acknowledged writes."
     // Manual (docs/data.md): "Maps are held in memory."
     // Manual (docs/reference/storage.md): "Each file holds what its node had stored when you began."
+    // Manual (docs/reference/storage.md): "A partition that is in none of the files is reported as lost after the
+    // restore."
+    // That applies only if the nodes changed while their files were copied, and only once the loss was reported.
     [[nodiscard]] bool may_be_destroyed(call const& write, instant time) const;
 
     // Manual (docs/data.md): "A write that fails or times out may still take effect, and concurrent calls may be
@@ -77,7 +80,13 @@ public:
     // Manual (docs/data.md): "Writes succeed on any side with at least `confirmations` replicas."
     // Manual (docs/data.md): "Calls can time out while the replicas that they need are unreachable, and fail once their
     // own node is leaving."
+    // Manual (docs/data.md): "After a full shutdown, start them in any order: the map is unavailable until all are
+    // back, or `wait_for_return` has passed."
+    // Manual (docs/data.md): "A node that leaves without completing its handoff is awaited like one that crashed, and
+    // so is one that leaves unseen by a replica that is down or isolated."
     // Manual (docs/data.md): "While its disk is failing it acknowledges nothing, and `status().disk` holds the error."
+    // Manual (docs/data.md): "In a partitioned map it passes its partitions to the other nodes until the disk recovers,
+    // provided that they can form a write quorum."
     // Manual (docs/reference/storage.md): "The node logs the error, retries every second, and confirms nothing until it
     // succeeds."
     [[nodiscard]] bool may_fail(call const& made) const;

@@ -110,6 +110,7 @@ enum class fault_kind {
     split,     ///< any nodes may be unable to reach each other
     full_disk, ///< on `machine`
     rollback,  ///< a backup was taken at the start and restored at the end
+    reshuffle, ///< the same, if its nodes were stopped in turn and returned with another identity, weight or zone
     lone_seed, ///< `machine` restarts with neither seeds nor stored peers
 };
 
@@ -137,6 +138,7 @@ struct history {
     std::vector<clock_error> clock_errors{};
     std::vector<interval> disagreements{}; ///< while some member list differed from the set of running nodes
     std::vector<instant> in_sync{};        ///< when the status of every node told the operator to proceed
+    std::vector<instant> loss_reports{};   ///< when a node logged `partitions_lost`
     instant end{};
 };
 

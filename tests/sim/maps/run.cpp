@@ -171,6 +171,10 @@ outcome run(map_kind kind, sim::operations_plan const& plan, decorator const& de
         cluster.run_for(settings.repair_time + 5s);
         for (sim::operation_record const& record : plan.run(cluster, {.in_sync = [&bed] { return bed.in_sync(); }})) {
             log_faults(record, result.recorded.faults);
+            bool const keeps_placement = plan.setup.stored_identities && plan.setup.default_options;
+            if (record.performed.kind == sim::operation_kind::offline_backup_restore && record.restored &&
+                !keeps_placement)
+                result.recorded.faults.push_back({fault_kind::reshuffle, {*record.backup_start, *record.restored}});
             cluster.check(record.recovered.has_value(), "the cluster did not recover from " + record.text());
         }
         cluster.run_for(15s);

@@ -4,6 +4,7 @@
 #define PEERKIT_TESTS_SIM_MAPS_TESTBED_HPP
 
 #include <peerkit/core/rng.hpp>
+#include <peerkit/data/error.hpp>
 #include <peerkit/net/or_throw.hpp>
 #include <peerkit/simnet/cluster.hpp>
 
@@ -94,6 +95,10 @@ private:
             node.on_event([this](peerkit::gossip::event const& event) {
                 if (event.kind == peerkit::gossip::event_kind::self_left) record().has_left = true;
             });
+            node.on_notice([&owner](peerkit::discovery::notice const& logged) {
+                if (logged.what == peerkit::data::data_error::partitions_lost)
+                    owner.run_.loss_reports.push_back(owner.workload_.timestamp());
+            });
             client map = open(node);
             peerkit::net::or_throw(node.start());
             owner.running_[machine] = id_;
@@ -134,8 +139,22 @@ private:
             if (!disk.node_state && cluster_.seed_endpoints() == std::vector{cluster_.endpoint_of(machine)})
                 run_.faults.push_back({fault_kind::lone_seed, {now, now}, name});
         }
+        record_missing_seed(machine, now);
         run_.processes.push_back({.machine = name, .life = {now}, .is_relay = cluster_.is_relay(machine)});
         return run_.processes.size() - 1;
+    }
+
+    /// Without stored peers, the nodes that start before their only seed cannot find each other. A persistent
+    /// partitioned map needs no such excuse, because it waits for its roster.
+    void record_missing_seed(sim::node_index machine, instant now) {
+        bool const has_roster = !run_.settings.is_replicated() && run_.settings.is_persistent();
+        if (has_roster || cluster_.seed_endpoints() != std::vector{cluster_.endpoint_of(0)}) return;
+        if (machine == 0) {
+            for (std::size_t const index : std::exchange(awaiting_seed_, {})) run_.faults[index].time.end = now;
+        } else if (!running_.contains(0) && !cluster_.disk_of(machine).node_state) {
+            awaiting_seed_.push_back(run_.faults.size());
+            run_.faults.push_back({fault_kind::isolation, {now}, cluster_.name_of(machine)});
+        }
     }
 
     void sample() {
@@ -187,6 +206,7 @@ private:
     workload workload_;
     std::map<sim::node_index, process_id> running_;
     std::map<sim::node_index, duration> clock_offsets_;
+    std::vector<std::size_t> awaiting_seed_; ///< indexes into `history::faults`
     instant next_poll_{};
     bool is_loading_ = false, is_over_ = false;
     sim::cluster cluster_; ///< last, because its applications use the other members

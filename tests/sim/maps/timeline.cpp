@@ -15,7 +15,9 @@ timeline::timeline(history const& run) : run_{run} {
     std::multimap<instant, failure> failures;
     std::map<std::string, intervals> impaired;
     for (fault const& injected : run.faults) {
-        if (injected.kind == fault_kind::full_disk || injected.kind == fault_kind::rollback) continue;
+        if (injected.kind == fault_kind::full_disk || injected.kind == fault_kind::rollback ||
+            injected.kind == fault_kind::reshuffle)
+            continue;
         interval time{injected.time.start, recovered(injected.time.end)};
         // The others know the seed's address, so they must find it within seconds.
         instant const deadline = time.start + 10s;
@@ -139,6 +141,10 @@ void timeline::add_to_episode(failure const& next) {
     std::size_t const replicas = std::min(quorum(), fewest_serving({now - 1ns, now - 1ns}));
     if (next.splits_network || current.failed.size() >= replicas)
         current.outage_start = std::min(current.outage_start, now);
+    // During an outage, a leaving node may be unable to hand off, or to tell every replica that it has.
+    bool const is_awaited = next.is_graceful && next.wipes_data && current.outage_start != never &&
+                            !run_.settings.is_replicated() && run_.settings.is_persistent();
+    if (is_awaited) outages_.push_back({now, next.time.end + run_.settings.partitioning.wait_for_return});
     if (has_lost_data(current)) current.loss_start = std::min(current.loss_start, now);
 }
 
@@ -151,7 +157,20 @@ void timeline::add_shutdown(instant start) {
         has_disks = true;
         last_back = std::max(last_back, node.disk_reopened);
     }
-    shutdowns.push_back({start, recovered(last_back)});
+    // A node that stopped shortly before is still on the stored rosters, so the wait for it starts again.
+    instant rosters_stored = start;
+    for (fault const& injected : run_.faults) {
+        if (injected.kind == fault_kind::rollback && injected.time.contains(start))
+            rosters_stored = injected.time.start;
+    }
+    bool const awaits_failed_node =
+        has_disks && !run_.settings.is_replicated() && std::ranges::any_of(run_.processes, [&](process const& node) {
+            bool const stays_away = node.serving().end <= start && node.disk_reopened == never;
+            return stays_away && exit_of(node).time.end >= rosters_stored;
+        });
+    instant const end_of_wait =
+        awaits_failed_node ? first_back + run_.settings.partitioning.wait_for_return : last_back;
+    shutdowns.push_back({start, recovered(std::max(last_back, end_of_wait))});
     if (!has_disks) wipeouts.push_back({start, first_back});
     instant const given_up = first_back + run_.settings.partitioning.wait_for_return;
     if (given_up < last_back) outages_.push_back({given_up, recovered(last_back)});
