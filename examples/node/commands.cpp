@@ -5,6 +5,7 @@
 #include "foreign_words.hpp"
 
 #include <node/commands/announce.hpp>
+#include <node/commands/backup.hpp>
 #include <node/commands/change.hpp>
 #include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
@@ -300,6 +301,12 @@ void add_whole_map(reader& all, data_request& to) {
     add_api_and_token(all, to.api);
 }
 
+void add_backup_file(reader& all, backup_request& to) {
+    all.text("map", to.map, "MAP", "Map name, as given to the node's --map").is_needed = true;
+    all.path("file", to.file, "FILE", "Backup file on this machine").is_needed = true;
+    add_api_and_token(all, to.api);
+}
+
 void add_watch(reader& all, data_request& to) {
     add_map(all, to);
     add_prefix(all, to);
@@ -397,12 +404,16 @@ command_line all_commands() {
     add(all, {"set", "Data", "Set a map key"}, add_writing, set_value);
     add(all, {"erase", "Data", "Erase a map key"}, add_erasure, erase_value);
     add(all, {"watch", "Data", "Stream changes to a map"}, add_watch, watch_map);
-    add(all, {"drain", "Data", "Hand off a node's share of its partitioned maps, and wait until it is safe to remove"},
+    add(all, {"drain", "Maps", "Hand off a node's share of its partitioned maps, and wait until it is safe to remove"},
         add_api_and_token, drain);
-    add(all, {"forget", "Change", "Stop waiting for a replica that will not return, and re-replicate its keys"},
+    add(all, {"forget", "Maps", "Stop waiting for a replica that will not return, and re-replicate its keys"},
         add_removal, forget_replica);
-    add(all, {"accept-loss", "Data", "Let a map's unavailable partitions continue without their keys"}, add_whole_map,
+    add(all, {"accept-loss", "Maps", "Let a map's unavailable partitions continue without their keys"}, add_whole_map,
         accept_loss);
+    add(all, {"backup", "Maps", "Write a map's keys, TTLs and counters to a file while it stays in use"},
+        add_backup_file, back_up_map);
+    add(all, {"restore", "Maps", "Write the contents of a backup into a map, overwriting keys of the same name"},
+        add_backup_file, restore_map);
     return all;
 }
 

@@ -341,7 +341,7 @@ std::string command_line::first_page() const {
     auto const padded = [](std::string left, std::size_t to) {
         return left.append(left.size() < to ? to - left.size() : 1, ' ');
     };
-    std::string page = program_ + " " + purpose_ + ".\n\n  ";
+    std::string page = program_ + " " + purpose_ + ".\n  ";
     page += padded(program_ + " [FLAG...]", column).append(first_clause(commands_.front().help)) + "\n  ";
     page += padded(program_ + " COMMAND [FLAG...]", column) + "Run a command, or --version\n\n";
     std::vector<std::string> groups;

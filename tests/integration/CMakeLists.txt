@@ -6,8 +6,8 @@ if(NOT PEERKIT_BUILD_EXAMPLES)
 endif()
 
 # These have only a long form, because they build or fetch their servers, or take minutes.
-set(only_long compose_containers dns_clients dns_forwarders map_upgrade prometheus_alerts registry_consul tailscale_real
-    two_releases)
+set(only_long compose_containers dns_clients dns_forwarders map_rollouts map_upgrade prometheus_alerts registry_consul
+    tailscale_real two_releases)
 # These have a long form as well.
 set(also_long cluster_examples cold_start debian_package key_rotation kubernetes node_page)
 

@@ -96,6 +96,40 @@ class Operations(OperationsCase):
         self.assertEqual(len(self.keys("sessions")), kept)
         self.assertGreater(self.metric("map_lost_partitions_total"), 0)
 
+    def test_a_backup_restores_into_a_cluster_of_another_size(self):
+        self.form(3, "--map", "sessions=2,flags")
+        self.fill("sessions", b"v" * 20_000)
+        self.assertEqual(self.request("PUT", "/maps/sessions/%20%FF?ttl=3600", b"\0\xff")[0], 200)
+        file = self.scratch / "sessions.backup"
+        self.assertIn("61 keys", self.call("backup", "sessions", file, node=1))
+        self.assertIn('no map "other"', self.call("backup", "other", file, status=1))
+        self.assertIn("61 keys", self.call("restore", "flags", file))
+        self.assertEqual(self.maps(2)["flags"]["keys"], 61)
+        for node in self.nodes:
+            node.kill()
+        self.nodes.clear()
+
+        self.form(2, "--map", "sessions=2")
+        cut = self.scratch / "cut"
+        cut.write_bytes(file.read_bytes()[:-1])
+        self.assertIn("damaged, or not written by", self.call("restore", "sessions", cut, status=1))
+        self.assertEqual(self.request("POST", "/restore/sessions", b"not a frame")[0], 400)
+        self.assertEqual(self.maps(0)["sessions"]["keys"], 0)
+        self.call("restore", "sessions", file)
+        self.assertEqual([self.maps(node)["sessions"]["keys"] for node in (0, 1)], [61, 61])
+        self.assertEqual(self.request("GET", "/maps/sessions/%20%FF", node=1), (200, b"\0\xff"))
+        self.assertGreater(json.loads(self.request("GET", "/ttl/sessions/%20%FF")[1])["ttl"], 3400)
+
+    def test_a_ttl_is_read_and_changed_over_http(self):
+        self.form(2, "--map", "sessions=2,flags")
+        for name in "sessions", "flags":
+            self.assertEqual(self.request("PUT", f"/ttl/{name}/k0?ttl=5")[0], 404)
+            self.fill(name, keys=["k0"])
+            self.assertEqual(json.loads(self.request("GET", f"/ttl/{name}/k0")[1]), {"ttl": 0})
+            self.assertEqual(self.request("PUT", f"/ttl/{name}/k0")[0], 400)
+            self.assertEqual(self.request("PUT", f"/ttl/{name}/k0?ttl=1")[0], 200)
+            self.until(lambda name=name: self.request("GET", f"/ttl/{name}/k0")[0] == 404, "the key expires")
+
 
 if __name__ == "__main__":
     main()

@@ -40,6 +40,13 @@ class Upgrade(OperationsCase):
                 self.assertEqual([self.keys("flags", node), self.keys("sessions", node)], [written] * 2)
         self.assertEqual([self.maps(node)["sessions"]["replication"]["lost"] for node in range(4)], [0] * 4)
 
+    def test_a_backup_asks_for_the_upgrade_to_finish(self):
+        self.start_old(stored=False)
+        self.nodes[0].command[0] = PROGRAM
+        self.restart(0)
+        self.assertIn("upgrade it first", self.call("backup", "sessions", self.scratch / "backup", status=1))
+        self.assertIn("0 keys", self.call("backup", "flags", self.scratch / "backup"))
+
     def test_in_memory(self):
         self.upgrade_in_turn(stored=False)
 

@@ -311,7 +311,7 @@ class Alerts(PrometheusCase):
         self.ends("PeerkitMapUnderReplicated")
 
     def test_a_map_that_is_full_misconfigured_or_not_stored_is_named(self):
-        obstacle = self.where / "state2/m.shards-next"
+        obstacle = self.where / "state2/m.shards-tmp"
         self.add("--map", "m", "--map-size", "1")
         self.add("--map", "m", "--map-size", "1")
         self.add("--map", "m=1")

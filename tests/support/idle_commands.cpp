@@ -1,6 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The commands of peerkit-node for tests that read their settings: none does anything.
 #include <node/commands/announce.hpp>
+#include <node/commands/backup.hpp>
 #include <node/commands/change.hpp>
 #include <node/commands/data.hpp>
 #include <node/commands/lists.hpp>
@@ -44,6 +45,8 @@ int subscribe(data_request const&) { return 0; }
 int drain(api_target const&) { return 0; }
 int forget_replica(member_choice const&) { return 0; }
 int accept_loss(data_request const&) { return 0; }
+int back_up_map(backup_request const&) { return 0; }
+int restore_map(backup_request const&) { return 0; }
 int print_value(data_request const&) { return 0; }
 int set_value(data_request const&) { return 0; }
 int erase_value(data_request const&) { return 0; }

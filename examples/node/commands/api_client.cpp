@@ -135,6 +135,17 @@ void refuse_registry(std::string const& api, std::string const& document) {
     throw refusal{exit_failed, api + ": " + (reason.empty() ? peerkit::printable(document) : reason)};
 }
 
+http_message send_with_token(api_target const& api, std::string const& method, std::string const& path,
+                             std::string const& body, std::chrono::seconds patience) {
+    http_request request = make_request(method, path, {});
+    add_token(request, api);
+    request.body = body;
+    http_message got = connection{api.where, patience}.send(request);
+    if (got.status != 200) refuse_answer(api.where, got.body);
+    if (got.header("content-type") != "application/octet-stream") refuse_registry(api.where, got.body);
+    return got;
+}
+
 } // namespace
 
 std::string reason_in(std::string const& document) {
@@ -166,13 +177,12 @@ api_reply ask(std::string const& api, std::string const& path, api_parameters co
 
 std::string change(api_target const& api, std::string const& method, std::string const& path, std::string const& body,
                    std::chrono::seconds patience) {
-    http_request request = make_request(method, path, {});
-    add_token(request, api);
-    request.body = body;
-    http_message const got = connection{api.where, patience}.send(request);
-    if (got.status != 200) refuse_answer(api.where, got.body);
-    if (got.header("content-type") != "application/octet-stream") refuse_registry(api.where, got.body);
-    return got.body;
+    return send_with_token(api, method, path, body, patience).body;
+}
+
+api_page fetch_page(api_target const& api, std::string const& path, std::chrono::seconds patience) {
+    http_message const got = send_with_token(api, "GET", path, {}, patience);
+    return {got.body, std::string{got.header("peerkit-cursor")}};
 }
 
 void follow(api_target const& api, std::string const& method, std::string const& path, std::string const& body,

@@ -17,6 +17,11 @@ struct api_reply {
     std::string document;
 };
 
+struct api_page {
+    std::string body;
+    std::string cursor; ///< of the next page; empty after the last
+};
+
 /// The API of one node.
 struct api_target {
     std::string where{"127.0.0.1:8000"}; ///< HOST[:PORT]
@@ -42,6 +47,9 @@ api_reply ask(std::string const& api, std::string const& path, api_parameters co
 /// Sends what changes the node. @returns the answer @throws refusal as `ask`, and with the reason that the node gives
 std::string change(api_target const& api, std::string const& method, std::string const& path,
                    std::string const& body = {}, std::chrono::seconds patience = std::chrono::seconds{5});
+
+/// Downloads one page of a backup. @throws refusal as `change`
+api_page fetch_page(api_target const& api, std::string const& path, std::chrono::seconds patience);
 
 /// Calls `take` with each line of an answer as it comes, until the node ends it. @throws refusal as `change`
 void follow(api_target const& api, std::string const& method, std::string const& path, std::string const& body,

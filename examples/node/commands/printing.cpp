@@ -62,4 +62,8 @@ std::string on_one_line(std::string text) {
     return text;
 }
 
+std::string count_text(std::uint64_t count, std::string const& noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
 } // namespace node_program

@@ -22,6 +22,8 @@ std::string round_trip_text(std::optional<std::uint64_t> microseconds);
 std::string age_text(std::uint64_t seconds);
 /// Payloads often end in a line end, and have others.
 std::string on_one_line(std::string text);
+/// "1 key", "2 keys"
+std::string count_text(std::uint64_t count, std::string const& noun);
 
 } // namespace node_program
 

@@ -67,8 +67,9 @@ int drain(api_target const& node) {
         if (idle_polls == stall_time / poll_interval)
             put_line("The handoff has stalled. Run `peerkit-node status` on the other nodes, whose maps may be full.");
     }
-    for (std::string const& trouble : texts_in(node_answer{node.where, "/health"}.root(), "troubles")) {
-        if (trouble.starts_with("the map ")) put_line("Warning: " + trouble);
+    node_answer const health{node.where, "/health"};
+    for (simdjson::dom::element const& map : health.list("maps")) {
+        for (std::string const& problem : texts_in(map, "problems")) put_line("Warning: " + problem);
     }
     put_line("The node at " + node.where + " is drained and can be stopped.");
     return exit_ok;

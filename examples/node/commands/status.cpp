@@ -38,18 +38,11 @@ std::string counts_text(element const& health, bool zeros) {
     return text;
 }
 
-std::string count_text(std::uint64_t count, std::string const& noun) {
-    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
-
 /// A node of the first release has no such route.
 bool is_ready(std::string const& api) { return ask(api, "/ready").status != 503; }
 
 /// Whether only maps keep the node from being ready, which ends by itself.
-bool is_syncing(std::string const& api) {
-    std::vector<std::string> const reasons = texts_in(node_answer{api, "/ready"}.root(), "reasons");
-    return std::ranges::all_of(reasons, [](std::string const& reason) { return reason.starts_with("the map "); });
-}
+bool is_syncing(std::string const& api) { return field_of<bool>(node_answer{api, "/ready"}.root(), "syncing"); }
 
 /// Adds the first of these lines to `to`, and the number of the others with the command that lists them.
 void add_some(std::vector<std::string> lines, char const* command, std::vector<std::string>& to) {

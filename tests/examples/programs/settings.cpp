@@ -151,6 +151,8 @@ std::vector<row> const of_node{
     {"--out", kind::path, "lab", open_quote},
     {"FILE", kind::secret_file, "net.key", a_key},
     {"compose FILE", kind::path, "lab.json", open_quote},
+    {"backup FILE", kind::path, "flags.backup", open_quote},
+    {"restore FILE", kind::path, "flags.backup", open_quote},
     {"MEMBER", kind::text, "db1", unseen},
     {"NAME", kind::text, "deploy", unseen},
     {"TEXT", kind::payload, " # any \xff", ""},
