@@ -1,6 +1,8 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Three nodes that find each other through the API server. Make their network key first:
 #   kubectl create secret generic peerkit --from-literal=network.key="$(peerkit-node psk)"
+# They share the map "cache". Drain a pod before you scale it away, because stopping it moves no data:
+#   kubectl exec peerkit-2 -- peerkit-node drain
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -48,6 +50,16 @@ spec:
       port: 8000
       protocol: TCP
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget # evict the next pod only once the previous one is ready again
+metadata:
+  name: peerkit
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: peerkit
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -57,7 +69,7 @@ metadata:
 spec:
   serviceName: peerkit
   replicas: 3
-  podManagementPolicy: Parallel
+  podManagementPolicy: Parallel # after a full shutdown, the map is unavailable until every pod is back
   selector:
     matchLabels:
       app: peerkit
@@ -68,7 +80,7 @@ spec:
     spec:
       serviceAccountName: peerkit
       enableServiceLinks: false # would set PEERKIT_PORT to an address
-      terminationGracePeriodSeconds: 600 # for handing off partitioned maps; a node without any stops at once
+      terminationGracePeriodSeconds: 600 # for a handoff, if you remove --map-keep-on-stop
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -85,6 +97,10 @@ spec:
             - --strategy=kubernetes service=peerkit # the service above, in this namespace
             - --network-key-file=/keys/network.key
             - --state-dir=/state/node # a node refuses the volume itself where all users may write to it, as on kind and k3s
+            - --map=cache=2
+            - --map-size=16 # MiB; the volume needs 2.5 times that
+            - --map-keep-on-stop # a pod returns with its volume
+            - --map-wait-for-return=300 # seconds, enough to reschedule a pod
             - --api-proxies=$(POD_IP) # a sidecar may bring the requests of other pods from this address
           env:
             - name: POD_IP
@@ -106,16 +122,21 @@ spec:
               path: /ready
               port: api
             periodSeconds: 5
+          startupProbe: # the API answers only once the maps are loaded
+            httpGet:
+              path: /health
+              port: api
+            periodSeconds: 2
+            failureThreshold: 150
           livenessProbe:
             httpGet:
               path: /health
               port: api
-            initialDelaySeconds: 10
             timeoutSeconds: 5
           resources:
             requests:
               cpu: 10m
-              memory: 32Mi
+              memory: 64Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

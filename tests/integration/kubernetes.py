@@ -111,12 +111,14 @@ class Pods(unittest.TestCase):
     def until_healthy(self, *pods: str) -> None:
         self.until(lambda: all(f'"alive":{len(pods)},' in self.probe(address, "livenessProbe") for address in pods))
 
-    def check_cold_start(self) -> None:
-        for address in PODS:
-            self.start(address)
+    def until_ready(self, *pods: str) -> None:
+        self.until(lambda: all('"ready":true' in self.probe(address, "readinessProbe") for address in pods))
+
+    def check_cold_start(self) -> "list[subprocess.Popen]":
+        nodes = [self.start(address) for address in PODS]
         self.until_healthy(*PODS)
-        for address in PODS:
-            self.assertIn('"ready":true', self.probe(address, "readinessProbe"))
+        self.until_ready(*PODS)
+        return nodes
 
 
 class Slices(http.server.BaseHTTPRequestHandler):
@@ -140,6 +142,39 @@ class WithScriptedServer(Pods):
 
     def test_nodes_find_each_other_and_pass_the_probes(self):
         self.check_cold_start()
+
+    def test_the_map_survives_a_rollout_a_full_shutdown_and_scaling_in(self):
+        # These pods share one loopback interface, so a token stands in for `kubectl exec`.
+        token = self.scratch / "token"
+        token.write_text("0123456789abcdef" * 2)
+        os.chown(token, self.pod["securityContext"]["runAsUser"], -1)
+        token.chmod(0o400)
+        self.variables["PEERKIT_API_TOKEN_FILE"] = str(token)
+
+        def command(*words):
+            arguments = [PROGRAM, *words, "--token-file", token]
+            done = subprocess.run(arguments, capture_output=True, text=True, timeout=PATIENCE)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return done.stdout
+
+        def stop(*stopped):
+            for node in stopped:
+                node.terminate()
+            self.assertEqual([node.wait(timeout=PATIENCE) for node in stopped], [0] * len(stopped))
+
+        nodes = self.check_cold_start()
+        keys = [f"k{number}" for number in range(12)]
+        for key in keys:
+            command("set", "cache", key, key, "--api", PODS[0])
+        for number, address in enumerate(PODS):
+            stop(nodes[number])
+            nodes[number] = self.start(address)
+            self.until_ready(address)
+        stop(*nodes)
+        nodes = self.check_cold_start()
+        command("drain", "--api", PODS[2])
+        stop(nodes[2])
+        self.assertEqual([command("get", "cache", key, "--api", PODS[1]) for key in keys], keys)
 
     def test_a_pod_that_is_replaced_leaves_in_time_and_keeps_its_identity_to_itself(self):
         former = self.start(PODS[0])
