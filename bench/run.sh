@@ -52,7 +52,8 @@ install_missing() {
     local package missing=()
     for package in g++ cmake ninja-build pkg-config python3 libbenchmark-dev nlohmann-json3-dev libexpected-dev \
         libsodium-dev libsimdjson-dev libasio-dev libc-ares-dev liblz4-dev libssl-dev libsqlite3-dev dnsmasq-base \
-        libgrpc++-dev libprotobuf-dev protobuf-compiler-grpc openssl iproute2 nftables nats-server libnats-dev; do
+        libgrpc++-dev libprotobuf-dev protobuf-compiler-grpc openssl iproute2 nftables nats-server libnats-dev \
+        redis-server; do
         dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
     done
     [ ${#missing[@]} -eq 0 ] && return 0

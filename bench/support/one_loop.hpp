@@ -27,15 +27,17 @@ namespace live {
 /// The processor time of this thread is that of all nodes together.
 class one_loop {
 public:
-    explicit one_loop(std::size_t count) {
+    /// @param seed_port of a node in another process
+    explicit one_loop(std::size_t count, std::optional<std::uint16_t> seed_port = std::nullopt)
+        : seed_port_{seed_port} {
         for (std::size_t i = 0; i < count; ++i) add();
         until("the nodes see each other", [&] {
-            return std::ranges::all_of(nodes_, [&](net::node const& one) { return one.alive_count() == count; });
+            return std::ranges::all_of(nodes_, [&](net::node const& one) { return one.alive_count() >= count; });
         });
     }
     net::node& add() {
         std::string const name = "n" + std::to_string(nodes_.size());
-        auto config = nodes_.empty() ? configured(name, std::nullopt) : configured(name, nodes_.front().local().port);
+        auto config = nodes_.empty() ? configured(name, seed_port_) : configured(name, nodes_.front().local().port);
         net::or_throw(
             nodes_.emplace_back(net::or_throw(net::node::create(loop_.get_executor(), std::move(config)))).start());
         return nodes_.back();
@@ -62,6 +64,7 @@ public:
     }
 
 private:
+    std::optional<std::uint16_t> seed_port_;
     asio::io_context loop_{1};
     std::deque<net::node> nodes_;
 };
