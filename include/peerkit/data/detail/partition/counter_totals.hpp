@@ -44,8 +44,9 @@ public:
                           value_handler done, map_machine::interest is_wanted);
     /// Erases the totals of all participants, one page at a time.
     PEERKIT_DECL void erase(std::string name, duration timeout, map_machine::completion done);
-    /// Makes every reachable participant reload its totals of these counters before its next increment.
-    PEERKIT_DECL void reload_everywhere(msg::reload_totals_request const& counters, std::function<void()> done);
+    /// Makes the participants reload their totals of these counters before their next increment. Fails if one that may
+    /// be alive is unreachable, because it would overwrite the stored total with its cached one.
+    PEERKIT_DECL void reload_everywhere(msg::reload_totals_request const& counters, map_machine::completion done);
     PEERKIT_DECL void handle(group::request const& request, msg::reload_totals_request const& counters);
 
     /// @see pending_calls::backlog

@@ -53,13 +53,23 @@ PEERKIT_DECL void counter_totals::erase(std::string name, duration timeout, map_
 }
 
 PEERKIT_DECL void counter_totals::reload_everywhere(msg::reload_totals_request const& counters,
-                                                    std::function<void()> done) {
-    if (counters.names.empty() || group_.members().empty()) return done();
-    auto const on_reloaded = when_all(group_.members().size(), [done = std::move(done)](auto const&) { done(); });
-    // A participant that is down has no cache left, so its failure must not fail the restore.
-    for (auto const& [id, participant] : group_.members())
-        group_.send(id, participant.token, counters, reload_timeout,
-                    [on_reloaded](auto const&) { on_reloaded(result<void>{}); });
+                                                    map_machine::completion done) {
+    if (counters.names.empty()) return done({});
+    auto const on_reloaded = when_all(group_.members().size(), std::move(done));
+    for (auto const& member : group_.members()) {
+        auto on_response = [this, on_reloaded, id = member.first,
+                            token = member.second.token](result<byte_view> const& body) {
+            using gossip::gossip_error;
+            bool const is_unreachable =
+                !body && (body.error() == gossip_error::request_timed_out || body.error() == gossip_error::no_path ||
+                          body.error() == gossip_error::not_reachable);
+            // A participant that has stopped or restarted has no cache left.
+            group::participant const* const current = group_.find(id);
+            bool const has_cache = current != nullptr && current->token == token && current->may_be_alive();
+            on_reloaded(is_unreachable && has_cache ? body : byte_view{});
+        };
+        group_.send(member.first, member.second.token, counters, reload_timeout, std::move(on_response));
+    }
 }
 
 PEERKIT_DECL void counter_totals::handle(group::request const& request, msg::reload_totals_request const& counters) {

@@ -152,7 +152,7 @@ PEERKIT_DECL void partitioned_machine::restore_frame(std::string const& frame, c
     }
     auto const on_written = when_all(entries->size(), [this, counters, done = std::move(done)](result<void> stored) {
         if (!stored) return done(stored);
-        totals_.reload_everywhere(counters, [done] { done({}); });
+        totals_.reload_everywhere(counters, done);
     });
     for (auto const& [key, value, deadline] : *entries) {
         client_.write(request_kind::write_key, {.key = key, .value = value, .ttl = store_.ttl_until(deadline)},

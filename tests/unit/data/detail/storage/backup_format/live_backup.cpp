@@ -109,6 +109,27 @@ TEST_CASE("increments continue from a restored counter on every node") {
     CHECK(c.hits(0).value() == 9);
 }
 
+TEST_CASE("restoring a counter fails while a participant that caches it is unreachable") {
+    tests::scratch_directory const scratch{tests::fast_parent()};
+    std::string const file = scratch.path("backup");
+    tests::partitioned_cluster c{3, tests::partitioned_cluster::first_is_client};
+    REQUIRE(c.add(0, 1, 5) == 1);
+    REQUIRE(c.run(1, c.map(1).back_up(file)));
+    REQUIRE(c.add(0, 1, 10) == 1);
+
+    c.net().partition({{0}});
+    CHECK_FALSE(c.run(1, c.map(1).restore(file), 1min));
+    c.net().heal();
+    REQUIRE(c.eventually([&] { return c.all_see_all(); }));
+    REQUIRE(c.run(1, c.map(1).restore(file), 1min));
+    REQUIRE(c.add(0, 1, 1) == 1);
+    CHECK(c.hits(1).value() == 6);
+
+    c.power_off(0);
+    c.run_for(30s);
+    CHECK(c.run(1, c.map(1).restore(file), 5s)); // a dead participant holds nothing up
+}
+
 TEST_CASE("a truncated backup restores nothing, and a full map fails the restore") {
     tests::scratch_directory const scratch{tests::fast_parent()};
     tests::replicated_cluster source{1};
