@@ -148,6 +148,11 @@ peerkit_add_test(sim.sweep.partitioned.sequential.2171 LABELS short_sweep
     ${checked} --partitioned --operations sequential --seeds 2171)
 peerkit_add_test(sim.sweep.partitioned.overlapping.2149 LABELS short_sweep
     ${checked} --partitioned --operations overlapping --seeds 2149)
+# Documented outages that the checker must accept: a new node whose seed is down, and a restored roster with a wiped node.
+foreach(seed IN ITEMS 4048 4098)
+    peerkit_add_test(sim.sweep.partitioned.overlapping.${seed} LABELS short_sweep
+        ${checked} --partitioned --operations overlapping --seeds ${seed})
+endforeach()
 # With default options: a backup, a full restart, a rollout, scaling in, an isolated node and successive crashes.
 foreach(seed IN ITEMS 147 47 65 421 579 1169)
     peerkit_add_test(sim.sweep.partitioned.single.${seed} LABELS short_sweep

@@ -12,6 +12,7 @@ before those that were built. Only if no test notices the bug that way, every fi
 compiled again."""
 
 import argparse
+import collections
 import concurrent.futures
 import json
 import os
@@ -130,10 +131,10 @@ class Tests:
             raise Broken(done.stderr[-2000:])
         return changed
 
-    def complaint(self, program: str, replaced: dict[str, pathlib.Path], filters: list[str], room: pathlib.Path) -> str | None:
-        """Runs the changed program with each filter. Returns the first test that fails."""
+    def complaint(self, program: str, replaced: dict[str, pathlib.Path], bug: Mutation, room: pathlib.Path) -> str | None:
+        """Runs the changed program. Returns the first test that fails."""
         changed = self.relink(program, replaced, room)
-        for some in filters:
+        for some in filters_for(changed, bug):
             try:
                 done = run([str(changed), "--abort-after=1", "--no-colors", some], self.build / "tests", 300)
             except subprocess.TimeoutExpired:
@@ -145,11 +146,24 @@ class Tests:
         return None
 
 
-def notice(tests: Tests, bug: Mutation) -> str | None:
-    """Returns the test that notices the bug, or None."""
+def filters_for(program: pathlib.Path, bug: Mutation) -> list[str]:
+    """Returns doctest filters that cover the whole program, starting with the cases most likely to fail: those of the
+    header's own test file, then those whose names share the rarest words with the bug's."""
     own = re.sub(r"/impl/(.*)\.[hi]pp$", r"/*\1.cpp", bug.path).replace(".hpp", ".cpp")
     own = re.sub(r"engine_\w+\.cpp$", "engine_core*", own)
-    filters = [f"--source-file=*/unit/{own}", f"--source-file-exclude=*/unit/{own}"]
+    others = f"--source-file-exclude=*/unit/{own}"
+    cases = run([str(program), "--list-test-cases", others], program.parent).stdout.splitlines()
+    scores: dict[str, float] = collections.defaultdict(float)
+    for stem in re.findall(r"\b\w{3,6}", bug.name):
+        matching = [case for case in cases if stem in case]
+        for case in matching:
+            scores[case] += 1 / len(matching)
+    likely = sorted(scores, key=lambda case: -scores[case])[:12]
+    return [f"--source-file=*/unit/{own}", *(f"--test-case={case.replace(',', '?')}" for case in likely), others]
+
+
+def notice(tests: Tests, bug: Mutation) -> str | None:
+    """Returns the test that notices the bug, or None."""
     with tempfile.TemporaryDirectory(dir=tests.build) as scratch:
         room = pathlib.Path(scratch)
         changed = room / "peerkit" / bug.path
@@ -167,14 +181,14 @@ def notice(tests: Tests, bug: Mutation) -> str | None:
         like = next(word for word in tests.link[some[0]] if word in tests.compile and "/generated/" in word)
         tests.translate(like, room / "bug.o", room / "bug.cpp", options)
         for program in programs:
-            if found := tests.complaint(program, {"": room / "bug.o"}, filters, room):
+            if found := tests.complaint(program, {"": room / "bug.o"}, bug, room):
                 return found
         replaced = {output: room / f"{number}.o" for number, output in enumerate(outputs)}
         with concurrent.futures.ThreadPoolExecutor(tests.jobs) as pool:
             list(pool.map(lambda output: tests.translate(output, replaced[output], first=["-I", str(room)]), outputs))
         for program in programs:
             linked = {output: made for output, made in replaced.items() if tests.has(program, output)}
-            if found := tests.complaint(program, linked, filters, room):
+            if found := tests.complaint(program, linked, bug, room):
                 return f"{found}; everything compiled again"
     return None
 

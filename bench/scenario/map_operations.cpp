@@ -61,7 +61,7 @@ void fill(one_loop& nodes, net::partitioned_map& map, std::size_t count) {
         if (started < count) map.set(numbered_key(started++), value, std::cref(on_written));
     };
     while (started < std::min<std::size_t>(count, 96)) map.set(numbered_key(started++), value, std::cref(on_written));
-    nodes.until("all keys are written", [&] { return finished == count; });
+    while (finished < count) nodes.until("a key is written", [&, before = finished] { return finished > before; });
 }
 
 /// The longest turns of the event loop, in CPU seconds.

@@ -16,7 +16,8 @@ import threading
 import time
 
 from map_operations import OperationsCase
-from replaced_nodes import main
+from porcupine import link
+from replaced_nodes import INSIDE, main
 
 KEYS = int(os.environ.get("PEERKIT_ROLLOUT_KEYS", "100000"))
 ROLLOUTS = int(os.environ.get("PEERKIT_ROLLOUTS", "20"))
@@ -60,10 +61,12 @@ class Balancer:
 
 
 class Rollouts(OperationsCase):
+    key_count, rollouts, loaders = KEYS, ROLLOUTS, CLIENTS
+
     def setUp(self):
         super().setUp()
         self.balancer = Balancer()
-        self.sent, self.acknowledged = [0] * KEYS, [0] * KEYS
+        self.sent, self.acknowledged = [0] * self.key_count, [0] * self.key_count
         self.anomalies, self.calls = [], [0] * CLIENTS
 
     def write(self, key):
@@ -86,10 +89,10 @@ class Rollouts(OperationsCase):
 
         def run(client):
             while not stopped.wait(0.01):
-                key = random.randrange(client, KEYS, CLIENTS)
+                key = random.randrange(client, self.key_count, CLIENTS)
                 self.write(key)
                 self.read(key)
-                self.read(random.randrange(KEYS))
+                self.read(random.randrange(self.key_count))
                 self.calls[client] += 3
 
         with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
@@ -106,8 +109,8 @@ class Rollouts(OperationsCase):
         while page := json.loads(self.balancer.call("GET", f"?limit=1000{after}")[1])["values"]:
             versions.update((item["key"], int(item["value"])) for item in page)
             after = f"&after={page[-1]['key']}"
-        self.assertEqual(len(versions), KEYS)
-        self.assertEqual([key for key in range(KEYS) if not oldest[key] <= versions[f"k{key}"] <= newest[key]], [])
+        self.assertEqual(len(versions), self.key_count)
+        self.assertEqual([key for key in range(self.key_count) if not oldest[key] <= versions[f"k{key}"] <= newest[key]], [])
 
     def join(self, *numbers):
         for number in numbers:
@@ -118,11 +121,14 @@ class Rollouts(OperationsCase):
 
     def test_no_call_fails_and_no_read_is_stale(self):
         self.join(*range(5))
-        with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
-            list(pool.map(self.write, range(KEYS)))
+        with concurrent.futures.ThreadPoolExecutor(self.loaders) as pool:
+            list(pool.map(self.write, range(self.key_count)))
+        for node in self.nodes:  # close the loaders' connections before the node times them out
+            self.balancer.remove(node.api)
+            self.balancer.add(node.api)
         backup = self.scratch / "backup"
         with self.load():
-            for rollout in range(ROLLOUTS):
+            for rollout in range(self.rollouts):
                 began = time.monotonic()
                 for number in range(5):
                     self.balancer.remove(self.nodes[number].api)
@@ -155,6 +161,21 @@ class Rollouts(OperationsCase):
         self.check_all(before_backup, after_backup)
         for node in self.nodes:
             self.balancer.remove(node.api)
+
+
+class DistantRollouts(Rollouts):
+    """The same at 100 ms RTT, and at a tenth of the size."""
+
+    key_count, rollouts, loaders = KEYS // 10, max(ROLLOUTS // 10, 1), 64
+
+    def setUp(self):
+        if INSIDE not in os.environ or not os.access(link.DEVICE, os.R_OK | os.W_OK):
+            self.skipTest(f"this needs a network namespace and {link.DEVICE}")
+        self.addCleanup(link.Link(rtt_seconds=0.1).close)
+        super().setUp()
+
+    def start(self, number, *flags):
+        return self.start_at(number, link.LOCAL, link.REMOTE, *flags)
 
 
 if __name__ == "__main__":

@@ -34,10 +34,10 @@ expect() {
     [[ $outcome == "$1 "* ]] || { echo "    expected: $1"; status=1; }
 }
 
-[ $# -gt 0 ] || set -- ROLLOUT CRASHES SUSPICION SCALING SHUTDOWN OVERLOAD
+[ $# -gt 0 ] || set -- ROLLOUT CRASHES SUSPICION SCALING STANDBY SHUTDOWN OVERLOAD
 for scenario in "$@"; do
     expect holds "$scenario"
-    # Release 0.2 scales safely as long as every drain runs to completion.
-    [ "$scenario" = SCALING ] || expect fails "$scenario" RULES_0_2
+    # Release 0.2 scales safely as long as every drain runs to completion, and has no standby nodes.
+    [[ $scenario =~ SCALING|STANDBY ]] || expect fails "$scenario" RULES_0_2
 done
 exit $status

@@ -8,6 +8,7 @@
  *   CRASHES    in memory; a node may crash whenever the survivors have stopped transferring data
  *   SUSPICION  in memory; any two nodes may be suspected falsely at the same time
  *   SCALING    in memory; nodes join and drain concurrently
+ *   STANDBY    as SCALING, and nodes may also step down for a failing disk and return, so that an earlier view recurs
  *   SHUTDOWN   on disk; three nodes stop and restart in any order, all within `wait_for_return`
  *   OVERLOAD   in memory; nodes crash at any time, so data may be lost, but not silently
  *
@@ -16,6 +17,9 @@
  * pace. There are no network partitions, because the map makes no promises during one.
  */
 #define NODES 4
+#ifdef STANDBY
+#define SCALING
+#endif
 #ifdef SHUTDOWN
 #define EVENTS 3 /* the number of stops, drains or suspicions */
 #define HAS_DISKS true
@@ -211,6 +215,14 @@ end:
            HAS(running & (members >> 4), n) && AGREES(n) && IS_HANDED_OFF(n) ->
            stop(n);
            drained = (HAS_DISKS -> 0 : drained | BIT(n))
+       }
+#endif
+#ifdef STANDBY
+    :: d_step { /* To its peers, a standby looks like a draining node. It applies its own announcement at once. */
+           HAS(running & (members >> 4), n) ->
+           adopt_view(n);
+           members = members & ~BIT(n + 4);
+           adopt_view(n)
        }
 #endif
 #ifdef SUSPICION

@@ -8,7 +8,7 @@ import time
 import unittest
 from collections.abc import Callable
 
-from replaced_nodes import PATIENCE, PROGRAM, Node
+from replaced_nodes import BASE, PATIENCE, PROGRAM, Node
 
 
 class NodeCase(unittest.TestCase):
@@ -25,6 +25,20 @@ class NodeCase(unittest.TestCase):
         """A node that answers."""
         node = Node(self.scratch, number, name)
         node.command += flags
+        return self.launch(node)
+
+    def start_at(self, number: int, bind: str, address: str, *flags: str | pathlib.Path) -> Node:
+        """Starts a node that its peers reach at `address`. It has the default timing profile, which tolerates slow links
+        and busy machines better than the one that `start` uses."""
+        node = Node(self.scratch, number)
+        node.command = [
+            PROGRAM, "--name", f"n{number}", "--network-key-file", self.scratch / "net.psk",
+            "--bind", bind, "--advertise", address, "--dial-only", address, "--port", BASE + number,
+            "--api-bind", "127.0.0.1", "--api-port", node.api,
+            "--discover", "static", "--peers", ",".join(f"{address}:{BASE + seed}" for seed in range(4)), *flags]
+        return self.launch(node)
+
+    def launch(self, node: Node) -> Node:
         self.nodes.append(node)
         node.start()
         self.addCleanup(node.kill)

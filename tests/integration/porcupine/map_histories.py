@@ -21,7 +21,7 @@ from harness.node_case import NodeCase
 from porcupine import history, link
 from porcupine.membership import Membership, has_synced
 from porcupine.workload import MAP, Workload
-from replaced_nodes import BASE, INSIDE, PROGRAM, Node, own_network
+from replaced_nodes import INSIDE, PROGRAM, own_network
 
 CHECKER = BUILD / "porcupine/porcupine"
 NODES = 4
@@ -60,19 +60,8 @@ class HistoryCase(NodeCase):
         return self.agree() and all(map(has_synced, self.running()))
 
     def add_node(self):
-        """Uses the default timing profile, which tolerates a busy machine better than the harness's."""
-        node = Node(self.scratch, len(self.nodes))
         bind, address = (link.LOCAL, link.REMOTE) if self.link else ("127.0.0.1", "127.0.0.1")
-        node.command = [
-            PROGRAM, "--name", f"n{node.number}", "--network-key-file", self.scratch / "net.psk",
-            "--bind", bind, "--advertise", address, "--dial-only", address, "--port", BASE + node.number,
-            "--api-bind", "127.0.0.1", "--api-port", node.api, "--map", self.map_flag,
-            "--discover", "static", "--peers", ",".join(f"{address}:{BASE + seed}" for seed in range(NODES))]
-        self.nodes.append(node)
-        node.start()
-        self.addCleanup(node.kill)
-        self.until(node.alive, "the node responds")
-        return node
+        return self.start_at(len(self.nodes), bind, address, "--map", self.map_flag)
 
     def start_cluster(self, rtt_seconds=0):
         if rtt_seconds:

@@ -133,25 +133,25 @@ private:
         sim::disk const& disk = cluster_.disk_of(machine);
         auto const previous =
             std::ranges::find(run_.processes.rbegin(), run_.processes.rend(), name, &process::machine);
+        bool const has_map_files =
+            std::ranges::any_of(disk.files, [](auto const& file) { return file.first.starts_with(map_directory); });
         if (previous != run_.processes.rend()) {
-            if (std::ranges::any_of(disk.files, [](auto const& file) { return file.first.starts_with(map_directory); }))
-                previous->disk_reopened = now;
+            if (has_map_files) previous->disk_reopened = now;
             if (!disk.node_state && cluster_.seed_endpoints() == std::vector{cluster_.endpoint_of(machine)})
                 run_.faults.push_back({fault_kind::lone_seed, {now, now}, name});
         }
-        record_missing_seed(machine, now);
+        record_missing_seed(machine, now, has_map_files && !run_.settings.is_replicated());
         run_.processes.push_back({.machine = name, .life = {now}, .is_relay = cluster_.is_relay(machine)});
         return run_.processes.size() - 1;
     }
 
-    /// Without stored peers, the nodes that start before their only seed cannot find each other. A persistent
-    /// partitioned map needs no such excuse, because it waits for its roster.
-    void record_missing_seed(sim::node_index machine, instant now) {
-        bool const has_roster = !run_.settings.is_replicated() && run_.settings.is_persistent();
-        if (has_roster || cluster_.seed_endpoints() != std::vector{cluster_.endpoint_of(0)}) return;
+    /// Without stored peers, the nodes that start before their only seed cannot find each other. A node with a
+    /// stored roster needs no such excuse, because it waits for the nodes on it.
+    void record_missing_seed(sim::node_index machine, instant now, bool has_roster) {
+        if (cluster_.seed_endpoints() != std::vector{cluster_.endpoint_of(0)}) return;
         if (machine == 0) {
             for (std::size_t const index : std::exchange(awaiting_seed_, {})) run_.faults[index].time.end = now;
-        } else if (!running_.contains(0) && !cluster_.disk_of(machine).node_state) {
+        } else if (!has_roster && !running_.contains(0) && !cluster_.disk_of(machine).node_state) {
             awaiting_seed_.push_back(run_.faults.size());
             run_.faults.push_back({fault_kind::isolation, {now}, cluster_.name_of(machine)});
         }

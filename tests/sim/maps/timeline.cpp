@@ -160,7 +160,8 @@ void timeline::add_shutdown(instant start) {
     // A node that stopped shortly before is still on the stored rosters, so the wait for it starts again.
     instant rosters_stored = start;
     for (fault const& injected : run_.faults) {
-        if (injected.kind == fault_kind::rollback && injected.time.contains(start))
+        // A restore that kills the nodes takes no time, and their exits are timestamped nanoseconds after it.
+        if (injected.kind == fault_kind::rollback && injected.time.overlaps({start - 1ms, start}))
             rosters_stored = injected.time.start;
     }
     bool const awaits_failed_node =

@@ -83,11 +83,17 @@ TEST_CASE("a node whose disk is full passes its partitions on, and takes them ba
 }
 
 TEST_CASE("the last healthy node hands off to one that stepped down for a full disk") {
-    partitioned_cluster c{2, {.copies = 1}, {.directory = "maps"}};
+    // The clients confirm the leaving node's announcement before the paused standby has reacted to it.
+    auto const two_store = [](tests::node_index i) {
+        return peerkit::data::partition_options{.copies = 1, .weight = i < 2 ? 1U : 0U};
+    };
+    partitioned_cluster c{8, two_store, tests::everywhere(peerkit::data::map_options{.directory = "maps"})};
     c.disk_of(0).fill();
     c.fill(1, 200, "v");
     REQUIRE(c.copies_at_rest() == 200);
     REQUIRE(c.map(0).status().keys == 0);
+    c.pause(0);
+    c.after(900ms, [&] { c.resume(0); });
     c.after(2s, [&] { c.disk_of(0).capacity = peerkit::sim::disk::unlimited; });
     c.shut_down(1);
     CHECK(c.map(0).status().keys == 200);
