@@ -65,6 +65,29 @@ class Operations(OperationsCase):
         self.assertEqual(self.keys("sessions"), set(KEYS))
         self.assertIn("nowhere to drain to", self.call("drain", status=1))
 
+    def test_drain_refuses_while_a_replicated_map_has_no_other_replica(self):
+        self.form(1, "--map", "flags")
+        self.fill("flags")
+        self.assertIn("only replica of the map flags", self.call("drain", status=1))
+        self.start(1, "--map", "flags")
+        self.settle(0, 1)
+        self.assertIn("is drained", self.call("drain"))
+
+    def test_a_replica_that_only_another_node_awaits_can_be_forgotten(self):
+        def absent():
+            return [len(self.maps(node)["sessions"]["replication"]["absent"]) for node in (0, 1)]
+
+        self.form(3, "--map", "sessions=1", "--map-wait-for-return", "600", stored=True)
+        self.fill("sessions")
+        for node in self.nodes[1:]:
+            node.kill()
+        self.until(lambda: self.request("GET", "/members?departed=yes")[1].count(b'"state":"dead"') == 2, "both are dead")
+        self.call("forget", "n2")
+        self.nodes[1].start()
+        self.until(lambda: self.is_ready(1) and absent() == [0, 1], "only n1 is waiting")
+        self.call("forget", "n2")
+        self.assertEqual(absent(), [0, 0])
+
     def test_a_node_that_cannot_hand_off_names_the_map_and_fails(self):
         self.form(2, "--map", "files=1", "--map-size", "1")
         self.fill("files", b"v" * 20_000)
@@ -92,6 +115,7 @@ class Operations(OperationsCase):
         self.until(lambda: self.metric("map_unavailable_partitions") > 0, "partitions are unavailable")
         self.assertIn("unavailable partitions", self.call("status", "--format", "text"))
         self.assertEqual(self.request("GET", "/maps/sessions")[0], 503)
+        self.assertIn("run accept-loss", self.call("backup", "sessions", self.scratch / "backup", status=1))
         self.call("accept-loss", "sessions")
         self.assertEqual(len(self.keys("sessions")), kept)
         self.assertGreater(self.metric("map_lost_partitions_total"), 0)

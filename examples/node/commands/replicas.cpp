@@ -46,9 +46,19 @@ std::map<std::string, replication_report> partitioned_maps(std::string const& ap
     return maps;
 }
 
+/// Replicated maps are not handed off, so another node must already have them.
+void check_replicated_maps(node_answer const& health) {
+    for (simdjson::dom::element const& map : health.list("maps")) {
+        if (text_of(map, "kind") == "replicated" && number_of(map, "holders") == 1 && number_of(map, "keys") != 0)
+            throw refusal{exit_failed, "this node has the only replica of the map " + text_of(map, "name") +
+                                           "; open the map on another node, and wait until that node is ready"};
+    }
+}
+
 } // namespace
 
 int drain(api_target const& node) {
+    check_replicated_maps(node_answer{node.where, "/health"});
     for (auto const& [name, map] : partitioned_maps(node.where))
         change(node, "POST", "/drain/" + escaped(name), {}, operation_timeout);
     std::string printed;
@@ -68,6 +78,7 @@ int drain(api_target const& node) {
             put_line("The handoff has stalled. Run `peerkit-node status` on the other nodes, whose maps may be full.");
     }
     node_answer const health{node.where, "/health"};
+    check_replicated_maps(health); // the other replicas may have stopped in the meantime
     for (simdjson::dom::element const& map : health.list("maps")) {
         for (std::string const& problem : texts_in(map, "problems")) put_line("Warning: " + problem);
     }
@@ -82,21 +93,29 @@ int forget_replica(member_choice const& which) {
         return std::ranges::any_of(
             members, [&](known_member const& member) { return member.id == id && member.name == which.member; });
     };
+    auto const matches = [&](std::string const& id) {
+        return has_name(id) || (!which.member.empty() && id.starts_with(which.member));
+    };
     // After a restart of the cluster, an absent replica is known only by its id.
     std::set<std::string> chosen;
     std::string others;
     for (auto const& [name, map] : maps) {
         for (std::string const& id : map.absent) {
-            if (has_name(id) || (!which.member.empty() && id.starts_with(which.member)))
+            if (matches(id))
                 chosen.insert(id);
             else if (others.find(id.substr(0, 16)) == std::string::npos)
                 others.append(others.empty() ? "; it is waiting for " : ", ").append(id.substr(0, 16));
         }
     }
+    // Each node has its own roster, so another may still be waiting for a member that this one has given up on.
+    if (chosen.empty() && !maps.empty()) {
+        for (known_member const& member : members) {
+            if ((member.state == "dead" || member.state == "left") && matches(member.id)) chosen.insert(member.id);
+        }
+    }
     if (chosen.empty())
-        throw refusal{exit_failed,
-                      which.api.where + " has no absent replica called " + which.member + others +
-                          "; a node counts as absent from when it is suspected until its keys are re-replicated"};
+        throw refusal{exit_failed, which.api.where + " has no absent replica called " + which.member + others +
+                                       "; run this on a node whose status lists the replica as absent"};
     if (chosen.size() > 1 && !std::ranges::all_of(chosen, has_name))
         throw refusal{exit_failed, "several absent replicas match " + which.member + "; give more of the id"};
     for (std::string const& id : chosen) {

@@ -59,9 +59,9 @@ void held_data::before_leaving(reporter& log) {
 bool held_data::report_sole_copies(reporter& log) const {
     auto const warn_if_last = [&](std::string const& name, data::map_status const& status) {
         if (has_directory_ || status.keys == 0) return;
-        log.log(log_level::warning, "no node is left to take over the map " + name + ", so this node's " +
-                                        std::to_string(status.keys) +
-                                        " keys are discarded; use --state-dir to keep them");
+        log.log(log_level::warning, "no node is left to take over the map " + name +
+                                        ", so this node's keys are discarded (" + std::to_string(status.keys) +
+                                        " in all); use --state-dir to keep them");
     };
     for (auto const& [name, map] : replicated_) {
         if (map.status().holders == 1) warn_if_last(name, map.status());

@@ -35,6 +35,16 @@ namespace net::detail {
     };
 }
 
+[[nodiscard]] inline http_response backup_refusal(error const& why) {
+    if (why == data::data_error::unavailable)
+        return api_error(503, "the backup would be incomplete, because some partitions are unavailable; start their "
+                              "replicas, or run accept-loss");
+    if (why == data::data_error::partitions_lost)
+        return api_error(503, "the backup would be incomplete, because some partitions were lost recently; run "
+                              "accept-loss to back up the rest");
+    return data_refusal(why);
+}
+
 [[nodiscard]] inline http_response value_response(result<std::optional<std::string>> const& value) {
     if (!value) return data_refusal(value.error());
     if (!*value) return api_error(404, "this key has no value");
@@ -327,7 +337,7 @@ PEERKIT_DECL void data_routes::read_backup_page(api_call const& call, http_respo
         from.refuse("cursor", "copy it from the Peerkit-Cursor header of the previous page");
     if (auto const fault = from.finish()) return to(api_error(400, fault->why));
     auto on_page = [answer = std::make_shared<http_responder>(std::move(to))](result<data::detail::backup_page> page) {
-        if (!page) return (*answer)(data_refusal(page.error()));
+        if (!page) return (*answer)(backup_refusal(page.error()));
         http_response response = value_response(std::move(page->bytes));
         if (page->next) response.headers.emplace_back("Peerkit-Cursor", to_hex(as_bytes(*page->next)));
         (*answer)(std::move(response));
