@@ -52,6 +52,7 @@ TEST_CASE("an increment queued behind a write keeps its own timeout") {
         c.state_machine(0).add("hits", 1, {}, timeout, [&, start = c.elapsed()](auto const&) {
             latencies.emplace_back(std::chrono::round<std::chrono::seconds>(c.elapsed() - start));
         });
+        if (timeout == 5s) c.run_for(2s); // its lookup has failed by then, and its write is in flight
     }
     c.run_for(10s);
     CHECK(latencies == std::vector<peerkit::duration>{1s, 5s, 8s});
@@ -60,8 +61,10 @@ TEST_CASE("an increment queued behind a write keeps its own timeout") {
 TEST_CASE("an increment does not revive a total that has just expired") {
     partitioned_cluster c{3};
     for (int round = 0; round < 5; ++round) {
-        REQUIRE(c.add(0, 1, 5, 1ms) == 1);
-        c.run_for(2ms);
+        REQUIRE(c.add(0, 1, 5, 50ms) == 1);
+        // Otherwise the primary would expire its record first, and reject the stale total by itself.
+        for (tests::node_index i = 0; i < 3; ++i) c.set_wall_clock_offset(i, -200ms * (round + 1));
+        c.run_for(51ms);
         REQUIRE(c.add(0, 1, 1, 5s) == 1);
         CHECK(c.hits(1).value() == 1);
         c.run_for(6s);

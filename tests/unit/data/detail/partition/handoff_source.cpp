@@ -93,7 +93,7 @@ TEST_CASE("the last healthy node hands off to one that stepped down for a full d
     REQUIRE(c.copies_at_rest() == 200);
     REQUIRE(c.map(0).status().keys == 0);
     c.pause(0);
-    c.after(900ms, [&] { c.resume(0); });
+    c.after(1500ms, [&] { c.resume(0); });
     c.after(2s, [&] { c.disk_of(0).capacity = peerkit::sim::disk::unlimited; });
     c.shut_down(1);
     CHECK(c.map(0).status().keys == 200);
