@@ -7,8 +7,10 @@
 #include <chrono>
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include <support/data_clusters.hpp>
+#include <support/lone_host.hpp>
 
 using namespace std::chrono_literals;
 using tests::node_index;
@@ -50,4 +52,20 @@ TEST_CASE("calls fail over from a primary that stalls, but keeps refuting its su
         CHECK(c.count_of(2, 100, "v") == 100);
         c.run_for(3s);
     }
+}
+
+TEST_CASE("a request to a suspect fails before its timeout, but not while it could still undo its retry") {
+    using peerkit::data::detail::request_router;
+    peerkit::node_id const healthy = tests::numbered_id(1), suspect = tests::numbered_id(2);
+    tests::lone_host host;
+    request_router router{host, [&] { return request_router::peer_tokens{{healthy, 1}}; }};
+    std::vector<peerkit::node_id> ended;
+    for (peerkit::node_id const& peer : {healthy, suspect})
+        router.send(peer, {}, 1min, [&, peer](auto const&) { ended.push_back(peer); });
+    host.pass(1500ms);
+    router.on_tick();
+    CHECK(ended.empty());
+    host.pass(500ms);
+    router.on_tick();
+    CHECK(ended == std::vector{suspect});
 }

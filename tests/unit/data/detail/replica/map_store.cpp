@@ -64,8 +64,11 @@ TEST_CASE("an expired value is freed first, and its tombstone later") {
 TEST_CASE("no expired value is freed while the clocks disagree") {
     small_map s;
     REQUIRE(s.write("k", "v", 1h));
-    s.store.clock().add_sample(tests::numbered_id(1), s.host.wall);
+    auto const true_time = s.host.wall;
+    SUBCASE("after they have agreed") { s.store.clock().add_sample(tests::numbered_id(1), true_time); }
+    SUBCASE("from the start") {}
     s.host.wall += to_microseconds(8'760h);
+    s.store.clock().add_sample(tests::numbered_id(1), true_time);
     s.store.on_tick();
     CHECK(s.store.values() == 1);
 }
