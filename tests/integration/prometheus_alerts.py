@@ -299,7 +299,8 @@ class Alerts(PrometheusCase):
         for _ in range(4):
             self.add("--map", "m=2", "--map-wait-for-return", "600")
         nodes = self.start(4)
-        for number in range(20):
+        # Empty partitions are re-replicated at once, so some key must have both of its replicas on n2 and n3.
+        for number in range(200):
             self.assertEqual(put(nodes[0], f"k{number}", b"v"), 200)
         nodes[3].kill()
         self.assertIn("fewer than 2 replicas", self.follow(self.fires("PeerkitMapUnderReplicated", "map", "m"), nodes[0]))
