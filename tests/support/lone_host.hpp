@@ -9,6 +9,7 @@
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/host.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -54,6 +55,7 @@ struct lone_host final : peerkit::data::detail::host {
     std::deque<sent_request> requests;
     std::vector<bytes> answers;
     std::vector<peerkit::error> notices;
+    peerkit::time_point next_wake = peerkit::never;
 
     void pass(peerkit::duration span) {
         time += span;
@@ -103,7 +105,7 @@ struct lone_host final : peerkit::data::detail::host {
         requests.push_back({to, std::move(payload), std::move(then)});
     }
     void respond(peerkit::gossip::request_id, bytes answer) override { answers.push_back(std::move(answer)); }
-    void wake_at(peerkit::time_point) override {}
+    void wake_at(peerkit::time_point when) override { next_wake = std::min(next_wake, when); }
     void notify(peerkit::error what, std::string) override { notices.push_back(what); }
 };
 

@@ -10,13 +10,16 @@
 #include <peerkit/wire/detail/data/replica_messages.hpp>
 
 #include <cstddef>
+#include <deque>
 #include <functional>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 /// Responds to `anti_entropy_client` from the current state of the store. It keeps no state per client and never
-/// changes a record.
+/// changes a record. A handoff sends dozens of range queries at once, so these are spread over several turns of the
+/// event loop.
 class anti_entropy_server {
 public:
     anti_entropy_server(group& participants, map_store& store) noexcept : group_{participants}, store_{store} {}
@@ -25,12 +28,19 @@ public:
     std::function<msg::sync_status()> status;
 
     PEERKIT_DECL void handle(group::request const& incoming, msg::open_sync_request const& request);
-    PEERKIT_DECL void handle(group::request const& incoming, msg::sync_ranges_request const& request);
+    PEERKIT_DECL void handle(group::request const& incoming, msg::sync_ranges_request request);
+    PEERKIT_DECL void on_tick();
 
 private:
     /// At up to 18 bytes each, this many version vector entries fit in one response.
     static constexpr std::size_t max_versions_per_page = 3'000;
+    /// About three full responses.
+    static constexpr std::size_t max_bytes_per_tick = std::size_t{128} << 10U;
+    /// Beyond this, requests are served without yielding.
+    static constexpr std::size_t max_queued = 256;
 
+    PEERKIT_DECL void serve_queued();
+    PEERKIT_DECL void serve(gossip::request_id id, msg::sync_ranges_request const& request);
     PEERKIT_DECL static void add_versions(version_vector const& versions, msg::open_sync_request const& request,
                                           msg::open_sync_response& response);
     /// Returns false if the response filled up before the end of the range.
@@ -39,6 +49,8 @@ private:
 
     group& group_;
     map_store& store_;
+    std::deque<std::pair<gossip::request_id, msg::sync_ranges_request>> queue_;
+    std::size_t bytes_since_tick_ = 0;
 };
 
 } // namespace data::detail

@@ -289,6 +289,7 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
     refresh_placement();
     follow_disk_state();
     store_.on_tick();
+    sync_server_.on_tick();
     handoff_.on_tick();
     monitor_.on_tick();
     if (problems_.is_log_due()) problems_.log(problems());

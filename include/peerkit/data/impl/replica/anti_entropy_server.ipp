@@ -36,10 +36,28 @@ PEERKIT_DECL void anti_entropy_server::handle(group::request const& incoming, ms
     group_.respond(incoming.id, response);
 }
 
-PEERKIT_DECL void anti_entropy_server::handle(group::request const& incoming, msg::sync_ranges_request const& request) {
+PEERKIT_DECL void anti_entropy_server::handle(group::request const& incoming, msg::sync_ranges_request request) {
+    queue_.emplace_back(incoming.id, std::move(request));
+    serve_queued();
+}
+
+PEERKIT_DECL void anti_entropy_server::on_tick() {
+    bytes_since_tick_ = 0;
+    serve_queued();
+}
+
+PEERKIT_DECL void anti_entropy_server::serve_queued() {
+    for (; !queue_.empty(); queue_.pop_front()) {
+        if (bytes_since_tick_ >= max_bytes_per_tick && queue_.size() <= max_queued)
+            return group_.node().wake_at(group_.node().now());
+        serve(queue_.front().first, queue_.front().second);
+    }
+}
+
+PEERKIT_DECL void anti_entropy_server::serve(gossip::request_id id, msg::sync_ranges_request const& request) {
     // If the partition has been released since `open_sync`, the client would mistake its records for deleted ones.
     replica const* const local = store_.find(static_cast<std::size_t>(request.partition));
-    if (local == nullptr || request.writer != local->writer()) return group_.reject(incoming.id, data_error::other_run);
+    if (local == nullptr || request.writer != local->writer()) return group_.reject(id, data_error::other_run);
 
     byte_sink payload = group::begin_response();
     msg::sync_ranges_builder response{payload, local->floor()};
@@ -50,7 +68,8 @@ PEERKIT_DECL void anti_entropy_server::handle(group::request const& incoming, ms
         else if (!add_records(local->records(), query, response))
             break;
     }
-    group_.node().respond(incoming.id, payload.take());
+    bytes_since_tick_ += payload.size();
+    group_.node().respond(id, payload.take());
 }
 
 PEERKIT_DECL void anti_entropy_server::add_versions(version_vector const& versions,

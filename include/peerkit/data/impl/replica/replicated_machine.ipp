@@ -188,6 +188,7 @@ PEERKIT_DECL void replicated_machine::on_event(gossip::event const& event) {
 PEERKIT_DECL void replicated_machine::on_tick() {
     group_.on_tick();
     store_.on_tick();
+    sync_server_.on_tick();
     subscriber_.on_tick();
     publisher_.on_tick();
     acks_.poll();
