@@ -179,6 +179,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/broadcasts.hpp
     peerkit/gossip/detail/budget.hpp
     peerkit/gossip/detail/compressor.hpp
+    peerkit/gossip/detail/connection_table.hpp
     peerkit/gossip/detail/dial_backs.hpp
     peerkit/gossip/detail/double_addresses.hpp
     peerkit/gossip/detail/engine_context.hpp
@@ -200,6 +201,7 @@ set(peerkit_core_headers
     peerkit/gossip/detail/own_record.hpp
     peerkit/gossip/detail/own_relays.hpp
     peerkit/gossip/detail/pair_keys.hpp
+    peerkit/gossip/detail/path_selector.hpp
     peerkit/gossip/detail/policy_calls.hpp
     peerkit/gossip/detail/probe.hpp
     peerkit/gossip/detail/probe_list.hpp

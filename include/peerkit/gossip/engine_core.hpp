@@ -377,13 +377,13 @@ public:
     /// hidden and have no relay.
     template <typename F>
     void for_each_cut_off(F&& f) const {
-        if (member_paths_.empty()) return;
+        if (paths_.members().empty()) return;
         table_.for_each([&](slot at, member const& row) {
-            if (auto const since = member_paths_.cut_off_since(*this, at)) f(view(at, row), *since);
+            if (auto const since = paths_.members().cut_off_since(*this, at)) f(view(at, row), *since);
         });
     }
     /// Returns when this node last found such a member.
-    [[nodiscard]] time_point last_cut_off() const noexcept { return member_paths_.last_cut_off(); }
+    [[nodiscard]] time_point last_cut_off() const noexcept { return paths_.members().last_cut_off(); }
     /// Returns whether a live member that announces this address has a relay. That can be this node.
     [[nodiscard]] PEERKIT_DECL bool has_relay_at(ip_endpoint const& where) const noexcept;
     /// Returns the live members in the order of the ring: each one probes the next, and the last one the first. Empty
@@ -525,8 +525,6 @@ private:
     PEERKIT_DECL void pass_relay(stream_state& s);
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
     /// The record of another member is new.
-    PEERKIT_DECL void note_paths(slot at, bool same_run);
-    PEERKIT_DECL void tick_paths();
 
     // impl/engine_access.ipp
     PEERKIT_DECL void apply_access(bool ask_about_records);
@@ -554,13 +552,11 @@ private:
     PEERKIT_DECL void on_progress(stream_state& s, std::uint64_t bytes_read);
     PEERKIT_DECL void report_progress();
     PEERKIT_DECL void on_report_overdue(stream_state& s);
-    PEERKIT_DECL void outdate_connections(wire::record_view const& before, wire::record_view const& now) noexcept;
     PEERKIT_DECL void make_place(ip_address const& from);
     [[nodiscard]] PEERKIT_DECL bool write_handshake(stream_state& s);
     [[nodiscard]] PEERKIT_DECL short_id dialled_for(stream_state const& s) noexcept;
     PEERKIT_DECL void read_handshake(stream_state& s, byte_span message);
     PEERKIT_DECL void meet_peer(stream_state& s, detail::stream_session::peer const& who);
-    [[nodiscard]] PEERKIT_DECL bool may_stay(short_id key) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool dial_with_other_key(stream_state const& refused);
 
     // impl/engine_running.ipp

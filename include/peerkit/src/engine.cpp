@@ -37,6 +37,7 @@
 #include <peerkit/gossip/impl/broadcast_freshness.ipp>
 #include <peerkit/gossip/impl/broadcast_tallies.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
+#include <peerkit/gossip/impl/connection_table.ipp>
 #include <peerkit/gossip/impl/contact_notes.ipp>
 #include <peerkit/gossip/impl/dial_backs.ipp>
 #include <peerkit/gossip/impl/double_addresses.ipp>
@@ -75,6 +76,7 @@
 #include <peerkit/gossip/impl/own_record.ipp>
 #include <peerkit/gossip/impl/own_relays.ipp>
 #include <peerkit/gossip/impl/pair_keys.ipp>
+#include <peerkit/gossip/impl/path_selector.ipp>
 #include <peerkit/gossip/impl/probe.ipp>
 #include <peerkit/gossip/impl/probe_list.ipp>
 #include <peerkit/gossip/impl/probing.ipp>

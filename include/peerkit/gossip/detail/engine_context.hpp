@@ -20,17 +20,15 @@
 #include <peerkit/gossip/detail/address_proofs.hpp>
 #include <peerkit/gossip/detail/broadcasts.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
-#include <peerkit/gossip/detail/dial_backs.hpp>
+#include <peerkit/gossip/detail/connection_table.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/entries.hpp>
 #include <peerkit/gossip/detail/journal.hpp>
-#include <peerkit/gossip/detail/known_relays.hpp>
 #include <peerkit/gossip/detail/late_frames.hpp>
-#include <peerkit/gossip/detail/member_paths.hpp>
 #include <peerkit/gossip/detail/own_addresses.hpp>
 #include <peerkit/gossip/detail/own_record.hpp>
-#include <peerkit/gossip/detail/own_relays.hpp>
 #include <peerkit/gossip/detail/pair_keys.hpp>
+#include <peerkit/gossip/detail/path_selector.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/detail/probe.hpp>
 #include <peerkit/gossip/detail/probing.hpp>
@@ -52,7 +50,6 @@
 #include <peerkit/membership/detail/known_sources.hpp>
 #include <peerkit/membership/detail/place_index.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
-#include <peerkit/membership/detail/return_paths.hpp>
 #include <peerkit/membership/detail/slot_index.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/membership/member_table.hpp>
@@ -122,16 +119,16 @@ public:
     // The parts that others need.
     [[nodiscard]] gossip::accusations& accusations() noexcept { return accusations_; }
     [[nodiscard]] gossip::broadcasts& broadcasts() noexcept { return broadcasts_; }
-    [[nodiscard]] gossip::dial_backs& dial_backs() noexcept { return dial_backs_; }
     [[nodiscard]] gossip::entries& entries() noexcept { return entries_; }
     [[nodiscard]] gossip::own_addresses& own_addresses() noexcept { return own_addresses_; }
     [[nodiscard]] gossip::own_record& own_record() noexcept { return own_record_; }
-    [[nodiscard]] gossip::own_relays& own_relays() noexcept { return own_relays_; }
-    [[nodiscard]] gossip::own_relays const& own_relays() const noexcept { return own_relays_; }
-    [[nodiscard]] member_paths& paths() noexcept { return member_paths_; }
+    [[nodiscard]] connection_table& connections() noexcept { return connections_; }
+    [[nodiscard]] connection_table const& connections() const noexcept { return connections_; }
+    [[nodiscard]] path_selector& paths() noexcept { return paths_; }
+    [[nodiscard]] path_selector const& paths() const noexcept { return paths_; }
     [[nodiscard]] gossip::probing& probing() noexcept { return probing_; }
     [[nodiscard]] gossip::relaying& relaying() noexcept { return relaying_; }
-    [[nodiscard]] known_relays const& relays() const noexcept { return relays_; }
+    [[nodiscard]] gossip::relaying const& relaying() const noexcept { return relaying_; }
     [[nodiscard]] gossip::repair& repair() noexcept { return repair_; }
     [[nodiscard]] gossip::requests& requests() noexcept { return requests_; }
     [[nodiscard]] gossip::updates& updates() noexcept { return updates_; }
@@ -251,21 +248,8 @@ public:
     /// Bytes that `write_member` takes.
     [[nodiscard]] PEERKIT_DECL std::size_t member_size(slot at) const noexcept;
 
-    // Ways to members.
-    /// Whether the host lets this node send to that address.
-    [[nodiscard]] bool may_contact(ip_endpoint const& where) const { return addresses_.allows(where); }
-    /// Whether the member itself has answered a question that was sent to that address, whatever its port.
-    [[nodiscard]] bool proven_at(slot at, ip_endpoint const& where) const noexcept {
-        return at != no_slot && proven_at(at, where, announced(at, where));
-    }
-    /// The same if it is known how the member announces the address.
-    [[nodiscard]] PEERKIT_DECL bool proven_at(slot at, ip_endpoint const& where,
-                                              membership::announced_address const& as) const noexcept;
-    /// Bytes of plaintext that may be sent there at once: until the address is proven, a ping and an announcement.
-    [[nodiscard]] std::size_t room_at(slot at, ip_endpoint const& where) const noexcept {
-        return proven_at(at, where) ? limits::packet : unproven_room;
-    }
-    static constexpr std::size_t unproven_room = 320;
+    // Limits on what is sent to unproven addresses, and timeouts.
+    static constexpr std::size_t unproven_room = path_selector::unproven_room;
     /// Bytes of a datagram around its plaintext.
     static constexpr std::size_t around = wire::envelope::head + wire::envelope::tail;
     /// Bytes of plaintext in the answer to a request, if it goes to an address that is not proven. With this the answer
@@ -279,47 +263,12 @@ public:
     /// Whether this node may ping a member because a datagram of another one asks for it. While the member has not
     /// answered at its address, each datagram can ask for one such member.
     [[nodiscard]] PEERKIT_DECL bool may_ping_for_other(slot subject) noexcept;
-    /// Where everything for a member is sent: an address, or a way through a relay (gossip/detail/relay_way.hpp).
-    /// Nothing if the host allows none of its addresses.
-    [[nodiscard]] ip_endpoint way_to(slot at) const noexcept {
-        return member_paths_.empty() ? usual_way(at) : member_paths_.way_to(*this, at);
-    }
-    /// The same for a member that `member_paths` does not follow.
-    [[nodiscard]] PEERKIT_DECL ip_endpoint usual_way(slot at) const noexcept;
-    /// The address to which datagrams on a way are sent: that of the relay, if there is one.
-    [[nodiscard]] PEERKIT_DECL ip_endpoint real_address(ip_endpoint const& way) const noexcept;
-    /// Whether the member has answered there. For most members the row tells, and the record need not be read.
-    [[nodiscard]] bool way_is_proven(slot at) const noexcept {
-        member const& row = table_[at];
-        bool const is_usual = !row.elsewhere && row.usable() && member_paths_.empty();
-        return (is_usual && row.has_answered(row.address)) || proven_at(at, way_to(at));
-    }
-    /// The endpoints to try for a member, in order.
-    [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints ways_to(slot at, bool look = false) const noexcept;
-    /// The same without what `member_paths` adds.
-    [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints usual_ways(slot at,
-                                                                              bool look = false) const noexcept;
-    /// Where a member was heard that answers at no address it announces.
-    [[nodiscard]] ip_endpoint return_path(slot at) const noexcept { return paths_.find(at); }
-    /// Those at which a member may accept streams: the addresses that it announces. The one that its packets come from
-    /// counts if it has the member's port, so that no address translation is on the way.
-    [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints stream_ways(slot at) const noexcept;
-    /// Whether a member signed that it is at the address of `source`: at any of those it announces. An address that is
-    /// not announced may belong to another node.
-    [[nodiscard]] PEERKIT_DECL membership::announced_address announced(slot at,
-                                                                       ip_endpoint const& source) const noexcept;
-    /// Whether this host has the address.
-    [[nodiscard]] bool is_own(ip_address const& where) const noexcept { return addresses_.is_own(where); }
     /// Returns how long to wait for an answer of a member, or of any with `no_slot`. At most one probe period.
     [[nodiscard]] PEERKIT_DECL duration answer_time(slot at) const noexcept;
     /// Returns after how long a ping to a member is repeated.
     [[nodiscard]] duration ping_patience(slot at) const noexcept {
         return std::max(numbers().probe_retry, answer_time(at));
     }
-    /// Probes a member that has not answered at the address in use, to find one that works.
-    PEERKIT_DECL void locate(slot at);
-    /// One of the parts for paths and relays has something to do at that time.
-    void tick_paths_at(time_point when) noexcept { next_path_ = std::min(next_path_, when); }
 
     // Sending.
     /// Builds one datagram in place: `fill(wire::packet_writer&)` writes the plaintext, of at most `room` bytes. Then
@@ -382,9 +331,9 @@ public:
     /// with a ping that asks for the proof.
     template <typename Fill>
     void send(slot to, Fill&& fill, std::size_t room = unproven_room) {
-        if (!member_paths_.empty()) member_paths_.on_use(*this, to);
-        ip_endpoint const where = way_to(to);
-        bool const proven = way_is_proven(to);
+        if (!paths_.members().empty()) paths_.members().on_use(*this, to);
+        ip_endpoint const where = paths_.way_to(*this, to);
+        bool const proven = paths_.way_is_proven(*this, to);
         send(where, to, proven ? limits::packet : room, [&](wire::packet_writer& packet) {
             if (!proven) ask_for_proof(to, where, packet);
             fill(packet);
@@ -421,27 +370,6 @@ public:
     [[nodiscard, gnu::flatten]] PEERKIT_DECL result<wire::packet_view> read_packet(byte_span plain,
                                                                                    std::size_t most) noexcept;
 
-    // Streams.
-    [[nodiscard]] PEERKIT_DECL std::span<stream_state const> streams() const noexcept;
-    [[nodiscard]] PEERKIT_DECL stream_state* find_stream(stream_id id) noexcept;
-    /// The stream that this node and a member keep open for requests: the newest that works, and one through a relay
-    /// only if there is no other. Null if there is none.
-    [[nodiscard]] PEERKIT_DECL stream_state* connection_to(short_id partner) noexcept;
-    /// Closes the one of these streams that was not used for the longest time. False if there is none.
-    PEERKIT_DECL bool drop_idlest();
-    /// Does that if they take half of all places.
-    PEERKIT_DECL void make_room_for_connection();
-    /// Streams through a relay end with the next tick: those with one member, or with all if `partner` is zero.
-    PEERKIT_DECL void outdate_streams(short_id relay, short_id partner) noexcept;
-    /// The same for streams to a member that have not connected, and that a connection with it makes needless.
-    PEERKIT_DECL void outdate_dials(short_id partner) noexcept;
-    /// Dials an address. @par Errors `too_many_streams`
-    [[nodiscard]] PEERKIT_DECL result<stream_id> dial(ip_endpoint const& where, purpose use, exchange_reason reason);
-    /// Dials a member: at the address in use, or at the first of the others that is not in `tried`. 0 if there is none.
-    PEERKIT_DECL stream_id dial_member(slot at, purpose use, std::uint16_t tried);
-    /// Ends a stream, if it is open; `why` tells what went wrong, if anything did.
-    PEERKIT_DECL void drop_stream(stream_id id, std::optional<error> why, bool close);
-
     // Watching members.
     [[nodiscard]] policy_traits const& traits() const noexcept { return traits_; }
     [[nodiscard]] membership::suspicion_set& suspicions() noexcept { return suspicions_; }
@@ -453,15 +381,11 @@ public:
     [[nodiscard]] PEERKIT_DECL bool lonely() const noexcept;
     /// The timetable of a probe, stretched to the round trips of its subject.
     [[nodiscard]] PEERKIT_DECL probe_plan plan_for(slot subject) const noexcept;
-    /// Whether the next probe of a member begins with a better address than the one in use, which may work again.
-    [[nodiscard]] PEERKIT_DECL bool wants_look(slot at) noexcept;
     /// A member did not answer a probe.
     void note_silent(slot at) noexcept {
-        addresses_.silent(table_[at]);
+        paths_.addresses().silent(table_[at]);
         doubt(at);
     }
-    /// The next address of a member gets its turn.
-    void take_next_way(slot at) noexcept { addresses_.rotate(table_[at]); }
     /// A member answered a ping after so long.
     PEERKIT_DECL void measured(slot at, duration round_trip);
     /// The subject of a probe answered, at the address of that index.
@@ -507,7 +431,7 @@ protected:
     }
     PEERKIT_DECL void charge_forgery(origin const& from) noexcept;
     [[nodiscard]] member_view view(slot at, member const& row) const noexcept {
-        return {row, at == self_, &contacts_, at, &paths_, &entries_.held()};
+        return {row, at == self_, &contacts_, at, &paths_.return_paths(), &entries_.held()};
     }
     /// There is news of members or entries to be sent.
     [[nodiscard]] bool has_news() const noexcept { return !updates_.empty() || entries_.held().queued() != 0; }
@@ -518,13 +442,7 @@ protected:
     PEERKIT_DECL void notify_if_alone();
     PEERKIT_DECL void begin_leaving();
     PEERKIT_DECL void finish_leaving();
-    PEERKIT_DECL void answered_at(slot at, ip_endpoint const& where);
-    [[nodiscard]] PEERKIT_DECL bool is_seeking_relay(slot at) const noexcept;
-    PEERKIT_DECL void note_path(slot at, ip_endpoint const& where);
     PEERKIT_DECL void note_blocked(slot at);
-    PEERKIT_DECL void arm_streams() noexcept;
-    /// Adds a stream that ends after `timeout`. It counts as accepted until the caller sets its `use`.
-    PEERKIT_DECL stream_state& add_stream(ip_endpoint const& where, duration timeout);
     /// The head of the next frame of this node.
     [[nodiscard]] wire::envelope next_head() noexcept {
         wire::envelope head = next_frame();
@@ -568,8 +486,6 @@ protected:
     }
     /// The first `size` bytes of `buffer` behind the prefix are a frame: puts its length in front and sends it.
     PEERKIT_DECL void send_sealed(stream_id to, byte_span buffer, std::size_t size);
-    /// Streams that count for `max_streams`: those of unproven nodes have places of their own.
-    [[nodiscard]] PEERKIT_DECL std::size_t proven_streams() const noexcept;
 
     options options_;
     policy_traits traits_;
@@ -586,19 +502,14 @@ protected:
     membership::member_table table_;
     membership::suspicion_set suspicions_;
     gossip::ring ring_;
-    membership::address_book addresses_;
     membership::contact_log contacts_;
     membership::known_sources sources_known_;
-    membership::return_paths paths_;
-    member_paths member_paths_;
+    path_selector paths_;
     late_frames late_frames_;
     pair_keys pairs_;
     address_proofs proofs_;
     verify_budget verifies_;
-    membership::plain_vector<stream_state> streams_;
-    std::uint32_t last_stream_ = 0;
-    time_point next_stream_ = never; ///< when the first of them times out
-    time_point next_path_ = never;   ///< see `tick_paths_at`
+    connection_table connections_;
     time_point now_{};
     outbox* out_ = nullptr;
     time_point last_received_{};    ///< a packet of any node of this network
@@ -631,9 +542,6 @@ protected:
     gossip::own_addresses own_addresses_;
     gossip::broadcasts broadcasts_;
     gossip::requests requests_;
-    known_relays relays_;
-    gossip::own_relays own_relays_;
-    gossip::dial_backs dial_backs_;
     gossip::relaying relaying_;
 };
 

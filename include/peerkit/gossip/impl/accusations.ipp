@@ -207,7 +207,7 @@ PEERKIT_DECL void accusations::tick_suspicions(engine_context& node) {
             ++node.counted().looks;
             if (look_secret_ == 0) look_secret_ = node.draw() | 1U;
             note_look(node, node.table()[at]);
-            auto const to = node.ways_to(at);
+            auto const to = node.paths().ways_to(node, at);
             for (std::size_t i = 0; i < to.size && i < 2; ++i)
                 probing::send_ping(node, at, to.where[i], look_nonce(node, node.table()[at]), {}, false);
             node.suspicions().looked(node.table(), at, now);

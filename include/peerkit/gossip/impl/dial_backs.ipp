@@ -34,12 +34,13 @@ PEERKIT_DECL void dial_backs::want(engine_context& node, slot at) {
         known->until = until;
         return;
     }
-    ip_endpoint const way = node.way_to(at);
-    bool const is_its_own = node.announced(at, way).as == announced_as::endpoint && node.proven_at(at, way);
+    ip_endpoint const way = node.paths().way_to(node, at);
+    bool const is_its_own =
+        node.paths().announced(node, at, way).as == announced_as::endpoint && node.paths().proven_at(node, at, way);
     bool const accepts_none =
-        is_relayed(way) || (node.paths().is_hidden(at) && !is_its_own) || has(unreached_, key, now);
+        is_relayed(way) || (node.paths().members().is_hidden(at) && !is_its_own) || has(unreached_, key, now);
     attempts_.push_back({key, accepts_none ? now : now + node.numbers().probe_period, until});
-    node.tick_paths_at(attempts_.back().next);
+    node.paths().wake_at(attempts_.back().next);
 }
 
 PEERKIT_DECL time_point dial_backs::tick(engine_context& node) {
@@ -48,7 +49,7 @@ PEERKIT_DECL time_point dial_backs::tick(engine_context& node) {
         attempt one = attempts_[i]; // a copy: a dial may end other streams, and their requests then want something
         slot const at = node.table().find(one.member_key);
         if (!node.active() || !node.lives(at) || one.until <= node.now() ||
-            node.connection_to(one.member_key) != nullptr) {
+            node.connections().shared_with(one.member_key) != nullptr) {
             attempts_.erase(&attempts_[i]);
             continue;
         }
@@ -61,10 +62,10 @@ PEERKIT_DECL time_point dial_backs::tick(engine_context& node) {
 
 PEERKIT_DECL void dial_backs::ask(engine_context& node, slot at, attempt& one) {
     // The targets in turn: this node, unless it accepts no connections and there is a relay; then the relays.
-    auto const relays = node.paths().relays_for(node, at);
+    auto const relays = node.paths().members().relays_for(node, at);
     std::array<short_id, 3> targets{};
     std::size_t count = 0;
-    if (!node.own_relays().announced() || relays[0] == short_id{}) targets[count++] = node.key();
+    if (!node.paths().own_relays().announced() || relays[0] == short_id{}) targets[count++] = node.key();
     for (short_id const relay : relays) {
         if (relay != short_id{}) targets[count++] = relay;
     }
@@ -74,13 +75,14 @@ PEERKIT_DECL void dial_backs::ask(engine_context& node, slot at, attempt& one) {
         return s.partner == one.member_key && !is_relayed(s.where) && s.session.unanswered();
     };
     // A member that has accepted a connection and does not answer on it is only slow.
-    if (std::any_of(node.streams().begin(), node.streams().end(), is_connected)) return;
+    if (std::any_of(node.connections().all().begin(), node.connections().all().end(), is_connected)) return;
     short_id const target = targets[one.asks++ / asks_per_target % count];
     bool const is_relay = target != node.key();
     if (is_relay) dial(node, at, target);
     // The way in use may lead through a relay that has failed.
-    ip_endpoint const way = is_relay && is_relayed(node.way_to(at)) ? way_through(target) : node.way_to(at);
-    node.paths().on_use(node, at);
+    ip_endpoint const way =
+        is_relay && is_relayed(node.paths().way_to(node, at)) ? way_through(target) : node.paths().way_to(node, at);
+    node.paths().members().on_use(node, at);
     node.send(way, at, engine_context::unproven_room, [&](wire::packet_writer& packet) { packet.connect(target); });
 }
 
@@ -88,7 +90,7 @@ PEERKIT_DECL void dial_backs::on_relay_refused(engine_context& node, short_id me
     attempt* const one = attempts_.find_if([&](attempt const& other) { return other.member_key == member_key; });
     if (one == nullptr || one->asks == 0 || one->asks > asks_per_target) return;
     one->asks = asks_per_target;
-    node.tick_paths_at(one->next = node.now());
+    node.paths().wake_at(one->next = node.now());
 }
 
 // ---- Dialling ------------------------------------------------------------------------------------------------------
@@ -96,9 +98,9 @@ PEERKIT_DECL void dial_backs::on_relay_refused(engine_context& node, short_id me
 PEERKIT_DECL void dial_backs::on_connect(engine_context& node, short_id target, origin const& from) {
     slot const at = node.sender_row(from);
     if (!node.lives(at) || !node.active()) return node.refuse(gossip_error::not_reachable);
-    if (target != from.sender && !node.relays().contains(target)) return node.refuse(gossip_error::not_relayed);
+    if (target != from.sender && !node.paths().relays().contains(target)) return node.refuse(gossip_error::not_relayed);
     // Members ask a relay to connect in order to test themselves.
-    if (!node.relaying().is_willing()) node.own_relays().on_missed(node);
+    if (!node.relaying().is_willing()) node.paths().own_relays().on_missed(node);
     if (has(connected_, from.sender, node.now())) return;
     if (!node.affords(from, dials_)) return node.refuse(gossip_error::too_many_streams);
     dial(node, at, target);
@@ -106,7 +108,7 @@ PEERKIT_DECL void dial_backs::on_connect(engine_context& node, short_id target, 
 
 PEERKIT_DECL void dial_backs::on_direct_path(engine_context& node, slot at) {
     short_id const key = node.table()[at].key;
-    stream_state const* const open = node.connection_to(key);
+    stream_state const* const open = node.connections().shared_with(key);
     if (open != nullptr && is_relayed(open->where)) dial(node, at, key);
 }
 
@@ -119,11 +121,11 @@ PEERKIT_DECL void dial_backs::dial(engine_context& node, slot at, short_id targe
         if (s.partner != key || s.session.proven() || !s.works()) return false;
         return is_direct ? s.use == purpose::request && !is_relayed(s.where) : relay_of(s.where) == target;
     };
-    if (std::any_of(node.streams().begin(), node.streams().end(), is_under_way)) return;
-    node.make_room_for_connection();
-    stream_id const made =
-        node.dial_member(node.table().find(target), is_direct ? purpose::request : purpose::relay, 0);
-    if (made != stream_id{} && !is_direct) node.find_stream(made)->beyond = key;
+    if (std::any_of(node.connections().all().begin(), node.connections().all().end(), is_under_way)) return;
+    node.connections().make_room(node);
+    stream_id const made = node.connections().dial_member(node, node.table().find(target),
+                                                          is_direct ? purpose::request : purpose::relay, 0);
+    if (made != stream_id{} && !is_direct) node.connections().find(made)->beyond = key;
 }
 
 PEERKIT_DECL void dial_backs::on_connected(short_id key) noexcept {
@@ -142,12 +144,12 @@ PEERKIT_DECL void dial_backs::on_arranged(engine_context& node, stream_state& s)
     time_point const now = node.now();
     short_id const key = s.partner;
     s.arranged = true;
-    if (s.use == purpose::serve && !is_relayed(s.where)) node.own_relays().on_dialled_back(node, key);
+    if (s.use == purpose::serve && !is_relayed(s.where)) node.paths().own_relays().on_dialled_back(node, key);
     if (attempts_.find_if([&](attempt const& one) { return one.member_key == key && one.asks != 0; }) != nullptr)
         add(unreached_, {key, now + remembered_for}, now);
     on_connected(key);
     add(connected_, {key, now + node.numbers().probe_period / 2}, now);
-    node.outdate_dials(key);
+    node.connections().outdate_dials(node, key);
     node.requests().on_connection(node, key);
     node.broadcasts().on_connection(node, s);
 }

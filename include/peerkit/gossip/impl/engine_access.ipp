@@ -59,7 +59,7 @@ PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point
     if (table_[at].state != member_state::dead) {
         declare_dead(at, cause::requested, key_);
         // The accusation goes to the member as well: if it is alive, it refutes immediately.
-        call(way_to(at), at);
+        call(paths_.way_to(*this, at), at);
     }
     force_out(at);
     updates_.add(*this, at); // also if this node has never seen the member alive
@@ -107,8 +107,8 @@ PEERKIT_DECL sender_access engine_core::access_of(delivery const& message) const
 
 template <typename Predicate>
 void engine_core::close_streams_if(Predicate is_refused) {
-    while (stream_state const* const refused = streams_.find_if(is_refused))
-        drop_stream(refused->id, error{gossip_error::not_admitted, 0, "stream"}, true);
+    while (stream_state const* const refused = connections_.all().find_if(is_refused))
+        connections_.drop(*this, refused->id, error{gossip_error::not_admitted, 0, "stream"}, true);
 }
 
 /// Also covers peers that have completed a handshake without ever becoming members.
@@ -153,7 +153,7 @@ PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announce
 /// Whether the announcement handler accepts the record of a member in any way in which it can arrive. A handler that
 /// refuses a way, such as forwarded records, has nothing against the member.
 PEERKIT_DECL bool engine_core::accepts_somehow(wire::record_view const& record, slot at) {
-    ip_endpoint const where = member_paths_.direct_way(*this, at);
+    ip_endpoint const where = paths_.members().direct_way(*this, at);
     for (bool const direct : {false, true}) {
         for (bool const over_stream : {false, true}) {
             if (on_announcement(record, {where, direct, over_stream, true, true}) == verdict::accept) return true;

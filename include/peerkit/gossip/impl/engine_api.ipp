@@ -151,8 +151,8 @@ PEERKIT_DECL std::optional<member_view> engine_core::find(node_id const& id) con
 PEERKIT_DECL std::optional<member_path> engine_core::path_to(short_id key) const noexcept {
     slot const at = table_.find(key);
     if (at == no_slot) return std::nullopt;
-    if (at != self_) return member_paths_.describe(*this, at);
-    auto const& hidden = own_relays_.announced();
+    if (at != self_) return paths_.members().describe(*this, at);
+    auto const& hidden = paths_.own_relays().announced();
     return member_path{.kind = path_kind::direct,
                        .where = table_[at].endpoint(),
                        .hidden = hidden.has_value(),
@@ -197,7 +197,7 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
     if (auto const heard = seen.last_heard(now)) made.last_heard = now - *heard;
     made.path = *path_to(row.key);
     if (made.path.kind == path_kind::relayed) made.relay = witness(made.path.relay);
-    membership::address_book::endpoints const ways = usual_ways(at);
+    membership::address_book::endpoints const ways = paths_.usual_ways(*this, at);
     for (std::size_t i = 0; i < ways.size; ++i) {
         explanation::way way{ways.where[i]};
         way.in_use = i == 0;

@@ -13,11 +13,10 @@ PEERKIT_DECL engine_context::engine_context(options chosen, node_id const& id, p
                                             std::array<std::uint64_t, 2> const& first_words)
     : options_{std::move(chosen)}, traits_{traits}, id_{id}, key_{id.short_id()},
       table_{options_.tunables.max_members, first_words[0], options_.shared}, suspicions_{numbers().max_suspicions},
-      addresses_{std::move(options_.subnets), std::move(options_.may_contact)}, sources_known_{first_words[1]},
+      sources_known_{first_words[1]}, paths_{std::move(options_.subnets), std::move(options_.may_contact)},
       proofs_{{first_words[1], first_words[0]}}, verifies_{numbers().verifies_per_second, first_words[1]},
       probing_{numbers()}, accusations_{numbers()}, entries_{numbers()}, repair_{numbers()},
       broadcasts_{numbers(), key_}, requests_{numbers()}, relaying_{options_.relay_limits} {
-    streams_.reserve(std::min<std::size_t>(options_.tunables.max_streams, 32));
     if (options_.recorder == nullptr) return;
     for (std::uint64_t const word : first_words) options_.recorder->drew(word);
 }
@@ -99,17 +98,8 @@ PEERKIT_DECL membership::slot engine_context::random_alive(short_id except) noex
     return no_slot;
 }
 
-PEERKIT_DECL bool engine_context::proven_at(slot at, ip_endpoint const& where,
-                                            membership::announced_address const& as) const noexcept {
-    // A relay sends only to addresses that are proven to it.
-    if (is_relayed(where) || (!member_paths_.empty() && member_paths_.is_open(*this, at, where))) return true;
-    if (as.as == announced_as::nothing) return false;
-    member const& row = table_[at];
-    return row.has_answered(as.index) || (row.elsewhere && where == paths_.find(at));
-}
-
 PEERKIT_DECL bool engine_context::may_answer(slot to, ip_endpoint const& where, std::size_t bytes) noexcept {
-    if (proven_at(to, where)) return true;
+    if (paths_.proven_at(*this, to, where)) return true;
     if (bytes > allowance_) {
         refuse(gossip_error::address_unproven);
         return false;
@@ -119,14 +109,9 @@ PEERKIT_DECL bool engine_context::may_answer(slot to, ip_endpoint const& where, 
 }
 
 PEERKIT_DECL bool engine_context::may_ping_for_other(slot subject) noexcept {
-    if (way_is_proven(subject) || !std::exchange(pinged_for_other_, true)) return true;
+    if (paths_.way_is_proven(*this, subject) || !std::exchange(pinged_for_other_, true)) return true;
     refuse(gossip_error::address_unproven);
     return false;
-}
-
-PEERKIT_DECL ip_endpoint engine_context::usual_way(slot at) const noexcept {
-    member const& row = table_[at];
-    return row.elsewhere || !row.usable() ? paths_.find(at) : row.endpoint();
 }
 
 PEERKIT_DECL void engine_context::ask_for_proof(slot to, ip_endpoint const& where,
@@ -138,114 +123,12 @@ PEERKIT_DECL void engine_context::write_proofs(reply& answer, slot sender, ip_en
                                                wire::packet_writer& packet) {
     if (answer.question_of != short_id{}) prove_answer(answer.question, answer.question_of, packet);
     for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
-    if (answer.ack_count != 0 && announced(sender, where).as != announced_as::endpoint) packet.observed(where);
-    if (!answer.proof_asked && !proven_at(sender, where)) ask_for_proof(sender, where, packet);
+    if (answer.ack_count != 0 && paths_.announced(*this, sender, where).as != announced_as::endpoint)
+        packet.observed(where);
+    if (!answer.proof_asked && !paths_.proven_at(*this, sender, where)) ask_for_proof(sender, where, packet);
     answer.question_of = short_id{};
     answer.ack_count = 0;
     answer.proof_asked = true;
-}
-
-PEERKIT_DECL membership::address_book::endpoints engine_context::ways_to(slot at, bool look) const noexcept {
-    return member_paths_.empty() ? usual_ways(at, look) : member_paths_.ways_to(*this, at, usual_ways(at, look));
-}
-
-PEERKIT_DECL membership::address_book::endpoints engine_context::usual_ways(slot at, bool look) const noexcept {
-    auto ways = addresses_.to_try(table_[at], look);
-    if (!paths_.empty()) paths_.add_to(ways, table_[at], at, look);
-    return ways;
-}
-
-PEERKIT_DECL membership::address_book::endpoints engine_context::stream_ways(slot at) const noexcept {
-    member const& row = table_[at];
-    auto ways = addresses_.to_try(row);
-    if (row.elsewhere && paths_.find(at).port == row.record().gossip_port()) paths_.add_to(ways, row, at, false);
-    return ways;
-}
-
-PEERKIT_DECL membership::announced_address engine_context::announced(slot at,
-                                                                     ip_endpoint const& source) const noexcept {
-    if (at == no_slot) return {};
-    if (is_relayed(source)) return {announced_as::endpoint}; // there is nothing to tell the member about it
-    membership::announced_address found = membership::announcement_of(table_[at].record(), source);
-    // It has answered there, which proves as much.
-    if (found.as == announced_as::nothing && table_[at].elsewhere && paths_.find(at) == source)
-        found.as = announced_as::address;
-    return found;
-}
-
-PEERKIT_DECL std::span<detail::stream_state const> engine_context::streams() const noexcept {
-    return {streams_.begin(), streams_.size()};
-}
-
-PEERKIT_DECL detail::stream_state* engine_context::find_stream(stream_id id) noexcept {
-    for (stream_state& s : streams_) {
-        if (s.id == id) return &s;
-    }
-    return nullptr;
-}
-
-PEERKIT_DECL detail::stream_state* engine_context::connection_to(short_id partner) noexcept {
-    auto const rank = [](stream_state const& s) { return std::pair{!is_relayed(s.where), s.id}; };
-    stream_state* newest = nullptr;
-    for (stream_state& s : streams_) {
-        if (s.shared && s.partner == partner && s.works() && (newest == nullptr || rank(s) > rank(*newest)))
-            newest = &s;
-    }
-    return newest;
-}
-
-PEERKIT_DECL bool engine_context::drop_idlest() {
-    stream_state const* idlest = nullptr;
-    for (stream_state const& s : streams_) {
-        if (s.shared && (idlest == nullptr || s.deadline < idlest->deadline)) idlest = &s;
-    }
-    if (idlest != nullptr) drop_stream(idlest->id, std::nullopt, true);
-    return idlest != nullptr;
-}
-
-PEERKIT_DECL void engine_context::make_room_for_connection() {
-    auto const shared = std::count_if(streams_.begin(), streams_.end(), [](stream_state const& s) { return s.shared; });
-    if (static_cast<std::size_t>(shared) >= numbers().max_streams / 2) drop_idlest();
-}
-
-PEERKIT_DECL detail::stream_state& engine_context::add_stream(ip_endpoint const& where, duration timeout) {
-    stream_state& made = streams_.emplace_back();
-    made.id = stream_id{++last_stream_};
-    made.where = where;
-    made.deadline = now() + timeout;
-    next_stream_ = std::min(next_stream_, made.deadline);
-    return made;
-}
-
-PEERKIT_DECL result<stream_id> engine_context::dial(ip_endpoint const& where, purpose use, exchange_reason reason) {
-    if (is_relayed(where)) return fail(gossip_error::unusable_address, 0, "stream"); // see `dial_backs`
-    if (std::size_t const open = proven_streams(); open >= numbers().max_streams) {
-        refuse(gossip_error::too_many_streams);
-        return fail(gossip_error::too_many_streams, open, "streams");
-    }
-    stream_state& made = add_stream(where, numbers().stream_timeout);
-    made.use = use;
-    made.reason = reason;
-    if (use == purpose::exchange) repair_.on_dialled();
-    out().open_stream(made.id, where);
-    return made.id;
-}
-
-PEERKIT_DECL stream_id engine_context::dial_member(slot at, purpose use, std::uint16_t tried) {
-    member const& row = table_[at];
-    auto const candidates = stream_ways(at);
-    for (std::size_t i = 0; i < candidates.size; ++i) {
-        std::size_t const index = row.record().index_of(candidates.where[i]).value_or(limits::addresses);
-        auto const bit = static_cast<std::uint16_t>(1U << index);
-        if ((tried & bit) != 0) continue;
-        auto const made = dial(candidates.where[i], use, exchange_reason::periodic);
-        if (!made) break;
-        stream_state& s = *find_stream(*made);
-        s.partner = row.key;
-        s.tried = tried | bit;
-        return *made;
-    }
-    return stream_id{};
 }
 
 // Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
@@ -359,7 +242,7 @@ PEERKIT_DECL void engine_context::finish_frame(stream_state& s, byte_span buffer
     byte_span const body = buffer.subspan(wire::stream_prefix);
     std::size_t const left = compressed(table_.find(s.partner), body.subspan(s.session.head()), size);
     send_sealed(s.id, buffer, s.session.seal(as_owner(), body, left));
-    if (s.flow.paced()) arm_streams();
+    if (s.flow.paced()) connections_.arm(*this);
 }
 
 PEERKIT_DECL void engine_context::send_sealed(stream_id to, byte_span buffer, std::size_t size) {
@@ -367,11 +250,6 @@ PEERKIT_DECL void engine_context::send_sealed(stream_id to, byte_span buffer, st
     ++counters_.frames_sent;
     counters_.stream_bytes_sent += wire::stream_prefix + size;
     out().send_frame(to, wire::stream_prefix + size);
-}
-
-PEERKIT_DECL std::size_t engine_context::proven_streams() const noexcept {
-    return static_cast<std::size_t>(
-        std::count_if(streams_.begin(), streams_.end(), [](stream_state const& s) { return !s.unproven(); }));
 }
 
 PEERKIT_DECL void engine_context::measured(slot at, duration round_trip) {
@@ -393,7 +271,8 @@ PEERKIT_DECL void engine_context::notify(event const& e) {
 
 PEERKIT_DECL void engine_context::tell_joined(cause why, short_id by, ip_endpoint const& where) {
     joined_ = true;
-    out().notify(event_about(self_, event_kind::joined, why, by, real_address(where), table_.reachable()));
+    out().notify(
+        event_about(self_, event_kind::joined, why, by, paths_.real_address(*this, where), table_.reachable()));
 }
 
 PEERKIT_DECL cause engine_context::learnt(origin const& from, short_id subject) noexcept {
@@ -421,11 +300,6 @@ PEERKIT_DECL bool engine_context::lonely() const noexcept {
 
 PEERKIT_DECL probe_plan engine_context::plan_for(slot subject) const noexcept {
     return stretched(probe_times(numbers()), answer_time(subject), answer_time(no_slot));
-}
-
-PEERKIT_DECL bool engine_context::wants_look(slot at) noexcept {
-    member& row = table_[at];
-    return (row.several || row.elsewhere) && (addresses_.wants_look(row) || (draw() & 7U) == 0);
 }
 
 PEERKIT_DECL unsigned engine_context::transmit_limit() const noexcept {

@@ -7,6 +7,7 @@
 #include <peerkit/gossip/impl/broadcast_freshness.ipp>
 #include <peerkit/gossip/impl/broadcast_tallies.ipp>
 #include <peerkit/gossip/impl/broadcasts.ipp>
+#include <peerkit/gossip/impl/connection_table.ipp>
 #include <peerkit/gossip/impl/dial_backs.ipp>
 #include <peerkit/gossip/impl/engine_access.ipp>
 #include <peerkit/gossip/impl/engine_api.ipp>
@@ -24,6 +25,7 @@
 #include <peerkit/gossip/impl/own_addresses.ipp>
 #include <peerkit/gossip/impl/own_record.ipp>
 #include <peerkit/gossip/impl/own_relays.ipp>
+#include <peerkit/gossip/impl/path_selector.ipp>
 #include <peerkit/gossip/impl/probing.ipp>
 #include <peerkit/gossip/impl/relaying.ipp>
 #include <peerkit/gossip/impl/repair.ipp>

@@ -38,7 +38,7 @@ struct engine_core::contact {
 PEERKIT_DECL void engine_core::hello(ip_endpoint const& where, time_point now, outbox& out) {
     if (!active()) return;
     enter(now, &out);
-    if (!may_contact(where)) return refuse(gossip_error::ruled_out);
+    if (!paths_.may_contact(where)) return refuse(gossip_error::ruled_out);
     call(where, no_slot);
 }
 
@@ -245,14 +245,14 @@ PEERKIT_DECL void engine_core::contact_dead() {
         if (table_[at].usable()) call(table_[at].endpoint(), at);
         // Datagrams may not pass, or be refused, because another node with this one's key has used newer sessions.
         // Every seventh time, so that each of up to six addresses has its turn.
-        if (++contacted_ % 7 == 0) (void)dial_member(at, purpose::exchange, 0);
-        take_next_way(at);
+        if (++contacted_ % 7 == 0) (void)connections_.dial_member(*this, at, purpose::exchange, 0);
+        paths_.addresses().rotate(table_[at]);
     }
 }
 
 PEERKIT_DECL void engine_core::exchange_at(ip_endpoint const& where) {
-    if (exchanges::furthest(*this, where) == exchanges::stage::none && may_contact(where))
-        (void)dial(where, purpose::exchange, exchange_reason::contact);
+    if (exchanges::furthest(*this, where) == exchanges::stage::none && paths_.may_contact(where))
+        (void)connections_.dial(*this, where, purpose::exchange, exchange_reason::contact);
 }
 
 /// Frames of another network or version are dropped without a reply; their cause is noted for people.

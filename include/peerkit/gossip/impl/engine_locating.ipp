@@ -18,21 +18,21 @@ PEERKIT_DECL void engine_core::set_subnets(std::vector<ip_prefix> own) {
     for (slot at = 0; at < table_.end(); ++at) {
         ip_endpoint where = table_[at].used && at != self_ ? table_[at].endpoint() : ip_endpoint{};
         auto const same = [&](ip_prefix const& subnet) { return subnet.address == where.address; };
-        if (!where || !is_own(where.address) || std::any_of(own.begin(), own.end(), same)) continue;
+        if (!where || !paths_.is_own(where.address) || std::any_of(own.begin(), own.end(), same)) continue;
         where.address = ip_address::parse(where.address.family() == ip_family::v4 ? "127.0.0.1" : "::1").value();
-        paths_.heard(table_, at, where, addresses_.rule());
+        paths_.return_paths().heard(table_, at, where, paths_.addresses().rule());
     }
-    addresses_.move(table_, std::move(own));
-    if (self_ != no_slot) addresses_.prefer_first(table_[self_]);
+    paths_.addresses().move(table_, std::move(own));
+    if (self_ != no_slot) paths_.addresses().prefer_first(table_[self_]);
 }
 
-PEERKIT_DECL std::span<ip_prefix const> engine_core::subnets() const noexcept { return addresses_.own(); }
+PEERKIT_DECL std::span<ip_prefix const> engine_core::subnets() const noexcept { return paths_.addresses().own(); }
 
 PEERKIT_DECL std::vector<ip_address> engine_core::used_addresses() const {
     std::vector<ip_address> used = own_addresses_.left_out();
     for (ip_family const family : {ip_family::v4, ip_family::v6})
         if (ip_endpoint const seen = observed(family)) used.push_back(seen.address);
-    for (ip_prefix const& subnet : addresses_.own()) {
+    for (ip_prefix const& subnet : paths_.addresses().own()) {
         bool inhabited = false;
         table_.for_each([&](slot at, member const& row) {
             inhabited = inhabited || (at != self_ && row.state <= member_state::suspect &&
@@ -43,7 +43,7 @@ PEERKIT_DECL std::vector<ip_address> engine_core::used_addresses() const {
     return used;
 }
 
-PEERKIT_DECL void engine_core::reconsider_addresses() { addresses_.ask_again(table_); }
+PEERKIT_DECL void engine_core::reconsider_addresses() { paths_.addresses().ask_again(table_); }
 
 /// A member is new at an address. Another member that was known at the same addresses is suspected at once: it has
 /// failed, or has moved and then refutes from its new address. The few members that the new one contacts check this,
@@ -58,7 +58,7 @@ PEERKIT_DECL void engine_core::displace(slot comer, origin const& from) {
             suspect(at, std::span{&key_, 1}, cause::address_taken, table_[by].key);
     };
     if (itself) displaced(places_.displaced_by(table_, comer), comer);
-    if (!itself && addresses_.is_self(table_[comer].record().first_endpoint()) &&
+    if (!itself && paths_.addresses().is_self(table_[comer].record().first_endpoint()) &&
         membership::covers(table_[self_].record(), table_[comer].record()) &&
         places_.displaced_by(table_, self_) == comer)
         displaced(comer, self_);
@@ -90,8 +90,8 @@ PEERKIT_DECL void engine_core::note_shared(slot comer) noexcept {
     if (table_.with_several() == 0) return; // there is no other address to use
     places_.for_each_at_same(table_, comer, [&](slot at, ip_endpoint const& where) {
         if (at == self_) return; // the address book knows the addresses of this node
-        addresses_.share(table_[at], where);
-        addresses_.share(table_[comer], where);
+        paths_.addresses().share(table_[at], where);
+        paths_.addresses().share(table_[comer], where);
     });
 }
 
@@ -103,7 +103,7 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
         if (at != no_slot) updates_.on_unreachable(table_[at].key);
         return updates_.arm(*this);
     }
-    bool const has_other_path = at != no_slot && member_paths_.on_unreachable(*this, at);
+    bool const has_other_path = at != no_slot && paths_.members().on_unreachable(*this, at);
     probing_.on_unreachable(*this, at, where);
     if (at != no_slot && !has_other_path) requests_.on_unreachable(*this, table_[at].key);
 }
@@ -111,7 +111,8 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
 PEERKIT_DECL membership::slot engine_core::reached_at(ip_endpoint const& where) const noexcept {
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
-        if (row.used && at != self_ && row.state <= member_state::suspect && way_to(at) == where) return at;
+        if (row.used && at != self_ && row.state <= member_state::suspect && paths_.way_to(*this, at) == where)
+            return at;
     }
     return no_slot;
 }
@@ -124,36 +125,16 @@ PEERKIT_DECL void engine_core::answered_by_other(probe& p, origin const& from) {
     probing::dial(*this, p);
 }
 
-/// A member itself answered a ping that was sent to `where`.
-PEERKIT_DECL void engine_context::answered_at(slot at, ip_endpoint const& where) {
-    addresses_.answered(table_[at], where);
-    note_path(at, where);
-}
-
-/// A new member that is hidden takes a moment to find a relay. After that it is no trouble that its addresses fail.
-PEERKIT_DECL bool engine_context::is_seeking_relay(slot at) const noexcept {
-    return (!relays_.empty() || relaying_.is_willing()) && now() - table_[at].since < 3 * numbers().probe_period;
-}
-
-/// The same as `answered_at`, as far as it tells whether the member is reached at the addresses that it announces.
-PEERKIT_DECL void engine_context::note_path(slot at, ip_endpoint const& where) {
-    if (!member_paths_.empty()) member_paths_.on_answer(*this, at, where);
-    if (is_relayed(where) || (is_seeking_relay(at) && where == return_path(at))) return;
-    // A member on this host is reached over loopback while the host has no other address.
-    if (paths_.answered(table_, at, where) && !where.address.is_loopback() && !member_paths_.has_relay(*this, at))
-        notify(event_kind::unreachable_address, cause::contacted, at, table_[at].key);
-}
-
 PEERKIT_DECL void engine_context::subject_answered(probe const& p, std::size_t address, bool over_stream,
                                                    bool through_helper) {
     slot const at = probing::subject(*this, p);
-    if (!over_stream && !through_helper && at != no_slot) answered_at(at, p.address(address));
+    if (!over_stream && !through_helper && at != no_slot) paths_.answered_at(*this, at, p.address(address));
     if (over_stream) {
         ++counters_.probes_by_stream;
         if (at != no_slot) note_blocked(at);
     } else if (through_helper) {
         ++counters_.probes_by_helper;
-        if (at != no_slot) member_paths_.on_helped(*this, at);
+        if (at != no_slot) paths_.members().on_helped(*this, at);
     }
 }
 

@@ -137,7 +137,7 @@ PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, orig
     }
     if (!signed_well(record, from, answer)) return false;
     bool const is_direct = from.sender == record.short_id() && !is_relayed(from.source);
-    return accepts(record, {real_address(from.source), is_direct, from.over_stream, at != no_slot}, at);
+    return accepts(record, {paths_.real_address(*this, from.source), is_direct, from.over_stream, at != no_slot}, at);
 }
 
 /// Checks a signature if the budget allows. A member that answers a question of this node gets one check beyond the
@@ -174,12 +174,12 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     slot const at = table_.insert(record, state, now());
     broadcasts_.tallies().on_new_run(at);
     if (record.revoked()) find_heirs();
-    if (streams_.find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
+    if (connections_.all().find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
         close_refused_streams();
     if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
-    addresses_.learn(table_[at]);
+    paths_.addresses().learn(table_[at]);
     (void)places_.note(at, record);
-    note_paths(at, false);
+    paths_.on_record(*this, at, false);
     if (late) return; // kept, contacted now and then, and not forwarded (`member::hearsay`)
     note_name(at);
     ++news_;
@@ -203,7 +203,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
 PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record) {
     bool const same_run = equal(table_[at].record().run_key(), record.run_key());
     bool const named = table_[at].revoked();
-    outdate_connections(table_[at].record(), record);
+    connections_.outdate_stale(*this, table_[at].record(), record);
     table_.replace(at, record);
     if (named || record.revoked()) find_heirs();
     sources_known_.forget(at);
@@ -213,8 +213,8 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
         table_[at].met = 0;
         requests_.on_gone(*this, table_[at].key); // the run that they were sent to is over
     }
-    addresses_.learn(table_[at]);
-    note_paths(at, same_run);
+    paths_.addresses().learn(table_[at]);
+    paths_.on_record(*this, at, same_run);
     return places_.note(at, record);
 }
 
@@ -289,7 +289,8 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     byte_view const run = row.record().run_key(); // the record that registries get has none
     bool const restarted = !run.empty() && !record.run_key().empty() && !equal(run, record.run_key());
     remember(at);
-    if (changed && !paths_.empty() && !membership::covers(record, row.record())) paths_.forget(row, at);
+    if (changed && !paths_.return_paths().empty() && !membership::covers(record, row.record()))
+        paths_.return_paths().forget(row, at);
     suspicions_.stop(table_, at);
     bool const moved = replace(at, record);
     if (row.several && row.proven == 0) note_shared(at);
@@ -490,9 +491,7 @@ PEERKIT_DECL void engine_core::forget(slot at, cause why) {
     sources_known_.forget(at);
     names_.clear(at);
     places_.clear(at);
-    if (!paths_.empty()) paths_.forget(table_[at], at);
-    member_paths_.forget(at);
-    relays_.forget(table_[at].key);
+    paths_.forget(table_[at], at);
     relaying_.forget(*this, table_[at].key);
     // Once it is admitted again, it may come back with the record it has.
     if (why != cause::not_admitted) forgotten_.add(table_[at].key, table_[at].incarnation());

@@ -106,7 +106,7 @@ inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_p
     contacts_.heard.note(sender, now());
     own_record_.on_ping(now());
     ring_.hear(ping.epoch);
-    addresses_.heard(row, {announced_as::endpoint, *source});
+    paths_.addresses().heard(row, {announced_as::endpoint, *source});
     constexpr bool is_direct = true; // `sources_known_` holds no way through a relay
     answer<is_direct>(from, sender, limits::packet,
                       [&](wire::packet_writer& packet) { packet.ack(ping.nonce, incarnation_, ring_.epoch()); });
@@ -119,7 +119,7 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
     allowance_ = received * 3;
     pinged_for_other_ = false;
     if (watches_places_) note_place(source);
-    if (!member_paths_.empty() || is_relayed(source.source)) member_paths_.on_packet(*this, source);
+    if (!paths_.members().empty() || is_relayed(source.source)) paths_.members().on_packet(*this, source);
     reply answer;
     answer.sender_was_alive = table_[source.row].state == member_state::alive;
     for_each_message(packet, [&](wire::message const& m, bool as_dead) {
@@ -227,7 +227,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case prove_to:
         answer.question = m.nonce;
         answer.question_of = m.subject;
-        own_relays_.on_missed(*this);
+        paths_.own_relays().on_missed(*this);
         break;
     case proof_for: answer.proof = m.record; break;
     case announce: on_new_record(m.record, from, answer); break;
@@ -264,8 +264,8 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case wire::message_type::sums:
     case entry_marks:
     case wire::message_type::pull: repair_.note(*this, m, from, answer); break;
-    case wire::message_type::connect: dial_backs_.on_connect(*this, m.subject, from); break;
-    case ping_me: member_paths_.on_ping_me(*this, m.record, from); break;
+    case wire::message_type::connect: paths_.dial_backs().on_connect(*this, m.subject, from); break;
+    case ping_me: paths_.members().on_ping_me(*this, m.record, from); break;
     case relayed:
     case exchange_begin:
     case exchange_end:
@@ -308,40 +308,29 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
         return refuse(gossip_error::unexpected_ack);
     answer.answered = true;
     if (is_call) answer.contact_made = true;
-    if (!direct) return;
-    addresses_.prove(table_[at], from.source);
-    if (!is_relayed(from.source) && own_relays_.on_answer(*this, from.sender) && !way_is_proven(at))
-        addresses_.answered(table_[at], from.source);
-    member const& row = table_[at];
-    bool const needs_no_address = member_paths_.has_relay(*this, at) || is_seeking_relay(at);
-    if (row.elsewhere || from.source != return_path(at) || needs_no_address) return note_path(at, from.source);
-    member_paths_.on_answer(*this, at, from.source);
-    // This does not show that the announced addresses fail: the member may only prefer another link. A probe tries
-    // both.
-    if (row.state == member_state::alive && probing_.can_doubt() && !probing_.doubts(row.key))
-        probing_.doubt(*this, at);
+    if (direct) paths_.on_proof(*this, at, from.source);
 }
 
 /// Notes where a member was heard that asks something. @returns which of its addresses that is
 inline membership::announced_address engine_core::note_source(reply const& answer, origin const& from,
                                                               slot sender) noexcept {
-    if (is_relayed(from.source)) return announced(sender, from.source);
+    if (is_relayed(from.source)) return paths_.announced(*this, sender, from.source);
     membership::announced_address const known =
         answer.source ? membership::announced_address{announced_as::endpoint, *answer.source}
-                      : announced(sender, from.source);
+                      : paths_.announced(*this, sender, from.source);
     if (!answer.source && known.as == announced_as::endpoint)
         sources_known_.note(sender, from.source, table_[sender].incarnation(), known.index);
     // Every member asks now and then, so it is enough to look at the addresses that questions come from.
-    if (sender != no_slot) addresses_.heard(table_[sender], known);
+    if (sender != no_slot) paths_.addresses().heard(table_[sender], known);
     if (sender != no_slot && known.as < announced_as::observed)
-        paths_.heard(table_, sender, from.source, addresses_.rule());
+        paths_.return_paths().heard(table_, sender, from.source, paths_.addresses().rule());
     return known;
 }
 
 PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& from) {
     slot const sender = sender_row(from);
     membership::announced_address const known = note_source(answer, from, sender);
-    bool const proven = sender != no_slot && proven_at(sender, from.source, known);
+    bool const proven = sender != no_slot && paths_.proven_at(*this, sender, from.source, known);
     if (!proven && allowance_ < around) return refuse(gossip_error::address_unproven);
     std::size_t const room = proven ? limits::packet : allowance_ - around;
     send(from.source, sender, room, [&](wire::packet_writer& packet) {
@@ -372,7 +361,8 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
 /// proof of the sender's address: in a datagram of their own they may come after the partner needs them.
 PEERKIT_DECL void engine_core::reply_to_comparison(reply& answer, origin const& from) {
     slot const sender = sender_row(from);
-    bool const proven = sender != no_slot && proven_at(sender, from.source, note_source(answer, from, sender));
+    bool const proven =
+        sender != no_slot && paths_.proven_at(*this, sender, from.source, note_source(answer, from, sender));
     if (proven) allowance_ = ~std::size_t{0};
     repair_.on_comparison(*this, answer, from, allowance_);
     if (!answer.empty()) send_reply(answer, from);

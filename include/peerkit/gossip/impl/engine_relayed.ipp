@@ -21,10 +21,10 @@ namespace gossip {
 PEERKIT_DECL std::size_t engine_context::room_through(ip_endpoint const& way) {
     slot const relay = table_.find(relay_of(way));
     if (relay == no_slot || relay == self_) return 0;
-    ip_endpoint const where = member_paths_.direct_way(*this, relay);
+    ip_endpoint const where = paths_.members().direct_way(*this, relay);
     if (!where || key_of(relay) == nullptr) return 0;
-    if (!proven_at(relay, where)) ping_for_proof(relay, where);
-    return room_at(relay, where) - wire::detail::relayed_frame::overhead;
+    if (!paths_.proven_at(*this, relay, where)) ping_for_proof(relay, where);
+    return paths_.room_at(*this, relay, where) - wire::detail::relayed_frame::overhead;
 }
 
 /// Seals a packet for its receiver, and the result for the relay. The packet is in `buffer` behind the heads of both.
@@ -37,7 +37,7 @@ PEERKIT_DECL void engine_context::send_through(ip_endpoint const& way, slot rece
     bool const is_probe = static_cast<wire::message_type>(inner[wire::envelope::head]) < wire::message_type::digest;
     std::size_t const outer_size = relayed_frame::head + seal_for(receiver, inner, size).size();
     relayed_frame{table_[receiver].key, is_probe}.write_head(buffer.subspan(wire::envelope::head, outer_size));
-    send_sealed(member_paths_.direct_way(*this, relay), seal_for(relay, buffer, outer_size));
+    send_sealed(paths_.members().direct_way(*this, relay), seal_for(relay, buffer, outer_size));
 }
 
 PEERKIT_DECL bool engine_context::send_unchanged(ip_endpoint const& to, slot receiver, byte_view packet) {
@@ -48,22 +48,16 @@ PEERKIT_DECL bool engine_context::send_unchanged(ip_endpoint const& to, slot rec
     return true;
 }
 
-PEERKIT_DECL ip_endpoint engine_context::real_address(ip_endpoint const& way) const noexcept {
-    if (!is_relayed(way)) return way;
-    slot const relay = table_.find(relay_of(way));
-    return relay == no_slot ? ip_endpoint{} : member_paths_.direct_way(*this, relay);
-}
-
 /// Handles a checked packet that begins with a `relayed` message: passes it on, or opens the frame in it.
 // Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
 void engine_core::on_relayed(byte_span packet, origin const& from) {
     contacts_.heard.note(from.row, now());
     if (is_relayed(from.source)) return refuse(gossip_error::message_out_of_place); // one hop only
-    member_paths_.on_packet(*this, from);
+    paths_.members().on_packet(*this, from);
     auto const what = wire::detail::relayed_frame::parse(packet);
     if (!what || packet.size() > limits::packet) return refuse_malformed();
     if (what->receiver != key_) return relaying_.pass_on(*this, from.sender, *what, packet);
-    if (!relays_.contains(from.sender)) return refuse(gossip_error::not_relayed);
+    if (!paths_.relays().contains(from.sender)) return refuse(gossip_error::not_relayed);
     late_frames_.watch(from.sender, table_[from.row].window, now());
     short_id const sender = what->inner.sender;
     std::uint64_t const malformed = counters_.malformed;
@@ -96,7 +90,7 @@ PEERKIT_DECL void engine_core::pass_relay(stream_state& s) {
          .where = way_through(s.partner),
          .deadline = now() + std::min(handshake_time, numbers().stream_timeout),
          .partner = s.beyond};
-    arm_streams();
+    connections_.arm(*this);
     if (s.use == purpose::request) (void)write_handshake(s);
 }
 
@@ -107,53 +101,17 @@ PEERKIT_DECL bool engine_core::on_connect(stream_state& s, short_id target) {
         return true;
     }
     if (!s.lasting || table_.find(s.partner) == no_slot) {
-        drop_stream(s.id, error{gossip_error::unknown_subject, 0, "connect"}, true);
+        connections_.drop(*this, s.id, error{gossip_error::unknown_subject, 0, "connect"}, true);
         return true;
     }
     share(s);
     s.deadline = now() + numbers().stream_timeout;
-    dial_backs_.on_arranged(*this, s);
+    paths_.dial_backs().on_arranged(*this, s);
     return false;
-}
-
-PEERKIT_DECL void engine_context::outdate_streams(short_id relay, short_id partner) noexcept {
-    for (stream_state& s : streams_) {
-        if (relay_of(s.where) == relay && (partner == short_id{} || s.partner == partner)) s.outdated = true;
-    }
-    arm_streams();
-}
-
-PEERKIT_DECL void engine_context::outdate_dials(short_id partner) noexcept {
-    for (stream_state& s : streams_) {
-        bool const is_replaced = s.use == purpose::request || s.use == purpose::fetch;
-        if (is_replaced && s.partner == partner && !s.session.began()) s.outdated = true;
-    }
-    arm_streams();
-}
-
-// ---- Members and time ----------------------------------------------------------------------------------------------
-
-PEERKIT_DECL void engine_core::note_paths(slot at, bool same_run) {
-    if (relays_.note(table_[at].record())) own_relays_.on_new_relay(*this);
-    member_paths_.on_record(*this, at, same_run);
-}
-
-PEERKIT_DECL void engine_core::tick_paths() {
-    next_path_ = never;
-    // One after the other: each may send, and so give those behind it something to do.
-    tick_paths_at(own_relays_.tick(*this));
-    tick_paths_at(dial_backs_.tick(*this));
-    member_paths_.tick(*this);
-    tick_paths_at(relaying_.tick(*this));
 }
 
 PEERKIT_DECL void engine_context::ping_for_proof(slot to, ip_endpoint const& where) {
     send(where, to, unproven_room, [&](wire::packet_writer& packet) { ask_for_proof(to, where, packet); });
-}
-
-PEERKIT_DECL void engine_context::locate(slot at) {
-    if (!lives(at) || way_is_proven(at) || !probing_.can_doubt() || probing_.doubts(table_[at].key)) return;
-    probing_.doubt(*this, at);
 }
 
 } // namespace gossip

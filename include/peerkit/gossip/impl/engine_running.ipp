@@ -67,18 +67,14 @@ void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
     suspicions_.postpone(gap);
     broadcasts_.postpone(gap);
     serving_.resume(now, now - awake);
-    for (stream_state& s : streams_) {
-        s.deadline = saturating_add(s.deadline, gap);
-        s.flow.postpone(gap);
-    }
-    next_stream_ = saturating_add(next_stream_, gap);
+    connections_.postpone(gap);
 }
 
 PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
     if (!running()) return never;
     return std::min({probing_.next(), accusations_.next(), suspicions_.next(), updates_.next(), repair_.next(),
-                     active() ? next_contact_ : never, next_sweep_, next_stream_, broadcasts_.next(), requests_.next(),
-                     serving_.next(), updates_.leave_by(), own_record_.next(), next_path_});
+                     active() ? next_contact_ : never, next_sweep_, connections_.next(), broadcasts_.next(),
+                     requests_.next(), serving_.next(), updates_.leave_by(), own_record_.next(), paths_.next()});
 }
 
 PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
@@ -87,10 +83,10 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     check_keys();
     probing_.tick(*this);
     accusations_.tick(*this);
-    if (next_stream_ <= now) tick_streams();
+    if (connections_.next() <= now) tick_streams();
     if (repair_.next() <= now) {
         own_addresses_.expire(*this);
-        member_paths_.expire(now);
+        paths_.members().expire(now);
         late_frames_.expire(now);
         doubles_.expire(now);
         watches_places_ = !doubles_.empty();
@@ -99,8 +95,8 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (broadcasts_.next() <= now) broadcasts_.tick(*this);
     if (serving_.next() <= now) serving_.tick(*this);
     if (requests_.next() <= now) requests_.tick(*this);
-    if (next_path_ <= now) tick_paths();
-    if (next_stream_ <= now) report_progress(); // last, because requests and answers take the reports along
+    if (paths_.next() <= now) paths_.tick(*this);
+    if (connections_.next() <= now) report_progress(); // last, because requests and answers take the reports along
     if (active() && next_contact_ <= now) {
         if (traits_.selective) drop_refused(false);
         contact_dead();
@@ -141,7 +137,7 @@ PEERKIT_DECL result<void> engine_context::announce_self(std::uint64_t incarnatio
     } else {
         table_.replace(self_, *record);
     }
-    addresses_.prefer_first(table_[self_]);
+    paths_.addresses().prefer_first(table_[self_]);
     if (places_.note(self_, table_[self_].record())) own_addresses_.moved();
     relaying_.set_willing(*this, table_[self_].record().has_capability(relay_capability));
     note_name(self_);
@@ -161,7 +157,7 @@ PEERKIT_DECL result<void> engine_core::update(description changed, time_point no
     if (auto ok = check_addresses(changed); !ok) return ok;
     services_.number(options_.self.services, changed.services);
     changed.takes_compressed = options_.self.takes_compressed;
-    if (changed.addresses != options_.self.addresses) own_relays_.moved(*this);
+    if (changed.addresses != options_.self.addresses) paths_.own_relays().moved(*this);
     std::swap(options_.self, changed);
     auto const minted = announce_self(incarnation_ + 1, false);
     if (!minted) std::swap(options_.self, changed);
@@ -205,7 +201,7 @@ PEERKIT_DECL void engine_context::finish_leaving() {
     notify(event_kind::self_left, table_[self_].revoked() ? cause::revoked : cause::requested, self_, key_,
            static_cast<std::uint32_t>(updates_.confirmed()));
     requests_.fail_all(*this);
-    while (!streams_.empty()) drop_stream(streams_.back().id, std::nullopt, true);
+    while (!connections_.all().empty()) connections_.drop(*this, connections_.all().back().id, std::nullopt, true);
     relaying_.set_willing(*this, false);
     life_ = life::left;
 }
@@ -221,7 +217,7 @@ PEERKIT_DECL int engine_core::check_invariants() const noexcept {
     member const& row = table_[self_];
     if (row.state != (active() ? member_state::alive : member_state::left)) return 31;
     if (row.incarnation() != incarnation_) return 32;
-    return proven_streams() > numbers().max_streams ? 33 : 0;
+    return connections_.proven_count() > numbers().max_streams ? 33 : 0;
 }
 
 } // namespace gossip

@@ -26,7 +26,7 @@ PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
         ++number;
         if (first == nullptr || s.id < first->id) first = &s;
     };
-    for (stream_state const& s : streams_) {
+    for (stream_state const& s : connections_.all()) {
         if (!s.unproven()) continue;
         count(s, all, oldest);
         if (is_near(s.where.address)) count(s, all_near, oldest_near);
@@ -35,7 +35,7 @@ PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
     bool const crowded = all_near >= unproven_per_source && !from.is_loopback();
     if (!crowded && all < unproven_streams) return;
     refuse(gossip_error::too_many_streams);
-    drop_stream((crowded ? oldest_near : oldest)->id, std::nullopt, true);
+    connections_.drop(*this, (crowded ? oldest_near : oldest)->id, std::nullopt, true);
 }
 
 /// Sends the next message of a handshake. False if the stream has ended.
@@ -45,7 +45,7 @@ PEERKIT_DECL bool engine_core::write_handshake(stream_state& s) {
     if (size)
         send_sealed(s.id, buffer, *size);
     else
-        drop_stream(s.id, size.error(), true);
+        connections_.drop(*this, s.id, size.error(), true);
     return size.has_value();
 }
 
@@ -55,7 +55,7 @@ PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message
     // The other side speaks before this node does, or sends more than any handshake has: that costs no decryption.
     if ((first && s.use != purpose::serve) || message.size() > limits::datagram) {
         refuse(gossip_error::stream_protocol);
-        return drop_stream(id, error{gossip_error::stream_protocol, 0, "handshake"}, true);
+        return connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, "handshake"}, true);
     }
     auto const head = wire::envelope::decode(message);
     auto const read = s.session.read(as_owner(), message);
@@ -66,11 +66,11 @@ PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message
         else
             ++counters_.malformed;
         if (read.error() == gossip_error::stream_unproven) refuse(gossip_error::stream_unproven);
-        return drop_stream(id, read.error(), true);
+        return connections_.drop(*this, id, read.error(), true);
     }
     if (*read) return meet_peer(s, **read);
     if (!may_work_for(contact_budget::handshake, *head, s.where))
-        return drop_stream(id, error{gossip_error::contact_over_budget, 0, "handshake"}, true);
+        return connections_.drop(*this, id, error{gossip_error::contact_over_budget, 0, "handshake"}, true);
     (void)write_handshake(s);
 }
 
@@ -85,13 +85,13 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
     stream_id const id = s.id;
     auto const end = [&](gossip_error why) {
         refuse(why);
-        drop_stream(id, error{why, 0, "stream"}, true);
+        connections_.drop(*this, id, error{why, 0, "stream"}, true);
     };
     if (who.id == id_) {
         refuse(gossip_error::from_self);
         bool const itself = who.session == session_; // another node with this identity has another session
         auto const why = itself ? contact_error::is_this_node : contact_error::identity_in_use;
-        return drop_stream(id, error{why}, true);
+        return connections_.drop(*this, id, error{why}, true);
     }
     // The key may have been removed since the first message.
     if (!serves(who.id) || !holds_key(s.session.key_id())) return end(gossip_error::not_admitted);
@@ -105,11 +105,13 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
     if (s.use == purpose::serve) {
         unproven_.give_back(contact_budget::handshake, s.where.address, now());
         if (s.partner != short_id{} && s.partner != key) return end(gossip_error::other_node_answers); // beyond a relay
-        if (!may_stay(key) && !(drop_idlest() && may_stay(key))) return end(gossip_error::too_many_streams);
-        stream_state& kept = *find_stream(id); // it has moved if another one had to end
+        if (!connections_.may_stay(*this, key) &&
+            !(connections_.drop_idlest(*this) && connections_.may_stay(*this, key)))
+            return end(gossip_error::too_many_streams);
+        stream_state& kept = *connections_.find(id); // it has moved if another one had to end
         kept.partner = key;
         kept.deadline = now() + numbers().stream_timeout;
-        arm_streams();
+        connections_.arm(*this);
         return;
     }
     short_id const meant = dialled_for(s);
@@ -123,24 +125,12 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
     s.partner = key;
     // It has answered at its own address just now. A counter that was further ahead was forged.
     if (at != no_slot) {
-        if (table_[at].window.session >= who.session && announced(at, s.where).as == announced_as::endpoint)
+        if (table_[at].window.session >= who.session &&
+            paths_.announced(*this, at, s.where).as == announced_as::endpoint)
             follow_back(table_[at], who.session, who.counter, s.counter_before);
-        addresses_.prove(table_[at], s.where);
+        paths_.addresses().prove(table_[at], s.where);
     }
     if (write_handshake(s)) begin_stream(s);
-}
-
-/// Whether a member may have one more accepted stream. Some places are left for the streams that this node dials, and
-/// one member gets at most half of the others.
-PEERKIT_DECL bool engine_core::may_stay(short_id key) const noexcept {
-    std::size_t const most = numbers().max_streams - numbers().max_streams / 4;
-    std::size_t all = 0, of_member = 0;
-    for (stream_state const& s : streams_) {
-        if (s.use != purpose::serve || s.partner == short_id{}) continue;
-        ++all;
-        if (s.partner == key) ++of_member;
-    }
-    return all < most && of_member < (most + 1) / 2 && proven_streams() <= numbers().max_streams;
 }
 
 /// A node that closes without an answer may not have the network key that the first message was sealed with. Where this
@@ -148,9 +138,9 @@ PEERKIT_DECL bool engine_core::may_stay(short_id key) const noexcept {
 PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) {
     if (!active() || !traits_.keys_streams || !refused.session.unanswered() || other_key() == refused.session.key_id())
         return false;
-    auto const made = dial(refused.where, refused.use, refused.reason);
+    auto const made = connections_.dial(*this, refused.where, refused.use, refused.reason);
     if (!made) return false;
-    stream_state& next = *find_stream(*made);
+    stream_state& next = *connections_.find(*made);
     next.session.use_other_key();
     next.partner = refused.partner;
     next.beyond = refused.beyond;
@@ -175,23 +165,23 @@ PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
     if (failed.session.proven() || failed.tried == 0) return;
     slot const at = table_.find(failed.partner);
     bool const has_others = lives(at) && (table_[at].several || table_[at].elsewhere);
-    stream_id const next = has_others ? dial_member(at, failed.use, failed.tried) : stream_id{};
+    stream_id const next = has_others ? connections_.dial_member(*this, at, failed.use, failed.tried) : stream_id{};
     if (failed.use == purpose::fetch) broadcasts_.redialled(failed.id, next);
     if (failed.use != purpose::relay) return;
     if (next != stream_id{})
-        find_stream(next)->beyond = failed.beyond;
+        connections_.find(next)->beyond = failed.beyond;
     else
-        dial_backs_.on_relay_refused(*this, failed.beyond);
+        paths_.dial_backs().on_relay_refused(*this, failed.beyond);
 }
 
 PEERKIT_DECL result<void> engine_core::join(ip_endpoint const& where, time_point now, outbox& out) {
     if (!active()) return fail(gossip_error::not_running, 0, "join");
     enter(now, &out);
-    if (!may_contact(where)) {
+    if (!paths_.may_contact(where)) {
         refuse(gossip_error::ruled_out);
         return fail(gossip_error::ruled_out, 0, "join");
     }
-    if (auto const dialled = dial(where, purpose::exchange, exchange_reason::join); !dialled)
+    if (auto const dialled = connections_.dial(*this, where, purpose::exchange, exchange_reason::join); !dialled)
         return fail(dialled.error());
     return {};
 }
@@ -200,14 +190,14 @@ PEERKIT_DECL result<stream_id> engine_core::on_stream_accepted(ip_endpoint const
     if (!running()) return fail(gossip_error::not_running, 0, "stream");
     enter(now, &out);
     make_place(from.address);
-    return add_stream(from, std::min(handshake_time, numbers().stream_timeout)).id;
+    return connections_.add(*this, from, std::min(handshake_time, numbers().stream_timeout)).id;
 }
 
 PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
     repair_.on_connected();
-    stream_state* const s = find_stream(id);
+    stream_state* const s = connections_.find(id);
     if (s == nullptr) return;
     if (slot const at = table_.find(dialled_for(*s)); at != no_slot) s->counter_before = table_[at].window.highest;
     (void)write_handshake(*s);
@@ -221,7 +211,7 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
     case purpose::request:
         if (s.lasting) share(s);
         used = requests_.on_stream_opened(*this, s);
-        used = dial_backs_.on_opened(*this, s) || used;
+        used = paths_.dial_backs().on_opened(*this, s) || used;
         break;
     case purpose::relay: return pass_relay(s);
     case purpose::fetch: used = broadcasts_.on_stream_opened(*this, s); break;
@@ -240,26 +230,27 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
         break;
     case purpose::serve: break;
     }
-    if (!used) drop_stream(s.id, std::nullopt, true);
+    if (!used) connections_.drop(*this, s.id, std::nullopt, true);
 }
 
 PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
     check_keys();
-    stream_state* s = find_stream(id);
+    stream_state* s = connections_.find(id);
     if (s == nullptr) return relaying_.on_frame(*this, id, frame);
     ++counters_.frames_received;
     if (s->received + frame.size() > limits::stream_total) {
         refuse(gossip_error::stream_too_large);
-        return drop_stream(id, error{gossip_error::stream_too_large, s->received + frame.size(), "stream"}, true);
+        return connections_.drop(*this, id, error{gossip_error::stream_too_large, s->received + frame.size(), "stream"},
+                                 true);
     }
     if (!s->session.proven()) return read_handshake(*s, frame);
     auto const opened = s->session.open(as_owner(), frame);
     auto const packet = opened ? read_packet(*opened, limits::stream_frame) : fail(opened.error());
     if (!packet) {
         ++counters_.malformed;
-        return drop_stream(id, packet.error(), true);
+        return connections_.drop(*this, id, packet.error(), true);
     }
     depend_on_key(s->session.key_id());
     if (slot const at = table_.find(s->partner); at != no_slot) contacts_.heard.note(at, now);
@@ -278,9 +269,9 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     for_each_message(*packet, [&](wire::message const& m, bool as_dead) {
         if (!done) done = apply_stream_message(id, m, as_dead, answer);
     });
-    s = find_stream(id);
+    s = connections_.find(id);
     if (s == nullptr) return;
-    if (s->flow.paced()) arm_streams();
+    if (s->flow.paced()) connections_.arm(*this);
     if (last_refusal_) s->refused = last_refusal_;
     s->brought += exchanges_.newcomers() - newcomers;
     // Two members that probe over a stream take turns until one of them has nothing to say.
@@ -292,7 +283,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
         (void)answer_frame(*s, answer);
     if (done) {
         if (s->exchanging) exchanges::finish(*this, *s);
-        drop_stream(id, std::nullopt, true);
+        connections_.drop(*this, id, std::nullopt, true);
     }
     if (answer.compared && answer.compared->whole) {
         if (slot const with = table_.find(partner); with != no_slot) repair_.exchange_whole(*this, with);
@@ -323,14 +314,14 @@ PEERKIT_DECL bool engine_core::answer_frame(stream_state& s, reply& answer) {
 /// True if the rest of the frame does not count. The stream is looked up for each message: the one before may have
 /// opened or ended others, and with that moved this one.
 PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message const& m, bool as_dead, reply& answer) {
-    stream_state* const found = find_stream(id);
+    stream_state* const found = connections_.find(id);
     if (found == nullptr) return true;
     stream_state& s = *found;
     origin from{s.where, s.partner, true, s.exchanging || answer.compared, as_dead};
     from.key_id = s.session.key_id();
     auto const misplaced = [&](char const* what) {
         refuse(gossip_error::stream_protocol);
-        drop_stream(id, error{gossip_error::stream_protocol, 0, what}, true);
+        connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, what}, true);
         return true;
     };
     switch (m.type) {
@@ -351,46 +342,24 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
     }
 }
 
-/// Ends a stream; `why` tells what went wrong, if anything did.
-PEERKIT_DECL void engine_context::drop_stream(stream_id id, std::optional<error> why, bool close) {
-    stream_state* const found = find_stream(id);
-    if (found == nullptr) return;
-    stream_state const s = std::move(*found);
-    if (found != &streams_.back()) *found = std::move(streams_.back());
-    streams_.pop_back();
-    arm_streams();
-    if (s.use == purpose::request || s.shared) requests_.on_stream_lost(*this, s, why.has_value());
-    if (s.use == purpose::fetch) broadcasts_.on_stream_ended(s.partner, now());
-    if (close) out().close_stream(id);
-    if (why) exchanges::lost(*this, s, *why);
-}
-
 PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<error> why, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
-    stream_state* const found = find_stream(id);
+    stream_state* const found = connections_.find(id);
     if (found == nullptr) return relaying_.on_closed(*this, id);
     stream_state const s = std::move(*found); // only its keys move; `drop_stream` reads the rest
-    if (dial_with_other_key(s)) return drop_stream(id, std::nullopt, false);
+    if (dial_with_other_key(s)) return connections_.drop(*this, id, std::nullopt, false);
     if (s.use == purpose::exchange) refuse(gossip_error::stream_refused);
-    drop_stream(id, why ? *why : error{gossip_error::stream_refused, 0, "stream"}, false);
+    connections_.drop(*this, id, why ? *why : error{gossip_error::stream_refused, 0, "stream"}, false);
     dial_elsewhere(s);
 }
 
-PEERKIT_DECL void engine_context::arm_streams() noexcept {
-    next_stream_ = never;
-    for (stream_state const& s : streams_) {
-        bool const is_due = s.outdated || s.flow.owes_report();
-        next_stream_ = std::min({next_stream_, is_due ? now() : s.deadline, s.flow.report_due()});
-    }
-}
-
 PEERKIT_DECL void engine_core::tick_streams() {
-    for (std::size_t i = 0; i < streams_.size();) {
-        stream_state& s = streams_[i];
+    for (std::size_t i = 0; i < connections_.all().size();) {
+        stream_state& s = connections_.all()[i];
         if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
             if (!s.outdated) refuse(gossip_error::stream_timed_out);
-            drop_stream(s.id, std::nullopt, true);
+            connections_.drop(*this, s.id, std::nullopt, true);
             i = 0;
         } else if (s.flow.report_due() <= now()) {
             on_report_overdue(s);
@@ -399,17 +368,17 @@ PEERKIT_DECL void engine_core::tick_streams() {
         } else if (s.shared && (s.flow.report_due() != never || requests_.uses(s.id) || serving_.uses(s.id))) {
             s.deadline = now() + numbers().stream_timeout;
         } else if (s.shared) {
-            drop_stream(s.id, std::nullopt, true); // idle
+            connections_.drop(*this, s.id, std::nullopt, true); // idle
             i = 0;
         } else {
             stream_state const failed = std::move(s); // only its keys move; `drop_stream` reads the rest
             refuse(gossip_error::stream_timed_out);
-            drop_stream(failed.id, error{gossip_error::stream_timed_out, 0, "stream"}, true);
+            connections_.drop(*this, failed.id, error{gossip_error::stream_timed_out, 0, "stream"}, true);
             dial_elsewhere(failed);
             i = 0;
         }
     }
-    arm_streams();
+    connections_.arm(*this);
 }
 
 // ---- Connections that stay open for requests ------------------------------------------------------------------------
@@ -427,7 +396,7 @@ PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_
 }
 
 PEERKIT_DECL void engine_core::report_progress() {
-    for (stream_state& s : streams_) {
+    for (stream_state& s : connections_.all()) {
         if (s.flow.owes_report()) send_frame(s, [](wire::packet_writer&) {});
     }
 }
@@ -436,28 +405,12 @@ PEERKIT_DECL void engine_core::report_progress() {
 /// connections would make that worse, so only one of each member counts as stalled.
 PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
     s.flow.wait_until(now() + numbers().stream_timeout);
-    if (streams_.find_if([&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
+    if (connections_.all().find_if(
+            [&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
         return;
     s.stalled = true;
-    if (is_relayed(s.where)) member_paths_.avoid(*this, table_.find(s.partner), relay_of(s.where));
+    if (is_relayed(s.where)) paths_.members().avoid(*this, table_.find(s.partner), relay_of(s.where));
     requests_.on_stream_stalled(*this, s);
-}
-
-/// A member has a new record. A connection with its earlier run, or to an address that it has given up, may look open
-/// for minutes.
-PEERKIT_DECL void engine_core::outdate_connections(wire::record_view const& before,
-                                                   wire::record_view const& now) noexcept {
-    for (stream_state& s : streams_) {
-        if (s.partner != now.short_id() || (!s.shared && s.use != purpose::request)) continue;
-        auto const announces = [&](wire::record_view const& record) {
-            return membership::announcement_of(record, s.where).as != announced_as::nothing;
-        };
-        bool const of_earlier_run =
-            s.session.proven() && s.partner_session <= before.incarnation() && !equal(before.run_key(), now.run_key());
-        if (!of_earlier_run && (announces(now) || !announces(before))) continue;
-        s.outdated = true;
-        arm_streams();
-    }
 }
 
 } // namespace gossip

@@ -22,7 +22,7 @@ namespace gossip {
 PEERKIT_DECL exchanges::stage exchanges::furthest(engine_context const& node,
                                                   std::optional<ip_endpoint> where) noexcept {
     stage found = stage::none;
-    for (stream_state const& s : node.streams()) {
+    for (stream_state const& s : node.connections().all()) {
         if (s.use != purpose::exchange || (where && s.where != *where)) continue;
         found = std::max(found, s.exchanging ? stage::reading : s.session.began() ? stage::connected : stage::dialled);
     }
@@ -30,7 +30,7 @@ PEERKIT_DECL exchanges::stage exchanges::furthest(engine_context const& node,
 }
 
 PEERKIT_DECL bool exchanges::any_connected(engine_context const& node) noexcept {
-    auto const streams = node.streams();
+    auto const& streams = node.connections().all();
     return furthest(node) >= stage::connected ||
            std::any_of(streams.begin(), streams.end(), [](stream_state const& s) { return s.exchanging; });
 }

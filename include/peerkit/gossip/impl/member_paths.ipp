@@ -35,12 +35,12 @@ PEERKIT_DECL bool member_paths::is_hidden(slot at) const noexcept { return find(
 
 PEERKIT_DECL ip_endpoint member_paths::direct_way(engine_context const& node, slot at) const noexcept {
     path const* const p = find(at, node.now());
-    return p != nullptr && p->direct ? p->direct : node.usual_way(at);
+    return p != nullptr && p->direct ? p->direct : node.paths().usual_way(node, at);
 }
 
 PEERKIT_DECL ip_endpoint member_paths::way_to(engine_context const& node, slot at) const noexcept {
     path const* const p = find(at, node.now());
-    if (p == nullptr) return node.usual_way(at);
+    if (p == nullptr) return node.paths().usual_way(node, at);
     // A member keeps the path to each of its relays open.
     bool const is_kept_open = p->hidden && p->hidden->names(node.key()) && !p->silent_since;
     short_id const relay = node.now() < p->open_until || is_kept_open ? short_id{} : relays_for(node, at)[0];
@@ -53,7 +53,7 @@ PEERKIT_DECL bool member_paths::is_open(engine_context const& node, slot at, ip_
 }
 
 PEERKIT_DECL member_paths::relay_pair member_paths::relays_for(engine_context const& node, slot at) const noexcept {
-    known_relays const& known = node.relays();
+    known_relays const& known = node.paths().relays();
     if (known.empty()) return {};
     path const* const p = find(at, node.now());
     relay_pair found{};
@@ -103,7 +103,7 @@ PEERKIT_DECL member_path member_paths::describe(engine_context const& node, slot
     } else if (is_relayed(way)) {
         made.kind = path_kind::relayed;
         made.relay = relay_of(way);
-    } else if (node.proven_at(at, way)) {
+    } else if (node.paths().proven_at(node, at, way)) {
         made.kind = path_kind::direct;
         made.where = way;
     }
@@ -124,7 +124,8 @@ PEERKIT_DECL void member_paths::on_record(engine_context& node, slot at, bool sa
     std::optional const before = std::exchange(find_or_add(at).hidden, hidden);
     if (before == hidden) return;
     for (short_id const relay : before.value_or(*hidden).relays) {
-        if (relay != short_id{} && !hidden->names(relay)) node.outdate_streams(relay, node.table()[at].key);
+        if (relay != short_id{} && !hidden->names(relay))
+            node.connections().outdate_relayed(node, relay, node.table()[at].key);
     }
     path& p = find_or_add(at);
     p.sure_until = {};
@@ -155,13 +156,13 @@ PEERKIT_DECL member_paths::path& member_paths::follow(engine_context const& node
 PEERKIT_DECL void member_paths::schedule(engine_context& node, slot at, time_point& timer, time_point when) {
     timer = std::min(timer, when);
     if (timed_.find_if([&](slot other) { return other == at; }) == nullptr) timed_.push_back(at);
-    node.tick_paths_at(timer);
+    node.paths().wake_at(timer);
 }
 
 PEERKIT_DECL void member_paths::on_use(engine_context& node, slot at) {
     time_point const now = node.now();
     path* const p = find(at, now);
-    if (p == nullptr || !node.lives(at) || (!p->hidden && node.relays().empty())) return;
+    if (p == nullptr || !node.lives(at) || (!p->hidden && node.paths().relays().empty())) return;
     // If this is a ping, its answer comes first and spares the check.
     if (now >= p->sure_until && p->check_at == never) schedule(node, at, p->check_at, now + node.ping_patience(at));
     bool const is_busy = now < std::exchange(p->busy_until, now + open_for);
@@ -171,7 +172,7 @@ PEERKIT_DECL void member_paths::on_use(engine_context& node, slot at) {
 PEERKIT_DECL void member_paths::on_packet(engine_context& node, origin const& from) {
     path* const p = find(from.row, node.now());
     if (is_relayed(from.source)) {
-        node.own_relays().on_missed(node);
+        node.paths().own_relays().on_missed(node);
         // The sender has no direct path to this node, so there may be none in this direction either.
         if (p == nullptr) (void)follow(node, from.row);
         if (p != nullptr && p->silent_since) p->sure_until = {};
@@ -194,14 +195,14 @@ PEERKIT_DECL void member_paths::on_answer(engine_context& node, slot at, ip_endp
         return forget(at);
     } else {
         auto const is_announced = [&](ip_endpoint const& way) {
-            return node.announced(at, way).as == announced_as::endpoint;
+            return node.paths().announced(node, at, way).as == announced_as::endpoint;
         };
         bool const was_announced = now < p->open_until && is_announced(p->direct);
         if (was_announced && !is_announced(where)) return; // a neighbour answers through its router as well
         p->direct = where;
         p->open_until = now + open_for;
         p->searches = 0;
-        if (!was_announced && is_announced(where)) node.dial_backs().on_direct_path(node, at);
+        if (!was_announced && is_announced(where)) node.paths().dial_backs().on_direct_path(node, at);
     }
     p->sure_until = now + node.numbers().probe_period;
     p->check_at = never;
@@ -244,14 +245,14 @@ PEERKIT_DECL void member_paths::on_ping_me(engine_context& node, byte_view body,
         return node.refuse(gossip_error::message_out_of_place);
     if (!node.affords(from, invitations_)) return node.refuse(gossip_error::address_unproven);
     // Only an address that a router can have on the side of the relay.
-    ip_address const witness = node.real_address(from.source).address;
+    ip_address const witness = node.paths().real_address(node, from.source).address;
     bool const usable = asked->seen_at && observed_addresses::plausible(asked->seen_at.address, witness) &&
-                        node.may_contact(asked->seen_at);
+                        node.paths().may_contact(asked->seen_at);
     if (asked->seen_at && !usable) node.refuse(gossip_error::implausible_address);
     ping_addresses(node, at, usable ? asked->seen_at : ip_endpoint{});
     if (asked->is_answer) return;
     node.send(from.source, at, limits::packet, [&](wire::packet_writer& packet) {
-        wire::detail::ping_me{true, node.own_relays().seen_at()}.write(packet);
+        wire::detail::ping_me{true, node.paths().own_relays().seen_at()}.write(packet);
     });
 }
 
@@ -284,10 +285,11 @@ PEERKIT_DECL void member_paths::check(engine_context& node, slot at, path& p) {
     }
     bool const is_first = p.rounds == 0 && !p.silent_since;
     if (!is_first) p.open_until = {};
-    auto const ways = node.ways_to(at);
+    auto const ways = node.paths().ways_to(node, at);
     for (std::size_t i = 0; i < ways.size && (i == 0 || !is_first); ++i) {
         node.ping_for_proof(at, ways.where[i]);
-        if (!is_first && is_relayed(ways.where[i])) node.locate(node.table().find(relay_of(ways.where[i])));
+        if (!is_first && is_relayed(ways.where[i]))
+            node.paths().locate(node, node.table().find(relay_of(ways.where[i])));
     }
     p.check_at = now + node.ping_patience(at) * ++p.rounds;
 }
@@ -296,13 +298,13 @@ PEERKIT_DECL void member_paths::search(engine_context& node, slot at, path& p) {
     p.search_at = never;
     p.search_again = node.now() + node.numbers().probe_period * (1 << p.searches);
     if (p.searches < most_doublings) ++p.searches;
-    node.send(node.way_to(at), at, limits::packet, [&](wire::packet_writer& packet) {
-        wire::detail::ping_me{false, node.own_relays().seen_at()}.write(packet);
+    node.send(node.paths().way_to(node, at), at, limits::packet, [&](wire::packet_writer& packet) {
+        wire::detail::ping_me{false, node.paths().own_relays().seen_at()}.write(packet);
     });
 }
 
 PEERKIT_DECL void member_paths::ping_addresses(engine_context& node, slot at, ip_endpoint const& seen_at) {
-    auto const usual = node.usual_ways(at);
+    auto const usual = node.paths().usual_ways(node, at);
     for (std::size_t i = 0; i < usual.size; ++i) {
         if (usual.where[i] != seen_at) node.ping_for_proof(at, usual.where[i]);
     }

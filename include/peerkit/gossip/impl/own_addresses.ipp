@@ -25,8 +25,8 @@ PEERKIT_DECL void own_addresses::on_observed(engine_context& node, wire::message
     ip_endpoint const where = m.where();
     if (!where || !observed_addresses::plausible(where.address, from.source.address))
         return node.refuse(gossip_error::implausible_address);
-    if (node.is_own(where.address)) return void(on_left_out(node, where, from));
-    if (!is_announced(node, where.address)) node.own_relays().on_translated(node, where, from.sender);
+    if (node.paths().is_own(where.address)) return void(on_left_out(node, where, from));
+    if (!is_announced(node, where.address)) node.paths().own_relays().on_translated(node, where, from.sender);
     if (seen_.note(where, from.sender, node.now())) adopt(node);
 }
 
@@ -60,8 +60,8 @@ PEERKIT_DECL void own_addresses::on_unreached(engine_context& node, ip_endpoint 
     // reach it.
     if (node.table()[node.self_row()].record().index_of(where)) return node.own_record().other_unreached();
     if (where.address.is_loopback()) return; // it is on this host, which has no other address now
-    if (node.is_own(where.address) && on_left_out(node, where, from)) return;
-    node.own_relays().on_unreached(node);
+    if (node.paths().is_own(where.address) && on_left_out(node, where, from)) return;
+    node.paths().own_relays().on_unreached(node);
     unreached_at_ = node.now();
     if (unreached_by_ == short_id{}) unreached_by_ = from.sender;
     if (unreached_told_ || (unreached_by_ == from.sender && node.table().reachable() > 2)) return;
@@ -85,7 +85,7 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(engine_context const&
     constexpr auto timestamps = wire::detail::broadcast_timestamp::block;
     std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes + timestamps.size()> blocks{};
     copy_bytes(run, blocks);
-    auto const& hidden = node.own_relays().announced();
+    auto const& hidden = node.paths().own_relays().announced();
     std::size_t const size = run.size() + (hidden ? hidden->write(byte_span{blocks}.subspan(run.size())) : 0);
     copy_bytes(timestamps, byte_span{blocks}.subspan(size));
     auto const signed_record = [&](description const& self) {

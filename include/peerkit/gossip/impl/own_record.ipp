@@ -125,7 +125,7 @@ PEERKIT_DECL void own_record::tick(engine_context& node) {
         if (rival_.proven() && now < yield_until_ && yield_until_ - now < yield_time / 2)
             yield_until_ = now + yield_time;
         rival_.ask(node.draw() | 1U, now);
-        if (!node.may_contact(rival_.where())) return;
+        if (!node.paths().may_contact(rival_.where())) return;
         return node.send_open(rival_.where(), limits::packet, [&](wire::packet_writer& packet) {
             packet.ping(rival_.nonce(), node.incarnation(), node.ring().epoch());
         });

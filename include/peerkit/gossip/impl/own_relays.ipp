@@ -13,13 +13,13 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
 PEERKIT_DECL bool own_relays::is_hidden(engine_context const& node) const noexcept {
-    bool const matters = !node.relays().empty() || node.now() < unreached_until_;
+    bool const matters = !node.paths().relays().empty() || node.now() < unreached_until_;
     return refuses_connections_ || (node.now() < translated_until_ && matters);
 }
 
 PEERKIT_DECL void own_relays::on_translated(engine_context& node, ip_endpoint const& where, short_id by) {
     translated_until_ = node.now() + sign_lasts;
-    if (!seen_at_ || node.relays().contains(by)) seen_at_ = where;
+    if (!seen_at_ || node.paths().relays().contains(by)) seen_at_ = where;
     on_new_relay(node);
 }
 
@@ -29,13 +29,13 @@ PEERKIT_DECL void own_relays::on_unreached(engine_context& node) {
 }
 
 PEERKIT_DECL void own_relays::on_new_relay(engine_context& node) const {
-    if (!announced_ && is_hidden(node)) node.tick_paths_at(node.now());
+    if (!announced_ && is_hidden(node)) node.paths().wake_at(node.now());
 }
 
 PEERKIT_DECL void own_relays::on_missed(engine_context& node) {
-    if (node.relays().empty() || announced_ || test_.relay != short_id{} || node.now() < test_.next) return;
+    if (node.paths().relays().empty() || announced_ || test_.relay != short_id{} || node.now() < test_.next) return;
     test_ = {next_relay(node)};
-    if (test_.relay != short_id{}) node.tick_paths_at(node.now());
+    if (test_.relay != short_id{}) node.paths().wake_at(node.now());
 }
 
 PEERKIT_DECL void own_relays::on_unanswered(engine_context& node) {
@@ -43,7 +43,7 @@ PEERKIT_DECL void own_relays::on_unanswered(engine_context& node) {
     short_id const relay = next_relay(node);
     if (relay == short_id{}) return;
     slot const at = node.table().find(relay);
-    node.ping_for_proof(at, node.paths().direct_way(node, at));
+    node.ping_for_proof(at, node.paths().members().direct_way(node, at));
     next_question_ = node.now() + node.numbers().probe_period;
 }
 
@@ -51,7 +51,7 @@ PEERKIT_DECL bool own_relays::on_answer(engine_context& node, short_id from) {
     if (from == test_.relay && test_.answers < test_questions) ++test_.answers;
     for (place& one : places_) {
         if (one.relay != from) continue;
-        if (!one.answers) node.tick_paths_at(node.now());
+        if (!one.answers) node.paths().wake_at(node.now());
         one = {from, true, 0, node.now() + node.numbers().probe_period};
         return true;
     }
@@ -73,7 +73,7 @@ PEERKIT_DECL void own_relays::moved(engine_context const& node) noexcept {
 PEERKIT_DECL short_id own_relays::next_relay(engine_context const& node) noexcept {
     // Past the end of the order, and past both relays that have a place.
     for (std::size_t tries = 0; tries < places_.size() + 2; ++tries) {
-        tried_last_ = node.relays().next_for(node.table(), node.key(), tried_last_);
+        tried_last_ = node.paths().relays().next_for(node.table(), node.key(), tried_last_);
         if (tried_last_ != short_id{} && tried_last_ != places_[0].relay && tried_last_ != places_[1].relay)
             return tried_last_;
     }
@@ -99,9 +99,9 @@ PEERKIT_DECL time_point own_relays::tick(engine_context& node) {
 
 /// Pings the relay in a place, and gives the place to another one if it does not answer.
 PEERKIT_DECL void own_relays::keep(engine_context& node, place& one) {
-    bool const is_gone = !node.relays().contains(one.relay) || !node.lives(node.table().find(one.relay));
+    bool const is_gone = !node.paths().relays().contains(one.relay) || !node.lives(node.table().find(one.relay));
     if (is_gone || one.misses == (one.answers ? most_misses : most_tries)) {
-        if (one.answers) node.outdate_streams(one.relay, {});
+        if (one.answers) node.connections().outdate_relayed(node, one.relay, {});
         bool const pauses = one.relay != short_id{} && !one.answers;
         one = {pauses ? short_id{} : next_relay(node)};
     }
@@ -110,9 +110,9 @@ PEERKIT_DECL void own_relays::keep(engine_context& node, place& one) {
         return;
     }
     slot const at = node.table().find(one.relay);
-    ip_endpoint const in_use = node.paths().direct_way(node, at);
+    ip_endpoint const in_use = node.paths().members().direct_way(node, at);
     node.ping_for_proof(at, in_use);
-    auto const all = one.misses != 0 ? node.usual_ways(at) : membership::address_book::endpoints{};
+    auto const all = one.misses != 0 ? node.paths().usual_ways(node, at) : membership::address_book::endpoints{};
     for (std::size_t i = 0; i < all.size; ++i) {
         if (all.where[i] != in_use) node.ping_for_proof(at, all.where[i]);
     }
@@ -129,7 +129,7 @@ PEERKIT_DECL void own_relays::go_on_testing(engine_context& node) {
         test_ = {.next = node.now() + (has_result ? sign_lasts : sign_lasts / 60)};
         return;
     }
-    ip_endpoint const where = node.paths().direct_way(node, at);
+    ip_endpoint const where = node.paths().members().direct_way(node, at);
     node.send(where, at, engine_context::unproven_room, [&](wire::packet_writer& packet) {
         node.ask_for_proof(at, where, packet);
         packet.connect(node.key());

@@ -56,8 +56,8 @@ PEERKIT_DECL void probing::probe_next(engine_context& node) {
     slot const target = next_target(node);
     if (target == no_slot) return;
     ++node.counted().probes;
-    bool const look = node.wants_look(target);
-    start(node, target, {.why = probe_reason::turn}, node.plan_for(target), node.ways_to(target, look));
+    bool const look = node.paths().wants_look(node, target);
+    start(node, target, {.why = probe_reason::turn}, node.plan_for(target), node.paths().ways_to(node, target, look));
 }
 
 /// On the ring a node probes the same member for a while, and does not learn which addresses of the others work. So it
@@ -148,13 +148,13 @@ PEERKIT_DECL void probing::greet_watchers(engine_context& node) {
 
 PEERKIT_DECL void probing::doubt(engine_context& node, slot at) {
     ++node.counted().inquiries;
-    bool const look = node.wants_look(at);
-    start(node, at, {.why = probe_reason::doubt}, hurried(node.plan_for(at)), node.ways_to(at, look));
+    bool const look = node.paths().wants_look(node, at);
+    start(node, at, {.why = probe_reason::doubt}, hurried(node.plan_for(at)), node.paths().ways_to(node, at, look));
 }
 
 PEERKIT_DECL bool probing::measure(engine_context& node, slot at) {
     if (!running_.room_for(probe_reason::measure)) return false;
-    auto where = node.ways_to(at);
+    auto where = node.paths().ways_to(node, at);
     where.size = std::min<std::uint8_t>(where.size, 1);
     start(node, at, {.why = probe_reason::measure}, {.waves = 0, .verdict_after = node.numbers().verdict_after}, where);
     return true;
@@ -218,24 +218,25 @@ PEERKIT_DECL void probing::ask_helpers(engine_context& node, probe& p) {
         });
     }
     if (node.numbers().stream_fallback) dial(node, p);
-    node.own_relays().on_unanswered(node);
+    node.paths().own_relays().on_unanswered(node);
 }
 
 PEERKIT_DECL void probing::dial(engine_context& node, probe& p) {
     auto where = p.next_dial();
     while (where && is_relayed(*where)) where = p.next_dial();
     if (!where || !*where) return;
-    if (auto const made = node.dial(*where, purpose::probe, exchange_reason::periodic))
-        node.find_stream(*made)->nonce = p.nonce();
+    if (auto const made = node.connections().dial(node, *where, purpose::probe, exchange_reason::periodic))
+        node.connections().find(*made)->nonce = p.nonce();
 }
 
 PEERKIT_DECL void probing::send_ping(engine_context& node, slot to, ip_endpoint const& where, std::uint64_t nonce,
                                      passed_question const& question, bool with_news) {
-    node.send(where, to, node.room_at(to, where), [&](wire::packet_writer& packet) {
+    node.send(where, to, node.paths().room_at(node, to, where), [&](wire::packet_writer& packet) {
         packet.ping(nonce, node.incarnation(), node.ring().epoch());
         if (question.asker != short_id{}) packet.prove_to(question.nonce, question.asker);
         // The member cannot know that its announced addresses do not work.
-        if (node.table()[to].elsewhere && where == node.return_path(to) && !node.paths().has_relay(node, to))
+        if (node.table()[to].elsewhere && where == node.paths().return_path(to) &&
+            !node.paths().members().has_relay(node, to))
             packet.observed(where);
         // A suspected member gets the accusation with the ping (Lifeguard's buddy rule), so its answer can refute it.
         if (node.table()[to].state != member_state::alive) (void)node.write_update(to, packet);
@@ -317,10 +318,10 @@ PEERKIT_DECL void probing::on_indirect_ping(engine_context& node, wire::message 
     plan.waves = 0;
     plan.retry = std::max(node.numbers().helper_retry, node.answer_time(at));
     plan.verdict_after = std::max(node.numbers().helper_patience, node.answer_time(at));
-    auto where = node.ways_to(at);
+    auto where = node.paths().ways_to(node, at);
     where.size = std::min(where.size, plan.tries);
     running_probe made{.why = probe_reason::relay, .asker = from.sender, .asked_nonce = m.nonce, .where = from.source};
-    made.proven = node.proven_at(asker, from.source);
+    made.proven = node.paths().proven_at(node, asker, from.source);
     made.reports = whole.nacks;
     start(node, at, made, plan, where);
 }
@@ -342,22 +343,22 @@ PEERKIT_DECL void probing::on_check(engine_context& node, wire::message const& m
         return node.send(from.source, asker, limits::packet,
                          [&](wire::packet_writer& packet) { packet.unheard(m.nonce); });
     }
-    auto const where = node.ways_to(at);
+    auto const where = node.paths().ways_to(node, at);
     // A node that may not contact the subject knows nothing of it.
     if (!node.sound() || running_.holds(probe_reason::check, from.sender, m.subject) || where.size == 0) return;
     if (!running_.room_for(probe_reason::check, from.sender)) return node.refuse(gossip_error::too_many_relays);
     if (!node.may_ping_for_other(at)) return;
     ++node.counted().inquiries;
     running_probe made{.why = probe_reason::check, .asker = from.sender, .asked_nonce = m.nonce, .where = from.source};
-    bool const look = node.wants_look(at);
-    start(node, at, made, hurried(node.plan_for(at)), node.ways_to(at, look));
+    bool const look = node.paths().wants_look(node, at);
+    start(node, at, made, hurried(node.plan_for(at)), node.paths().ways_to(node, at, look));
 }
 
 /// Begins a probe. The first ping goes out now if another member waits for it, and otherwise with the next tick.
 PEERKIT_DECL void probing::start(engine_context& node, slot at, running_probe made, probe_plan const& plan,
                                  membership::address_book::endpoints const& where) {
     made.probe.begin(at, node.table()[at].key, node.draw() | 1U, where, plan, node.now());
-    if (!node.paths().empty() && made.asker == short_id{}) node.paths().on_use(node, at);
+    if (!node.paths().members().empty() && made.asker == short_id{}) node.paths().members().on_use(node, at);
     made.counter_before = node.table()[at].window.highest;
     if (made.why == probe_reason::relay || made.why == probe_reason::check) {
         made.probe.question = {made.asked_nonce, made.asker};

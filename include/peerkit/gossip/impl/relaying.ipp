@@ -39,14 +39,15 @@ PEERKIT_DECL void relaying::pass_on(engine_context& node, short_id sender, wire:
     slot const to = node.table().find(what.receiver);
     if (!willing_ || to == no_slot || what.inner.sender != sender || what.receiver == sender)
         return node.refuse(gossip_error::not_relayed);
-    ip_endpoint const where = node.paths().direct_way(node, to);
+    ip_endpoint const where = node.paths().members().direct_way(node, to);
     // A member that leaves waits for confirmations.
-    if (!node.lives(to) && !node.paths().is_open(node, to, where)) return node.refuse(gossip_error::not_relayed);
+    if (!node.lives(to) && !node.paths().members().is_open(node, to, where))
+        return node.refuse(gossip_error::not_relayed);
     auto const bytes = static_cast<std::uint32_t>(engine_context::around + packet.size());
     budgets& left = budgets_of(sender);
     if (!(what.is_probe && left.probes.take(node.now(), bytes)) && !left.datagrams.take(node.now(), bytes))
         return node.refuse(gossip_error::relay_over_budget);
-    if (!node.proven_at(to, where)) {
+    if (!node.paths().proven_at(node, to, where)) {
         node.refuse(gossip_error::address_unproven);
         return node.ping_for_proof(to, where);
     }
@@ -72,14 +73,14 @@ PEERKIT_DECL void relaying::join(engine_context& node, stream_state const& s, sh
     bool const has_room = legs_.size() < limits_.streams && held <= limits_.streams / 4;
     if (!is_possible || !has_room) {
         node.refuse(is_possible ? gossip_error::relay_over_budget : gossip_error::not_relayed);
-        return node.drop_stream(id, std::nullopt, true);
+        return node.connections().drop(node, id, std::nullopt, true);
     }
     leg made{.id = id,
              .sender = sender,
              .beyond = other,
              .key_id = s.session.key_id(),
              .deadline = node.now() + node.numbers().stream_timeout};
-    node.drop_stream(id, std::nullopt, false);
+    node.connections().drop(node, id, std::nullopt, false);
     auto const waits_for_it = [&](leg const& one) {
         return one.sender == other && one.beyond == sender && one.other == stream_id{};
     };
@@ -89,7 +90,7 @@ PEERKIT_DECL void relaying::join(engine_context& node, stream_state const& s, sh
         ++node.counted().streams_relayed;
     }
     legs_.push_back(std::move(made));
-    node.tick_paths_at(node.now());
+    node.paths().wake_at(node.now());
 }
 
 PEERKIT_DECL bool relaying::write(engine_context& node, leg const& from, byte_view frame) {
@@ -115,7 +116,7 @@ PEERKIT_DECL void relaying::on_frame(engine_context& node, stream_id id, byte_vi
     from->waiting.insert(from->waiting.end(), length.begin(), length.end());
     from->waiting.insert(from->waiting.end(), frame.begin(), frame.end());
     waiting_ += length.size() + frame.size();
-    node.tick_paths_at(node.now() + release_gap);
+    node.paths().wake_at(node.now() + release_gap);
     if (waiting_ <= most_waiting) return;
     node.refuse(gossip_error::relay_over_budget);
     auto const is_shorter = [](leg const& a, leg const& b) { return a.waiting.size() < b.waiting.size(); };

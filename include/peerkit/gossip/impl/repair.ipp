@@ -374,7 +374,7 @@ PEERKIT_DECL void repair::exchange_whole(engine_context& node, slot who) {
     if (now < next_whole_ || partners_.left_alone(node.table()[who].key, now)) return;
     if (exchanges::is_needless(node, node.table()[who].endpoint())) return;
     next_whole_ = now + node.numbers().exchange_least;
-    (void)node.dial_member(who, purpose::exchange, 0);
+    (void)node.connections().dial_member(node, who, purpose::exchange, 0);
 }
 
 PEERKIT_DECL void repair::sooner(engine_context& node, std::uint64_t learnt, bool whole) noexcept {
@@ -411,7 +411,7 @@ PEERKIT_DECL void repair::tick(engine_context& node) {
         // The digests stay different. Exchange everything once, then leave this partner alone for a while.
         node.refuse(gossip_error::never_agrees);
         if (slot const who = node.table().find(last); node.lives(who))
-            (void)node.dial_member(who, purpose::exchange, 0);
+            (void)node.connections().dial_member(node, who, purpose::exchange, 0);
     }
     slot const at = choose_partner(node);
     if (at == no_slot) return;
@@ -422,7 +422,7 @@ PEERKIT_DECL void repair::tick(engine_context& node) {
                            node.own_record().yields(node.now());
     if (node.exchange_opens(exchange_reason::periodic) == exchange_opening::compare && !by_stream) return ask(node, at);
     partners_.begin(node.table()[at].key, node.news(), false);
-    (void)node.dial_member(at, purpose::exchange, 0);
+    (void)node.connections().dial_member(node, at, purpose::exchange, 0);
 }
 
 PEERKIT_DECL void repair::on_comparison(engine_context& node, reply& answer, origin const& from, std::size_t& allowed) {

@@ -35,10 +35,10 @@ PEERKIT_DECL void requests::tick(engine_context& node) {
 /// Whether a request is unanswered for want of a relay: its datagrams have no path, or neither side can connect.
 PEERKIT_DECL bool requests::lacks_path(engine_context& node, pending_request const& r) noexcept {
     slot const at = node.table().find(r.to.short_id());
-    if (!node.paths().is_hidden(at) || node.paths().has_relay(node, at)) return false;
-    bool const lacks_connection =
-        r.by_stream && node.own_relays().announced() && node.connection_to(r.to.short_id()) == nullptr;
-    return node.paths().cut_off_since(node, at) || (lacks_connection && !r.running);
+    if (!node.paths().members().is_hidden(at) || node.paths().members().has_relay(node, at)) return false;
+    bool const lacks_connection = r.by_stream && node.paths().own_relays().announced() &&
+                                  node.connections().shared_with(r.to.short_id()) == nullptr;
+    return node.paths().members().cut_off_since(node, at) || (lacks_connection && !r.running);
 }
 
 PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) {
@@ -58,7 +58,8 @@ PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) 
 PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     request_route& by = *pending_.route(r.to.short_id());
     if (!r.running) by.note_loss();
-    if (!r.running && r.repeated && !node.relays().empty()) node.paths().doubt(node, node.table().find(by.key));
+    if (!r.running && r.repeated && !node.paths().relays().empty())
+        node.paths().members().doubt(node, node.table().find(by.key));
     // Where a stream does not get through, a datagram may, and the other way round.
     if (r.by_stream && r.payload.size() <= limits::datagram_payload) send_copy(node, by, r);
     // The waits of a request that the receiver is working on have grown already, so it spends one fewer on datagrams.
@@ -70,17 +71,17 @@ PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     if (r.stream == stream_id{}) make_ready(node, by, r);
     // The member may have to dial instead.
     slot const to = node.table().find(by.key);
-    if (r.stream != stream_id{} && !by.single && to != no_slot && node.connection_to(by.key) == nullptr)
-        node.dial_backs().want(node, to);
+    if (r.stream != stream_id{} && !by.single && to != no_slot && node.connections().shared_with(by.key) == nullptr)
+        node.paths().dial_backs().want(node, to);
     r.repeated = true;
     r.tried(node.now());
 }
 
 /// Finds out whether the connection that a request or its answer takes still works.
 PEERKIT_DECL void requests::check_connection(engine_context& node, request_route& by, pending_request& r) {
-    stream_state* const open = node.connection_to(by.key);
+    stream_state* const open = node.connections().shared_with(by.key);
     if (open == nullptr || !open->flow.paced() || (r.stream == stream_id{} && !r.running)) return;
-    stream_state* const own = r.stream == stream_id{} ? open : node.find_stream(r.stream);
+    stream_state* const own = r.stream == stream_id{} ? open : node.connections().find(r.stream);
     if (own == nullptr || !own->shared) return pending_.take_off_stream(by, r); // no need to wait for that dial
     if (r.queued) return note_ready(node, by.key);
     // Any frame asks for a report.
@@ -105,7 +106,7 @@ PEERKIT_DECL void requests::pass_stuck(engine_context& node, request_route& by) 
     constexpr std::uint64_t window = wire::arrived_view::window;
     for (std::uint64_t const end = by.next; by.places.low() + window < end;) {
         pending_request& first = *pending_.find(by, by.places.low());
-        stream_state const* const way = node.find_stream(first.stream);
+        stream_state const* const way = node.connections().find(first.stream);
         bool const has_way = first.tries < pending_request::datagrams || (way != nullptr && way->shared);
         if (first.surely_unhandled())
             pending_.renumber(by, first);

@@ -183,8 +183,8 @@ PEERKIT_DECL void requests::give_up(engine_context& node, pending_request& r, go
 PEERKIT_DECL void requests::erase(engine_context& node, pending_request& r) {
     stream_id const stream = r.stream;
     pending_.erase(r);
-    stream_state const* const s = node.find_stream(stream);
-    if (s != nullptr && !s->lasting) node.drop_stream(stream, std::nullopt, true);
+    stream_state const* const s = node.connections().find(stream);
+    if (s != nullptr && !s->lasting) node.connections().drop(node, stream, std::nullopt, true);
 }
 
 PEERKIT_DECL void requests::forget(engine_context& node, short_id key, gossip_error why) {
@@ -210,7 +210,7 @@ PEERKIT_DECL void requests::on_unreachable(engine_context& node, short_id key) {
     if (by == nullptr) return;
     by->closed_until = node.now() + std::chrono::seconds{10};
     slot const at = node.table().find(key);
-    bool const refuses_all = at == no_slot || by->failed_dials >= node.stream_ways(at).size;
+    bool const refuses_all = at == no_slot || by->failed_dials >= node.paths().stream_ways(node, at).size;
     if (refuses_all || !node.numbers().stream_fallback) return on_gone(node, key);
     pending_.for_each_to(key, [&](pending_request& r) {
         if (r.unconfirmed || r.stream != stream_id{}) return;
@@ -246,15 +246,15 @@ PEERKIT_DECL void requests::send_ready(engine_context& node) {
 
 /// Whether a connection with a member goes through a relay, or would, although datagrams go directly.
 PEERKIT_DECL bool requests::is_detour(engine_context& node, slot to, stream_state const* open) noexcept {
-    if (!node.paths().is_hidden(to) || is_relayed(node.way_to(to))) return false;
-    return open != nullptr ? is_relayed(open->where) : node.own_relays().announced().has_value();
+    if (!node.paths().members().is_hidden(to) || is_relayed(node.paths().way_to(node, to))) return false;
+    return open != nullptr ? is_relayed(open->where) : node.paths().own_relays().announced().has_value();
 }
 
 /// Sends what is ready for one member: on the connection with it, or in datagrams.
 PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) {
     time_point const now = node.now();
     slot const to = node.table().find(by.key);
-    stream_state* const open = node.connection_to(by.key);
+    stream_state* const open = node.connections().shared_with(by.key);
     if (by.next - by.places.low() > wire::arrived_view::window) pass_stuck(node, by);
     by.note_load();
     // Members take a limited number of datagrams from one address.
@@ -365,18 +365,20 @@ PEERKIT_DECL void requests::write_ended(request_route& by, wire::packet_writer& 
 /// Dials the member, unless that is under way. Each attempt takes the next of its addresses. The member may have to
 /// dial instead.
 PEERKIT_DECL stream_id requests::dial(engine_context& node, request_route& by, slot to) {
-    if (!by.single) node.dial_backs().want(node, to);
-    for (stream_state const& s : node.streams()) {
+    if (!by.single) node.paths().dial_backs().want(node, to);
+    for (stream_state const& s : node.connections().all()) {
         if (!by.single && s.use == purpose::request && s.partner == by.key && !s.session.proven() && s.works())
             return s.id;
     }
-    auto const addresses = node.stream_ways(to);
-    if (addresses.size == 0 || (node.paths().has_relay(node, to) && is_relayed(node.way_to(to)))) return stream_id{};
-    node.make_room_for_connection();
-    auto const made =
-        node.dial(addresses.where[by.dials++ % addresses.size], purpose::request, exchange_reason::periodic);
+    auto const addresses = node.paths().stream_ways(node, to);
+    if (addresses.size == 0 ||
+        (node.paths().members().has_relay(node, to) && is_relayed(node.paths().way_to(node, to))))
+        return stream_id{};
+    node.connections().make_room(node);
+    auto const made = node.connections().dial(node, addresses.where[by.dials++ % addresses.size], purpose::request,
+                                              exchange_reason::periodic);
     if (!made) return stream_id{};
-    node.find_stream(*made)->partner = by.key;
+    node.connections().find(*made)->partner = by.key;
     return *made;
 }
 
@@ -410,7 +412,7 @@ PEERKIT_DECL void requests::on_connection(engine_context& node, short_id key) {
     if (by == nullptr) return;
     by->failed_dials = 0;
     pending_.for_each_to(key, [&](pending_request& r) {
-        stream_state const* const own = node.find_stream(r.stream);
+        stream_state const* const own = node.connections().find(r.stream);
         // A small request that was repeated may have a large answer, which was lost with an earlier connection.
         if (!(r.by_stream || r.repeated) || r.unconfirmed || (own != nullptr && own->shared)) return;
         pending_.take_off_stream(*by, r);
@@ -426,9 +428,10 @@ PEERKIT_DECL void requests::on_stream_lost(engine_context& node, stream_state co
     if (!opened && failed) {
         by->dial_again = node.now() + node.numbers().stream_timeout;
         if (by->failed_dials < 255) ++by->failed_dials;
-        if (closed && by->failed_dials >= node.stream_ways(to).size) return on_gone(node, s.partner);
+        if (closed && by->failed_dials >= node.paths().stream_ways(node, to).size) return on_gone(node, s.partner);
         // If no program listens at the port any more, this is reported at once.
-        node.send(to, [&](wire::packet_writer& packet) { node.ask_for_proof(to, node.way_to(to), packet); });
+        node.send(to,
+                  [&](wire::packet_writer& packet) { node.ask_for_proof(to, node.paths().way_to(node, to), packet); });
     }
     pending_.for_each_to(s.partner, [&](pending_request& r) {
         if (r.stream != s.id) return;

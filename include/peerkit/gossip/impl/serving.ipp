@@ -40,7 +40,7 @@ PEERKIT_DECL request_source* serving::source(engine_context& node, origin const&
                                              bool numbered) {
     slot const at = node.sender_row(from);
     if (at == no_slot) return nullptr;
-    stream_state const* const s = node.find_stream(stream);
+    stream_state const* const s = node.connections().find(stream);
     return served_.source(from.sender, s != nullptr ? s->partner_session : node.table()[at].window.session, numbered);
 }
 
@@ -65,14 +65,15 @@ PEERKIT_DECL void serving::on_arrived(engine_context& node, byte_view body, orig
     if (by->places.end() - by->places.low() < wire::arrived_view::window / 2) return;
     served_request* const first = served_.find(*by, by->places.low());
     if (first == nullptr || first->ready || (!first->waiting && first->size <= limits::datagram_payload)) return;
-    if (stream != stream_id{} || node.way_is_proven(node.sender_row(from))) send_receipt(node, *first, stream);
+    if (stream != stream_id{} || node.paths().way_is_proven(node, node.sender_row(from)))
+        send_receipt(node, *first, stream);
 }
 
 /// Sends a response without an answer. True if the stream is not needed any more.
 PEERKIT_DECL bool serving::send_status(engine_context& node, short_id to, stream_id stream, std::uint64_t id,
                                        wire::response_status status) {
     auto const write = [&](wire::packet_writer& packet) { (void)wire::response_view{id, status, {}}.write(packet); };
-    stream_state* const over = node.find_stream(stream);
+    stream_state* const over = node.connections().find(stream);
     if (over == nullptr) {
         node.send(node.table().find(to), write, engine_context::response_room);
         return false;
@@ -91,7 +92,7 @@ PEERKIT_DECL bool serving::send_receipt(engine_context& node, served_request& of
 /// A request that this node has came again. True if the stream is not needed any more.
 PEERKIT_DECL bool serving::on_repetition(engine_context& node, request_source& by, served_request& known,
                                          stream_id stream) {
-    stream_state const* const over = node.find_stream(stream);
+    stream_state const* const over = node.connections().find(stream);
     stream_id const before = std::exchange(known.stream, over != nullptr ? stream : known.stream);
     if (known.waiting) {
         // Members of release 0.1b take any response on a stream, or to a reliable message, for the last one.
@@ -100,9 +101,9 @@ PEERKIT_DECL bool serving::on_repetition(engine_context& node, request_source& b
     }
     if (known.size > limits::datagram_payload) {
         // An answer on a stream arrives, unless that has stalled or the sender has turned to another one.
-        stream_state const* const carrier = before == known.stream ? node.find_stream(before) : nullptr;
+        stream_state const* const carrier = before == known.stream ? node.connections().find(before) : nullptr;
         if (!known.queued && carrier != nullptr && carrier->works()) return send_receipt(node, known, stream);
-        if (over == nullptr && !known.answer.empty() && node.connection_to(by.key) == nullptr)
+        if (over == nullptr && !known.answer.empty() && node.connections().shared_with(by.key) == nullptr)
             return send_status(node, by.key, stream, known.id, wire::response_status::by_stream);
         if (known.queued) {
             note_ready(node, by.key);
@@ -128,15 +129,15 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
     slot const at = sender(node, what->life, from, answer);
     if (at == no_slot) return false;
     constexpr std::size_t room = engine_context::response_room;
-    bool const is_limited = stream == stream_id{} && !node.way_is_proven(at);
-    if (is_limited && !node.may_answer(at, node.way_to(at), engine_context::around + room)) return false;
+    bool const is_limited = stream == stream_id{} && !node.paths().way_is_proven(node, at);
+    if (is_limited && !node.may_answer(at, node.paths().way_to(node, at), engine_context::around + room)) return false;
     bool const numbered = (what->flags & wire::request_view::numbered) != 0;
     request_source* const by = source(node, from, stream, numbered);
     if (by == nullptr) {
         node.refuse(gossip_error::stale);
         return false;
     }
-    stream_state* const over = node.find_stream(stream);
+    stream_state* const over = node.connections().find(stream);
     if (over != nullptr && over->lasting) over->shared = true;
     auto const respond = [&](wire::response_status status) {
         return send_status(node, from.sender, stream, what->id, status);
@@ -296,9 +297,9 @@ PEERKIT_DECL void serving::pace(engine_context& node, request_source& to) {
     };
     auto const first_large = std::find_if(to.ready.begin(), to.ready.end(), is_large);
     if (!to.numbered() || (to.queued.empty() && first_large == to.ready.end())) return;
-    stream_state const* over = node.connection_to(to.key);
+    stream_state const* over = node.connections().shared_with(to.key);
     if (over == nullptr)
-        over = node.find_stream(served_.at(to.queued.empty() ? *first_large : to.queued.back()).stream);
+        over = node.connections().find(served_.at(to.queued.empty() ? *first_large : to.queued.back()).stream);
     if (over == nullptr || !over->flow.paced()) return;
 
     std::erase_if(to.ready, [&](std::uint16_t place) {
@@ -338,9 +339,9 @@ PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) 
                 if (way_of(node, to, e) != over || !write_answer(to, e, over, packet)) return;
             }
         };
-        if (stream_state* const s = over == stream_id{} ? nullptr : node.find_stream(over)) {
+        if (stream_state* const s = over == stream_id{} ? nullptr : node.connections().find(over)) {
             node.send_frame(*s, write);
-            if (!s->lasting) node.drop_stream(over, std::nullopt, true);
+            if (!s->lasting) node.connections().drop(node, over, std::nullopt, true);
         } else {
             node.send(at, write, engine_context::response_room);
         }
@@ -362,8 +363,8 @@ PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) 
 PEERKIT_DECL stream_id serving::way_of(engine_context& node, request_source const& to,
                                        served_request const& of) noexcept {
     bool const large = of.answer.size() > limits::datagram_payload;
-    stream_state const* over = of.stream == stream_id{} ? nullptr : node.find_stream(of.stream);
-    if (over == nullptr && large) over = node.connection_to(to.key);
+    stream_state const* over = of.stream == stream_id{} ? nullptr : node.connections().find(of.stream);
+    if (over == nullptr && large) over = node.connections().shared_with(to.key);
     if (over == nullptr) return stream_id{};
     return !large && over->lasting && !over->flow.paced() && to.unread > much_unread ? stream_id{} : over->id;
 }

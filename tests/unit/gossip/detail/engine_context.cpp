@@ -99,7 +99,8 @@ TEST_CASE("a dial beyond the limit of streams is refused") {
     puppet& member = s.add_member(1);
     s.use([&](auto& node) {
         auto const dial = [&] {
-            return node.dial(member.where, gossip::detail::purpose::exchange, gossip::exchange_reason::periodic);
+            return node.connections().dial(node, member.where, gossip::detail::purpose::exchange,
+                                           gossip::exchange_reason::periodic);
         };
         for (int i = 0; i < 4; ++i) CHECK(dial());
         auto const refused = dial();

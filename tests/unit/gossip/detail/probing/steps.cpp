@@ -22,7 +22,7 @@ struct probed : part_stage<> {
         subject = &add_member(1);
         use([&](auto& node) {
             auto const at = node.table().find(subject->key());
-            r.probe.begin(at, subject->key(), 99, node.ways_to(at), node.plan_for(at), node.now());
+            r.probe.begin(at, subject->key(), 99, node.paths().ways_to(node, at), node.plan_for(at), node.now());
         });
         forget();
     }
