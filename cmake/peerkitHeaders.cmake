@@ -213,10 +213,12 @@ set(peerkit_core_headers
     peerkit/gossip/detail/requests.hpp
     peerkit/gossip/detail/ring.hpp
     peerkit/gossip/detail/rival.hpp
+    peerkit/gossip/detail/send_window.hpp
     peerkit/gossip/detail/served_requests.hpp
     peerkit/gossip/detail/serving.hpp
     peerkit/gossip/detail/stream_flow.hpp
     peerkit/gossip/detail/stream_session.hpp
+    peerkit/gossip/detail/tcp_fallback.hpp
     peerkit/gossip/detail/updates.hpp
     peerkit/gossip/detail/watch_list.hpp
     peerkit/gossip/detail/witnesses.hpp

@@ -398,6 +398,11 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string nodes_at(ip_endpoint const& where) const;
     /// Returns what is known of another node that uses the identity of this one.
     [[nodiscard]] gossip::rival const& rival() const noexcept { return own_record_.other(); }
+    /// Returns the MSS to set before connecting a stream, or 0 for the system's default. Small segments get through an
+    /// MTU black hole.
+    [[nodiscard]] std::uint16_t max_segment_size(stream_id stream) const noexcept {
+        return paths_.max_segment_size(*this, stream);
+    }
     /// Returns how many TCP connections this node may hold for other members; 0 if it is not a relay.
     [[nodiscard]] std::size_t most_relayed_streams() const noexcept {
         return relaying_.is_willing() ? options_.relay_limits.streams : 0U;
@@ -523,6 +528,7 @@ private:
     // impl/engine_relayed.ipp
     [[gnu::noinline]] PEERKIT_DECL void on_relayed(byte_span packet, origin const& from);
     PEERKIT_DECL void pass_relay(stream_state& s);
+    PEERKIT_DECL void on_tunnelled(stream_state& s, byte_view datagram);
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
     /// The record of another member is new.
 
@@ -579,7 +585,6 @@ private:
     contact_notes other_networks_;
     membership::forgotten forgotten_;
     double_addresses doubles_;
-    gossip::serving serving_;
     std::uint64_t removals_ = 0;
     time_point next_sweep_ = never;
     time_point next_contact_ = never; ///< of dead members

@@ -81,7 +81,7 @@ struct tunables {
     std::size_t max_members = 16384;                       ///< members, those that died or left included
     std::size_t max_relays = 128;                          ///< probes that this node makes for others at a time
     std::size_t max_suspicions = 4096;                     ///< suspected members at a time
-    std::size_t max_streams = 64;                          ///< TCP connections of both directions
+    std::size_t max_streams = 64;                          ///< TCP connections, besides `max_connections`
     std::size_t max_message_bytes = std::size_t{4} << 20U; ///< memory for kept broadcasts; as much again for answers
     std::size_t max_origins = 4096;                        ///< senders of broadcasts that are remembered
     std::size_t max_requests = 256;                        ///< requests and reliable messages of this node at a time
@@ -94,6 +94,8 @@ struct tunables {
     std::uint32_t comparison_packets = 256;      ///< datagrams per second for comparisons of this node, and as many for
                                                  ///< those of others
     std::uint32_t verifies_per_second = 5000;    ///< signature checks of member records; twice as many at once
+    /// Persistent TCP connections with busy members. Any beyond this count towards `max_streams`.
+    std::uint16_t max_connections = 768;
 };
 
 /// Returns the profile for a local network, with delays up to a few milliseconds. docs/internals/performance.md says

@@ -97,7 +97,7 @@ struct objection {
 [[nodiscard]] constexpr invariant_options invariants_of(gossip::tunables const& t) noexcept {
     invariant_options o;
     o.max_members = t.max_members;
-    o.max_streams = t.max_streams + gossip::engine_core::unproven_streams;
+    o.max_streams = t.max_streams + t.max_connections + gossip::engine_core::unproven_streams;
     o.period = t.probe_period;
     // An answer, up to eight datagrams with what a comparison found missing, and questions to a few juries: after a
     // storm one datagram can bring several accusations forward (43 in all were seen in 1,000 random worlds).

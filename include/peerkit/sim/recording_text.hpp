@@ -73,6 +73,7 @@ namespace sim {
     case wire::message_type::relayed: return "relayed";
     case wire::message_type::connect: return "connect";
     case wire::message_type::ping_me: return "ping_me";
+    case wire::message_type::tunnelled: return "tunnelled";
     case wire::message_type::timestamp: return "timestamp";
     }
     return "unknown";

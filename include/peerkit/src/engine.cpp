@@ -91,6 +91,7 @@
 #include <peerkit/gossip/impl/serving.ipp>
 #include <peerkit/gossip/impl/stream_flow.ipp>
 #include <peerkit/gossip/impl/stream_session.ipp>
+#include <peerkit/gossip/impl/tcp_fallback.ipp>
 #include <peerkit/gossip/impl/updates.ipp>
 #include <peerkit/gossip/impl/watch_list.ipp>
 #include <peerkit/gossip/impl/witnesses.ipp>

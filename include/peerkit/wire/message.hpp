@@ -65,6 +65,7 @@ enum class message_type : std::uint8_t {
     connect = 133,       ///< subject: asks for a connection with that member, or through that relay
     ping_me = 134,       ///< where a relay sees the sender: asks the receiver to ping it there
     timestamp = 135,     ///< when the next broadcast in the packet was sent, signed by its origin
+    tunnelled = 136,     ///< a whole datagram, on a stream between a relay and a member without UDP
 };
 
 /// Flags of an `exchange_begin` message.
@@ -187,6 +188,7 @@ inline constexpr auto all_limits = [] {
         {connect, 8},
         {ping_me, 1},
         {timestamp, 8 + 64},
+        {tunnelled, 1, limits::datagram},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;
@@ -312,7 +314,7 @@ public:
             std::byte const* const body = rest_.data() + message_head;
             if (size > rest_.size() - message_head) break; // not in a checked packet
             rest_ = rest_.subspan(message_head + size);
-            if (type > message_type::timestamp) continue;
+            if (type > message_type::tunnelled) continue;
             read(type, body, size, out);
             return true;
         }

@@ -573,6 +573,7 @@ TEST_CASE("an accepted packet written again is what is known of it, byte for byt
             case message_type::tally:
             case message_type::relayed:
             case message_type::ping_me:
+            case message_type::tunnelled:
             case message_type::timestamp:
             case message_type::arrived: {
                 byte_span const body = out.body(m.type, m.record.size());

@@ -11,6 +11,7 @@
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/record.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -31,8 +32,9 @@ public:
     [[nodiscard]] PEERKIT_DECL stream_state* find(stream_id id) noexcept;
     /// The newest working shared connection with a member, preferring a direct one to a relayed one; or null.
     [[nodiscard]] PEERKIT_DECL stream_state* shared_with(short_id partner) noexcept;
-    /// Excludes unauthenticated inbound connections, which have a limit of their own.
-    [[nodiscard]] PEERKIT_DECL std::size_t proven_count() const noexcept;
+    /// The connections that count towards `tunables::max_streams`. That excludes the pool of `max_connections`
+    /// persistent ones, and unauthenticated inbound ones, which have a limit of their own.
+    [[nodiscard]] PEERKIT_DECL std::size_t unpooled_count(engine_context const& node) const noexcept;
 
     /// Adds a connection that expires after `timeout`. It counts as inbound until the caller sets its `use`.
     PEERKIT_DECL stream_state& add(engine_context const& node, ip_endpoint const& where, duration timeout);
@@ -47,10 +49,12 @@ public:
 
     /// Removes a connection, if it exists, and tells its users.
     PEERKIT_DECL void drop(engine_context& node, stream_id id, std::optional<error> why, bool close);
-    /// Closes the least recently used shared connection. Returns false if there is none.
+    /// Closes the least recently used idle connection. Returns false if there is none.
     PEERKIT_DECL bool drop_idlest(engine_context& node);
-    /// Does that if the pool is full.
-    PEERKIT_DECL void make_room(engine_context& node);
+    /// Whether a persistent connection has unread bytes or unanswered requests.
+    [[nodiscard]] PEERKIT_DECL static bool is_busy(engine_context& node, stream_state const& s) noexcept;
+    /// Closes an idle connection if the pool is full. Returns false if all are busy.
+    [[nodiscard]] PEERKIT_DECL bool make_room(engine_context& node);
 
     /// @name Marking connections to be closed on the next tick
     /// @{
@@ -70,6 +74,10 @@ public:
     PEERKIT_DECL void postpone(duration gap) noexcept;
 
 private:
+    [[nodiscard]] std::size_t persistent_count() const noexcept {
+        return static_cast<std::size_t>(std::ranges::count_if(streams_, &stream_state::is_persistent));
+    }
+
     membership::plain_vector<stream_state> streams_;
     std::uint32_t last_id_ = 0;
     time_point next_ = never;

@@ -37,6 +37,7 @@
 #include <peerkit/gossip/detail/repair.hpp>
 #include <peerkit/gossip/detail/requests.hpp>
 #include <peerkit/gossip/detail/ring.hpp>
+#include <peerkit/gossip/detail/serving.hpp>
 #include <peerkit/gossip/detail/updates.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
@@ -131,6 +132,7 @@ public:
     [[nodiscard]] gossip::relaying const& relaying() const noexcept { return relaying_; }
     [[nodiscard]] gossip::repair& repair() noexcept { return repair_; }
     [[nodiscard]] gossip::requests& requests() noexcept { return requests_; }
+    [[nodiscard]] gossip::serving& serving() noexcept { return serving_; }
     [[nodiscard]] gossip::updates& updates() noexcept { return updates_; }
 
     // This node.
@@ -295,7 +297,7 @@ public:
         if (relayed) [[unlikely]]
             send_through(to, receiver, buffer, size);
         else
-            send_sealed(to, seal_for(receiver, buffer, size));
+            send_sealed(to, receiver, seal_for(receiver, buffer, size));
     }
     /// The same for anybody at an address who has the network key. It proves nothing, and the receiver believes nothing
     /// but what is signed.
@@ -304,7 +306,7 @@ public:
         byte_span const buffer = out().room(limits::datagram);
         wire::packet_writer packet{buffer.subspan(wire::envelope::head, std::min(room, limits::packet))};
         fill(packet);
-        if (!packet.empty()) send_sealed(to, seal_open(next_head(), buffer, packet.size()));
+        if (!packet.empty()) send_sealed(to, no_slot, seal_open(next_head(), buffer, packet.size()));
     }
     /// Calls the node at an address: tells it of this node, and asks for its record. For the member `whom` the call
     /// proves that this node is the one it names; `no_slot` if it is not known who is there.
@@ -379,6 +381,10 @@ public:
     /// This node received nothing for three periods: it is cut off, or the last one left. It may then accuse by itself:
     /// no member would receive a wrong accusation.
     [[nodiscard]] PEERKIT_DECL bool lonely() const noexcept;
+    /// When the latest valid datagram arrived.
+    [[nodiscard]] time_point last_received() const noexcept { return last_received_; }
+    /// Reports that a member responds only over TCP.
+    PEERKIT_DECL void note_blocked(slot at);
     /// The timetable of a probe, stretched to the round trips of its subject.
     [[nodiscard]] PEERKIT_DECL probe_plan plan_for(slot subject) const noexcept;
     /// A member did not answer a probe.
@@ -442,7 +448,6 @@ protected:
     PEERKIT_DECL void notify_if_alone();
     PEERKIT_DECL void begin_leaving();
     PEERKIT_DECL void finish_leaving();
-    PEERKIT_DECL void note_blocked(slot at);
     /// The head of the next frame of this node.
     [[nodiscard]] wire::envelope next_head() noexcept {
         wire::envelope head = next_frame();
@@ -472,7 +477,9 @@ protected:
     static constexpr std::size_t relayed_offset = wire::envelope::head + wire::detail::relayed_frame::head;
     [[nodiscard]] PEERKIT_DECL std::size_t room_through(ip_endpoint const& way);
     PEERKIT_DECL void send_through(ip_endpoint const& way, slot receiver, byte_span buffer, std::size_t size);
-    void send_sealed(ip_endpoint const& to, byte_span frame) {
+    void send_sealed(ip_endpoint const& to, slot receiver, byte_span frame) {
+        if (paths_.tcp_fallback().has_tunnels() && paths_.tcp_fallback().send(*this, to, receiver, frame)) [[unlikely]]
+            return;
         ++counters_.datagrams_sent;
         counters_.bytes_sent += frame.size();
         out().send_datagram(to, frame.size());
@@ -542,6 +549,7 @@ protected:
     gossip::own_addresses own_addresses_;
     gossip::broadcasts broadcasts_;
     gossip::requests requests_;
+    gossip::serving serving_;
     gossip::relaying relaying_;
 };
 

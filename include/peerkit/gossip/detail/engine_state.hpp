@@ -27,7 +27,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
 /// What a stream is there for.
-enum class purpose : std::uint8_t { exchange, probe, serve, request, fetch, relay };
+enum class purpose : std::uint8_t { exchange, probe, serve, request, fetch, relay, tunnel };
 
 /// One stream, dialled or accepted.
 struct stream_state {
@@ -41,6 +41,7 @@ struct stream_state {
     bool stalled = false;    ///< it has stopped carrying anything: requests and answers take another one
     bool outdated = false;   ///< it leads to an earlier run or address of the member, and ends with the next tick
     bool arranged = false;   ///< one side has asked the other for it: it also carries fetched broadcasts
+    bool is_tunnel = false;  ///< it carries datagrams; see `tcp_fallback`
     ip_endpoint where{};     ///< a way through a relay if that has joined it with the member's stream
     stream_session session{};
     stream_flow flow{};
@@ -60,6 +61,10 @@ struct stream_state {
 
     /// New requests and answers may be written to it.
     [[nodiscard]] bool works() const noexcept { return !stalled && !outdated; }
+    /// It stays open while it is used, or is being set up for that.
+    [[nodiscard]] bool is_persistent() const noexcept {
+        return shared || is_tunnel || use == purpose::request || use == purpose::relay;
+    }
     /// It was accepted, and the node at the other end has not proven yet which one it is.
     [[nodiscard]] bool unproven() const noexcept { return use == purpose::serve && !session.proven(); }
 };

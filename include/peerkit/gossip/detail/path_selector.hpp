@@ -12,11 +12,14 @@
 #include <peerkit/gossip/detail/known_relays.hpp>
 #include <peerkit/gossip/detail/member_paths.hpp>
 #include <peerkit/gossip/detail/own_relays.hpp>
+#include <peerkit/gossip/detail/tcp_fallback.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/return_paths.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -57,6 +60,9 @@ public:
     /// The first hop of a path.
     [[nodiscard]] PEERKIT_DECL ip_endpoint real_address(engine_context const& node,
                                                         ip_endpoint const& way) const noexcept;
+    /// The MSS for a connection that is being dialled, or 0 for the default.
+    [[nodiscard]] PEERKIT_DECL std::uint16_t max_segment_size(engine_context const& node,
+                                                              stream_id stream) const noexcept;
     /// Whether the next probe should retry a better address.
     [[nodiscard]] PEERKIT_DECL bool wants_look(engine_context& node, slot at) noexcept;
     /// @}
@@ -88,6 +94,8 @@ public:
     PEERKIT_DECL void answered_at(engine_context& node, slot at, ip_endpoint const& where);
     /// The member acknowledged an address challenge from `where`.
     PEERKIT_DECL void on_proof(engine_context& node, slot at, ip_endpoint const& where);
+    /// A connection stopped delivering after its handshake, as it would at an MTU black hole.
+    void on_stall(time_point now) noexcept { small_segments_until_ = now + std::chrono::hours{1}; }
     PEERKIT_DECL void on_record(engine_context& node, slot at, bool same_run);
     PEERKIT_DECL void forget(member& row, slot at) noexcept;
     PEERKIT_DECL void tick(engine_context& node);
@@ -107,6 +115,7 @@ public:
     [[nodiscard]] gossip::own_relays& own_relays() noexcept { return own_relays_; }
     [[nodiscard]] gossip::own_relays const& own_relays() const noexcept { return own_relays_; }
     [[nodiscard]] gossip::dial_backs& dial_backs() noexcept { return dial_backs_; }
+    [[nodiscard]] gossip::tcp_fallback& tcp_fallback() noexcept { return tcp_fallback_; }
     /// @}
 
 private:
@@ -117,7 +126,9 @@ private:
     membership::address_book addresses_;
     membership::return_paths return_paths_;
     member_paths members_;
+    gossip::tcp_fallback tcp_fallback_;
     time_point next_ = never;
+    time_point small_segments_until_ = time_point::min();
     known_relays relays_;
     gossip::own_relays own_relays_;
     gossip::dial_backs dial_backs_;

@@ -58,7 +58,7 @@ struct pending_request {
     std::uint32_t refusals = 0;         ///< copies that the receiver had no room for
     std::uint64_t responses_before = 0; ///< `request_route::responses` when it began
     std::uint64_t datagram = 0;         ///< number of the datagram that carried it last
-    time_point sent{};
+    time_point began{};
     duration wait{}; ///< until the next repetition
     time_point next{};
     time_point deadline{};
@@ -85,6 +85,14 @@ struct request_route {
     std::uint64_t answered = 0;          ///< the latest of them that was answered
     duration trip{};                     ///< until an answer comes; smoothed, as its variation
     duration variation{};
+    /// A retransmitted request that has been answered. If every copy gets a response, none was lost, so `took` is a
+    /// valid RTT sample after all. Without this, a timeout below the RTT would never be corrected.
+    struct ambiguous_sample {
+        std::uint64_t number = 0;
+        std::uint32_t missing_responses = 0;
+        duration took{};
+        time_point expires = time_point::min();
+    } ambiguous{};
     time_point second{};           ///< when the count of `this_second` began
     std::uint32_t this_second = 0; ///< datagrams with requests
     std::uint32_t crowded = 0;     ///< requests sent lately while many were under way
@@ -97,20 +105,24 @@ struct request_route {
     time_point dial_again{};       ///< not before without need
 
     static constexpr std::size_t most_late = 1024;  ///< the receiver forgets the others in time
-    static constexpr std::uint32_t many = 32;       ///< requests under way that make a pair of members busy
-    static constexpr std::uint32_t busy = 2048;     ///< if so many are sent meanwhile
+    static constexpr std::uint32_t many = 16;       ///< small requests in flight that make a pair of members busy
+    static constexpr std::uint32_t busy = 256;      ///< if so many are sent meanwhile
     static constexpr std::uint32_t repetition = 32; ///< datagrams without a loss that make up for one
     static constexpr duration shortest_wait = std::chrono::milliseconds{10};
 
-    /// So many requests under way, for so long, that one connection is cheaper than datagrams. Where packets get lost,
-    /// datagrams are faster: a stream stands still until the lost part has come.
-    [[nodiscard]] bool prefers_stream() const noexcept { return crowded >= busy && lost < 4 * repetition; }
-    PEERKIT_DECL void note_load() noexcept;
+    /// Whether the load is high and lasting enough to need TCP's congestion control.
+    [[nodiscard]] bool prefers_stream() const noexcept { return crowded >= busy; }
+    [[nodiscard]] bool is_lossy() const noexcept { return lost >= 4 * repetition; }
+    /// @param node_total the requests in flight to all members, which may share an uplink
+    PEERKIT_DECL void note_load(std::size_t node_total) noexcept;
     PEERKIT_DECL void note_datagram(time_point now) noexcept;
     void note_loss() noexcept { lost = std::min(lost + repetition, 32 * repetition); }
     /// How long an answer takes at most, as a rule. @param usual as long as none has come
     [[nodiscard]] PEERKIT_DECL duration patience(duration usual) const noexcept;
     PEERKIT_DECL void measured(duration took) noexcept;
+    /// Updates the RTT from a response to a datagram.
+    PEERKIT_DECL void on_response(pending_request const& r, bool is_final, time_point now) noexcept;
+    PEERKIT_DECL void on_duplicate_response(std::uint64_t number) noexcept;
 };
 
 /// At most `capacity` requests under way. They stay where they are until they are erased, and leave the memory of small

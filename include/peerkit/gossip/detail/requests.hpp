@@ -53,7 +53,8 @@ public:
 
     PEERKIT_DECL void on_response(engine_context& node, byte_view body, origin const& from);
     /// What became of a request, at the member that it was sent to.
-    PEERKIT_DECL void on_outcome(engine_context& node, short_id from, wire::response_view const& what);
+    PEERKIT_DECL void on_outcome(engine_context& node, short_id from, wire::response_view const& what,
+                                 bool over_stream = false);
 
     // Streams that were dialled for requests.
     /// Sends what waits for the stream. False if the stream is not needed any more.

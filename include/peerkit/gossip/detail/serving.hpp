@@ -10,7 +10,6 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
-#include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/request_table.hpp>
 #include <peerkit/gossip/detail/served_requests.hpp>

@@ -7,6 +7,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/send_window.hpp>
 #include <peerkit/wire/message.hpp>
 
 #include <algorithm>
@@ -35,7 +36,10 @@ class stream_flow {
 public:
     /// Limits of the bytes in flight. The least lets one frame follow another.
     static constexpr std::size_t least_window = limits::stream_frame * 3 / 2;
-    static constexpr std::size_t most_window = std::size_t{4} << 20U;
+    static constexpr std::size_t most_window = send_window::max_size;
+    /// The most that one `choose` releases, because encrypting a whole window would stall the event loop.
+    static constexpr std::size_t max_burst = std::size_t{512} << 10U;
+    static constexpr duration burst_gap = std::chrono::microseconds{100};
     /// The window shrinks if bytes wait so much longer than two of the shortest round trips.
     static constexpr duration tolerated_wait = std::chrono::milliseconds{50};
 
@@ -65,15 +69,17 @@ public:
     /// `item`. Large ones stay if they would arrive too late, unless the connection has nothing else to do.
     template <typename Describe>
     void choose(std::vector<std::uint16_t>& queue, std::vector<std::uint16_t>& chosen, time_point now,
-                Describe describe) const {
+                Describe describe) {
         std::uint64_t bytes = in_flight();
         std::size_t left = 0;
         for (std::uint16_t const place : queue) {
             item const one = describe(place);
             bool const goes = one.size <= limits::datagram_payload
-                                  ? bytes < window_ + limits::stream_frame
-                                  : bytes < window_ && one.deadline - now >= time_for(bytes + one.size);
-            if (goes || !paced()) {
+                                  ? bytes < window_.size() + limits::stream_frame
+                                  : bytes < window_.size() && one.deadline - now >= time_for(bytes + one.size);
+            bool const must_yield = goes && paced() && bytes - in_flight() >= max_burst;
+            if (must_yield) resume_at_ = now + burst_gap;
+            if ((goes && !must_yield) || !paced()) {
                 bytes += one.size + 1;
                 chosen.push_back(place);
             } else {
@@ -84,7 +90,15 @@ public:
         queue.resize(left);
     }
 
+    /// When to call `choose` again after it reached `max_burst`, or `never`.
+    [[nodiscard]] time_point resume_at() const noexcept { return resume_at_; }
+    void on_resumed() noexcept { resume_at_ = never; }
+
     // Stalls.
+    /// Whether reports are arriving about as quickly as usual, in which case retransmitting would only add load.
+    [[nodiscard]] bool is_advancing(time_point now, duration slack) const noexcept {
+        return report_due_ != never && !overdue_ && now - awaited_since_ < 2 * delay_ + slack;
+    }
     /// When the wait for a report is over; `never` if none is awaited.
     [[nodiscard]] time_point report_due() const noexcept { return report_due_; }
     /// That time came once, and no report since.
@@ -101,7 +115,10 @@ public:
     }
 
 private:
-    void await_report(time_point now) noexcept { report_due_ = now + std::max(stalls_after_, 4 * delay_); }
+    void await_report(time_point now) noexcept {
+        awaited_since_ = now;
+        report_due_ = now + std::max(stalls_after_, 4 * delay_);
+    }
     PEERKIT_DECL void measured(duration delay) noexcept;
     /// How long it takes at most, as a rule, until so many bytes in flight are read and answered.
     [[nodiscard]] duration time_for(std::uint64_t bytes) const noexcept {
@@ -116,14 +133,15 @@ private:
     std::uint64_t reported_ = 0;
     std::uint64_t written_ = 0;
     std::uint64_t confirmed_ = 0;
-    std::size_t window_ = least_window;
+    send_window window_{least_window, tolerated_wait};
     bool window_was_full_ = false;  ///< since the latest measurement
     std::uint64_t timed_ = 0;       ///< the end of the frame whose report is being timed; 0: none
     std::uint64_t timed_bytes_ = 0; ///< in flight with that frame
     time_point timed_since_{};
     duration delay_{};              ///< from writing a frame until its report, lately
     std::uint64_t delay_bytes_ = 0; ///< in flight then
-    duration least_delay_ = duration::max();
+    time_point awaited_since_{};
+    time_point resume_at_ = never;
     time_point report_due_ = never;
     bool overdue_ = false;
 };

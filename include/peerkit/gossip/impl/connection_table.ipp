@@ -33,9 +33,9 @@ PEERKIT_DECL detail::stream_state* connection_table::shared_with(short_id partne
     return newest;
 }
 
-PEERKIT_DECL std::size_t connection_table::proven_count() const noexcept {
-    return static_cast<std::size_t>(
-        std::count_if(streams_.begin(), streams_.end(), [](stream_state const& s) { return !s.unproven(); }));
+PEERKIT_DECL std::size_t connection_table::unpooled_count(engine_context const& node) const noexcept {
+    auto const unproven = static_cast<std::size_t>(std::ranges::count_if(streams_, &stream_state::unproven));
+    return streams_.size() - unproven - std::min<std::size_t>(persistent_count(), node.numbers().max_connections);
 }
 
 PEERKIT_DECL detail::stream_state& connection_table::add(engine_context const& node, ip_endpoint const& where,
@@ -51,7 +51,7 @@ PEERKIT_DECL detail::stream_state& connection_table::add(engine_context const& n
 PEERKIT_DECL result<stream_id> connection_table::dial(engine_context& node, ip_endpoint const& where, purpose use,
                                                       exchange_reason reason) {
     if (is_relayed(where)) return fail(gossip_error::unusable_address, 0, "stream"); // see `dial_backs`
-    if (std::size_t const open = proven_count(); open >= node.numbers().max_streams) {
+    if (std::size_t const open = unpooled_count(node); open >= node.numbers().max_streams) {
         node.refuse(gossip_error::too_many_streams);
         return fail(gossip_error::too_many_streams, open, "streams");
     }
@@ -83,15 +83,22 @@ PEERKIT_DECL stream_id connection_table::dial_member(engine_context& node, slot 
 PEERKIT_DECL bool connection_table::drop_idlest(engine_context& node) {
     stream_state const* idlest = nullptr;
     for (stream_state const& s : streams_) {
-        if (s.shared && (idlest == nullptr || s.deadline < idlest->deadline)) idlest = &s;
+        if (s.shared && (idlest == nullptr || s.deadline < idlest->deadline) && !is_busy(node, s)) idlest = &s;
     }
     if (idlest != nullptr) drop(node, idlest->id, std::nullopt, true);
     return idlest != nullptr;
 }
 
-PEERKIT_DECL void connection_table::make_room(engine_context& node) {
-    auto const shared = std::count_if(streams_.begin(), streams_.end(), [](stream_state const& s) { return s.shared; });
-    if (static_cast<std::size_t>(shared) >= node.numbers().max_streams / 2) drop_idlest(node);
+PEERKIT_DECL bool connection_table::is_busy(engine_context& node, stream_state const& s) noexcept {
+    return s.flow.report_due() != never || node.requests().uses(s.id) || node.serving().uses(s.id);
+}
+
+PEERKIT_DECL bool connection_table::make_room(engine_context& node) {
+    // Half of `max_streams` stays free for probes and anti-entropy.
+    if (persistent_count() < node.numbers().max_connections + node.numbers().max_streams / 2 || drop_idlest(node))
+        return true;
+    node.refuse(gossip_error::too_many_streams);
+    return false;
 }
 
 PEERKIT_DECL void connection_table::drop(engine_context& node, stream_id id, std::optional<error> why, bool close) {
@@ -103,26 +110,28 @@ PEERKIT_DECL void connection_table::drop(engine_context& node, stream_id id, std
     arm(node);
     if (s.use == purpose::request || s.shared) node.requests().on_stream_lost(node, s, why.has_value());
     if (s.use == purpose::fetch) node.broadcasts().on_stream_ended(s.partner, node.now());
+    if (s.is_tunnel) node.paths().tcp_fallback().on_closed(id);
     if (close) node.out().close_stream(id);
     if (why) exchanges::lost(node, s, *why);
 }
 
 PEERKIT_DECL bool connection_table::may_stay(engine_context const& node, short_id key) const noexcept {
     std::size_t const most = node.numbers().max_streams - node.numbers().max_streams / 4;
-    std::size_t all = 0, of_member = 0;
+    std::size_t inbound = 0, pooled = 0, of_member = 0;
     for (stream_state const& s : streams_) {
         if (s.use != purpose::serve || s.partner == short_id{}) continue;
-        ++all;
+        ++inbound;
+        if (s.is_persistent() && pooled < node.numbers().max_connections) ++pooled;
         if (s.partner == key) ++of_member;
     }
-    return all < most && of_member < (most + 1) / 2 && proven_count() <= node.numbers().max_streams;
+    return inbound - pooled < most && of_member < (most + 1) / 2 && unpooled_count(node) <= node.numbers().max_streams;
 }
 
 PEERKIT_DECL void connection_table::arm(engine_context const& node) noexcept {
     next_ = never;
     for (stream_state const& s : streams_) {
         bool const is_due = s.outdated || s.flow.owes_report();
-        next_ = std::min({next_, is_due ? node.now() : s.deadline, s.flow.report_due()});
+        next_ = std::min({next_, is_due ? node.now() : s.deadline, s.flow.report_due(), s.flow.resume_at()});
     }
 }
 

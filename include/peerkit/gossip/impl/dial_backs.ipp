@@ -122,7 +122,7 @@ PEERKIT_DECL void dial_backs::dial(engine_context& node, slot at, short_id targe
         return is_direct ? s.use == purpose::request && !is_relayed(s.where) : relay_of(s.where) == target;
     };
     if (std::any_of(node.connections().all().begin(), node.connections().all().end(), is_under_way)) return;
-    node.connections().make_room(node);
+    if (!node.connections().make_room(node)) return;
     stream_id const made = node.connections().dial_member(node, node.table().find(target),
                                                           is_direct ? purpose::request : purpose::relay, 0);
     if (made != stream_id{} && !is_direct) node.connections().find(made)->beyond = key;

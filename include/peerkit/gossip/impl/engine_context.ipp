@@ -16,7 +16,7 @@ PEERKIT_DECL engine_context::engine_context(options chosen, node_id const& id, p
       sources_known_{first_words[1]}, paths_{std::move(options_.subnets), std::move(options_.may_contact)},
       proofs_{{first_words[1], first_words[0]}}, verifies_{numbers().verifies_per_second, first_words[1]},
       probing_{numbers()}, accusations_{numbers()}, entries_{numbers()}, repair_{numbers()},
-      broadcasts_{numbers(), key_}, requests_{numbers()}, relaying_{options_.relay_limits} {
+      broadcasts_{numbers(), key_}, requests_{numbers()}, serving_{numbers()}, relaying_{options_.relay_limits} {
     if (options_.recorder == nullptr) return;
     for (std::uint64_t const word : first_words) options_.recorder->drew(word);
 }
@@ -214,7 +214,7 @@ PEERKIT_DECL void engine_context::call(ip_endpoint const& to, slot whom) {
         wire::additional_data const ad{buffer, options_.network, table_[whom].record().id(), true, nullptr};
         seal(*key, wire::nonce_of(buffer), ad.bytes(), proof.first(least));
     }
-    send_sealed(to, seal_open(head, buffer, packet.size()));
+    send_sealed(to, no_slot, seal_open(head, buffer, packet.size()));
 }
 
 PEERKIT_DECL byte_span engine_context::seal_for(slot receiver, byte_span buffer, std::size_t plain_size) {

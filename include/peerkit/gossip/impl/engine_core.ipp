@@ -32,6 +32,7 @@
 #include <peerkit/gossip/impl/request_retries.ipp>
 #include <peerkit/gossip/impl/requests.ipp>
 #include <peerkit/gossip/impl/serving.ipp>
+#include <peerkit/gossip/impl/tcp_fallback.ipp>
 #include <peerkit/gossip/impl/updates.ipp>
 
 #endif

@@ -141,7 +141,7 @@ PEERKIT_DECL void engine_context::subject_answered(probe const& p, std::size_t a
 /// A member answers over TCP only: tells the host once a minute, and on which side nothing arrives.
 PEERKIT_DECL void engine_context::note_blocked(slot at) {
     if (blocked_told_ != time_point{} && now() - blocked_told_ <= std::chrono::minutes{1}) return;
-    bool const nothing_comes = counters_.datagrams_accepted == 0 || lonely();
+    bool const nothing_comes = counters_.datagrams_accepted == 0 || lonely() || paths_.tcp_fallback().is_udp_blocked();
     // Nothing has arrived since the probe began. The next ones show whether that is so for all members.
     if (!nothing_comes && now() - last_received_ >= numbers().helpers_after) return;
     blocked_told_ = now();

@@ -267,6 +267,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case wire::message_type::connect: paths_.dial_backs().on_connect(*this, m.subject, from); break;
     case ping_me: paths_.members().on_ping_me(*this, m.record, from); break;
     case relayed:
+    case tunnelled:
     case exchange_begin:
     case exchange_end:
     case proof: refuse(gossip_error::message_out_of_place); break;

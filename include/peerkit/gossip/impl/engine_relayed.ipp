@@ -37,14 +37,14 @@ PEERKIT_DECL void engine_context::send_through(ip_endpoint const& way, slot rece
     bool const is_probe = static_cast<wire::message_type>(inner[wire::envelope::head]) < wire::message_type::digest;
     std::size_t const outer_size = relayed_frame::head + seal_for(receiver, inner, size).size();
     relayed_frame{table_[receiver].key, is_probe}.write_head(buffer.subspan(wire::envelope::head, outer_size));
-    send_sealed(paths_.members().direct_way(*this, relay), seal_for(relay, buffer, outer_size));
+    send_sealed(paths_.members().direct_way(*this, relay), relay, seal_for(relay, buffer, outer_size));
 }
 
 PEERKIT_DECL bool engine_context::send_unchanged(ip_endpoint const& to, slot receiver, byte_view packet) {
     if (key_of(receiver) == nullptr) return false;
     byte_span const buffer = out().room(limits::datagram);
     copy_bytes(packet, buffer.subspan(wire::envelope::head));
-    send_sealed(to, seal_for(receiver, buffer, packet.size()));
+    send_sealed(to, receiver, seal_for(receiver, buffer, packet.size()));
     return true;
 }
 
@@ -92,6 +92,21 @@ PEERKIT_DECL void engine_core::pass_relay(stream_state& s) {
          .partner = s.beyond};
     connections_.arm(*this);
     if (s.use == purpose::request) (void)write_handshake(s);
+}
+
+/// Handles a datagram as if it had come from the connection's remote address.
+PEERKIT_DECL void engine_core::on_tunnelled(stream_state& s, byte_view datagram) {
+    if (!s.is_tunnel && !paths_.tcp_fallback().accept(*this, s)) {
+        refuse(gossip_error::not_relayed);
+        return connections_.drop(*this, s.id, std::nullopt, true);
+    }
+    // Copies, because decompression reuses the frame's buffer, and the datagram may open or close connections.
+    std::array<std::byte, limits::datagram> copy;
+    copy_bytes(datagram, copy);
+    ip_endpoint const from = s.where;
+    std::uint64_t const accepted = counters_.datagrams_accepted;
+    on_datagram(byte_span{copy}.first(datagram.size()), from, now(), out());
+    paths_.tcp_fallback().count_tunnelled(counters_.datagrams_accepted - accepted);
 }
 
 /// Handles `connect` on a stream. True if the engine does not have the stream any more.

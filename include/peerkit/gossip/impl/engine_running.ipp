@@ -11,7 +11,7 @@ namespace gossip {
 PEERKIT_DECL engine_core::engine_core(options chosen, node_id const& id, policy_traits const& traits,
                                       std::array<std::uint64_t, 2> const& first_words)
     : engine_context{std::move(chosen), id, traits, first_words}, exchanges_{first_words[1]},
-      sources_{numbers().packets_per_source, first_words[1]}, serving_{numbers()}, unproven_{sources_.hash_key()} {}
+      sources_{numbers().packets_per_source, first_words[1]}, unproven_{sources_.hash_key()} {}
 
 PEERKIT_DECL engine_core::~engine_core() = default;
 
@@ -217,7 +217,7 @@ PEERKIT_DECL int engine_core::check_invariants() const noexcept {
     member const& row = table_[self_];
     if (row.state != (active() ? member_state::alive : member_state::left)) return 31;
     if (row.incarnation() != incarnation_) return 32;
-    return connections_.proven_count() > numbers().max_streams ? 33 : 0;
+    return connections_.unpooled_count(*this) > numbers().max_streams ? 33 : 0;
 }
 
 } // namespace gossip

@@ -214,6 +214,7 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
         used = paths_.dial_backs().on_opened(*this, s) || used;
         break;
     case purpose::relay: return pass_relay(s);
+    case purpose::tunnel: return paths_.tcp_fallback().on_dialled(*this, s);
     case purpose::fetch: used = broadcasts_.on_stream_opened(*this, s); break;
     case purpose::probe:
         used = probing_.find(s.nonce) != nullptr;
@@ -254,7 +255,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     }
     depend_on_key(s->session.key_id());
     if (slot const at = table_.find(s->partner); at != no_slot) contacts_.heard.note(at, now);
-    if (s->shared) { // for as long as there are requests
+    if (s->shared || s->is_tunnel) { // for as long as it is used
         s->received = 0;
         s->deadline = now + numbers().stream_timeout;
     }
@@ -266,12 +267,17 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     short_id const partner = s->partner;
     std::uint32_t const newcomers = exchanges_.newcomers();
     last_refusal_.reset();
+    byte_view datagram;
     for_each_message(*packet, [&](wire::message const& m, bool as_dead) {
-        if (!done) done = apply_stream_message(id, m, as_dead, answer);
+        if (m.type == wire::message_type::tunnelled)
+            datagram = m.record;
+        else if (!done)
+            done = apply_stream_message(id, m, as_dead, answer);
     });
     s = connections_.find(id);
     if (s == nullptr) return;
     if (s->flow.paced()) connections_.arm(*this);
+    if (!datagram.empty()) return on_tunnelled(*s, datagram);
     if (last_refusal_) s->refused = last_refusal_;
     s->brought += exchanges_.newcomers() - newcomers;
     // Two members that probe over a stream take turns until one of them has nothing to say.
@@ -357,6 +363,11 @@ PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<erro
 PEERKIT_DECL void engine_core::tick_streams() {
     for (std::size_t i = 0; i < connections_.all().size();) {
         stream_state& s = connections_.all()[i];
+        if (s.flow.resume_at() <= now()) {
+            s.flow.on_resumed();
+            requests_.on_room(*this, s.partner);
+            serving_.on_room(*this, s.partner);
+        }
         if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
             if (!s.outdated) refuse(gossip_error::stream_timed_out);
             connections_.drop(*this, s.id, std::nullopt, true);
@@ -365,13 +376,14 @@ PEERKIT_DECL void engine_core::tick_streams() {
             on_report_overdue(s);
         } else if (s.deadline > now()) {
             ++i;
-        } else if (s.shared && (s.flow.report_due() != never || requests_.uses(s.id) || serving_.uses(s.id))) {
+        } else if (s.shared && connection_table::is_busy(*this, s)) {
             s.deadline = now() + numbers().stream_timeout;
-        } else if (s.shared) {
+        } else if (s.shared || s.is_tunnel) {
             connections_.drop(*this, s.id, std::nullopt, true); // idle
             i = 0;
         } else {
             stream_state const failed = std::move(s); // only its keys move; `drop_stream` reads the rest
+            if (failed.session.proven()) paths_.on_stall(now());
             refuse(gossip_error::stream_timed_out);
             connections_.drop(*this, failed.id, error{gossip_error::stream_timed_out, 0, "stream"}, true);
             dial_elsewhere(failed);
@@ -405,12 +417,13 @@ PEERKIT_DECL void engine_core::report_progress() {
 /// connections would make that worse, so only one of each member counts as stalled.
 PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
     s.flow.wait_until(now() + numbers().stream_timeout);
+    paths_.on_stall(now());
     if (connections_.all().find_if(
             [&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
         return;
     s.stalled = true;
     if (is_relayed(s.where)) paths_.members().avoid(*this, table_.find(s.partner), relay_of(s.where));
-    requests_.on_stream_stalled(*this, s);
+    if (s.shared) requests_.on_stream_stalled(*this, s);
 }
 
 } // namespace gossip

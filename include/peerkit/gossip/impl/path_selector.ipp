@@ -6,6 +6,8 @@
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/path_selector.hpp>
 
+#include <cstdint>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
@@ -102,6 +104,7 @@ PEERKIT_DECL void path_selector::note_path(engine_context& node, slot at, ip_end
 
 PEERKIT_DECL void path_selector::on_proof(engine_context& node, slot at, ip_endpoint const& where) {
     addresses_.prove(node.table()[at], where);
+    tcp_fallback_.prefer_udp(node.table()[at].key);
     if (!is_relayed(where) && own_relays_.on_answer(node, node.table()[at].key) && !way_is_proven(node, at))
         addresses_.answered(node.table()[at], where);
     member const& row = node.table()[at];
@@ -114,6 +117,16 @@ PEERKIT_DECL void path_selector::on_proof(engine_context& node, slot at, ip_endp
         node.probing().doubt(node, at);
 }
 
+PEERKIT_DECL std::uint16_t path_selector::max_segment_size(engine_context const& node,
+                                                           stream_id stream) const noexcept {
+    stream_state const* const dial =
+        node.connections().all().find_if([&](stream_state const& s) { return s.id == stream; });
+    if (dial == nullptr || dial->where.address.is_loopback()) return 0;
+    // A node that dials on another's behalf may only receive, and so would not notice a stall.
+    bool const may_miss_stall = dial->use == purpose::relay || own_relays_.announced().has_value();
+    return may_miss_stall || node.now() < small_segments_until_ ? std::uint16_t{limits::datagram} : std::uint16_t{0};
+}
+
 PEERKIT_DECL void path_selector::on_record(engine_context& node, slot at, bool same_run) {
     if (relays_.note(node.table()[at].record())) own_relays_.on_new_relay(node);
     members_.on_record(node, at, same_run);
@@ -123,11 +136,13 @@ PEERKIT_DECL void path_selector::forget(member& row, slot at) noexcept {
     if (!return_paths_.empty()) return_paths_.forget(row, at);
     members_.forget(at);
     relays_.forget(row.key);
+    tcp_fallback_.prefer_udp(row.key);
 }
 
 PEERKIT_DECL void path_selector::tick(engine_context& node) {
     next_ = never;
     // The order matters: by sending, each can create work for the later ones.
+    wake_at(tcp_fallback_.tick(node));
     wake_at(own_relays_.tick(node));
     wake_at(dial_backs_.tick(node));
     members_.tick(node);

@@ -219,6 +219,7 @@ PEERKIT_DECL void probing::ask_helpers(engine_context& node, probe& p) {
     }
     if (node.numbers().stream_fallback) dial(node, p);
     node.paths().own_relays().on_unanswered(node);
+    node.paths().tcp_fallback().on_unanswered(node);
 }
 
 PEERKIT_DECL void probing::dial(engine_context& node, probe& p) {

@@ -57,6 +57,11 @@ PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) 
 
 PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     request_route& by = *pending_.route(r.to.short_id());
+    stream_state const* const carrier = r.stream == stream_id{} ? nullptr : node.connections().find(r.stream);
+    if (carrier != nullptr && carrier->works() && carrier->flow.is_advancing(node.now(), node.numbers().probe_retry)) {
+        r.next = node.now() + r.wait;
+        return;
+    }
     if (!r.running) by.note_loss();
     if (!r.running && r.repeated && !node.paths().relays().empty())
         node.paths().members().doubt(node, node.table().find(by.key));

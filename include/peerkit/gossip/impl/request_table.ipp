@@ -10,13 +10,13 @@ namespace gossip {
 
 PEERKIT_DECL void pending_request::tried(time_point now) noexcept {
     if (tries < 255) ++tries;
-    sent = now;
     next = now + wait;
     wait = std::min(wait * 2, std::max(wait, longest_wait));
 }
 
-PEERKIT_DECL void request_route::note_load() noexcept {
-    if (under_way >= many)
+PEERKIT_DECL void request_route::note_load(std::size_t node_total) noexcept {
+    std::uint32_t const threshold = node_total >= std::size_t{4} * many ? many / 4 : many;
+    if (under_way >= large + threshold)
         crowded = std::min(crowded + static_cast<std::uint32_t>(ready.size()), 2 * busy);
     else if (crowded != 0)
         --crowded;
@@ -33,7 +33,21 @@ PEERKIT_DECL void request_route::note_datagram(time_point now) noexcept {
 }
 
 PEERKIT_DECL duration request_route::patience(duration usual) const noexcept {
-    return trip == duration{} ? usual : std::clamp(trip + 4 * variation, shortest_wait, std::max(usual, shortest_wait));
+    if (trip == duration{}) return usual;
+    // On a steady link the variation tends to zero, and the slightest jitter would cause a retransmission.
+    return std::clamp(trip + std::max(4 * variation, trip / 4), shortest_wait, pending_request::longest_wait);
+}
+
+PEERKIT_DECL void request_route::on_response(pending_request const& r, bool is_final, time_point now) noexcept {
+    duration const took = now - r.began;
+    if (r.copies == 1) answered = std::max(answered, r.datagram);
+    if (!r.repeated) return measured(took);
+    bool const is_plain = is_final && !r.running && r.refusals == 0 && r.copies > 1;
+    if (is_plain && now >= ambiguous.expires) ambiguous = {r.number, r.copies - 1, took, now + 2 * took};
+}
+
+PEERKIT_DECL void request_route::on_duplicate_response(std::uint64_t number) noexcept {
+    if (number == ambiguous.number && --ambiguous.missing_responses == 0) measured(std::exchange(ambiguous, {}).took);
 }
 
 PEERKIT_DECL std::uint16_t request_table::place_of(pending_request const& r) const noexcept {

@@ -79,11 +79,13 @@ PEERKIT_DECL result<request_id> requests::begin(engine_context& node, kind what,
     made.next = never;
     pending_.sooner(made);
     if (*at == node.self_row()) return id; // the engine hands it over
+    made.began = now;
+    made.by_stream = made.by_stream || node.paths().tcp_fallback().is_needed(node, *at);
     made.wait = node.ping_patience(*at);
-    if (duration const early = by.patience(made.wait); early < made.wait) {
-        made.next = now + early;
-        made.sent = now;
+    if (duration const expected = by.patience(made.wait); expected < made.wait) {
+        made.next = now + expected;
     } else {
+        made.wait = expected;
         made.tried(now);
     }
     pending_.sooner(made);
@@ -101,19 +103,25 @@ PEERKIT_DECL void requests::cancel(engine_context& node, request_id which) {
 PEERKIT_DECL void requests::on_response(engine_context& node, byte_view body, origin const& from) {
     auto const what = wire::response_view::parse(body);
     if (!what) return node.refuse_malformed();
-    on_outcome(node, from.sender, *what);
+    on_outcome(node, from.sender, *what, from.over_stream);
 }
 
-PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire::response_view const& what) {
+PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire::response_view const& what,
+                                       bool over_stream) {
     request_route* const by = pending_.route(from);
     pending_request* const r = by == nullptr ? nullptr : pending_.find(*by, what.id);
+    if (r == nullptr && by != nullptr && !over_stream) by->on_duplicate_response(what.id);
     if (r == nullptr) return node.refuse(gossip_error::unexpected_ack);
     bool const by_datagram = r->stream == stream_id{};
     if (by_datagram) by->closed_until = {};
     by->failed_dials = 0;
     ++by->responses;
-    if (!r->repeated) by->measured(node.now() - r->sent);
-    if (by_datagram) by->answered = std::max(by->answered, r->datagram);
+    bool const is_final =
+        what.status == (r->confirm_only ? wire::response_status::confirmed : wire::response_status::answered);
+    bool const fits_datagram = std::max(r->payload.size(), what.payload.size()) <= limits::datagram_payload;
+    if (!over_stream && fits_datagram && from != node.key()) by->on_response(*r, is_final, node.now());
+    if (over_stream && fits_datagram && !r->running && r->copies > pending_request::datagrams)
+        node.paths().tcp_fallback().on_datagrams_failed(from);
     auto const failed = [&](gossip_error why) {
         node.refuse(why);
         give_up(node, *r, why);
@@ -256,11 +264,14 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     slot const to = node.table().find(by.key);
     stream_state* const open = node.connections().shared_with(by.key);
     if (by.next - by.places.low() > wire::arrived_view::window) pass_stuck(node, by);
-    by.note_load();
+    by.note_load(pending_.size());
     // Members take a limited number of datagrams from one address.
     bool const too_many =
         by.this_second > node.numbers().packets_per_source / 2 && now - by.second < std::chrono::seconds{1};
-    bool const prefers = (by.prefers_stream() || too_many) && by.large == 0 && !is_detour(node, to, open);
+    // A few small requests should not queue behind large ones.
+    bool const is_busy = (by.prefers_stream() || too_many) && (by.large == 0 || by.under_way > by.large + sent_at_once);
+    // A direct UDP path beats TCP through a relay, until packet loss suggests congestion.
+    bool const prefers = is_busy && (by.is_lossy() || !is_detour(node, to, open));
     over_stream_.clear();
     std::size_t left = 0;
     for (std::uint16_t const place : by.ready) {
@@ -374,7 +385,7 @@ PEERKIT_DECL stream_id requests::dial(engine_context& node, request_route& by, s
     if (addresses.size == 0 ||
         (node.paths().members().has_relay(node, to) && is_relayed(node.paths().way_to(node, to))))
         return stream_id{};
-    node.connections().make_room(node);
+    if (!node.connections().make_room(node)) return stream_id{};
     auto const made = node.connections().dial(node, addresses.where[by.dials++ % addresses.size], purpose::request,
                                               exchange_reason::periodic);
     if (!made) return stream_id{};

@@ -297,7 +297,7 @@ PEERKIT_DECL void serving::pace(engine_context& node, request_source& to) {
     };
     auto const first_large = std::find_if(to.ready.begin(), to.ready.end(), is_large);
     if (!to.numbered() || (to.queued.empty() && first_large == to.ready.end())) return;
-    stream_state const* over = node.connections().shared_with(to.key);
+    stream_state* over = node.connections().shared_with(to.key);
     if (over == nullptr)
         over = node.connections().find(served_.at(to.queued.empty() ? *first_large : to.queued.back()).stream);
     if (over == nullptr || !over->flow.paced()) return;

@@ -14,7 +14,7 @@ PEERKIT_DECL void stream_flow::on_written(std::size_t bytes, time_point now) noe
     written_ += bytes;
     if (!paced() || bytes == 0) return;
     if (report_due_ == never) await_report(now);
-    if (in_flight() >= window_) window_was_full_ = true;
+    if (in_flight() >= window_.size()) window_was_full_ = true;
     if (timed_ != 0) return;
     timed_ = written_;
     timed_bytes_ = in_flight();
@@ -34,12 +34,7 @@ PEERKIT_DECL void stream_flow::measured(duration delay) noexcept {
     timed_ = 0;
     delay_ = delay;
     delay_bytes_ = timed_bytes_;
-    least_delay_ = std::min(least_delay_, delay);
-    bool const was_full = std::exchange(window_was_full_, false);
-    if (delay > 2 * least_delay_ + tolerated_wait)
-        window_ = std::max(window_ / 2, least_window);
-    else if (was_full)
-        window_ = std::min(window_ * 2, most_window);
+    window_.on_acked(window_.size(), delay, std::exchange(window_was_full_, false));
 }
 
 } // namespace detail

@@ -42,7 +42,7 @@ PEERKIT_DECL gossip::flight_recorder* node_core::begin_recording(options& chosen
     to.numbers(tunables);
     to.numbers(discovery);
     to.put(wire::spoken_versions.highest, discovery.search_ports);
-    to.put(relay_limits.bytes_per_second, relay_limits.streams);
+    to.put(relay_limits.bytes_per_second, relay_limits.streams, tunables.max_connections);
     recorder->drew(random);
     if (rule) {
         chosen.may_dial = [asked = std::move(chosen.may_dial), notes = gossip::answer_notes{recorder}](

@@ -23,7 +23,6 @@
 #include <asio/socket_base.hpp>
 #include <asio/use_awaitable.hpp>
 
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -150,6 +149,7 @@ public:
                 if (!turn_ends) turn_ends = now + turn;
                 on_frame(*frame);
             }
+            if (got == block_.size() && got < max_block && frames_ > bounds_.introduction) block_.resize(2 * got);
         }
         abort();
         if (watch.stopped() || (finishing_ && !failure_)) co_return std::nullopt;
@@ -165,6 +165,7 @@ public:
 private:
     /// After frames have been handled for so long, everything else on the executor has its turn.
     static constexpr std::chrono::microseconds turn{100};
+    static constexpr std::size_t max_block = std::size_t{256} << 10U;
 
     void write() {
         writing_ = true;
@@ -209,7 +210,7 @@ private:
     std::size_t frames_ = 0; ///< given to `send`
     bool writing_ = false;
     bool finishing_ = false;
-    std::array<std::byte, std::size_t{16} << 10U> block_;
+    std::vector<std::byte> block_ = std::vector<std::byte>(std::size_t{16} << 10U); ///< grows while reads fill it
 };
 
 using framed_stream = basic_framed_stream<asio::ip::tcp::socket>;

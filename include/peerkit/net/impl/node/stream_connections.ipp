@@ -4,6 +4,7 @@
 #define PEERKIT_NET_IMPL_NODE_STREAM_CONNECTIONS_IPP
 
 #include <peerkit/net/detail/node/stream_connections.hpp>
+#include <peerkit/sys/socket.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -34,6 +35,8 @@ PEERKIT_DECL asio::awaitable<void> stream_connections::dial(pointer self, gossip
         watchdog const guard{context.executor(), context.stopping(), timeout,
                              [socket] { detail::close_quietly(*socket); }};
         failed = self->prepare(*socket, to);
+        if (std::uint16_t const limit = context.logic().engine().max_segment_size(id); !failed && limit != 0)
+            sys::limit_segment_size(socket->native_handle(), limit);
         if (!failed)
             co_await socket->async_connect(to_asio<tcp>(to), asio::redirect_error(asio::use_awaitable, failed));
         timed_out = guard.timed_out();
@@ -91,7 +94,8 @@ PEERKIT_DECL void stream_connections::accept(tcp::socket socket) {
     addresses_.refresh_addresses_for(from.address);
     traffic& counters = *context_.counters();
     // Streams that the logic has closed may still linger; there is an end to that.
-    std::size_t const held = context_.tunables().max_streams + context_.logic().engine().most_relayed_streams();
+    std::size_t const held = context_.tunables().max_streams + context_.tunables().max_connections +
+                             context_.logic().engine().most_relayed_streams();
     bool const crowded = counters.streams_open >= (held * 2) + gossip::engine_core::unproven_streams;
     auto const id = crowded ? result<gossip::stream_id>{fail(gossip::gossip_error::too_many_streams)}
                             : context_.logic().on_stream_accepted(from, context_.now(), context_.outbox());
