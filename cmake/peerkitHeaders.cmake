@@ -79,6 +79,7 @@ set(peerkit_core_headers
     peerkit/data/detail/partition/watch_client.hpp
     peerkit/data/detail/partition/watch_server.hpp
     peerkit/data/detail/partition/when_all.hpp
+    peerkit/data/detail/pipeline.hpp
     peerkit/data/detail/prefix_handlers.hpp
     peerkit/data/detail/pubsub/publisher.hpp
     peerkit/data/detail/pubsub/pubsub_machine.hpp

@@ -53,6 +53,7 @@ struct lone_host final : peerkit::data::detail::host {
     std::map<peerkit::node_id, member> members{{self, {peerkit::membership::member_state::alive, 1}}};
     std::map<std::pair<peerkit::node_id, std::string>, entry> all_entries;
     std::deque<sent_request> requests;
+    std::size_t spare = 128;
     std::vector<bytes> answers;
     std::vector<peerkit::error> notices;
     peerkit::time_point next_wake = peerkit::never;
@@ -104,6 +105,7 @@ struct lone_host final : peerkit::data::detail::host {
     void request(peerkit::node_id const& to, bytes payload, peerkit::duration, response_handler then) override {
         requests.push_back({to, std::move(payload), std::move(then)});
     }
+    [[nodiscard]] std::size_t spare_requests() const override { return spare; }
     void respond(peerkit::gossip::request_id, bytes answer) override { answers.push_back(std::move(answer)); }
     void wake_at(peerkit::time_point when) override { next_wake = std::min(next_wake, when); }
     void notify(peerkit::error what, std::string) override { notices.push_back(what); }

@@ -17,6 +17,7 @@
 #include <peerkit/data/impl/partition/survey_client.ipp>
 #include <peerkit/data/impl/partition/watch_client.ipp>
 #include <peerkit/data/impl/partition/watch_server.ipp>
+#include <peerkit/data/impl/pipeline.ipp>
 #include <peerkit/data/impl/pubsub/publisher.ipp>
 #include <peerkit/data/impl/pubsub/pubsub_machine.ipp>
 #include <peerkit/data/impl/pubsub/subscriber.ipp>

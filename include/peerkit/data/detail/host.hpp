@@ -69,6 +69,8 @@ public:
 
     /// Sends a request, queueing it while too many are in flight. `on_response` is not called once the machine stops.
     virtual void request(node_id const& to, bytes payload, duration timeout, response_handler on_response) = 0;
+    /// How many more requests the node's pipelines may have in flight together.
+    [[nodiscard]] virtual std::size_t spare_requests() const = 0;
     virtual void respond(gossip::request_id to, bytes response) = 0;
     /// Schedules `machine::on_tick` for `when` or earlier. A tick cancels all pending wake-ups, so each component must
     /// renew its own on every tick.

@@ -24,10 +24,6 @@ public:
         : min_size_{min_size}, size_{min_size}, tolerance_{tolerance} {}
 
     [[nodiscard]] std::size_t size() const noexcept { return size_; }
-    /// Zero until the first acknowledgement.
-    [[nodiscard]] duration min_delay() const noexcept {
-        return min_delay_ == duration::max() ? duration{} : min_delay_;
-    }
 
     /// @param was_full the window limited the sender while these bytes were in flight
     void on_acked(std::size_t bytes, duration delay, bool was_full) noexcept {

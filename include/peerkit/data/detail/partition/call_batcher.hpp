@@ -10,6 +10,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/partition/placement.hpp>
+#include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
@@ -50,8 +51,10 @@ public:
     /// @name Client side
     /// @{
     /// Adds an encoded call to a batch. It fails with `data_error::busy` if its result does not fit in the response.
+    /// @param pipe is charged for the batch, unless it is null
     PEERKIT_DECL void enqueue(storage_node const& to, request_kind kind, byte_view call, time_point deadline,
-                              group::response_handler on_response);
+                              group::response_handler on_response, std::shared_ptr<pipeline> const& pipe = nullptr,
+                              std::size_t expected_result = 0);
     /// Sends all open batches.
     PEERKIT_DECL void flush();
     /// Flushes once a tick passes without a new call, or after `max_linger`.
@@ -93,6 +96,7 @@ private:
         storage_node to;
         byte_sink payload;
         time_point earliest_deadline, latest_deadline;
+        std::shared_ptr<pipeline> pipe;
         std::vector<group::response_handler> handlers{};
     };
 

@@ -82,12 +82,8 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
-    /// The number of background syncs grows while they are quick, which hides the RTT without flooding a slow link.
-    static constexpr std::size_t min_window = 4, max_window = 32;
+    /// How many syncs may start for waiting calls although their pipelines are full.
     static constexpr std::size_t max_prioritised_syncs = 12;
-    static constexpr duration quick_sync = std::chrono::seconds{1};
-    static constexpr duration sync_backoff = std::chrono::milliseconds{200};
-    static constexpr duration map_full_backoff = std::chrono::seconds{10};
 
     struct offer {
         std::uint64_t fingerprint;
@@ -113,7 +109,9 @@ private:
     PEERKIT_DECL void complete_if_merged(std::size_t partition);
     [[nodiscard]] PEERKIT_DECL bool defers_sync(std::size_t partition) const;
     PEERKIT_DECL void start_syncs();
-    PEERKIT_DECL void start_sync(std::size_t partition);
+    /// A random peer to sync from, which spreads the load and keeps a failing peer from blocking the rest.
+    [[nodiscard]] PEERKIT_DECL node_id choose_source(std::size_t partition) const;
+    PEERKIT_DECL void start_sync(std::size_t partition, node_id const& peer);
     [[nodiscard]] PEERKIT_DECL std::string_view check_partition(std::size_t partition) const;
 
     group& group_;
@@ -128,7 +126,8 @@ private:
     std::size_t incomplete_ = 0, undecided_ = 0; ///< owned partitions that are not complete, or not available
     std::set<std::size_t> needs_sync_;           ///< the partitions whose `differing` is not empty
     std::map<std::size_t, std::shared_ptr<anti_entropy_client>> syncs_;
-    std::size_t window_ = min_window;
+    std::set<std::size_t> prioritised_;                      ///< a subset of `syncs_`
+    std::map<node_id, std::shared_ptr<pipeline>> pipelines_; ///< one per source, while there is something to sync
     bool is_confirming_loss_ = false, accepts_loss_ = false;
 };
 

@@ -10,9 +10,9 @@
 #include <peerkit/data/detail/partition/call_batcher.hpp>
 #include <peerkit/data/detail/partition/pending_calls.hpp>
 #include <peerkit/data/detail/partition/placement.hpp>
+#include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/detail/replica/map_machine.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/node/detail/send_queue.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -22,14 +22,15 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 /// Sends each call to an owner, and retries with exponential backoff until its deadline.
 ///
-/// An unfinished call is queued, in flight or waiting to retry, so it has one attempt at a time. Calls beyond the
-/// in-flight limit are queued per owner, so that one slow owner does not delay the calls to the others.
+/// An unfinished call is queued, in flight or waiting to retry, so it has one attempt at a time. Each owner has a
+/// pipeline and a queue for reads and another for writes, so a slow owner or disk does not delay the other calls.
 class partition_client {
 public:
     using value_handler = std::function<void(result<std::optional<std::string>>)>;
@@ -55,12 +56,11 @@ public:
     PEERKIT_DECL void on_tick();
     void stop() {
         retries_.clear();
-        queue_ = call_queue{max_queued_bytes};
+        for (auto& [key, route] : lanes_) route.queue.clear();
     }
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
-    static constexpr std::size_t max_in_flight = 96;
     static constexpr std::size_t max_queued_bytes = std::size_t{256} << 20U;
     static constexpr std::size_t queued_call_overhead = 512;
 
@@ -73,6 +73,7 @@ private:
         bytes encoded{};
         std::uint64_t pending_id = 0; ///< in `pending_writes_`, or 0
         unsigned retries = 0;
+        bool has_large_result = false; ///< it did not fit in a shared response
         error last_error = data_error::not_ready;
 
         [[nodiscard]] bool is_write() const noexcept {
@@ -81,17 +82,24 @@ private:
         [[nodiscard]] bool is_cancelled() const { return is_wanted && !is_wanted(); }
     };
     using call_pointer = std::shared_ptr<call_state>;
-    using call_queue = node::send_queue<call_pointer>;
+    struct lane {
+        std::shared_ptr<pipeline> pipe{};
+        std::multimap<time_point, call_pointer> queue{}; ///< by deadline
+        std::size_t calls_in_flight = 0;
+        std::size_t expected_result = 0; ///< the size of the largest recent result
+        /// The owner's clock offset plus the one-way latency, in microseconds modulo 2^64.
+        std::uint64_t arrival_offset = 0;
+    };
 
-    [[nodiscard]] std::size_t free_slots() const noexcept { return max_in_flight - in_flight_; }
+    [[nodiscard]] PEERKIT_DECL lane& lane_for(call_state const& call, storage_node const& owner);
+    [[nodiscard]] PEERKIT_DECL call_pointer dequeue(lane& route);
     /// Returns null if the partition has no owner.
     [[nodiscard]] PEERKIT_DECL storage_node const* choose_owner(call_state const& call) const noexcept;
     PEERKIT_DECL void start(call_state call, duration timeout);
-    /// Sends the call if its owner may have another slot, and otherwise queues it.
+    /// Sends the call if its lane has room, and otherwise queues it.
     PEERKIT_DECL void submit(call_pointer const& call, time_point now);
-    /// Sends the call in a slot that has just become free, bypassing the queue.
-    PEERKIT_DECL void resume(call_pointer const& call);
-    PEERKIT_DECL void send(call_pointer const& call, storage_node const& owner, time_point now);
+    PEERKIT_DECL void send_queued(lane& route);
+    PEERKIT_DECL void send(call_pointer const& call, storage_node const& owner, lane& route, time_point now);
     PEERKIT_DECL void on_success(call_state& call, byte_view body);
     PEERKIT_DECL void on_failure(call_pointer const& call, error const& reason);
     PEERKIT_DECL void wait_for_owner(call_pointer const& call);
@@ -102,10 +110,8 @@ private:
     call_batcher& batcher_;
     placement const& placement_;
     bool allow_fewer_;
-    call_queue queue_{max_queued_bytes};
-    std::size_t in_flight_ = 0;
-    /// Each owner's clock offset plus the one-way latency, in microseconds modulo 2^64.
-    std::map<short_id, std::uint64_t> arrival_offsets_;
+    std::map<std::pair<short_id, bool>, lane> lanes_; ///< by owner and `is_write`
+    std::size_t in_flight_ = 0, queued_bytes_ = 0;
     std::multimap<time_point, call_pointer> retries_;
     pending_calls pending_writes_;
 };

@@ -3,13 +3,10 @@
 #ifndef PEERKIT_DATA_DETAIL_PARTITION_RETRY_HPP
 #define PEERKIT_DATA_DETAIL_PARTITION_RETRY_HPP
 
-#include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/detail/config.hpp>
-
-#include <algorithm>
-#include <chrono>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
@@ -24,11 +21,6 @@ namespace data::detail {
 /// Whether a peer has rejected this node's view for so long that gossip has probably missed one of the two.
 [[nodiscard]] inline bool suggests_missed_gossip(error const& reason, unsigned earlier_retries) noexcept {
     return earlier_retries % 8 == 7 && (reason == data_error::owners_changing || reason == data_error::other_run);
-}
-
-/// Exponential backoff from 5 ms to 160 ms.
-[[nodiscard]] constexpr duration retry_backoff(unsigned earlier_retries) noexcept {
-    return std::chrono::milliseconds{5U << std::min(earlier_retries, 5U)};
 }
 
 } // namespace data::detail

@@ -7,11 +7,13 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/detail/pubsub/topic_log.hpp>
 #include <peerkit/data/topic.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/wire/detail/data/pubsub_messages.hpp>
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -28,12 +30,11 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-/// Delivers messages with a stop-and-wait protocol and cumulative acknowledgements. Each subscribed prefix is a
-/// channel, with one log and a cursor per subscriber. For every cursor, acked <= sent <= the end of the log, and at
-/// most one batch is in flight, which limits throughput to one batch per RTT.
+/// Delivers messages with go-back-N and cumulative acknowledgements. Each subscribed prefix is a channel, with one log
+/// and a cursor per subscriber. For every cursor, acked <= next <= sent <= the end of the log. Its pipeline and the
+/// subscriber's credit limit the batches in flight; release 0.2 grants no credit, and so gets one at a time.
 ///
-/// To save uplink bandwidth, the subscribers of a large channel form a fan-out tree, ordered by id regardless of
-/// latency. A child receives only the hash of a large batch and fetches the messages from an ancestor. The hash comes
+/// To save uplink bandwidth, the subscribers of a large channel form a fan-out tree, ordered by id, in which slow and distant ancestors are bypassed. A child receives only the hash of a large batch and fetches the messages from an ancestor. The hash comes
 /// straight from the publisher, so the ancestor cannot alter them and no signature is needed.
 class publisher {
 public:
@@ -73,17 +74,19 @@ private:
     static constexpr std::size_t max_in_flight = 128;
     /// Keeps unresponsive subscribers from occupying every slot.
     static constexpr std::size_t max_probes_in_flight = max_in_flight / 4;
-    static constexpr duration initial_backoff = std::chrono::milliseconds{50};
-    static constexpr unsigned max_backoff_doublings = 5;
+    /// How long a responsive subscriber may wait for a batch before it counts as stalled after all.
+    static constexpr duration max_transit_time = std::chrono::seconds{30};
+    static constexpr duration rtt_sample_period = std::chrono::seconds{5};
+    static constexpr duration initial_batch_time = std::chrono::milliseconds{50};
     static constexpr duration parent_wait_margin = std::chrono::milliseconds{10};
     static constexpr duration tree_bypass_time = std::chrono::seconds{5};
-    static constexpr duration batch_timeout = std::chrono::seconds{10};
     static constexpr duration probe_timeout = std::chrono::seconds{2};
     static constexpr duration retention = std::chrono::seconds{60};
     static constexpr duration sweep_period = std::chrono::milliseconds{250};
     /// A channel is busy if it averages more than one delivery per `busy_interval`. It then lingers before sending,
     /// trading latency for larger batches.
     static constexpr duration busy_interval = std::chrono::microseconds{20};
+    static constexpr std::uint64_t min_busy_deliveries = 16;
     static constexpr duration linger_time = std::chrono::milliseconds{1};
 
     struct channel;
@@ -92,17 +95,23 @@ private:
         node_id member;
         std::uint64_t token;
         stream_position acked;
+        stream_position next;
         stream_position sent; ///< the furthest position sent, even if that request failed
+        std::shared_ptr<pipeline> pipe;
         bool is_alive = true;
         bool is_queued = false;
-        bool is_in_flight = false;
+        std::uint64_t epoch = 0;   ///< advances when a failure rewinds `next`, which disowns the batches in flight
+        std::size_t in_flight = 0; ///< batches of this epoch
+        std::uint64_t credit = 0;
         unsigned failures = 0;                       ///< consecutive; while nonzero, it gets only probes
-        time_point last_progress{};                  ///< when `acked` advanced, or it began to lag
+        time_point last_ack{};                       ///< when `acked` advanced, or it began to lag
+        time_point last_progress{};                  ///< the same, or when it was last seen waiting for us
         time_point retry_at = time_point::min();     ///< ends the backoff, or the wait for a parent
         time_point direct_until = time_point::min(); ///< bypasses the tree after a failed fetch
         bool waits_for_parent = false;
-        duration batch_time = std::chrono::milliseconds{50}; ///< send-to-ack time of its last large batch
-        std::optional<stream_position> cached_from{};        ///< where its cache starts, if it is a parent
+        std::array<duration, 2> rtt_samples{}; ///< the latest pings
+        time_point next_rtt_sample = time_point::min();
+        std::optional<stream_position> cached_from{}; ///< where its cache starts, if it is a parent
     };
     /// Only the channel owns a cursor. Queued sends and responses hold weak references, as it may be removed first.
     using cursor_pointer = std::shared_ptr<cursor>;
@@ -114,11 +123,12 @@ private:
         time_point last_flush{};               ///< when new messages were last scheduled for sending
         time_point next_flush{};
         bool is_busy = false;
+        bool has_deferred_sends = false; ///< due at `next_flush`
     };
     struct sent_batch {
         stream_position end;
-        time_point sent_at;
-        bool is_probe, is_large;
+        std::uint64_t epoch;
+        bool is_probe;
     };
 
     template <typename Self, typename Visit>
@@ -128,6 +138,10 @@ private:
             auto const found = self.channels_.find(topic.substr(0, length));
             if (found != self.channels_.end()) visit(found->second);
         }
+    }
+    /// A batch that fits in a datagram is not worth the extra round trip.
+    [[nodiscard]] static bool uses_tree(channel const& chan, topic_log::range const& batch) noexcept {
+        return chan.cursors.size() > max_direct_subscribers && batch.messages.size() > limits::datagram_payload;
     }
     /// The first `fanout` cursors are the publisher's own children, and have no parent.
     [[nodiscard]] static constexpr std::size_t first_child_of(std::size_t index) noexcept {
@@ -151,6 +165,14 @@ private:
     PEERKIT_DECL bool flush(channel& chan, time_point now);
     PEERKIT_DECL void enqueue(cursor_pointer const& sub);
     PEERKIT_DECL void send_queued();
+    PEERKIT_DECL void defer_send(channel& chan, time_point until);
+    /// Pings the subscribers that are about to count as stalled. One that is idle is only waiting for the network.
+    PEERKIT_DECL void check_progress(channel const& chan, time_point now);
+    /// Sends an empty batch outside the pipeline, which the subscriber rejects while its handler is running.
+    PEERKIT_DECL void ping(cursor_pointer const& sub, time_point now);
+    PEERKIT_DECL void on_idle(cursor& sub, time_point now);
+    /// How long a child waits for a parent's acknowledgement.
+    [[nodiscard]] PEERKIT_DECL static duration parent_timeout(cursor const& child);
     /// Sends the subscriber its next batch or a probe, unless it is backing off or waiting for a parent.
     PEERKIT_DECL void send_next(cursor_pointer const& sub);
     /// Returns the nearest ancestor that should have the batch cached, and trims `batch` to what it has. Returns null
@@ -169,9 +191,9 @@ private:
     std::map<node_id, std::set<std::string>> prefixes_; ///< each member's subscriptions
     std::set<std::string> active_;                      ///< channels with queued messages or lagging live subscribers
     std::deque<std::weak_ptr<cursor>> send_queue_;      ///< cursors waiting for a request slot
-    std::size_t in_flight_ = 0, probes_in_flight_ = 0;
+    std::size_t in_flight_ = 0, probes_in_flight_ = 0, pings_in_flight_ = 0;
     stream_position high_water_{}; ///< new channels start here, so a recreated one never reuses sequence numbers
-    time_point last_awake_ = never, next_sweep_ = time_point::min();
+    time_point last_awake_ = never, next_sweep_ = time_point::min(), next_warning_ = time_point::min();
 };
 
 } // namespace data::detail

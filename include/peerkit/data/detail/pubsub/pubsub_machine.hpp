@@ -33,6 +33,7 @@ public:
     using completion = std::function<void(result<void>)>;
 
     [[nodiscard]] PEERKIT_DECL static result<void> check(topic_options const& options);
+    [[nodiscard]] PEERKIT_DECL static result<void> check(std::string_view topic, byte_view payload);
     /// @param deliver receives each batch. Call `confirm` once it is handled, but not from within `deliver`.
     PEERKIT_DECL pubsub_machine(host& node, topic_options const& options, std::function<void(received_batch)> deliver);
 
@@ -42,6 +43,8 @@ public:
 
     /// Never waits; evicts the oldest messages if the queue is full.
     [[nodiscard]] PEERKIT_DECL result<void> publish_now(std::string_view topic, byte_view payload);
+    /// Publishes a valid message if that needs no waiting.
+    [[nodiscard]] PEERKIT_DECL bool try_publish(std::string_view topic, byte_view payload);
     /// Waits for queue space. `done` may be called before this returns. A waiting message is discarded if `is_wanted`
     /// returns false, which is how callers cancel.
     PEERKIT_DECL void publish(std::string topic, bytes payload, duration timeout, completion done,
@@ -77,7 +80,6 @@ private:
     using call_id = std::uint64_t;
     using call_queue = std::map<call_id, waiting_call>;
 
-    [[nodiscard]] PEERKIT_DECL static result<void> check(std::string_view topic, byte_view payload);
     PEERKIT_DECL void publish_waiting();
     /// Takes `topic` by value because callers pass a string that this erases.
     PEERKIT_DECL void complete(std::string topic, call_id id, result<void> outcome);
@@ -87,7 +89,7 @@ private:
     publisher publisher_;
     subscriber subscriber_;
     std::size_t max_waiting_bytes_;
-    std::map<std::string, call_queue> waiting_; ///< per topic, to avoid head-of-line blocking
+    std::map<std::string, call_queue, std::less<>> waiting_; ///< per topic, to avoid head-of-line blocking
     std::map<std::pair<time_point, call_id>, std::string> deadlines_;
     std::size_t waiting_bytes_ = 0;
     call_id last_call_id_ = 0;

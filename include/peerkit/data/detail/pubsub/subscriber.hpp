@@ -36,13 +36,12 @@ struct received_batch {
     std::string prefix{};
     std::uint64_t lost = 0; ///< size of the gap before these messages
     bytes messages{};       ///< already validated; decode with `msg::for_each_message`
-    gossip::request_id request{};
 };
 
 /// Announces this node's prefixes, and uses sequence numbers to discard retransmissions and detect gaps.
 ///
 /// At most one batch per publisher and prefix is with the application at a time. Its response is withheld until
-/// `confirm`, which is what creates backpressure. Parents in the publisher's fan-out tree also cache recent batches.
+/// `confirm`, which is what creates backpressure. Pipelined batches wait in order, and small ones are merged. Parents in the publisher's fan-out tree also cache recent batches.
 class subscriber {
 public:
     /// The maximum number of gossiped entries that hold prefixes.
@@ -65,17 +64,27 @@ public:
 
 private:
     static constexpr std::size_t max_cached_bytes = 8 * publisher::cache_bytes;
+    /// Waiting batches of all publishers. Each occupies one of `tunables::max_served_requests`.
+    static constexpr std::size_t max_waiting = 256;
     static constexpr duration fetch_timeout = std::chrono::seconds{1};
     static constexpr duration idle_timeout = std::chrono::seconds{10};
     /// How long an idle stream's sequence number is remembered for deduplication.
     static constexpr duration dedup_retention = std::chrono::hours{24};
 
+    struct waiting_batch {
+        gossip::request_id request;
+        stream_position begin;
+        std::uint64_t count;
+        bool should_cache;
+        bytes messages;
+    };
     /// The receive state for one prefix and publisher.
     struct stream {
         std::uint64_t token = 0;
         std::uint64_t previous_token = 0; ///< identifies delayed batches from before the publisher reopened
         std::uint64_t next_sequence = 0;
-        bool is_handling = false; ///< a batch is delivered but not yet acknowledged
+        std::vector<gossip::request_id> unacked{};             ///< the requests whose messages are with the application
+        std::multimap<std::uint64_t, waiting_batch> waiting{}; ///< by the end of the preceding batch
         time_point last_used{};
         std::deque<bytes> cache{};
         std::uint64_t cache_begin = 0, cache_end = 0; ///< the contiguous range of stream offsets in `cache`
@@ -85,6 +94,11 @@ private:
     PEERKIT_DECL void announce(std::size_t part);
     PEERKIT_DECL void fetch(node_id const& from, gossip::request_id id, msg::batch_request batch);
     PEERKIT_DECL void accept(node_id const& from, gossip::request_id id, msg::batch_request const& batch);
+    /// Delivers the waiting batches that are next in sequence, as one.
+    PEERKIT_DECL void deliver_next(stream_key const& key, stream& state);
+    PEERKIT_DECL void acknowledge(stream& state);
+    /// Makes the publisher retransmit from its last acknowledgement.
+    PEERKIT_DECL void reject_waiting(stream& state);
     PEERKIT_DECL void add_to_cache(stream& state, std::uint64_t offset, byte_view messages);
     /// Evicts the oldest batches, keeping at least `min_bytes`.
     PEERKIT_DECL void trim_cache(stream& state, std::size_t min_bytes);
@@ -96,7 +110,7 @@ private:
     std::map<std::string, std::size_t> part_of_;
     std::vector<std::set<std::string>> parts_;
     std::map<stream_key, stream> streams_;
-    std::size_t cached_bytes_ = 0;
+    std::size_t cached_bytes_ = 0, waiting_count_ = 0;
     time_point next_sweep_ = time_point::min();
 };
 

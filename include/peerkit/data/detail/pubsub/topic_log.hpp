@@ -50,6 +50,8 @@ public:
     /// Returns the batch that starts at `from`, or at the oldest retained message if that is later. Changing the log
     /// invalidates its view.
     [[nodiscard]] PEERKIT_DECL range batch_at(stream_position from) const;
+    /// The position of a message, which must be retained or the next to be appended.
+    [[nodiscard]] PEERKIT_DECL stream_position position_of(std::uint64_t sequence) const;
     /// Hashes a non-empty batch from `batch_at`, which the caller may have shortened.
     [[nodiscard]] PEERKIT_DECL digest hash_of(range const& batch, host const& node);
 

@@ -8,6 +8,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/detail/replica/map_store.hpp>
 #include <peerkit/data/detail/replica/record_tree.hpp>
 #include <peerkit/data/detail/replica/replica.hpp>
@@ -43,11 +44,22 @@ class anti_entropy_client : public std::enable_shared_from_this<anti_entropy_cli
 public:
     using completion = std::function<void(result<void>)>;
 
+    /// Concurrent syncs from one peer should share a pipeline.
+    [[nodiscard]] static std::shared_ptr<pipeline> make_pipeline(host& node) {
+        return std::make_shared<pipeline>(node, limits::payload / 8);
+    }
+    /// How long to wait after a failed sync.
+    [[nodiscard]] static duration backoff_after(error const& reason) noexcept {
+        // Retrying soon would only download and reject the same records again.
+        bool const is_full = reason == data_error::map_full || reason == data_error::disk_behind;
+        return is_full ? std::chrono::seconds{10} : max_foreground_backoff;
+    }
+
     /// The partition must not be released while this object exists.
     anti_entropy_client(group& participants, map_store& store, std::size_t partition, node_id const& peer,
-                        completion done)
+                        std::shared_ptr<pipeline> pipe, completion done)
         : group_{participants}, store_{store}, local_{store.get_or_create(partition)}, peer_{peer},
-          done_{std::move(done)} {}
+          pipe_{std::move(pipe)}, done_{std::move(done)} {}
 
     /// If set, it is called instead of dropping an ephemeral value that the local replica wrote.
     std::function<void(record const&)> on_ephemeral_dropped;
@@ -70,8 +82,6 @@ private:
     static constexpr std::size_t writers_per_bucket = 16;
     static constexpr std::size_t target_ids_per_query = 256;
     static constexpr std::size_t target_request_size = std::size_t{16} << 10U;
-    static constexpr std::size_t max_in_flight = 3;
-    static constexpr duration timeout = std::chrono::seconds{10};
 
     struct pending_range {
         hash_range range{};
@@ -103,13 +113,14 @@ private:
     PEERKIT_DECL void drop_if_covered(std::uint64_t hash, std::uint64_t id);
 
     /// Counts a request as in flight, and wraps its handler so that it is skipped once the sync has ended.
-    [[nodiscard]] PEERKIT_DECL group::response_handler track(group::response_handler on_response);
+    [[nodiscard]] PEERKIT_DECL group::response_handler track(std::size_t size, group::response_handler on_response);
     PEERKIT_DECL void finish(result<void> outcome);
 
     group& group_;
     map_store& store_;
     replica& local_;
     node_id peer_;
+    std::shared_ptr<pipeline> pipe_;
     completion done_; ///< empty once finished
     std::uint64_t peer_token_ = 0, peer_writer_ = 0, peer_record_count_ = 0;
     bool is_peer_ready_ = false;

@@ -53,8 +53,6 @@ public:
 
 private:
     static constexpr duration sync_interval = std::chrono::seconds{2};
-    static constexpr duration failure_backoff = std::chrono::milliseconds{200};
-    static constexpr duration full_backoff = std::chrono::seconds{10};
 
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> live_peers() const;
     PEERKIT_DECL void update_readiness();

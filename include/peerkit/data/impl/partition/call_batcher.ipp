@@ -11,13 +11,15 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 PEERKIT_DECL void call_batcher::enqueue(storage_node const& to, request_kind kind, byte_view call, time_point deadline,
-                                        group::response_handler on_response) {
+                                        group::response_handler on_response, std::shared_ptr<pipeline> const& pipe,
+                                        std::size_t expected_result) {
     std::pair const key{to.id.short_id(), kind};
     auto found = batches_.find(key);
     if (found != batches_.end()) {
         open_batch const& batch = found->second;
         bool const fits = batch.handlers.size() < msg::call_batch_request::max_calls &&
-                          batch.payload.size() + call.size() <= max_batch_size;
+                          batch.payload.size() + call.size() <= max_batch_size &&
+                          (batch.handlers.size() + 1) * expected_result <= max_batch_size;
         duration const spread = std::max(batch.latest_deadline, deadline) - std::min(batch.earliest_deadline, deadline);
         // The envelope already holds the destination's token, which changes if it reopens the map.
         if (!fits || spread > max_deadline_spread || batch.to != to) {
@@ -27,7 +29,7 @@ PEERKIT_DECL void call_batcher::enqueue(storage_node const& to, request_kind kin
     }
     if (found == batches_.end()) {
         byte_sink payload = group::begin_request(kind, to.token, call.size() + msg::call_batch_request::call_overhead);
-        found = batches_.emplace(key, open_batch{to, std::move(payload), deadline, deadline}).first;
+        found = batches_.emplace(key, open_batch{to, std::move(payload), deadline, deadline, pipe}).first;
     }
     open_batch& batch = found->second;
     msg::call_batch_request::append(batch.payload, call);
@@ -69,10 +71,14 @@ PEERKIT_DECL std::string_view call_batcher::check_invariants() const {
 }
 
 PEERKIT_DECL void call_batcher::send(open_batch batch) {
+    auto deliver = [handlers = std::move(batch.handlers)](result<byte_view> const& body) mutable {
+        deliver_results(handlers, body);
+    };
+    using handler = group::response_handler;
+    auto on_response =
+        batch.pipe ? handler{batch.pipe->track(batch.payload.size(), std::move(deliver))} : handler{std::move(deliver)};
     group_.send(batch.to.id, std::move(batch.payload), batch.latest_deadline - group_.node().now(),
-                [handlers = std::move(batch.handlers)](result<byte_view> const& body) mutable {
-                    deliver_results(handlers, body);
-                });
+                std::move(on_response));
 }
 
 PEERKIT_DECL void call_batcher::deliver_results(std::vector<group::response_handler>& handlers,

@@ -15,6 +15,8 @@ namespace data::detail {
 PEERKIT_DECL void handoff::restart(bool may_be_stale) {
     ++round_;
     syncs_.clear();
+    prioritised_.clear();
+    pipelines_.clear();
     needs_sync_.clear();
     incomplete_ = 0;
     is_confirming_loss_ = false;
@@ -48,7 +50,9 @@ PEERKIT_DECL result<void> handoff::check_listable(std::uint64_t view) const noex
 PEERKIT_DECL void handoff::prioritise(std::size_t partition) {
     bool const can_start = needs_sync_.contains(partition) && !syncs_.contains(partition) &&
                            group_.node().now() >= partitions_[partition].retry_at;
-    if (can_start && syncs_.size() < window_ + max_prioritised_syncs) start_sync(partition);
+    if (!can_start || prioritised_.size() == max_prioritised_syncs) return;
+    prioritised_.insert(partition);
+    start_sync(partition, choose_source(partition));
 }
 
 PEERKIT_DECL void handoff::accept_loss() {
@@ -70,7 +74,8 @@ PEERKIT_DECL void handoff::on_tick() {
 }
 
 PEERKIT_DECL std::string_view handoff::check_invariants() const {
-    if (syncs_.size() > max_window + max_prioritised_syncs) return "too many partitions are syncing";
+    if (prioritised_.size() > std::min(syncs_.size(), max_prioritised_syncs))
+        return "too many partitions are syncing ahead of their turn";
     for (auto const& [partition, sync] : syncs_) {
         if (store_.find(partition) == nullptr) return "a replica was released during its sync";
     }
@@ -125,6 +130,7 @@ PEERKIT_DECL void handoff::on_survey(node_id const& from, msg::survey_response c
         state.differing[from] = {fingerprint, basis};
         if (is_source && !state.is_complete) state.sources.insert(from);
         needs_sync_.insert(partition);
+        if (!pipelines_.contains(from)) pipelines_[from] = anti_entropy_client::make_pipeline(group_.node());
     }
     judge_partitions();
 }
@@ -204,35 +210,40 @@ PEERKIT_DECL bool handoff::defers_sync(std::size_t partition) const {
 }
 
 PEERKIT_DECL void handoff::start_syncs() {
+    if (needs_sync_.empty()) return pipelines_.clear();
+    auto const has_room = [this](auto const& source) { return pipelines_.at(source.first)->has_room(); };
+    if (std::ranges::none_of(pipelines_, has_room)) return;
     time_point const now = group_.node().now();
     for (std::size_t const partition : needs_sync_) {
-        if (syncs_.size() >= window_) return;
-        if (syncs_.contains(partition) || defers_sync(partition)) continue;
-        if (now >= partitions_[partition].retry_at)
-            start_sync(partition);
-        else
-            group_.node().wake_at(partitions_[partition].retry_at);
+        partition_state const& state = partitions_[partition];
+        if (std::ranges::none_of(state.differing, has_room) || syncs_.contains(partition) || defers_sync(partition))
+            continue;
+        if (now < state.retry_at) {
+            group_.node().wake_at(state.retry_at);
+        } else if (node_id const peer = choose_source(partition); pipelines_.at(peer)->has_room()) {
+            start_sync(partition, peer);
+            if (std::ranges::none_of(pipelines_, has_room)) return;
+        }
     }
 }
 
-PEERKIT_DECL void handoff::start_sync(std::size_t partition) {
-    // A random choice spreads the load, and keeps one failing peer from blocking syncs from the rest.
+PEERKIT_DECL node_id handoff::choose_source(std::size_t partition) const {
     auto const& differing = partitions_[partition].differing;
-    auto const chosen =
-        std::next(differing.begin(), static_cast<std::ptrdiff_t>(group_.node().random() % differing.size()));
-    node_id const peer = chosen->first;
-    auto on_done = [this, partition, peer, replica_held = chosen->second,
-                    started_at = group_.node().now()](result<void> outcome) {
+    return std::next(differing.begin(), static_cast<std::ptrdiff_t>(group_.node().random() % differing.size()))->first;
+}
+
+PEERKIT_DECL void handoff::start_sync(std::size_t partition, node_id const& peer) {
+    auto on_done = [this, partition, peer,
+                    replica_held = partitions_[partition].differing.at(peer)](result<void> outcome) {
         time_point const now = group_.node().now();
-        bool const was_quick = outcome && now - started_at < quick_sync;
-        window_ = std::clamp(was_quick ? window_ + 1 : window_ / 2, min_window, max_window);
         syncs_.erase(partition);
+        prioritised_.erase(partition);
         group_.node().wake_at(now);
         if (outcome) return on_merged(partition, peer, replica_held);
-        partitions_[partition].retry_at =
-            now + (outcome.error() == data_error::map_full ? map_full_backoff : sync_backoff);
+        partitions_[partition].retry_at = now + anti_entropy_client::backoff_after(outcome.error());
     };
-    auto const sync = std::make_shared<anti_entropy_client>(group_, store_, partition, peer, std::move(on_done));
+    auto const sync =
+        std::make_shared<anti_entropy_client>(group_, store_, partition, peer, pipelines_.at(peer), std::move(on_done));
     syncs_.emplace(partition, sync);
     sync->begin();
 }

@@ -57,8 +57,9 @@ PEERKIT_DECL void partition_client::start(call_state call, duration timeout) {
 
 PEERKIT_DECL void partition_client::on_tick() {
     time_point const now = group_.node().now();
-    // Most offsets now belong to departed nodes, and the others are cheap to learn again.
-    if (arrival_offsets_.size() > 2 * placement_.storage_nodes().size()) arrival_offsets_.clear();
+    // Most lanes now belong to departed nodes, and the others are cheap to recreate.
+    if (lanes_.size() > 4 * placement_.storage_nodes().size())
+        std::erase_if(lanes_, [](auto const& entry) { return entry.second.calls_in_flight == 0; });
     while (!retries_.empty() && retries_.begin()->first <= now) {
         call_pointer const call = std::move(retries_.extract(retries_.begin()).mapped());
         if (now >= call->deadline || call->is_cancelled())
@@ -66,21 +67,27 @@ PEERKIT_DECL void partition_client::on_tick() {
         else
             submit(call, now);
     }
-    while (auto const expired = queue_.expired(now)) {
-        call_pointer const call = queue_.take(*expired);
-        complete(*call, call->retries == 0 ? fail(gossip::gossip_error::too_many_requests) : fail(call->last_error));
+    for (auto& [key, route] : lanes_) {
+        while (!route.queue.empty() && route.queue.begin()->first <= now) {
+            call_pointer const call = dequeue(route);
+            complete(*call,
+                     call->retries == 0 ? fail(gossip::gossip_error::too_many_requests) : fail(call->last_error));
+        }
+        if (!route.queue.empty()) group_.node().wake_at(route.queue.begin()->first);
     }
     if (!retries_.empty()) group_.node().wake_at(retries_.begin()->first);
-    group_.node().wake_at(queue_.next_deadline());
 }
 
 PEERKIT_DECL std::string_view partition_client::check_invariants() const {
-    if (in_flight_ > max_in_flight) return "too many calls are in flight";
-    if (queue_.next(free_slots())) return "a call is queued although it could be sent";
-    std::size_t waiting_writes = 0;
-    queue_.for_each([&](call_pointer const& call) {
-        if (call->pending_id != 0) ++waiting_writes;
-    });
+    std::size_t waiting_writes = 0, queued_bytes = 0;
+    for (auto const& [key, route] : lanes_) {
+        if (!route.queue.empty() && route.calls_in_flight == 0) return "a call is queued although it could be sent";
+        for (auto const& [deadline, call] : route.queue) {
+            if (call->pending_id != 0) ++waiting_writes;
+            queued_bytes += call->encoded.size() + queued_call_overhead;
+        }
+    }
+    if (queued_bytes != queued_bytes_ || queued_bytes > max_queued_bytes) return "queued calls are miscounted";
     for (auto const& [retry_at, call] : retries_) {
         if (retry_at > call->deadline) return "a call's retry is scheduled after its deadline";
         if (call->pending_id != 0) ++waiting_writes;
@@ -101,51 +108,72 @@ PEERKIT_DECL storage_node const* partition_client::choose_owner(call_state const
 PEERKIT_DECL void partition_client::submit(call_pointer const& call, time_point now) {
     storage_node const* const owner = choose_owner(*call);
     if (owner == nullptr) return wait_for_owner(call);
-    if (queue_.may_begin(owner->id.short_id(), free_slots())) return send(call, *owner, now);
-
+    lane& route = lane_for(*call, *owner);
+    if (route.queue.empty() && route.pipe->has_room()) return send(call, *owner, route, now);
     std::size_t const cost = call->encoded.size() + queued_call_overhead;
-    if (!queue_.fits(cost)) return complete(*call, fail(gossip::gossip_error::too_many_requests));
-    queue_.push(owner->id.short_id(), cost, call->deadline, call);
+    if (queued_bytes_ + cost > max_queued_bytes) return complete(*call, fail(gossip::gossip_error::too_many_requests));
+    queued_bytes_ += cost;
+    route.queue.emplace_hint(route.queue.end(), call->deadline, call);
     group_.node().wake_at(call->deadline);
 }
 
-PEERKIT_DECL void partition_client::resume(call_pointer const& call) {
-    // The owners may have changed while the call waited. `on_tick` discards a cancelled call instead of retrying it.
-    storage_node const* const owner = choose_owner(*call);
-    if (owner == nullptr || call->is_cancelled()) return wait_for_owner(call);
-    send(call, *owner, group_.node().now());
+PEERKIT_DECL partition_client::lane& partition_client::lane_for(call_state const& call, storage_node const& owner) {
+    lane& route = lanes_[{owner.id.short_id(), call.is_write()}];
+    if (!route.pipe) route.pipe = std::make_shared<pipeline>(group_.node());
+    return route;
 }
 
-PEERKIT_DECL void partition_client::send(call_pointer const& call, storage_node const& owner, time_point now) {
-    short_id const to = owner.id.short_id();
+PEERKIT_DECL partition_client::call_pointer partition_client::dequeue(lane& route) {
+    call_pointer call = std::move(route.queue.extract(route.queue.begin()).mapped());
+    queued_bytes_ -= call->encoded.size() + queued_call_overhead;
+    return call;
+}
+
+PEERKIT_DECL void partition_client::send_queued(lane& route) {
+    while (!route.queue.empty() && route.pipe->has_room()) {
+        call_pointer const call = dequeue(route);
+        // The owners may have changed while the call waited. `on_tick` discards a cancelled call instead of retrying it.
+        storage_node const* const owner = choose_owner(*call);
+        if (owner == nullptr || call->is_cancelled())
+            wait_for_owner(call);
+        else if (&lane_for(*call, *owner) == &route)
+            send(call, *owner, route, group_.node().now());
+        else
+            submit(call, group_.node().now());
+    }
+}
+
+PEERKIT_DECL void partition_client::send(call_pointer const& call, storage_node const& owner, lane& route,
+                                         time_point now) {
     ++in_flight_;
-    queue_.on_begun(to);
+    ++route.calls_in_flight;
     std::uint64_t sent_at = 0;
     if (call->is_write()) {
         sent_at = group_.node().wall_clock();
-        msg::write_key_request::set_expected_arrival(call->encoded, sent_at + arrival_offsets_[to]);
+        msg::write_key_request::set_expected_arrival(call->encoded, sent_at + route.arrival_offset);
     }
-    auto on_response = [this, call, to, sent_at](result<byte_view> const& body) {
+    auto on_response = [this, call, &route, sent_at](result<byte_view> const& body) {
         --in_flight_;
-        queue_.on_ended(to);
+        --route.calls_in_flight;
+        if (body) route.expected_result = std::max(body->size(), route.expected_result - route.expected_result / 16);
         // This rejection carries the owner's clock, so the retry can succeed however far the two clocks are apart.
         if (!body && body.error() == data_error::write_is_late)
-            arrival_offsets_[to] = body.error().position() - sent_at;
+            route.arrival_offset = body.error().position() - sent_at;
         if (body)
             on_success(*call, *body);
         else
             on_failure(call, body.error());
-        while (auto const next = queue_.next(free_slots())) resume(queue_.take(*next));
+        send_queued(route);
     };
 
-    // As in Nagle's algorithm, a call waits for a batch only while others are in flight. A retry is always sent alone,
-    // because its result may have been too large to share a response.
-    bool const send_alone = call->retries != 0 || in_flight_ == 1;
+    // As in Nagle's algorithm, a call waits for a batch only while others are in flight.
+    bool const send_alone = call->has_large_result || in_flight_ == 1;
     if (send_alone)
         batcher_.flush();
     else
         group_.node().wake_at(now);
-    batcher_.enqueue(owner, call->kind, call->encoded, call->deadline, std::move(on_response));
+    batcher_.enqueue(owner, call->kind, call->encoded, call->deadline, std::move(on_response), route.pipe,
+                     route.expected_result);
     if (send_alone) batcher_.flush();
 }
 
@@ -159,10 +187,8 @@ PEERKIT_DECL void partition_client::on_success(call_state& call, byte_view body)
 
 PEERKIT_DECL void partition_client::on_failure(call_pointer const& call, error const& reason) {
     if (is_permanent(reason)) return complete(*call, fail(reason));
-    if (reason == data_error::busy && call->retries == 0) { // the result did not fit in its batch: no need to back off
-        ++call->retries;
-        return resume(call);
-    }
+    if (reason == data_error::busy && !std::exchange(call->has_large_result, true))
+        return submit(call, group_.node().now());
     if (storage_node const* const owner = choose_owner(*call);
         owner != nullptr && suggests_missed_gossip(reason, call->retries))
         group_.node().compare_with(owner->id);

@@ -103,7 +103,7 @@ PEERKIT_DECL void survey_client::on_response(node_id const& from, std::uint64_t 
     if (!response) { // usually the views differ until gossip catches up
         if (suggests_missed_gossip(response.error(), peer.failures)) group_.node().compare_with(from);
         peer.digest = 0;
-        peer.next_request = now + 2 * retry_backoff(peer.failures++);
+        peer.next_request = now + retry_backoff(peer.failures++, 2 * max_foreground_backoff);
         return;
     }
     bool const is_first = std::exchange(peer.answered, number) == 0;

@@ -169,10 +169,8 @@ PEERKIT_DECL void watch_client::on_page(session_key const& key, session_state& s
         if (is_permanent(page.error()) || page.error() == data_error::too_many_watchers)
             log_rate_limited(page.error(), "cannot receive changes from node " + to_string(key.primary.short_id()));
         session.id = 0; // a lost response may have carried changes
-        // Back off up to eight times longer than a call: a handoff can take minutes, and every session waits for it.
-        duration const backoff = retry_backoff(session.failures) * std::min(1 + session.failures / 4, 8U);
-        ++session.failures;
-        return schedule(key, session, now + backoff);
+                        // A handoff can take minutes, and every session waits for it.
+        return schedule(key, session, now + retry_backoff(session.failures++, max_background_backoff));
     }
     if (session.last_was_list) {
         session.failures = 0;

@@ -4,6 +4,7 @@
 #define PEERKIT_DATA_IMPL_PUBSUB_PUBLISHER_IPP
 
 #include <peerkit/data/detail/pubsub/publisher.hpp>
+#include <peerkit/gossip/error.hpp>
 
 #include <algorithm>
 #include <iterator>
@@ -40,10 +41,14 @@ PEERKIT_DECL void publisher::on_tick() {
     for (auto it = active_.begin(); it != active_.end();) {
         channel& chan = channels_.find(*it)->second;
         bool is_behind = true;
-        if (is_sweep) trim(chan, now);
-        if (is_sweep || (chan.new_messages != 0 && now >= chan.next_flush))
+        if (is_sweep) {
+            trim(chan, now);
+            check_progress(chan, now);
+        }
+        bool const has_work = chan.new_messages != 0 || chan.has_deferred_sends;
+        if (is_sweep || (has_work && now >= chan.next_flush))
             is_behind = flush(chan, now);
-        else if (chan.new_messages != 0)
+        else if (has_work)
             group_.node().wake_at(chan.next_flush);
         it = is_behind || !chan.log.empty() ? std::next(it) : active_.erase(it);
     }
@@ -86,7 +91,7 @@ PEERKIT_DECL void publisher::publish(std::string_view topic, byte_view payload) 
         if (chan.new_messages++ == 0) {
             for (cursor_pointer const& sub : chan.cursors) {
                 // Time spent idle does not count towards the stall timeout.
-                if (sub->acked == chan.log.end()) sub->last_progress = now;
+                if (sub->acked == chan.log.end()) sub->last_ack = sub->last_progress = now;
             }
             active_.insert(chan.prefix);
             bool const is_still_busy = chan.is_busy && now < chan.last_flush + sweep_period;
@@ -146,8 +151,10 @@ PEERKIT_DECL void publisher::update_cursor(std::string const& prefix, node_id co
     if (it == chan.cursors.end() || (*it)->member != member) it = chan.cursors.emplace(it);
     if (!*it || (*it)->token != participant.token) {
         // A new token means that the subscriber restarted or reopened pub/sub, so it starts at the end of the log.
-        *it = std::make_shared<cursor>(cursor{&chan, member, participant.token, chan.log.end(), chan.log.end()});
-        (*it)->last_progress = group_.node().now();
+        stream_position const end = chan.log.end();
+        *it = std::make_shared<cursor>(
+            cursor{&chan, member, participant.token, end, end, end, std::make_shared<pipeline>(group_.node())});
+        (*it)->last_ack = (*it)->last_progress = group_.node().now();
     }
     cursor& sub = **it;
     // A dead member keeps its cursor, so that it can catch up or learn of its gap if it returns.
@@ -212,9 +219,11 @@ PEERKIT_DECL void publisher::trim(channel& chan, time_point now) {
 
 PEERKIT_DECL bool publisher::flush(channel& chan, time_point now) {
     if (std::uint64_t const deliveries = std::exchange(chan.new_messages, 0) * chan.cursors.size(); deliveries != 0) {
-        chan.is_busy = now < chan.last_flush + static_cast<std::int64_t>(deliveries) * busy_interval;
+        chan.is_busy = deliveries >= min_busy_deliveries &&
+                       now < chan.last_flush + static_cast<std::int64_t>(deliveries) * busy_interval;
         chan.last_flush = now;
     }
+    chan.has_deferred_sends = false;
     bool is_behind = false;
     for (cursor_pointer const& sub : chan.cursors) {
         enqueue(sub);
@@ -224,11 +233,7 @@ PEERKIT_DECL bool publisher::flush(channel& chan, time_point now) {
 }
 
 PEERKIT_DECL void publisher::enqueue(cursor_pointer const& sub) {
-    channel const& chan = *sub->chan;
-    if (sub->is_in_flight || !sub->is_alive || sub->acked == chan.log.end()) return;
-    // Lingering gains little once half a batch is waiting.
-    bool const is_lingering = chan.is_busy && chan.new_messages != 0;
-    if (is_lingering && chan.log.end().offset - sub->acked.offset < limits::payload / 2) return;
+    if (!sub->is_alive || sub->next == sub->chan->log.end()) return;
     if (!std::exchange(sub->is_queued, true)) send_queue_.push_back(sub);
 }
 
@@ -242,34 +247,99 @@ PEERKIT_DECL void publisher::send_queued() {
     }
 }
 
+PEERKIT_DECL void publisher::defer_send(channel& chan, time_point until) {
+    bool const is_scheduled = std::exchange(chan.has_deferred_sends, true) || chan.new_messages != 0;
+    chan.next_flush = is_scheduled ? std::min(chan.next_flush, until) : until;
+    group_.node().wake_at(chan.next_flush);
+}
+
 PEERKIT_DECL void publisher::send_next(cursor_pointer const& sub) {
+    channel& chan = *sub->chan;
+    bool const is_blocked = sub->in_flight != 0 && (sub->in_flight > sub->credit || !sub->pipe->has_room());
+    if (is_blocked || sub->next == chan.log.end()) return;
     time_point const now = group_.node().now();
-    topic_log::range batch = sub->chan->log.batch_at(sub->acked);
+    topic_log::range batch = chan.log.batch_at(sub->next);
     if (sub->failures != 0) {
         if (now < sub->retry_at || probes_in_flight_ >= max_probes_in_flight) return; // a later sweep retries
         // Probe with an empty batch rather than waste bandwidth on a subscriber that may be gone.
         return send(sub, {batch.begin, batch.begin}, nullptr);
     }
+    // Waiting for more messages gains little once half a batch is ready.
+    if (batch.end == chan.log.end() && batch.messages.size() < limits::payload / 2) {
+        if (chan.is_busy && chan.new_messages != 0) return;
+        if (now < sub->pipe->next_partial()) return defer_send(chan, sub->pipe->next_partial());
+    }
+    if (uses_tree(chan, batch) && now >= sub->next_rtt_sample) ping(sub, now);
     cursor const* const source = choose_source(*sub, batch, now);
-    if (!sub->waits_for_parent) return send(sub, batch, source);
-    next_sweep_ = std::min(next_sweep_, sub->retry_at);
-    group_.node().wake_at(next_sweep_);
+    if (sub->waits_for_parent) return defer_send(chan, sub->retry_at);
+    send(sub, batch, source);
+    enqueue(sub);
+}
+
+PEERKIT_DECL void publisher::check_progress(channel const& chan, time_point now) {
+    for (cursor_pointer const& sub : chan.cursors) {
+        if (!sub->is_alive || sub->acked == chan.log.end()) continue;
+        duration const silence = now - sub->last_progress;
+        if (sub->in_flight == 0 && sub->failures == 0)
+            sub->last_progress = now; // it is waiting for a request slot or for its parent
+        else if (silence >= stall_timeout_ / 4 && silence < stall_timeout_)
+            ping(sub, now);
+    }
+}
+
+PEERKIT_DECL void publisher::ping(cursor_pointer const& sub, time_point now) {
+    if (pings_in_flight_ == max_probes_in_flight) return;
+    ++pings_in_flight_;
+    sub->next_rtt_sample = now + rtt_sample_period;
+    msg::batch_request const request{group_.token(), sub->chan->prefix, sub->acked.sequence, sub->acked};
+    group_.send(sub->member, sub->token, request, probe_timeout,
+                [this, weak = std::weak_ptr{sub}, sent_at = now](result<byte_view> const& outcome) {
+                    --pings_in_flight_;
+                    cursor_pointer const live = weak.lock();
+                    if (!live || (!outcome && outcome.error() != data_error::busy)) return;
+                    duration const rtt = group_.node().now() - sent_at;
+                    live->rtt_samples = {rtt, live->rtt_samples[0] == duration{} ? rtt : live->rtt_samples[0]};
+                    if (outcome) on_idle(*live, sent_at + rtt);
+                });
+}
+
+PEERKIT_DECL void publisher::on_idle(cursor& sub, time_point now) {
+    if (now - sub.last_ack < max_transit_time) {
+        sub.last_progress = now;
+    } else if (now - sub.last_progress < stall_timeout_ && now >= next_warning_) {
+        next_warning_ = now + retention;
+        group_.node().notify(
+            gossip::gossip_error::stream_timed_out,
+            "subscriber " + to_string(sub.member.short_id()) + " of " + group_.node().topic() +
+                " responds, but no batch has reached it for 30 s; check that TCP works between the nodes");
+    }
+}
+
+PEERKIT_DECL duration publisher::parent_timeout(cursor const& child) {
+    auto const batch_time = [](cursor const& sub) {
+        return sub.pipe->delay() == duration{} ? initial_batch_time : sub.pipe->delay();
+    };
+    // If our uplink makes every parent slow, bypassing them would only add to the load.
+    duration fastest_parent = duration::max();
+    for (std::size_t i = 0; i < fanout; ++i)
+        fastest_parent = std::min(fastest_parent, batch_time(*child.chan->cursors[i]));
+    return 2 * std::max(batch_time(child), fastest_parent) + parent_wait_margin;
 }
 
 PEERKIT_DECL publisher::cursor const* publisher::choose_source(cursor& sub, topic_log::range& batch, time_point now) {
-    bool const has_waited = std::exchange(sub.waits_for_parent, false);
+    sub.waits_for_parent = false;
     std::vector<cursor_pointer> const& cursors = sub.chan->cursors;
-    // A batch that fits in a datagram is not worth the extra round trip.
-    bool const use_tree = cursors.size() > max_direct_subscribers && batch.messages.size() > limits::datagram_payload;
-    if (!use_tree || now < sub.direct_until) return nullptr;
-    // Bound the wait by this subscriber's own batch time, so that a slow parent is eventually bypassed.
-    if (!has_waited) sub.retry_at = now + 2 * sub.batch_time + parent_wait_margin;
+    if (!uses_tree(*sub.chan, batch) || now < sub.direct_until) return nullptr;
+    // The lower of two samples, because a single one may include a retransmission.
+    duration const max_parent_rtt = 2 * (std::ranges::min(sub.rtt_samples) + parent_wait_margin);
     for (std::size_t index = index_of(*sub.chan, sub.member); index >= fanout;) {
         index = parent_of(index);
         cursor const& parent = *cursors[index];
-        if (!parent.is_alive || parent.failures != 0 || parent.acked < batch.begin) continue;
-        if (parent.acked == batch.begin) {
+        if (!parent.is_alive || parent.failures != 0 || parent.next < batch.begin) continue;
+        if (sub.rtt_samples[0] != duration{} && std::ranges::min(parent.rtt_samples) > max_parent_rtt) continue;
+        if (parent.acked <= batch.begin) {
             // The parent is due to receive this same batch.
+            sub.retry_at = parent.last_ack + parent_timeout(sub);
             sub.waits_for_parent = now < sub.retry_at;
             if (sub.waits_for_parent) return nullptr;
             continue;
@@ -291,15 +361,16 @@ PEERKIT_DECL void publisher::send(cursor_pointer const& sub, topic_log::range co
     // Mirror the subscriber's cache, which is contiguous and so restarts after a gap.
     if (!is_parent)
         sub->cached_from.reset();
-    else if (!sub->cached_from || batch.begin != sub->acked)
+    else if (!sub->cached_from || batch.begin != sub->next)
         sub->cached_from = batch.begin;
 
     msg::batch_request request{.publisher_token = group_.token(),
                                .prefix = chan.prefix,
-                               .acked = sub->acked.sequence,
+                               .acked = sub->next.sequence,
                                .begin = batch.begin,
                                .count = batch.end.sequence - batch.begin.sequence,
-                               .should_cache = is_parent};
+                               .should_cache = is_parent,
+                               .is_pipelined = sub->in_flight != 0};
     if (source != nullptr) {
         request.source = {source->member, source->token, batch.messages.size(), chan.log.hash_of(batch, group_.node())};
     } else {
@@ -307,41 +378,51 @@ PEERKIT_DECL void publisher::send(cursor_pointer const& sub, topic_log::range co
         counters_.sent_bytes += batch.messages.size();
     }
 
-    sent_batch const sent{.end = batch.end,
-                          .sent_at = group_.node().now(),
-                          .is_probe = sub->failures != 0,
-                          .is_large = batch.messages.size() > limits::datagram_payload};
+    sent_batch const sent{.end = batch.end, .epoch = sub->epoch, .is_probe = sub->failures != 0};
+    sub->next = batch.end;
     sub->sent = std::max(sub->sent, batch.end);
-    sub->is_in_flight = true;
+    ++sub->in_flight;
     ++in_flight_;
     if (sent.is_probe) ++probes_in_flight_;
-    group_.send(sub->member, sub->token, request, sent.is_probe ? probe_timeout : batch_timeout,
-                [this, weak = std::weak_ptr{sub}, sent](result<byte_view> const& outcome) {
-                    --in_flight_;
-                    if (sent.is_probe) --probes_in_flight_;
-                    if (cursor_pointer const live = weak.lock()) on_response(live, sent, outcome);
-                    send_queued();
-                    if (on_progress) on_progress();
-                });
+    auto on_done = [this, weak = std::weak_ptr{sub}, sent](result<byte_view> const& outcome) {
+        --in_flight_;
+        if (sent.is_probe) --probes_in_flight_;
+        if (cursor_pointer const live = weak.lock()) on_response(live, sent, outcome);
+        send_queued();
+        if (on_progress) on_progress();
+    };
+    group_.send(sub->member, sub->token, request, sent.is_probe ? probe_timeout : sub->pipe->timeout(),
+                sub->pipe->track(batch.messages.size(), std::move(on_done)));
 }
 
 PEERKIT_DECL void publisher::on_response(cursor_pointer const& sub, sent_batch const& sent,
                                          result<byte_view> const& outcome) {
     time_point const now = group_.node().now();
-    sub->is_in_flight = false;
+    bool const is_current = sent.epoch == sub->epoch;
     auto const ack = group::parse<msg::batch_response>(outcome);
     if (ack && ack->next_sequence >= sent.end.sequence) {
-        // The ack can also cover an earlier, longer batch whose response was lost.
-        stream_position const reached = ack->next_sequence >= sub->sent.sequence ? sub->sent : sent.end;
-        if (reached > sub->acked) sub->last_progress = now;
+        // The ack can also cover later batches, whose own responses may be lost.
+        topic_log const& log = sub->chan->log;
+        stream_position reached = ack->next_sequence >= sub->sent.sequence ? sub->sent : sent.end;
+        if (sent.is_probe && reached != sub->sent && ack->next_sequence >= log.begin().sequence)
+            reached = log.position_of(ack->next_sequence);
+        if (reached > sub->acked) sub->last_ack = sub->last_progress = now;
         sub->acked = std::max(sub->acked, reached);
-        sub->failures = 0;
-        if (sent.is_large) sub->batch_time = now - sent.sent_at;
-    } else if (!ack && ack.error() == data_error::batch_missing && now >= sub->direct_until) {
-        // The parent failed, not this subscriber, so resend directly without backing off.
-        sub->direct_until = now + tree_bypass_time;
-    } else {
-        sub->retry_at = now + initial_backoff * (1U << std::min(sub->failures++, max_backoff_doublings));
+        sub->next = std::max(sub->next, reached);
+        if (is_current) {
+            --sub->in_flight;
+            sub->failures = 0;
+            sub->credit = ack->credit;
+        }
+    } else if (is_current) {
+        ++sub->epoch;
+        sub->credit = sub->in_flight = 0;
+        sub->next = sub->acked;
+        // If the parent failed rather than this subscriber, resend directly without backing off.
+        if (!ack && ack.error() == data_error::batch_missing && now >= sub->direct_until)
+            sub->direct_until = now + tree_bypass_time;
+        else
+            sub->retry_at = now + retry_backoff(sub->failures++, max_background_backoff);
     }
     enqueue(sub);
     // Its children may have been waiting for this response.
@@ -360,7 +441,7 @@ PEERKIT_DECL std::string_view publisher::check_invariants() const {
         size += chan.log.size();
         cursors += chan.cursors.size();
         active += active_.count(prefix);
-        in_flight += static_cast<std::size_t>(std::ranges::count_if(chan.cursors, &cursor::is_in_flight));
+        for (cursor_pointer const& sub : chan.cursors) in_flight += sub->pipe->in_flight();
         queued += std::ranges::count_if(chan.cursors, &cursor::is_queued);
         ++lengths[prefix.size()];
     }
@@ -387,8 +468,10 @@ PEERKIT_DECL std::string_view publisher::check_channel(channel const& chan) cons
     if (chan.log.end() > high_water_) return "publisher: a log is beyond the high-water mark";
     bool has_work = !chan.log.empty() || chan.new_messages != 0;
     for (cursor_pointer const& sub : chan.cursors) {
-        if (sub->acked > sub->sent || sub->sent > chan.log.end()) return "publisher: acked <= sent <= end is violated";
-        if (sub->is_queued && sub->is_in_flight) return "publisher: a second batch is queued while one is in flight";
+        if (sub->acked > sub->next || sub->next > sub->sent || sub->sent > chan.log.end())
+            return "publisher: acked <= next <= sent <= end is violated";
+        if (sub->in_flight == 0 && sub->next != sub->acked)
+            return "publisher: sent messages are neither in flight nor acknowledged";
         group::participant const* const participant = group_.find(sub->member);
         if (participant == nullptr || participant->token != sub->token || participant->may_be_alive() != sub->is_alive)
             return "publisher: a cursor disagrees with the group";

@@ -44,14 +44,17 @@ PEERKIT_DECL result<void> pubsub_machine::publish_now(std::string_view topic, by
     return {};
 }
 
+PEERKIT_DECL bool pubsub_machine::try_publish(std::string_view topic, byte_view payload) {
+    // A small message must not overtake a larger one that is waiting on the same topic.
+    if (waiting_.contains(topic) || !publisher_.make_room(topic, payload.size())) return false;
+    publisher_.publish(topic, payload);
+    return true;
+}
+
 PEERKIT_DECL void pubsub_machine::publish(std::string topic, bytes payload, duration timeout, completion done,
                                           std::function<bool()> is_wanted) {
     if (auto const checked = check(topic, payload); !checked) return done(checked);
-    // A small message must not overtake a larger one that is waiting on the same topic.
-    if (!waiting_.contains(topic) && publisher_.make_room(topic, payload.size())) {
-        publisher_.publish(topic, payload);
-        return done({});
-    }
+    if (try_publish(topic, payload)) return done({});
     if (waiting_bytes_ + payload.size() + call_overhead > max_waiting_bytes_) return done(fail(data_error::queue_full));
     waiting_bytes_ += payload.size() + call_overhead;
     time_point const deadline = saturating_add(group_.node().now(), timeout);

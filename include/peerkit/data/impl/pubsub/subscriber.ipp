@@ -37,8 +37,8 @@ PEERKIT_DECL void subscriber::remove(std::string const& prefix) {
 PEERKIT_DECL void subscriber::confirm(received_batch const& batch) {
     auto const found = streams_.find({batch.prefix, batch.from});
     if (found == streams_.end()) return;
-    found->second.is_handling = false;
-    group_.respond(batch.request, msg::batch_response{found->second.next_sequence});
+    acknowledge(found->second);
+    deliver_next(found->first, found->second);
 }
 
 PEERKIT_DECL void subscriber::handle(group::request const& request, msg::batch_request batch) {
@@ -79,9 +79,12 @@ PEERKIT_DECL void subscriber::on_tick() {
         for (auto it = streams_.begin(); it != streams_.end();) {
             stream& state = it->second;
             duration const idle = now - state.last_used;
-            if (idle > idle_timeout) trim_cache(state, 0);
+            if (idle > idle_timeout) {
+                trim_cache(state, 0);
+                reject_waiting(state);
+            }
             duration const retention = part_of_.contains(it->first.first) ? dedup_retention : idle_timeout;
-            it = idle > retention && !state.is_handling ? streams_.erase(it) : std::next(it);
+            it = idle > retention && state.unacked.empty() ? streams_.erase(it) : std::next(it);
         }
     }
     if (!streams_.empty()) group_.node().wake_at(next_sweep_);
@@ -110,35 +113,83 @@ PEERKIT_DECL void subscriber::fetch(node_id const& from, gossip::request_id id, 
 }
 
 PEERKIT_DECL void subscriber::accept(node_id const& from, gossip::request_id id, msg::batch_request const& batch) {
-    std::uint64_t const end = batch.begin.sequence + batch.count;
-    // The publisher has yet to learn that we unsubscribed. Acknowledge, so that it neither waits nor retries.
-    if (!part_of_.contains(batch.prefix)) return group_.respond(id, msg::batch_response{end});
-    stream& state = streams_[{batch.prefix, from}];
+    if (!part_of_.contains(batch.prefix)) {
+        // The publisher has yet to learn that we unsubscribed. Acknowledge, so that it neither waits nor retries. If we
+        // subscribe again, the batches that follow must not wait for this one.
+        std::uint64_t const end = batch.begin.sequence + batch.count;
+        auto const known = streams_.find({batch.prefix, from});
+        if (known != streams_.end() && known->second.token == batch.publisher_token) {
+            known->second.next_sequence = std::max(known->second.next_sequence, end);
+            reject_waiting(known->second);
+        }
+        return group_.respond(id, msg::batch_response{end});
+    }
+    auto& [key, state] = *streams_.try_emplace({batch.prefix, from}).first;
     state.last_used = group_.node().now();
     group_.node().wake_at(next_sweep_);
-    if (state.is_handling) return group_.reject(id, data_error::busy);
+    bool const must_wait = !state.unacked.empty() || (batch.is_pipelined && batch.acked > state.next_sequence);
+    bool const may_wait = batch.is_pipelined && batch.publisher_token == state.token && waiting_count_ < max_waiting;
+    if (must_wait && !may_wait) return group_.reject(id, data_error::busy);
     if (batch.publisher_token != state.token) {
-        if (batch.publisher_token == state.previous_token) return group_.reject(id, data_error::other_run);
+        if (batch.publisher_token == state.previous_token || batch.is_pipelined)
+            return group_.reject(id, data_error::other_run);
         // The publisher has restarted or reopened, and numbers its messages afresh.
         state.previous_token = std::exchange(state.token, batch.publisher_token);
         state.next_sequence = 0;
         trim_cache(state, 0);
+        reject_waiting(state);
     }
-    if (batch.should_cache) add_to_cache(state, batch.begin.offset, batch.messages);
-
     // We are ahead of `acked` if an acknowledgement was lost, and behind it if we subscribed mid-stream.
-    std::uint64_t const expected = std::max(state.next_sequence, batch.acked);
-    state.next_sequence = std::max(expected, end);
-    if (end <= expected) return group_.respond(id, msg::batch_response{state.next_sequence});
+    if (!batch.is_pipelined) state.next_sequence = std::max(state.next_sequence, batch.acked);
+    state.waiting.emplace(
+        batch.acked,
+        waiting_batch{
+            id, batch.begin, batch.count, batch.should_cache, {batch.messages.begin(), batch.messages.end()}});
+    ++waiting_count_;
+    if (!must_wait) deliver_next(key, state);
+}
 
-    // A batch that starts late follows a gap; one that starts early begins with duplicates.
-    std::uint64_t const first_fresh = std::max(batch.begin.sequence, expected);
-    std::uint64_t const lost = first_fresh - expected;
-    byte_view const fresh = msg::skip_messages(batch.messages, first_fresh - batch.begin.sequence);
-    counters_.lost += lost;
-    counters_.received += end - first_fresh;
-    state.is_handling = true;
-    deliver_({from, batch.publisher_token, batch.prefix, lost, {fresh.begin(), fresh.end()}, id});
+PEERKIT_DECL void subscriber::deliver_next(stream_key const& key, stream& state) {
+    received_batch merged{key.second, state.token, key.first};
+    std::uint64_t const first = state.next_sequence;
+    for (; !state.waiting.empty(); state.waiting.erase(state.waiting.begin()), --waiting_count_) {
+        auto& [follows, batch] = *state.waiting.begin();
+        std::uint64_t const expected = state.next_sequence, end = batch.begin.sequence + batch.count;
+        bool const can_merge =
+            batch.begin.sequence <= expected && merged.messages.size() + batch.messages.size() <= most_message;
+        if (follows > expected || (expected != first && !can_merge)) break;
+        state.unacked.push_back(batch.request);
+        if (batch.should_cache) add_to_cache(state, batch.begin.offset, batch.messages);
+        if (end <= expected) continue;
+
+        // A batch that starts late follows a gap; one that starts early begins with duplicates.
+        std::uint64_t const first_fresh = std::max(batch.begin.sequence, expected);
+        byte_view const fresh = msg::skip_messages(batch.messages, first_fresh - batch.begin.sequence);
+        if (merged.messages.empty() && fresh.size() == batch.messages.size())
+            merged.messages = std::move(batch.messages);
+        else
+            merged.messages.insert(merged.messages.end(), fresh.begin(), fresh.end());
+        merged.lost += first_fresh - expected;
+        counters_.received += end - first_fresh;
+        state.next_sequence = end;
+    }
+    if (state.next_sequence == first) return acknowledge(state);
+    counters_.lost += merged.lost;
+    deliver_(std::move(merged));
+}
+
+PEERKIT_DECL void subscriber::acknowledge(stream& state) {
+    // Offering half of what the other publishers have left keeps one from taking it all.
+    std::size_t const credit = (max_waiting - (waiting_count_ - state.waiting.size())) / 2;
+    for (gossip::request_id const id : state.unacked)
+        group_.respond(id, msg::batch_response{state.next_sequence, credit});
+    state.unacked.clear();
+}
+
+PEERKIT_DECL void subscriber::reject_waiting(stream& state) {
+    for (auto const& [follows, batch] : state.waiting) group_.reject(batch.request, data_error::busy);
+    waiting_count_ -= state.waiting.size();
+    state.waiting.clear();
 }
 
 PEERKIT_DECL void subscriber::add_to_cache(stream& state, std::uint64_t offset, byte_view messages) {
@@ -178,13 +229,17 @@ PEERKIT_DECL std::string_view subscriber::check_invariants() const {
     if (prefixes != part_of_.size() || !std::ranges::all_of(part_of_, is_in_its_part))
         return "subscriber: the prefix index differs from the entries";
 
-    std::size_t total = 0;
+    std::size_t total = 0, waiting = 0;
     for (auto const& [key, state] : streams_) {
+        waiting += state.waiting.size();
+        if (state.unacked.empty() && !state.waiting.empty() && state.waiting.begin()->first <= state.next_sequence)
+            return "subscriber: a batch waits although it is next";
         std::size_t size = 0;
         for (bytes const& batch : state.cache) size += batch.size();
         if (state.cache_begin + size != state.cache_end) return "subscriber: a cache does not match its offsets";
         total += size;
     }
+    if (waiting != waiting_count_ || waiting > max_waiting) return "subscriber: waiting batches are miscounted";
     if (total != cached_bytes_) return "subscriber: cached bytes are miscounted";
     if (total > max_cached_bytes) return "subscriber: the caches exceed their limit";
     return {};

@@ -12,8 +12,12 @@ namespace data::detail {
 
 PEERKIT_DECL void topic_log::append(std::string_view suffix, byte_view payload, time_point now) {
     // `most_message` leaves enough of a request for the headers and one message's framing.
-    if (empty() || chunks_.back().messages.size() + suffix.size() + payload.size() > most_message)
+    if (empty() || chunks_.back().messages.size() + suffix.size() + payload.size() > most_message) {
+        // Expect a chunk like the previous one, which saves copying it as it grows.
+        std::size_t const expected = empty() ? 0 : chunks_.back().messages.size();
         chunks_.push_back({end_});
+        chunks_.back().messages.reserve(expected);
+    }
     chunk& last = chunks_.back();
     wire::detail::write_message(last.messages, suffix, payload);
     last.last_append = now;
@@ -27,6 +31,15 @@ PEERKIT_DECL topic_log::range topic_log::batch_at(stream_position from) const {
     chunk const& containing = chunks_[index];
     auto const skip = static_cast<std::size_t>(from.offset - containing.begin.offset);
     return {from, end_of(index), containing.messages.bytes().subspan(skip)};
+}
+
+PEERKIT_DECL stream_position topic_log::position_of(std::uint64_t sequence) const {
+    if (sequence == end_.sequence) return end_;
+    std::size_t const index = index_of({sequence, end_.offset});
+    chunk const& containing = chunks_[index];
+    byte_view const rest =
+        wire::detail::skip_messages(containing.messages.bytes(), sequence - containing.begin.sequence);
+    return {sequence, end_of(index).offset - rest.size()};
 }
 
 PEERKIT_DECL digest topic_log::hash_of(range const& batch, host const& node) {

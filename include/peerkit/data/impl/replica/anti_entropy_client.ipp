@@ -23,7 +23,7 @@ PEERKIT_DECL void anti_entropy_client::begin() {
 
 PEERKIT_DECL std::string_view anti_entropy_client::check_invariants() const {
     if (done_ && in_flight_ == 0) return "anti-entropy is unfinished but has no request in flight";
-    if (in_flight_ > max_in_flight) return "anti-entropy has too many requests in flight";
+    if (in_flight_ > pipe_->in_flight()) return "anti-entropy has requests outside its pipeline";
     return {};
 }
 
@@ -34,8 +34,9 @@ PEERKIT_DECL void anti_entropy_client::open(std::uint64_t first_writer) {
                                          .record_sum = total.count > split_threshold ? total.sum : 0,
                                          .first_writer = first_writer,
                                          .bucket_sums = bucket_sums_};
-    group_.send(peer_, peer_token_, request, timeout,
-                track([this, first_writer](result<byte_view> const& body) { on_opened(body, first_writer); }));
+    group_.send(peer_, peer_token_, request, pipe_->timeout(),
+                track(bucket_sums_.size() * sizeof(std::uint64_t),
+                      [this, first_writer](result<byte_view> const& body) { on_opened(body, first_writer); }));
 }
 
 PEERKIT_DECL void anti_entropy_client::on_opened(result<byte_view> const& body, std::uint64_t first_writer) {
@@ -96,7 +97,7 @@ PEERKIT_DECL void anti_entropy_client::enqueue_differing(hash_range parent, msg:
 
 PEERKIT_DECL void anti_entropy_client::enqueue_remainder(hash_range remainder) {
     // A single range yields one response per round trip. Halve it while the window has a slot to spare.
-    if (pending_.size() + in_flight_ + 1 < max_in_flight && remainder.can_split()) {
+    if (pending_.size() + 1 < pipe_->free_slots() && remainder.can_split()) {
         std::uint64_t const middle = remainder.subrange(hash_range::fanout / 2).first;
         pending_.push_back({.range = {middle, remainder.last}});
         remainder.last = middle - 1;
@@ -105,9 +106,10 @@ PEERKIT_DECL void anti_entropy_client::enqueue_remainder(hash_range remainder) {
 }
 
 PEERKIT_DECL void anti_entropy_client::advance() {
-    while (!pending_.empty() && in_flight_ < max_in_flight) {
+    // Only its own responses wake a sync, so it keeps one request in flight even if others fill the pipeline.
+    while (!pending_.empty() && (in_flight_ == 0 || pipe_->has_room())) {
         // Responses are limited in size, so spread the ranges over all free slots.
-        std::size_t const free_slots = max_in_flight - in_flight_;
+        std::size_t const free_slots = std::max<std::size_t>(pipe_->free_slots(), 1);
         send_queries(std::min((pending_.size() + free_slots - 1) / free_slots, msg::sync_ranges_request::max_queries));
     }
     if (in_flight_ != 0) return;
@@ -124,8 +126,10 @@ PEERKIT_DECL void anti_entropy_client::send_queries(std::size_t max_count) {
         add_query(batch);
         batch.queries.back().write(payload);
     }
-    group_.send(peer_, std::move(payload), timeout,
-                track([this, batch = std::move(batch)](result<byte_view> const& body) { on_results(body, batch); }));
+    std::size_t const size = payload.size();
+    group_.send(
+        peer_, std::move(payload), pipe_->timeout(),
+        track(size, [this, batch = std::move(batch)](result<byte_view> const& body) { on_results(body, batch); }));
 }
 
 PEERKIT_DECL void anti_entropy_client::add_query(query_batch& batch) {
@@ -202,14 +206,15 @@ PEERKIT_DECL void anti_entropy_client::drop_if_covered(std::uint64_t hash, std::
     local_.drop(listed->key);
 }
 
-PEERKIT_DECL group::response_handler anti_entropy_client::track(group::response_handler on_response) {
+PEERKIT_DECL group::response_handler anti_entropy_client::track(std::size_t size, group::response_handler on_response) {
     ++in_flight_;
-    return [weak = weak_from_this(), on_response = std::move(on_response)](result<byte_view> const& body) {
-        auto const self = weak.lock(); // the completion handler may release the owner's reference
-        if (!self || !self->done_) return;
-        --self->in_flight_;
-        on_response(body);
-    };
+    return pipe_->track(size,
+                        [weak = weak_from_this(), on_response = std::move(on_response)](result<byte_view> const& body) {
+                            auto const self = weak.lock(); // the completion handler may release the owner's reference
+                            if (!self || !self->done_) return;
+                            --self->in_flight_;
+                            on_response(body);
+                        });
 }
 
 PEERKIT_DECL void anti_entropy_client::finish(result<void> outcome) { std::exchange(done_, nullptr)(outcome); }

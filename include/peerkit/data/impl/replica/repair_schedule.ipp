@@ -47,6 +47,7 @@ PEERKIT_DECL void repair_schedule::on_tick() {
     peer_ = queue_.front();
     queue_.pop_front();
     active_ = std::make_shared<anti_entropy_client>(group_, store_, 0, peer_,
+                                                    anti_entropy_client::make_pipeline(group_.node()),
                                                     [this](result<void> outcome) { on_finished(outcome); });
     active_->on_ephemeral_dropped = on_ephemeral_dropped;
     active_->begin();
@@ -86,9 +87,7 @@ PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
     }
     has_failed_ = !outcome;
     if (is_full) unmerged_ = finished->peer_versions();
-    // Retrying soon with a full map would only download and reject the same records again.
-    duration const backoff = is_full ? full_backoff : failure_backoff;
-    not_before_ = group_.node().now() + (outcome ? duration{} : backoff);
+    not_before_ = group_.node().now() + (outcome ? duration{} : anti_entropy_client::backoff_after(outcome.error()));
     group_.node().wake_at(not_before_);
     on_synced();
 }

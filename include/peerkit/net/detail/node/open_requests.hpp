@@ -22,6 +22,7 @@
 #include <asio/post.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -68,6 +69,8 @@ public:
     /// Whether this thread is within a caller that `answer_after` has called.
     [[nodiscard]] bool is_answering() noexcept { return callers_.collecting() != nullptr; }
 
+    /// Counts the sends in flight, including those that have yet to reach the engine.
+    [[nodiscard]] std::size_t in_flight() const noexcept { return callers_.size() + unstarted_; }
     [[nodiscard]] bool any_waits() const noexcept { return !waiting_.empty(); }
     /// Returns when the first send that waits for room runs out of time.
     [[nodiscard]] time_point next_deadline() const noexcept { return waiting_.next_deadline(); }
@@ -113,6 +116,7 @@ private:
     node_context& context_;
     notice_sink& notices_;
     waiting_callers callers_;
+    std::atomic<std::size_t> unstarted_{0};
     bool wait_for_room_;
     waiting_sends waiting_;
     std::uint64_t failures_flushed_ = 0;

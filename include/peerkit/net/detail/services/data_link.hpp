@@ -110,6 +110,7 @@ public:
     PEERKIT_DECL void erase(std::string_view key) override;
     PEERKIT_DECL void request(node_id const& to, data::detail::bytes payload, duration timeout,
                               response_handler on_response) override;
+    [[nodiscard]] std::size_t spare_requests() const override { return node_ ? node_->spare_requests() : 0; }
     PEERKIT_DECL void respond(gossip::request_id to, data::detail::bytes response) override;
     PEERKIT_DECL void wake_at(time_point when) override;
     PEERKIT_DECL void compare_with(node_id const& peer) override;

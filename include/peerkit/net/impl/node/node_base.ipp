@@ -595,6 +595,11 @@ PEERKIT_NODE_DECL void node_base::begin(runtime_pointer const& on, outgoing_requ
     on->requests().begin(std::move(what), std::move(caller));
 }
 
+PEERKIT_NODE_DECL std::size_t node_base::spare_requests() const noexcept {
+    std::size_t const limit = runtime_->tunables().max_requests / 2;
+    return limit - std::min(limit, runtime_->requests().in_flight());
+}
+
 PEERKIT_NODE_DECL void node_base::request_nested(outgoing_request request,
                                                  std::function<void(result<std::vector<std::byte>>)> on_response) {
     request.waits = true;

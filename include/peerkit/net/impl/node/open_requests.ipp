@@ -9,6 +9,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 PEERKIT_DECL void open_requests::begin(outgoing_request request, caller by) {
+    ++unstarted_;
     if (auto* const batch = callers_.collecting()) return batch->push_back({std::move(request), std::move(by)});
     asio::post(context_.executor(),
                [self = context_.share(*this), request = std::move(request), by = std::move(by)]() mutable {
@@ -65,6 +66,7 @@ PEERKIT_DECL std::vector<open_requests::caller> open_requests::callers() const {
 }
 
 PEERKIT_DECL void open_requests::send_or_wait(outgoing_request request, caller by, time_point now) {
+    --unstarted_;
     if (by->finished()) return; // cancelled before it began
     auto const ready = request.while_leaving ? context_.check_running() : check_accepting();
     if (!ready) return by->finish({fail(ready.error())});

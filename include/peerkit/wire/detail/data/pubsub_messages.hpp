@@ -71,7 +71,7 @@ struct batch_source {
 /// Consecutive messages from a publisher to a subscriber. An empty batch probes the subscriber or reports a gap.
 struct batch_request {
     static constexpr request_kind kind = request_kind::batch;
-    static constexpr unsigned cache_flag = 1, fetch_flag = 2;
+    static constexpr unsigned cache_flag = 1, fetch_flag = 2, pipelined_flag = 4;
 
     std::uint64_t publisher_token = 0;
     std::string prefix{};
@@ -81,6 +81,8 @@ struct batch_request {
     bool should_cache = false; ///< other subscribers may fetch these messages from the receiver
     std::optional<batch_source> source{};
     byte_view messages{}; ///< empty if there is a `source`
+    /// An earlier batch is still in flight. `acked` is then the end of that batch, which must be delivered first.
+    bool is_pipelined = false;
 
     /// Whether `encoded` is exactly `count` messages whose suffixes form valid topics with `prefix`.
     [[nodiscard]] PEERKIT_DECL bool describes(byte_view encoded) const noexcept;
@@ -91,8 +93,13 @@ struct batch_request {
 /// A cumulative acknowledgement.
 struct batch_response {
     std::uint64_t next_sequence = 0;
+    /// How many pipelined batches the subscriber accepts. Release 0.2 neither sends nor reads this field.
+    std::uint64_t credit = 0;
 
-    void write(byte_sink& out) const { out.varint(next_sequence); }
+    void write(byte_sink& out) const {
+        out.varint(next_sequence);
+        if (credit != 0) out.varint(credit);
+    }
     [[nodiscard]] PEERKIT_DECL static std::optional<batch_response> parse(byte_view bytes) noexcept;
 };
 

@@ -53,7 +53,8 @@ PEERKIT_DECL void batch_request::write(byte_sink& out) const {
     out.varint(begin.sequence - acked);
     out.varint(begin.offset);
     out.varint(count);
-    out.u8(static_cast<std::uint8_t>((should_cache ? cache_flag : 0U) | (source ? fetch_flag : 0U)));
+    out.u8(static_cast<std::uint8_t>((should_cache ? cache_flag : 0U) | (source ? fetch_flag : 0U) |
+                                     (is_pipelined ? pipelined_flag : 0U)));
     if (!source) return out.raw(messages);
     out.raw(source->member.bytes);
     out.u64(source->token);
@@ -78,6 +79,7 @@ PEERKIT_DECL std::optional<batch_request> batch_request::parse(byte_view bytes) 
 
     unsigned const flags = in.u8();
     batch.should_cache = (flags & cache_flag) != 0;
+    batch.is_pipelined = (flags & pipelined_flag) != 0;
     if ((flags & fetch_flag) != 0) {
         batch.source = batch_source{node_id::from_bytes(in.bytes(node_id::size)), in.u64()};
         std::uint64_t const size = read_varint(in);
@@ -94,7 +96,7 @@ PEERKIT_DECL std::optional<batch_request> batch_request::parse(byte_view bytes) 
 
 PEERKIT_DECL std::optional<batch_response> batch_response::parse(byte_view bytes) noexcept {
     byte_reader in{bytes};
-    batch_response const response{read_varint(in)};
+    batch_response const response{read_varint(in), in.remaining() != 0 ? read_varint(in) : 0};
     return in ? std::optional{response} : std::nullopt;
 }
 
