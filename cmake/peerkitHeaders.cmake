@@ -111,8 +111,12 @@ set(peerkit_core_headers
     peerkit/data/detail/storage/map_journal.hpp
     peerkit/data/detail/storage/map_loader.hpp
     peerkit/data/detail/storage/map_log.hpp
+    peerkit/data/detail/stream/receive_buffer.hpp
+    peerkit/data/detail/stream/stream_end.hpp
+    peerkit/data/detail/stream/stream_machine.hpp
     peerkit/data/error.hpp
     peerkit/data/map.hpp
+    peerkit/data/stream.hpp
     peerkit/data/topic.hpp
     peerkit/detail/config.hpp
     peerkit/discovery/all_of.hpp
@@ -405,6 +409,7 @@ set(peerkit_core_headers
     peerkit/wire/detail/data/pubsub_messages.hpp
     peerkit/wire/detail/data/replica_messages.hpp
     peerkit/wire/detail/data/scan_messages.hpp
+    peerkit/wire/detail/data/stream_messages.hpp
     peerkit/wire/detail/digest.hpp
     peerkit/wire/detail/flush_message.hpp
     peerkit/wire/detail/path_messages.hpp
@@ -569,6 +574,7 @@ set(peerkit_net_headers
     peerkit/net/service_check.hpp
     peerkit/net/shared_map.hpp
     peerkit/net/src.hpp
+    peerkit/net/streams.hpp
     peerkit/net/system.hpp
     peerkit/net/system_resolver.hpp
     peerkit/net/thread_map.hpp

@@ -41,6 +41,7 @@ NET_HEADERS = {
     "discovery": "cares_options cares_resolver child_input command coroutine_strategy discovery_driver local_link "
     "mdns mdns_local_link mdns_sockets",
     "services": "dns_server health_checks key_owners partitioned_map pubsub replicated_map service_check shared_map "
+    "streams thread_streams "
     "subscription thread_map thread_owners thread_partitioned_map thread_pubsub thread_replicated_map",
     "api": "event_writer node_api node_health node_json node_metrics node_page",
     "registry": "registry_journal registry_server registry_thread",

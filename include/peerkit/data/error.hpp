@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Pub/sub and map errors.
+// Pub/sub, stream and map errors.
 #ifndef PEERKIT_DATA_ERROR_HPP
 #define PEERKIT_DATA_ERROR_HPP
 
@@ -11,9 +11,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data {
 
-/// Pub/sub and map errors. The values are part of the wire protocol and never change.
+/// Pub/sub, stream and map errors. The values are part of the wire protocol and never change.
 enum class data_error : std::uint16_t {
-    name_in_use = 1,        ///< This node already has pub/sub, or a map of this kind and name, open.
+    name_in_use = 1,        ///< This node already has pub/sub, streams, or such a map or listener open.
     bad_option,             ///< An option is invalid; the field names it.
     key_too_long,           ///< The key is too long; position is the limit in bytes.
     value_too_large,        ///< The value or message is too large; position is the limit in bytes.
@@ -43,6 +43,13 @@ enum class data_error : std::uint16_t {
     needs_upgrade,          ///< A replica runs a release that does not support the call.
     not_key_owner,          ///< Only the node that set an ephemeral key in a replicated map can change its TTL.
     bad_backup,             ///< A backup is truncated or corrupt, or not a backup at all.
+    streams_unsupported,    ///< The member has not opened `net::streams`, or runs a release without them.
+    no_listener,            ///< Nothing on the member listens for streams with that name.
+    stream_limit,           ///< This node or the member has too many streams; position is the limit.
+    stream_reset,           ///< The peer closed the stream, or has left, restarted or been declared dead.
+    stream_stalled,         ///< The peer acknowledged nothing within `stream_options::timeout`.
+    stream_closed,          ///< This node closed the stream or listener, or wrote after `finish`.
+    operation_pending,      ///< A stream allows one read and one write at a time.
 };
 
 } // namespace data
@@ -53,7 +60,7 @@ struct domain_of<data::data_error> {
     using enum error_detail;
     static constexpr detail::error_row<data::data_error, internal> rows[]{
         {{}, "unknown data error"},
-        {name_in_use, "the node already has a map or pub/sub instance with this name"},
+        {name_in_use, "the node already has a map, listener or pub/sub instance with this name"},
         {bad_option, "an option has an invalid value"},
         {key_too_long, "the key is too long", limit},
         {value_too_large, "the value or message is too large", limit},
@@ -83,6 +90,13 @@ struct domain_of<data::data_error> {
         {needs_upgrade, "a replica runs a release that does not support this call; upgrade it first"},
         {not_key_owner, "only the node that set an ephemeral key can change its TTL"},
         {bad_backup, "the file is not an intact backup of a map"},
+        {streams_unsupported, "the member has not enabled streams, or runs a release without them"},
+        {no_listener, "the member has no listener with this name"},
+        {stream_limit, "too many streams are open", limit},
+        {stream_reset, "the peer has closed the stream or is gone"},
+        {stream_stalled, "the stream timed out"},
+        {stream_closed, "the stream or listener is closed"},
+        {operation_pending, "another read or write is in progress on this stream"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
     static constexpr error_domain const& get() noexcept { return domain; }

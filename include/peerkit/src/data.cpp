@@ -42,6 +42,9 @@
 #include <peerkit/data/impl/storage/map_journal.ipp>
 #include <peerkit/data/impl/storage/map_loader.ipp>
 #include <peerkit/data/impl/storage/map_log.ipp>
+#include <peerkit/data/impl/stream/receive_buffer.ipp>
+#include <peerkit/data/impl/stream/stream_end.ipp>
+#include <peerkit/data/impl/stream/stream_machine.ipp>
 #include <peerkit/store/impl/backup_file.ipp>
 #include <peerkit/store/impl/map_files.ipp>
 #include <peerkit/wire/impl/data/key_messages.ipp>

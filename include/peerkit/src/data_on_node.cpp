@@ -6,3 +6,4 @@
 #include <peerkit/net/impl/services/partitioned_map.ipp>
 #include <peerkit/net/impl/services/pubsub.ipp>
 #include <peerkit/net/impl/services/replicated_map.ipp>
+#include <peerkit/net/impl/services/streams.ipp>

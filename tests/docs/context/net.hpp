@@ -37,18 +37,22 @@
 #include <peerkit/net/registry_server.hpp>
 #include <peerkit/net/registry_thread.hpp>
 #include <peerkit/net/replicated_map.hpp>
+#include <peerkit/net/streams.hpp>
 #include <peerkit/net/system_resolver.hpp>
 #include <peerkit/net/thread_partitioned_map.hpp>
 #include <peerkit/net/thread_pubsub.hpp>
 #include <peerkit/net/thread_replicated_map.hpp>
+#include <peerkit/net/thread_streams.hpp>
 #include <peerkit/net/udp_transport.hpp>
 
 #include <asio/co_spawn.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/ip/udp.hpp>
+#include <asio/read.hpp>
 #include <asio/read_until.hpp>
 #include <asio/steady_timer.hpp>
 #include <asio/thread_pool.hpp>
+#include <asio/write.hpp>
 
 #include <fcntl.h>
 

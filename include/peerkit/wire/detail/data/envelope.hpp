@@ -42,6 +42,9 @@ enum class request_kind : std::uint8_t {
     list_totals,
     export_keys,
     reload_totals,
+    open_stream,
+    stream_chunk,
+    reset_stream,
 };
 
 [[nodiscard]] inline node_id read_node_id(byte_reader& in) noexcept {

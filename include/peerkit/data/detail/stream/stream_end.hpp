@@ -1,0 +1,151 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// One end of a byte stream.
+#ifndef PEERKIT_DATA_DETAIL_STREAM_STREAM_END_HPP
+#define PEERKIT_DATA_DETAIL_STREAM_STREAM_END_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/pipeline.hpp>
+#include <peerkit/data/detail/stream/receive_buffer.hpp>
+#include <peerkit/data/stream.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/wire/detail/data/stream_messages.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+/// Identifies one end of a stream on this node.
+struct stream_key {
+    node_id peer{};
+    std::uint64_t id = 0;
+
+    friend auto operator<=>(stream_key const&, stream_key const&) = default;
+};
+
+/// An operation that the application is waiting for, and may cancel.
+template <typename T>
+struct waiter {
+    std::function<void(result<T>)> done{};
+    std::function<bool()> is_wanted{};
+
+    [[nodiscard]] bool is_pending() const { return done && (!is_wanted || is_wanted()); }
+    void complete(result<T> outcome) { std::exchange(*this, {}).done(std::move(outcome)); }
+};
+
+/// Sends numbered chunks as pipelined requests, with selective retransmission and credit-based flow control. Requests
+/// outlive connections, so a stream survives a reconnect or a change of path.
+///
+/// Only the peer's explicit end, with every byte before it, is a clean end. The bytes that arrived in order before a
+/// failure stay readable.
+class stream_end : public std::enable_shared_from_this<stream_end> {
+public:
+    stream_end(host& node, stream_key const& key, stream_options const& options)
+        : node_{node}, key_{key}, options_{options}, incoming_{options.receive_window} {}
+
+    /// @name The application's calls
+    /// A buffer is used only while its waiter is pending. An empty buffer completes at once.
+    /// @{
+    /// Completes with 0 at the end of the stream.
+    PEERKIT_DECL void read(byte_span into, waiter<std::size_t> caller);
+    /// Completes once some of the bytes are queued.
+    PEERKIT_DECL void write(byte_view from, waiter<std::size_t> caller);
+    /// Ends the outgoing half, and completes once the peer's node has all of it.
+    PEERKIT_DECL void finish(waiter<void> caller);
+    /// Fails the pending and all later calls. The first reason sticks.
+    PEERKIT_DECL void abort(error const& reason);
+    /// @}
+
+    /// @name The peer's messages
+    /// @{
+    PEERKIT_DECL void on_credit(std::uint64_t limit);
+    [[nodiscard]] PEERKIT_DECL result<msg::stream_credit_response> on_chunk(msg::stream_chunk_request const& chunk);
+    PEERKIT_DECL void on_reset(msg::reset_stream_request const& reset);
+    /// @}
+
+    /// Completes the calls that can be completed, sends what is due and renews the wake-up.
+    PEERKIT_DECL void advance();
+
+    /// Sends a message to the other end.
+    template <typename Request>
+    void send(Request const& message, duration timeout, host::response_handler on_response) const {
+        byte_sink payload = group::begin_request(Request::kind, key_.id ^ 1U);
+        message.write(payload);
+        node_.request(key_.peer, payload.take(), timeout, std::move(on_response));
+    }
+    /// Returns the credit in a response, or the reason for a refusal.
+    [[nodiscard]] PEERKIT_DECL static result<std::uint64_t> parse_credit(result<bytes> const& outcome);
+
+    [[nodiscard]] bool has_received_all() const noexcept { return incoming_.is_complete(); }
+    [[nodiscard]] bool was_reset() const noexcept { return failure_ == data_error::stream_reset; }
+    /// The offset after everything that was queued, including the end.
+    [[nodiscard]] std::uint64_t written() const noexcept { return written_; }
+    [[nodiscard]] bool is_sending_before(std::uint64_t offset) const noexcept {
+        return !outgoing_.empty() && outgoing_.front().offset < offset;
+    }
+    [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
+
+private:
+    static constexpr std::size_t max_chunk = msg::stream_chunk_request::max_data;
+    static constexpr int keepalives_per_timeout = 6;
+
+    enum class chunk_state : std::uint8_t { filling, in_flight, failed, acked };
+    struct outgoing_chunk {
+        std::uint64_t offset;
+        bytes data{}; ///< empty for the end of the stream
+        chunk_state state = chunk_state::filling;
+    };
+
+    PEERKIT_DECL void complete_calls();
+    [[nodiscard]] PEERKIT_DECL std::size_t enqueue(byte_view data);
+    PEERKIT_DECL void add_chunk();
+    PEERKIT_DECL void send_chunks(time_point now);
+    PEERKIT_DECL void send_keepalive();
+    PEERKIT_DECL void on_chunk_response(std::uint64_t offset, result<bytes> const& outcome);
+    /// Returns true for an acknowledgement. Otherwise backs off, or aborts if the peer has refused.
+    [[nodiscard]] PEERKIT_DECL bool on_response(result<bytes> const& outcome);
+
+    host& node_;
+    stream_key key_;
+    stream_options options_;
+    std::optional<error> failure_;
+    time_point last_heard_ = never; ///< `never` until the stream is established
+    time_point retry_at_ = time_point::min();
+    unsigned failures_ = 0;
+
+    receive_buffer incoming_;
+    std::uint64_t granted_ = incoming_.limit();
+    bool is_keepalive_in_flight_ = false;
+    byte_span read_buffer_;
+    waiter<std::size_t> reader_;
+
+    std::shared_ptr<pipeline> pipe_ = std::make_shared<pipeline>(node_);
+    std::deque<outgoing_chunk> outgoing_; ///< from the first unacknowledged one
+    std::uint64_t written_ = 0, send_limit_ = 0;
+    time_point last_ack_{};
+    bool is_finishing_ = false, is_delivered_ = false;
+    byte_view write_buffer_;
+    waiter<std::size_t> writer_;
+    waiter<void> finisher_;
+};
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/data/impl/stream/stream_end.ipp>
+#endif
+
+#endif

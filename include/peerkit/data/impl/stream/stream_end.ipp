@@ -1,0 +1,216 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Implementation of data/detail/stream/stream_end.hpp.
+#ifndef PEERKIT_DATA_IMPL_STREAM_STREAM_END_IPP
+#define PEERKIT_DATA_IMPL_STREAM_STREAM_END_IPP
+
+#include <peerkit/data/detail/stream/stream_end.hpp>
+#include <peerkit/gossip/error.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+PEERKIT_DECL void stream_end::read(byte_span into, waiter<std::size_t> caller) {
+    if (reader_.is_pending()) return caller.complete(fail(data_error::operation_pending));
+    if (into.empty()) return caller.complete(0);
+    read_buffer_ = into;
+    reader_ = std::move(caller);
+    advance();
+}
+
+PEERKIT_DECL void stream_end::write(byte_view from, waiter<std::size_t> caller) {
+    if (is_finishing_) return caller.complete(fail(data_error::stream_closed));
+    if (writer_.is_pending()) return caller.complete(fail(data_error::operation_pending));
+    if (from.empty()) return caller.complete(0);
+    write_buffer_ = from;
+    writer_ = std::move(caller);
+    advance();
+}
+
+PEERKIT_DECL void stream_end::finish(waiter<void> caller) {
+    if (writer_.is_pending() || finisher_.is_pending()) return caller.complete(fail(data_error::operation_pending));
+    if (!failure_ && !std::exchange(is_finishing_, true)) {
+        add_chunk();
+        ++written_;
+    }
+    finisher_ = std::move(caller);
+    advance();
+}
+
+PEERKIT_DECL void stream_end::abort(error const& reason) {
+    if (!failure_) failure_ = reason;
+    outgoing_.clear();
+    complete_calls();
+}
+
+PEERKIT_DECL void stream_end::on_credit(std::uint64_t limit) {
+    last_heard_ = node_.now();
+    send_limit_ = std::max(send_limit_, limit);
+}
+
+PEERKIT_DECL result<msg::stream_credit_response> stream_end::on_chunk(msg::stream_chunk_request const& chunk) {
+    if (!failure_ && !incoming_.add(chunk)) abort(data_error::malformed);
+    if (failure_) return fail(data_error::stream_reset);
+    on_credit(chunk.limit);
+    complete_calls();
+    granted_ = incoming_.limit();
+    advance();
+    return msg::stream_credit_response{granted_};
+}
+
+PEERKIT_DECL void stream_end::on_reset(msg::reset_stream_request const& reset) {
+    if (is_finishing_ && reset.was_complete) is_delivered_ = true;
+    abort(data_error::stream_reset);
+}
+
+PEERKIT_DECL void stream_end::advance() {
+    complete_calls();
+    if (failure_ || last_heard_ == never) return;
+    time_point const now = node_.now();
+    // Keepalives are datagrams, so they do not show that chunks get through.
+    time_point const deadline = saturating_add(outgoing_.empty() ? last_heard_ : last_ack_, options_.timeout);
+    if (now >= deadline) return abort(data_error::stream_stalled);
+    node_.wake_at(deadline);
+    if (now < retry_at_) return node_.wake_at(retry_at_);
+    send_chunks(now);
+
+    if (is_keepalive_in_flight_) return;
+    time_point const keepalive_at = saturating_add(last_heard_, options_.timeout / keepalives_per_timeout);
+    bool const owes_credit = !incoming_.is_complete() && incoming_.limit() - granted_ >= options_.receive_window / 4;
+    if (owes_credit || now >= keepalive_at)
+        send_keepalive();
+    else
+        node_.wake_at(keepalive_at);
+}
+
+PEERKIT_DECL result<std::uint64_t> stream_end::parse_credit(result<bytes> const& outcome) {
+    using enum data_error;
+    if (!outcome && outcome.error() != gossip::gossip_error::request_refused) return fail(outcome.error());
+    // A member without streams declines the request, unless its application answers every message topic.
+    auto const envelope = outcome ? msg::response_envelope::parse(*outcome) : std::nullopt;
+    if (!envelope) return fail(streams_unsupported);
+    auto const reason = static_cast<data_error>(envelope->status);
+    if (reason == no_listener || reason == stream_limit || reason == stream_reset)
+        return fail(reason, envelope->error_detail);
+    auto const credit = msg::stream_credit_response::parse(envelope->body);
+    if (!credit) return fail(streams_unsupported);
+    return credit->limit;
+}
+
+PEERKIT_DECL std::string_view stream_end::check_invariants() const {
+    if (written_ - (is_finishing_ ? 1U : 0U) > send_limit_) return "a stream has exceeded its credit";
+    if (reader_.is_pending() && (!incoming_.empty() || failure_)) return "a read waits although it could complete";
+    std::uint64_t offset = outgoing_.empty() ? written_ : outgoing_.front().offset;
+    for (outgoing_chunk const& chunk : outgoing_) {
+        if (chunk.offset != offset) return "a stream's chunks are not contiguous";
+        offset += std::max<std::size_t>(chunk.data.size(), 1);
+    }
+    return offset == written_ ? "" : "a stream has lost queued bytes";
+}
+
+PEERKIT_DECL void stream_end::complete_calls() {
+    if (reader_.is_pending()) {
+        if (!incoming_.empty() || incoming_.is_complete())
+            reader_.complete(incoming_.read(read_buffer_));
+        else if (failure_)
+            reader_.complete(fail(*failure_));
+    }
+    if (writer_.is_pending()) {
+        if (failure_)
+            writer_.complete(fail(*failure_));
+        else if (std::size_t const size = enqueue(write_buffer_); size != 0)
+            writer_.complete(size);
+    }
+    if (finisher_.is_pending() && (is_delivered_ || failure_))
+        finisher_.complete(is_delivered_ ? result<void>{} : fail(*failure_));
+}
+
+PEERKIT_DECL std::size_t stream_end::enqueue(byte_view data) {
+    // Queue only what the next acknowledgement can release, so that completed writes reflect real progress.
+    std::uint64_t const acked = outgoing_.empty() ? written_ : outgoing_.front().offset;
+    std::uint64_t const limit = std::min(send_limit_, acked + pipe_->window() + 2 * max_chunk);
+    std::size_t total = 0;
+    while (total < data.size() && written_ < limit) {
+        if (outgoing_.empty() || outgoing_.back().state != chunk_state::filling ||
+            outgoing_.back().data.size() == max_chunk) {
+            if (outgoing_.size() == receive_buffer::max_early_chunks) break;
+            add_chunk();
+            if (total != 0) outgoing_.back().data.reserve(max_chunk);
+        }
+        bytes& last = outgoing_.back().data;
+        std::size_t const size =
+            std::min({data.size() - total, max_chunk - last.size(), static_cast<std::size_t>(limit - written_)});
+        byte_view const part = data.subspan(total, size);
+        last.insert(last.end(), part.begin(), part.end());
+        total += size;
+        written_ += size;
+    }
+    return total;
+}
+
+PEERKIT_DECL void stream_end::add_chunk() {
+    if (outgoing_.empty()) last_ack_ = node_.now();
+    outgoing_.push_back({written_});
+}
+
+PEERKIT_DECL void stream_end::send_chunks(time_point now) {
+    for (outgoing_chunk& chunk : outgoing_) {
+        if (chunk.state == chunk_state::in_flight || chunk.state == chunk_state::acked) continue;
+        if (!pipe_->has_room()) return;
+        bool const can_grow = &chunk == &outgoing_.back() && !is_finishing_ && chunk.data.size() < max_chunk;
+        if (can_grow && now < pipe_->next_partial()) return node_.wake_at(pipe_->next_partial());
+        chunk.state = chunk_state::in_flight;
+        auto on_done = [weak = weak_from_this(), offset = chunk.offset](result<bytes> const& outcome) {
+            if (auto const self = weak.lock()) self->on_chunk_response(offset, outcome);
+        };
+        send(msg::stream_chunk_request{chunk.offset, incoming_.limit(), chunk.data.empty(), chunk.data},
+             pipe_->timeout(), pipe_->track(chunk.data.size(), std::move(on_done)));
+    }
+}
+
+PEERKIT_DECL void stream_end::send_keepalive() {
+    is_keepalive_in_flight_ = true;
+    std::uint64_t const limit = incoming_.limit();
+    send(msg::stream_chunk_request{.limit = limit}, pipe_->timeout(),
+         [weak = weak_from_this(), limit](result<bytes> const& outcome) {
+             auto const self = weak.lock();
+             if (!self) return;
+             self->is_keepalive_in_flight_ = false;
+             if (self->on_response(outcome)) self->granted_ = std::max(self->granted_, limit);
+             self->advance();
+         });
+}
+
+PEERKIT_DECL void stream_end::on_chunk_response(std::uint64_t offset, result<bytes> const& outcome) {
+    bool const is_acked = on_response(outcome);
+    if (failure_) return;
+    std::ranges::lower_bound(outgoing_, offset, {}, &outgoing_chunk::offset)->state =
+        is_acked ? chunk_state::acked : chunk_state::failed;
+    for (; !outgoing_.empty() && outgoing_.front().state == chunk_state::acked; outgoing_.pop_front())
+        last_ack_ = last_heard_;
+    is_delivered_ = is_finishing_ && outgoing_.empty();
+    advance();
+}
+
+PEERKIT_DECL bool stream_end::on_response(result<bytes> const& outcome) {
+    auto const credit = parse_credit(outcome);
+    if (credit) {
+        failures_ = 0;
+        on_credit(*credit);
+    } else if (credit.error() == data_error::stream_reset || credit.error() == data_error::streams_unsupported) {
+        on_reset({.was_complete = credit.error().position() == 1});
+    } else {
+        retry_at_ = node_.now() + retry_backoff(failures_++);
+    }
+    return credit.has_value();
+}
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#endif
