@@ -4,7 +4,7 @@
 """usage: bench/figures.py [--check]
 
 Reads bench/results.json (from bench/run.sh) and bench/membership.json (from bench/compare/run.py --membership).
-bench/map_operations.json supplies the results of that program for as long as the suite lacks them.
+bench/map_operations.json and bench/links.json supply those benchmarks' results for as long as the suite lacks them.
 With --check it changes nothing, and exits with 1 if a generated file is out of date.
 
 In bench/performance.md.in, {KEY} is a result, {KEY/1000} a thousandth of it, and {membership.KEY} a result of the
@@ -160,7 +160,8 @@ def generated_files(suite: Figures, membership: Figures) -> dict[str, str]:
 
 def main(only_check: bool) -> None:
     suite, membership = (json.loads((ROOT / f"bench/{name}.json").read_text()) for name in ("results", "membership"))
-    suite = json.loads((ROOT / "bench/map_operations.json").read_text()) | suite
+    for name in ("map_operations", "links"):
+        suite = json.loads((ROOT / f"bench/{name}.json").read_text()) | suite
     for name, text in generated_files(suite, membership).items():
         path = ROOT / name
         if not only_check:

@@ -7,12 +7,13 @@ usage() {
     cat <<'USAGE'
 usage: bench/run.sh [--quick] [--json FILE [--describe]]
 
-  --quick      every key in under four minutes on two cores (after the build); without it the long scenarios run too
+  --quick      every key in about five minutes on two cores (after the build); without it the long scenarios run too
   --json FILE  write the measures as one flat JSON object, key to number
   --describe   add texts about the machine and the run to FILE, with keys that begin with "about."
 
 What is missing is installed by apt when this runs as root or sudo asks for no password. A bar that is not met is no
 failure; a program that fails or a measure that is missing is one. The bars are in bench/bars.txt.
+Zenoh is installed from conda-forge into the build tree if micromamba is available.
 
 Environment: JOBS is the number of compilers at a time (all cores). PEERKIT_BUILD_ROOT is where the build tree goes
 (build/). CXX is the compiler (g++).
@@ -69,9 +70,16 @@ install_missing() {
         "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"
 }
 
+# Debian has no Zenoh. Without it, bench/links/run.py skips that comparison.
+zenoh_config=$build/libzenohc/lib/cmake/zenohc
+install_zenoh() {
+    . tests/run/tools.sh
+    [ -d "$zenoh_config" ] || from_conda "$build" libzenohc || echo "cannot install libzenohc with micromamba"
+}
+
 configure_and_build() {
     cmake -S "$root" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DPEERKIT_BUILD_BENCH=ON \
-        -DPEERKIT_BUILD_TESTS=OFF -DPEERKIT_BUILD_EXAMPLES=OFF &&
+        -DPEERKIT_BUILD_TESTS=OFF -DPEERKIT_BUILD_EXAMPLES=OFF "-Dzenohc_DIR=$zenoh_config" &&
         cmake --build "$build" --target peerkit_bench -j "$jobs" &&
         compare --only-build
 }
@@ -86,7 +94,7 @@ compare() {
 log=$build-build.log
 mkdir -p "$(dirname "$build")" || exit 1
 echo "building (log: $log)"
-if ! { install_missing && configure_and_build; } >"$log" 2>&1; then
+if ! { install_missing && install_zenoh && configure_and_build; } >"$log" 2>&1; then
     tail -n 60 "$log" >&2
     echo "FAILED: the benchmarks were not built" >&2
     exit 1
@@ -126,10 +134,12 @@ run_together() {
 }
 
 micro=()
+links=()
 table=()
 if [ "$mode" = quick ]; then
     export PEERKIT_BENCH_QUICK=1
     micro=(--benchmark_min_time=0.05)
+    links=(--quick)
     table=(--quick)
 fi
 if [ -n "$describe" ]; then
@@ -150,6 +160,7 @@ for source in bench/micro/*.cpp bench/scenario/*.cpp; do
         *) run "$name" "$build/bench/bench_$name" ;;
     esac
 done
+run links bench/links/run.py --programs "$build/bench" "${links[@]}"
 run compare compare --dispatch "$results/dispatch.json"
 [ "$mode" = quick ] || run compile_cost bench/compile_cost.py --json "$results/compile_cost.json"
 

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What published messages of 100 bytes cost: bytes, processor time beside NATS, and delay.
+// What published messages of 100 bytes cost: bytes, CPU time and latency.
 #include <peerkit/net/pubsub.hpp>
 
 #include <asio/co_spawn.hpp>
@@ -15,10 +15,6 @@
 #include <support/choices.hpp>
 #include <support/measure.hpp>
 #include <support/one_loop.hpp>
-
-#ifdef PEERKIT_BENCH_NATS_SERVER
-#    include <support/nats_fan_out.hpp>
-#endif
 
 namespace {
 
@@ -108,24 +104,11 @@ void measure_delay() {
 void measure_processor() {
     constexpr std::size_t subscribers = 8, count = 100'000;
     fan_out all{subscribers};
-#ifdef PEERKIT_BENCH_NATS_SERVER
-    nats_fan_out nats{PEERKIT_BENCH_NATS_SERVER, subscribers};
-    measure::series ratio;
-#endif
     measure::series per_second;
-    for (int round = 0; round < (measure::quick() ? 3 : 9); ++round) {
-        double const ours = all.deliver(count);
-        per_second.add(count * subscribers / ours);
-#ifdef PEERKIT_BENCH_NATS_SERVER
-        ratio.add(nats.deliver(count, payload) / ours);
-#endif
-    }
+    for (int round = 0; round < (measure::quick() ? 3 : 9); ++round)
+        per_second.add(count * subscribers / all.deliver(count));
     std::printf("8 subscribers: deliveries for each processor second: %s\n", per_second.text().c_str());
     measure::report("topic.deliveries_per_cpu_s", per_second);
-#ifdef PEERKIT_BENCH_NATS_SERVER
-    std::printf("divided by those of NATS: %s\n", ratio.text().c_str());
-    measure::report("topic.vs_nats", ratio);
-#endif
 }
 
 } // namespace
