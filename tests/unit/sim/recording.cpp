@@ -170,7 +170,7 @@ TEST_CASE("a dump of a later release is read, without what that release has adde
     write_birth(recorder.birth());
     recorder.birth().u8(3);
     recorder.birth().u8(0);
-    node::value_writer{recorder.birth()}.put(std::uint32_t{100'000}, std::uint16_t{6});
+    node::value_writer{recorder.birth()}.put(std::uint32_t{100'000}, std::uint16_t{6}, std::uint16_t{9});
     recorder.birth().u8(77);
     (void)recorder.begin(input_kind::start, time_point{100s});
     recorder.end(1, never);
@@ -194,6 +194,7 @@ TEST_CASE("a dump of a later release is read, without what that release has adde
     CHECK(birth->protocol == 3);
     CHECK_FALSE(birth->discovery.search_ports);
     CHECK(birth->relay_limits == gossip::relay_limits{100'000, 6});
+    CHECK(birth->tunables.max_connections == 9);
 }
 
 TEST_CASE("a node of an earlier release searched other ports, and does so in its replay") {
@@ -202,6 +203,7 @@ TEST_CASE("a node of an earlier release searched other ports, and does so in its
     auto const birth = sim::recorded_birth::parse(earlier.bytes());
     REQUIRE(birth);
     CHECK(birth->discovery.search_ports);
+    CHECK(birth->tunables.max_connections == 0);
 }
 
 TEST_CASE("what a node cannot have been made of is refused") {

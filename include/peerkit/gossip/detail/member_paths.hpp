@@ -71,6 +71,8 @@ public:
     /// The record of a member is new.
     PEERKIT_DECL void on_record(engine_context& node, slot at, bool same_run);
     PEERKIT_DECL void forget(slot at) noexcept;
+    /// Stops using an address that no longer leads to the member.
+    PEERKIT_DECL void forget_address(slot at, ip_endpoint const& where) noexcept;
     /// Forgets members that are not hidden, and were not sent anything for a while.
     PEERKIT_DECL void expire(time_point now) noexcept;
 

@@ -46,7 +46,7 @@ public:
     /// So it pings a relay, at most once in a period: the answer shows address translation.
     PEERKIT_DECL void on_unanswered(engine_context& node);
     /// A relay is new.
-    PEERKIT_DECL void on_new_relay(engine_context& node) const;
+    PEERKIT_DECL void on_new_relay(engine_context& node);
     /// A member has answered a ping that was sent to its address. Returns true if it is a relay of this node.
     PEERKIT_DECL bool on_answer(engine_context& node, short_id from);
     /// A member has connected because this node asked for it.
@@ -62,6 +62,8 @@ private:
     static constexpr duration sign_lasts = std::chrono::minutes{10};
     /// Pings in a row that a relay may leave unanswered: one that has answered before, and a new one.
     static constexpr std::uint8_t most_misses = 8, most_tries = 4;
+    /// After losing its last relay, a node calls that address four times per period, this often.
+    static constexpr std::uint8_t max_recalls = 60;
     /// A test asks so often, once per period.
     static constexpr std::uint8_t test_questions = 4;
 
@@ -83,6 +85,9 @@ private:
     /// The next relay to try that has no place yet; zero if there is none.
     [[nodiscard]] PEERKIT_DECL short_id next_relay(engine_context const& node) noexcept;
     PEERKIT_DECL void keep(engine_context& node, place& one);
+    /// A restarted relay cannot contact a node behind NAT, so the node must find it. Returns when to try again.
+    [[nodiscard]] PEERKIT_DECL time_point recall_lost_relay(engine_context& node);
+    PEERKIT_DECL void wake_if_hidden(engine_context& node) const;
     PEERKIT_DECL void go_on_testing(engine_context& node);
     PEERKIT_DECL void announce(engine_context& node, bool hidden);
 
@@ -92,6 +97,9 @@ private:
     bool refuses_connections_ = false; ///< as the latest test has shown
     ip_endpoint seen_at_{};
     short_id tried_last_{};
+    ip_endpoint last_relay_{}; ///< where a relay answered last
+    std::uint8_t recalls_left_ = 0;
+    time_point next_recall_{};
     time_point translated_until_{};
     time_point unreached_until_{};
     time_point next_announcement_{};

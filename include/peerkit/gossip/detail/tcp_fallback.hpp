@@ -22,8 +22,8 @@ class engine_context;
 /// Remembers the members that respond only over TCP, and tunnels datagrams through relays if no UDP arrives at all.
 ///
 /// A tunnel is a TCP connection to a relay that carries whole, encrypted datagrams. Both ends treat its remote endpoint
-/// as an ordinary UDP address, so the relay sees a member behind NAT, and probing and relaying work unchanged. Bulk data
-/// uses other connections. Both fallbacks retry UDP once per probe period, and end as soon as it works.
+/// as an ordinary UDP address, so the relay sees a member behind NAT, and probing and relaying work unchanged. Bulk
+/// data uses other connections. Both fallbacks retry UDP once per probe period, and end as soon as it works.
 class tcp_fallback : detail::part_names {
 public:
     /// @name Requests
@@ -49,9 +49,7 @@ public:
     PEERKIT_DECL void on_dialled(engine_context& node, stream_state& s);
     /// Turns an inbound connection into a tunnel, if this node is a relay and knows the member.
     [[nodiscard]] PEERKIT_DECL bool accept(engine_context& node, stream_state& s);
-    void on_closed(stream_id id) noexcept {
-        tunnels_.erase_if([id](tunnel const& open) { return open.stream == id; });
-    }
+    PEERKIT_DECL void on_closed(engine_context& node, stream_state const& s) noexcept;
     /// Keeps tunnelled datagrams from counting as evidence that UDP works.
     void count_tunnelled(std::uint64_t accepted) noexcept { expected_datagrams_ += accepted; }
     /// Returns when to call it again.
@@ -72,6 +70,7 @@ private:
         short_id partner{};
         ip_endpoint where{};
         time_point usable_at{};
+        time_point expires = never; ///< once closed, it absorbs what running probes still send to its endpoint
     };
 
     [[nodiscard]] PEERKIT_DECL bool has_received_udp(engine_context& node) const noexcept;

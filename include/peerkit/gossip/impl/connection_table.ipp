@@ -110,7 +110,7 @@ PEERKIT_DECL void connection_table::drop(engine_context& node, stream_id id, std
     arm(node);
     if (s.use == purpose::request || s.shared) node.requests().on_stream_lost(node, s, why.has_value());
     if (s.use == purpose::fetch) node.broadcasts().on_stream_ended(s.partner, node.now());
-    if (s.is_tunnel) node.paths().tcp_fallback().on_closed(id);
+    if (s.is_tunnel) node.paths().tcp_fallback().on_closed(node, s);
     if (close) node.out().close_stream(id);
     if (why) exchanges::lost(node, s, *why);
 }

@@ -137,6 +137,13 @@ PEERKIT_DECL void member_paths::forget(slot at) noexcept {
     if (path* const p = paths_.begin() + index_of(at); p != paths_.end() && p->at == at) paths_.erase(p);
 }
 
+PEERKIT_DECL void member_paths::forget_address(slot at, ip_endpoint const& where) noexcept {
+    path* const p = find(at, never);
+    if (p == nullptr || p->direct != where) return;
+    p->direct = {};
+    p->open_until = p->sure_until = {};
+}
+
 PEERKIT_DECL void member_paths::expire(time_point now) noexcept {
     paths_.erase_if([&](path const& p) { return !p.hidden && p.followed_until <= now; });
 }
@@ -203,6 +210,11 @@ PEERKIT_DECL void member_paths::on_answer(engine_context& node, slot at, ip_endp
         p->open_until = now + open_for;
         p->searches = 0;
         if (!was_announced && is_announced(where)) node.paths().dial_backs().on_direct_path(node, at);
+    }
+    if (p->silent_since || p->rounds > 1) {
+        // The path has recovered, so dial-backs and requests start afresh instead of waiting out their backoff.
+        node.paths().dial_backs().on_connected(node.table()[at].key);
+        node.requests().on_connection(node, node.table()[at].key);
     }
     p->sure_until = now + node.numbers().probe_period;
     p->check_at = never;

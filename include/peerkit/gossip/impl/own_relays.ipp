@@ -20,16 +20,23 @@ PEERKIT_DECL bool own_relays::is_hidden(engine_context const& node) const noexce
 PEERKIT_DECL void own_relays::on_translated(engine_context& node, ip_endpoint const& where, short_id by) {
     translated_until_ = node.now() + sign_lasts;
     if (!seen_at_ || node.paths().relays().contains(by)) seen_at_ = where;
-    on_new_relay(node);
+    if (node.paths().tcp_fallback().is_udp_blocked()) seen_at_ = {}; // a TCP port is useless for hole punching
+    wake_if_hidden(node);
 }
 
 PEERKIT_DECL void own_relays::on_unreached(engine_context& node) {
     unreached_until_ = node.now() + sign_lasts;
-    on_new_relay(node);
+    wake_if_hidden(node);
 }
 
-PEERKIT_DECL void own_relays::on_new_relay(engine_context& node) const {
+PEERKIT_DECL void own_relays::wake_if_hidden(engine_context& node) const {
     if (!announced_ && is_hidden(node)) node.paths().wake_at(node.now());
+}
+
+PEERKIT_DECL void own_relays::on_new_relay(engine_context& node) {
+    wake_if_hidden(node);
+    if (announced_ && places_[0].relay == short_id{} && places_[1].relay == short_id{})
+        node.paths().wake_at(places_[0].next = node.now());
 }
 
 PEERKIT_DECL void own_relays::on_missed(engine_context& node) {
@@ -53,6 +60,8 @@ PEERKIT_DECL bool own_relays::on_answer(engine_context& node, short_id from) {
         if (one.relay != from) continue;
         if (!one.answers) node.paths().wake_at(node.now());
         one = {from, true, 0, node.now() + node.numbers().probe_period};
+        last_relay_ = node.paths().members().direct_way(node, node.table().find(from));
+        recalls_left_ = max_recalls;
         return true;
     }
     return false;
@@ -93,6 +102,7 @@ PEERKIT_DECL time_point own_relays::tick(engine_context& node) {
         if (hidden && one.next <= now) keep(node, one);
         if (hidden) next = std::min(next, one.next);
     }
+    if (hidden) next = std::min(next, recall_lost_relay(node));
     announce(node, hidden);
     return announced_.has_value() != hidden ? std::min(next, now + node.numbers().probe_period) : next;
 }
@@ -118,6 +128,17 @@ PEERKIT_DECL void own_relays::keep(engine_context& node, place& one) {
     }
     ++one.misses;
     one.next = node.now() + node.ping_patience(at);
+}
+
+PEERKIT_DECL time_point own_relays::recall_lost_relay(engine_context& node) {
+    auto const responds = [](place const& held) { return held.answers && held.misses <= most_tries; };
+    if (recalls_left_ == 0 || !last_relay_ || std::ranges::any_of(places_, responds)) return never;
+    if (next_recall_ <= node.now()) {
+        --recalls_left_;
+        next_recall_ = node.now() + node.numbers().probe_period / 4;
+        if (node.paths().may_contact(last_relay_)) node.call(last_relay_, no_slot); // it may have a new identity
+    }
+    return next_recall_;
 }
 
 /// Asks a relay to connect. The node refuses connections if the relay answers its pings, and still does not come.

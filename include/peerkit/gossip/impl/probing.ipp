@@ -223,8 +223,13 @@ PEERKIT_DECL void probing::ask_helpers(engine_context& node, probe& p) {
 }
 
 PEERKIT_DECL void probing::dial(engine_context& node, probe& p) {
+    slot const at = subject(node, p);
+    // Another port of an advertised address is only a source port, such as that of a tunnel.
+    auto const is_source_port = [&](ip_endpoint const& way) {
+        return at != no_slot && membership::announcement_of(node.table()[at].record(), way).as == announced_as::address;
+    };
     auto where = p.next_dial();
-    while (where && is_relayed(*where)) where = p.next_dial();
+    while (where && (is_relayed(*where) || is_source_port(*where))) where = p.next_dial();
     if (!where || !*where) return;
     if (auto const made = node.connections().dial(node, *where, purpose::probe, exchange_reason::periodic))
         node.connections().find(*made)->nonce = p.nonce();

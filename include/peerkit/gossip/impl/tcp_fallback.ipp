@@ -34,8 +34,8 @@ PEERKIT_DECL bool tcp_fallback::send(engine_context& node, ip_endpoint const& to
         return open.where == to && (receiver == no_slot || node.table()[receiver].key == open.partner);
     });
     if (found == nullptr || is_testing_udp_ || node.now() < found->usable_at) return false;
+    if (found->expires != never) return true;
     stream_state& carrier = *node.connections().find(found->stream);
-    if (carrier.use == purpose::tunnel && has_received_udp(node)) return false;
     if (carrier.flow.in_flight() > max_unread_bytes) return true;
 
     std::array<std::byte, limits::datagram> copy; // the frame is built where the datagram is now
@@ -70,7 +70,21 @@ PEERKIT_DECL bool tcp_fallback::accept(engine_context& node, stream_state& s) {
     return true;
 }
 
+PEERKIT_DECL void tcp_fallback::on_closed(engine_context& node, stream_state const& s) noexcept {
+    tunnel* const closed = tunnels_.find_if([&](tunnel const& known) { return known.stream == s.id; });
+    if (closed == nullptr) return;
+    if (s.use == purpose::tunnel) return void(tunnels_.erase(closed));
+    // The member's end was a TCP port, which must not be mistaken for a UDP address from now on.
+    node.paths().wake_at(closed->expires = node.now() + node.numbers().stream_timeout);
+    slot const at = node.table().find(s.partner);
+    if (at == no_slot) return;
+    if (node.paths().return_path(at) == s.where) node.paths().return_paths().forget(node.table()[at], at);
+    node.paths().members().forget_address(at, s.where);
+}
+
 PEERKIT_DECL time_point tcp_fallback::tick(engine_context& node) {
+    tunnels_.erase_if([&](tunnel const& known) { return known.expires <= node.now(); });
+    for (tunnel const& known : tunnels_) node.paths().wake_at(known.expires);
     if (node.now() < next_check_) return next_check_;
     if (has_received_udp(node)) {
         is_udp_blocked_ = false;
@@ -96,6 +110,7 @@ PEERKIT_DECL void tcp_fallback::add(engine_context& node, stream_state& s, time_
     for (stream_state& older : node.connections().all()) {
         if (older.is_tunnel && older.partner == s.partner && older.use == s.use) older.outdated = true;
     }
+    tunnels_.erase_if([&](tunnel const& older) { return older.partner == s.partner && older.where == s.where; });
     s.is_tunnel = true;
     s.flow.begin(node.numbers().stream_timeout / 5);
     tunnels_.push_back({s.id, s.partner, s.where, usable_at});

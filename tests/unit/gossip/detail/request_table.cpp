@@ -128,20 +128,23 @@ TEST_CASE("a request is repeated as soon as its answer is late, but not before 1
     CHECK(by.patience(120ms) > 40ms);
     CHECK(by.patience(120ms) < 60ms);
     for (int i = 0; i < 50; ++i) by.measured(1s);
-    CHECK(by.patience(120ms) == 120ms);
+    CHECK(by.patience(120ms) > 1s);
+    by.measured(1min);
+    CHECK(by.patience(120ms) == pending_request::longest_wait);
 }
 
-TEST_CASE("a pair of members is busy when many requests are under way for long, and datagrams arrive") {
+TEST_CASE("a pair of members is busy when many requests are under way for long, even if datagrams are lost") {
     request_route by{short_id{1}, 1};
     by.under_way = request_route::many - 1;
     by.ready.resize(request_route::busy);
-    by.note_load();
+    by.note_load(by.under_way);
     CHECK_FALSE(by.prefers_stream());
     by.under_way = request_route::many;
-    by.note_load();
+    by.note_load(by.under_way);
     CHECK(by.prefers_stream());
     for (int i = 0; i < 4; ++i) by.note_loss();
-    CHECK_FALSE(by.prefers_stream());
+    CHECK(by.is_lossy());
+    CHECK(by.prefers_stream());
 }
 
 TEST_CASE("the table is capped, and small requests reuse memory") {

@@ -37,7 +37,16 @@ struct connection {
         }
         return chosen;
     }
-    std::size_t write_all_that_fit() { return write(std::vector<stream_flow::item>(200, {large})).size(); }
+    std::size_t write_all_that_fit() {
+        std::size_t total = 0;
+        do {
+            flow.on_resumed();
+            std::size_t const burst = write(std::vector<stream_flow::item>(200, {large})).size();
+            if (flow.paced()) CHECK(burst <= stream_flow::max_burst / large + 1);
+            total += burst;
+        } while (flow.resume_at() != never);
+        return total;
+    }
     void report_after(duration wait) { flow.on_report(written, now += wait); }
 };
 
