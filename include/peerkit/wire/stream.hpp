@@ -45,7 +45,12 @@ public:
     /// Adds the next chunk of the stream. Call it only at the beginning and after `next` has returned an empty frame;
     /// otherwise the rest of the previous chunk is lost. The bytes must stay unchanged until `next` returns an empty
     /// frame again.
-    void feed(byte_view chunk) noexcept { rest_ = chunk; }
+    void feed(byte_view chunk) noexcept {
+        rest_ = chunk;
+        writable_ = {};
+    }
+    /// Like `feed`, but a frame that lies wholly within the chunk is returned in place instead of being copied.
+    void feed_in_place(byte_span chunk) noexcept { rest_ = writable_ = chunk; }
 
     /// Returns the next frame without its length; an empty span if more bytes are needed. The frame is valid until the
     /// next call, and may be changed.
@@ -62,6 +67,7 @@ private:
     [[nodiscard]] PEERKIT_DECL byte_view take(std::size_t wanted) noexcept;
 
     byte_view rest_;
+    byte_span writable_; ///< the whole chunk, if it may be changed
     std::array<std::byte, stream_prefix> prefix_{};
     std::size_t prefix_size_ = 0;
     std::vector<std::byte> frame_;

@@ -170,3 +170,18 @@ TEST_CASE("the golden stream is cut into its frames") {
         CHECK(head->stream);
     }
 }
+
+TEST_CASE("frames that lie within a writable chunk are not copied") {
+    bytes stream = framed(some_frames());
+    for (std::size_t const chunk : {std::size_t{3}, std::size_t{100}, stream.size()}) {
+        frame_splitter splitter;
+        std::vector<bytes> got;
+        for (std::size_t offset = 0; offset < stream.size(); offset += chunk) {
+            splitter.feed_in_place(byte_span{stream}.subspan(offset, std::min(chunk, stream.size() - offset)));
+            for (auto frame = splitter.next(); !frame.value().empty(); frame = splitter.next())
+                got.emplace_back(frame->begin(), frame->end());
+        }
+        CHECK(got == some_frames());
+        CHECK((splitter.memory() == 0) == (chunk == stream.size()));
+    }
+}

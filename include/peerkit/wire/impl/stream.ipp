@@ -23,6 +23,12 @@ PEERKIT_DECL result<byte_span> frame_splitter::next() {
     std::size_t const size = load_big<std::uint32_t>(prefix_.data());
     if (size < least_stream_frame || size > limits::stream_frame)
         return fail(wire_error::bad_length, size, "stream frame");
+    if (!writable_.empty() && frame_.empty() && rest_.size() >= size) {
+        byte_span const whole = writable_.last(rest_.size()).first(size);
+        rest_ = rest_.subspan(size);
+        done_ = true;
+        return whole;
+    }
     byte_view const part = take(size - frame_.size());
     if (frame_.capacity() < frame_.size() + part.size()) {
         frame_.reserve(std::min(size, std::max(frame_.size() + part.size(), 2 * frame_.capacity())));

@@ -66,6 +66,7 @@ public:
         asio::error_code ignored;
         close_on_exec(socket_.native_handle());
         socket_.set_option(asio::ip::tcp::no_delay{true}, ignored); // where it is TCP
+        socket_.non_blocking(true, ignored);
     }
 
     ~basic_framed_stream() { counted_->stream_bytes_waiting -= queue_.size() + sending_.size() - written_; }
@@ -82,6 +83,15 @@ public:
             failure_ = error{net_error::write_queue_full, bounds_.write_queue, "stream"};
             abort();
             return false;
+        }
+        // Writing at once saves a copy and a turn of the event loop. After an error, the queued write fails as well.
+        if (!writing_ && queue_.empty() && (!more || bytes.size() > limits::stream_frame / 4) &&
+            socket_.non_blocking()) {
+            asio::error_code ignored;
+            std::size_t const count = socket_.write_some(asio::buffer(bytes.data(), bytes.size()), ignored);
+            counted_->stream_bytes_sent += count;
+            bytes = bytes.subspan(count);
+            if (bytes.empty()) return true;
         }
         queue_.insert(queue_.end(), bytes.begin(), bytes.end());
         counted_->stream_bytes_waiting += bytes.size();
@@ -130,7 +140,7 @@ public:
             counted_->stream_bytes_received += got;
             if (got == 0 || finishing_) continue;
             watch.extend(bounds_.idle);
-            splitter_.feed(byte_view{block_}.first(got));
+            splitter_.feed_in_place(byte_span{block_}.first(got));
             std::optional<std::chrono::steady_clock::time_point> turn_ends;
             while (!finishing_ && socket_.is_open()) {
                 auto const frame = splitter_.next();
