@@ -530,6 +530,8 @@ set(peerkit_net_headers
     peerkit/net/detail/services/map_writer.hpp
     peerkit/net/detail/services/on_node_thread.hpp
     peerkit/net/detail/services/polled_changes.hpp
+    peerkit/net/detail/services/reader_lock.hpp
+    peerkit/net/detail/services/staged_messages.hpp
     peerkit/net/detail/services/topic_handlers.hpp
     peerkit/net/discovery_driver.hpp
     peerkit/net/dns_server.hpp
@@ -582,6 +584,7 @@ set(peerkit_net_headers
     peerkit/net/thread_partitioned_map.hpp
     peerkit/net/thread_pubsub.hpp
     peerkit/net/thread_replicated_map.hpp
+    peerkit/net/thread_streams.hpp
     peerkit/net/traffic.hpp
     peerkit/net/udp_transport.hpp
     peerkit/sys/async.hpp

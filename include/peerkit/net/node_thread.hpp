@@ -111,8 +111,8 @@ class on_node_thread;
 /// node's own thread.
 ///
 /// @par Thread safety
-/// All functions may be called on any thread, except that one thread at a time calls `poll`, `on_event` and
-/// `on_message`.
+/// All functions may be called on any thread. If several threads call `poll`, message handlers run concurrently, while
+/// the event handler, each subscription and each watcher still get one call at a time, in order.
 /// @par Example
 /// @code
 /// auto node = net::node_thread::start(std::move(config));
@@ -128,6 +128,22 @@ class basic_node_thread {
 public:
     /// A list of members that does not change any more.
     using member_list = std::shared_ptr<std::vector<member_info> const>;
+
+    /// Creates a node on a new thread without starting it. Register handlers and open maps, then call `start()`, so
+    /// that no request arrives before its handler. The arguments are those of `Node::create`, without the executor.
+    /// @par Errors
+    /// those of `Node::create`; `net_error::no_thread`
+    template <typename... Arguments>
+    [[nodiscard]] static result<basic_node_thread> create(node_config config, Arguments... arguments) {
+        return spawn(
+            [&](auto const& executor) { return Node::create(executor, std::move(config), std::move(arguments)...); });
+    }
+    /// Starts a node that `create` returned.
+    /// @par Errors
+    /// those of `node_base::start`
+    [[nodiscard]] result<void> start() {
+        return call([this](Node& n) { return running_->start(n); });
+    }
 
     /// Makes a node, and starts it on a new thread.
     /// @param set_up called on the new thread before the node starts, for handlers that run there
@@ -228,9 +244,7 @@ public:
 
     /// Sets the function that `poll` calls for every event. If the program does not call `poll`, the oldest of 1,024
     /// events are dropped, and the event `lagged` says how many.
-    void on_event(event_handler handler) {
-        running_->on_event = handler ? std::make_shared<event_handler const>(std::move(handler)) : nullptr;
-    }
+    void on_event(event_handler handler) { running_->on_event.set(std::move(handler)); }
     /// @cond
     template <detail::NotPlainHandler<gossip::event const&> Handler>
     void on_event(Handler) {
@@ -263,7 +277,7 @@ public:
     std::size_t poll(duration patience = duration::zero()) {
         auto const state = running_; // a handler may move or destroy this object
         return state->inbox->take(patience, [&](gossip::event const& e) {
-            if (auto const handler = state->on_event) (*handler)(e);
+            if (auto const handler = state->on_event.get()) (*handler)(e);
         });
     }
     /// Returns a descriptor that is readable while `poll` has something to do. Only wait for it: do not read or close
@@ -271,29 +285,31 @@ public:
     [[nodiscard]] sys::descriptor descriptor() const noexcept { return running_->inbox->descriptor(); }
 
 private:
-    template <typename>
-    friend class basic_thread_map;
-    template <typename>
-    friend class basic_thread_owners;
     template <typename, typename>
     friend class detail::on_node_thread;
 
     template <typename Create>
-    [[nodiscard]] static result<basic_node_thread> launch(Create const& create,
-                                                          std::function<void(Node&)> const& set_up) {
+    [[nodiscard]] static result<basic_node_thread> spawn(Create const& create_node) {
         basic_node_thread handle{std::make_shared<running>()};
         running& state = *handle.running_;
         if (!sys::is_valid(state.inbox->descriptor()))
             return fail(net_error::socket_failed, static_cast<std::uint64_t>(errno));
-        auto created = create(state.loop.get_executor());
+        auto created = create_node(state.loop.get_executor());
         if (!created) return fail(created.error());
         state.node.emplace(std::move(*created));
+        state.id = state.node->id();
         int const failed = start_thread(state.thread, [&state] { state.run(); });
         if (failed != 0) return fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "node");
-        auto const started = handle.call([&](Node& n) -> result<void> {
+        return handle;
+    }
+    template <typename Create>
+    [[nodiscard]] static result<basic_node_thread> launch(Create const& create_node,
+                                                          std::function<void(Node&)> const& set_up) {
+        auto handle = spawn(create_node);
+        if (!handle) return handle;
+        auto const started = handle->call([&](Node& n) {
             if (set_up) set_up(n);
-            state.follow();
-            return n.start();
+            return handle->running_->start(n);
         });
         if (!started) return fail(started.error());
         return handle;
@@ -383,7 +399,7 @@ private:
             }
             has_ended = true;
             inbox->clear();
-            on_event.reset();
+            on_event.set(nullptr);
             node.reset();
             work.reset();
             loop.shutdown(); // destroys the application's remaining coroutines
@@ -454,15 +470,20 @@ private:
                 if (thrown) inbox->push([thrown = std::move(thrown)] { std::rethrow_exception(thrown); });
             }
         }
+        [[nodiscard]] result<void> start(Node& created) {
+            if (!events) follow();
+            return created.start();
+        }
         /// Begins to collect events and members.
         void follow() {
-            id = node->id();
             events = node->add_event_handler([this](gossip::event const& e) {
                 inbox->push(e);
+                if (e.kind == gossip::event_kind::joined) copy_members(); // before `wait_joined` returns
                 if (e.kind <= gossip::event_kind::member_removed) copy_members_within(std::chrono::milliseconds{20});
             });
             copy_members_within(std::chrono::milliseconds{0});
         }
+        void copy_members() { members.store(std::make_shared<std::vector<member_info> const>(node->members())); }
         /// Many changes share a copy.
         void copy_members_within(std::chrono::milliseconds time) {
             auto const at = std::chrono::steady_clock::now() + time;
@@ -472,7 +493,7 @@ private:
             refresh.async_wait([this](asio::error_code cancelled) {
                 if (cancelled) return;
                 copies_at = std::chrono::steady_clock::time_point::max();
-                members.store(std::make_shared<std::vector<member_info> const>(node->members()));
+                copy_members();
                 if (node->running()) copy_members_within(std::chrono::seconds{1});
             });
         }
@@ -485,7 +506,7 @@ private:
         std::optional<Node> node;
         node_id id;
         event_listener events;
-        event_listener on_event;
+        detail::replaceable_handler<event_handler> on_event;
         detail::published<std::vector<member_info>> members;
         std::optional<std::chrono::steady_clock::time_point> ends_at; ///< set by `shut_down`, on the node's thread
         std::thread thread;

@@ -25,6 +25,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -80,6 +81,11 @@ class partitioned_map {
 public:
     /// Key-value pairs, sorted by key.
     using values = std::vector<std::pair<std::string, std::string>>;
+    /// The outcomes of `get_many` and `set_many`, one per key and in the same order.
+    /// @{
+    using read_results = std::vector<result<std::optional<std::string>>>;
+    using write_results = std::vector<result<void>>;
+    /// @}
     /// Handler type for watchers.
     using change_handler = std::function<void(map_change const&)>;
 
@@ -136,6 +142,29 @@ public:
     template <typename Token = asio::use_awaitable_t<>>
     auto erase(std::string_view key, Token&& token = {}) {
         return write(key, std::nullopt, {}, std::forward<Token>(token));
+    }
+
+    /// Reads several keys concurrently, which is not a snapshot. Each succeeds or fails as `get` does, within the same
+    /// timeout. The completion signature is `void(result<read_results>)`.
+    /// @par Errors
+    /// `net_error::cancelled`; those of `node_base::check_accepting`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto get_many(std::span<std::string const> keys, Token&& token = {}) {
+        auto begin = [state = state_, keys = std::vector(keys.begin(), keys.end())](
+                         completer<read_results> const& done) { start_get_many(*state, keys, done); };
+        return async_call<read_results>(executor_, std::move(begin), std::forward<Token>(token));
+    }
+    /// Sets several keys concurrently, in no particular order and not atomically. Each succeeds or fails as `set` does.
+    /// The completion signature is `void(result<write_results>)`.
+    /// @par Errors
+    /// those of `get_many`
+    template <typename Token = asio::use_awaitable_t<>>
+    auto set_many(std::span<values::value_type const> pairs, data::value_options const& options = {},
+                  Token&& token = {}) {
+        auto begin = [state = state_, pairs = values(pairs.begin(), pairs.end()),
+                      options](completer<write_results> const& done) { start_set_many(*state, pairs, options, done); };
+        return async_call<write_results>(executor_, std::move(begin), std::forward<Token>(token),
+                                         asio::cancellation_type::terminal);
     }
 
     /// Reads the time until a key expires. The completion signature is `void(result<std::optional<duration>>)`, with
@@ -335,6 +364,10 @@ private:
                                        completer<std::optional<std::string>> const& done);
     PEERKIT_DECL static void start_write(state& self, std::string_view key, std::optional<std::string> const& value,
                                          data::value_options const& options, completer<void> const& done);
+    PEERKIT_DECL static void start_get_many(state& self, std::vector<std::string> const& keys,
+                                            completer<read_results> const& done);
+    PEERKIT_DECL static void start_set_many(state& self, values const& pairs, data::value_options const& options,
+                                            completer<write_results> const& done);
     PEERKIT_DECL static void start_add(state& self, std::string_view counter, std::int64_t amount,
                                        duration time_to_live, completer<void> const& done);
     PEERKIT_DECL static void start_ttl(state& self, std::string_view key,

@@ -31,10 +31,12 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 class node_api;
+template <typename Node>
+class basic_thread_pubsub;
 
 /// Consecutive messages from one publisher for one prefix. Copies share the underlying buffer.
 ///
-/// Destroying the last copy acknowledges the batch, which lets the publisher send the next. That may happen on any
+/// Destroying the last copy acknowledges the batch, which lets the next be delivered. That may happen on any
 /// thread, as long as the node's executor exists.
 class topic_batch {
 public:
@@ -65,7 +67,7 @@ private:
 /// node. Pub/sub topics are separate from the message topics of `node_base::on_topic`.
 ///
 /// Delivery is at most once, and in order per publisher and subscription. The publisher sends batches from a bounded
-/// in-memory queue and retransmits each until it is acknowledged (stop-and-wait). Messages evicted from the queue are
+/// in-memory queue and keeps enough of them in flight to fill the link. Messages evicted from the queue are
 /// reported as a gap; those lost in a publisher's crash are not. There is no replay: a subscription starts when the
 /// publisher learns of it through gossip.
 ///
@@ -110,8 +112,8 @@ public:
     [[nodiscard]] PEERKIT_DECL result<subscription> subscribe(std::string_view prefix, message_handler on_message,
                                                               gap_handler on_gap = {});
     /// Subscribes with a coroutine for messages, gaps or both. Calls run one at a time, in order, and a message stays
-    /// valid until its call has finished. A slow coroutine applies backpressure: a publisher sends its next batch when
-    /// the previous one is handled.
+    /// valid until its call has finished. A slow coroutine applies backpressure: a batch is acknowledged only once it
+    /// is handled.
     template <typename OnMessage, typename OnGap = gap_handler>
         requires detail::NotPlainHandler<OnMessage, data::topic_message const&> ||
                  detail::NotPlainHandler<OnGap, data::topic_gap const&>
@@ -142,12 +144,11 @@ public:
     /// `topic_options::total_bytes`; `net_error::cancelled`. On any error, the message is not published.
     template <typename Token = asio::use_awaitable_t<>>
     auto publish(std::string_view topic, payload_view payload, duration timeout, Token&& token = {}) {
-        auto begin = [state = state_, timeout, topic = std::string{topic},
-                      bytes =
-                          std::vector<std::byte>{payload.begin(), payload.end()}](completer<void> const& done) mutable {
-            start_publish(*state, std::move(topic), std::move(bytes), timeout, done);
-        };
-        return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
+        outgoing_message outgoing{std::string{topic}, {payload.begin(), payload.end()}, timeout};
+        if constexpr (std::same_as<std::decay_t<Token>, asio::use_awaitable_t<>>)
+            return publish_from_coroutine(state_, std::move(outgoing));
+        else
+            return async_publish(state_, executor_, std::move(outgoing), std::forward<Token>(token));
     }
     /// Publishes with a timeout of five seconds.
     template <typename Token = asio::use_awaitable_t<>>
@@ -171,6 +172,8 @@ public:
 
 private:
     friend class node_api;
+    template <typename>
+    friend class basic_thread_pubsub;
     class state;
 
     pubsub(std::shared_ptr<state> shared, asio::any_io_executor executor) noexcept
@@ -182,8 +185,30 @@ private:
                                                             detail::coroutine_handler<data::topic_gap> on_gap);
     [[nodiscard]] PEERKIT_DECL batch_handler queue_batches(std::string_view prefix,
                                                            detail::coroutine_handler<topic_batch> handler);
-    PEERKIT_DECL static void start_publish(state& self, std::string topic, std::vector<std::byte> payload,
-                                           duration timeout, completer<void> const& done);
+
+    struct outgoing_message {
+        std::string topic;
+        std::vector<std::byte> payload;
+        duration timeout;
+    };
+    template <typename Token>
+    static auto async_publish(std::shared_ptr<state> const& self, asio::any_io_executor const& executor,
+                              outgoing_message&& outgoing, Token&& token) {
+        auto begin = [self, outgoing = std::move(outgoing)](completer<void> const& done) mutable {
+            start_publish(*self, std::move(outgoing), done);
+        };
+        return async_call<void>(executor, std::move(begin), std::forward<Token>(token));
+    }
+    PEERKIT_DECL static void start_publish(state& self, outgoing_message outgoing, completer<void> const& done);
+    /// While the queue has space, this yields to the event loop only now and then.
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> publish_from_coroutine(std::shared_ptr<state> self,
+                                                                                           outgoing_message outgoing);
+
+    /// Lets `try_stage` succeed until the node stops accepting messages.
+    PEERKIT_DECL void enable_staging();
+    /// `publish_now` for any thread. If it returns false, call `publish_after_staged` on the node's executor.
+    [[nodiscard]] PEERKIT_DECL bool try_stage(std::string_view topic, byte_view payload);
+    [[nodiscard]] PEERKIT_DECL result<void> publish_after_staged(std::string_view topic, byte_view payload);
 
     std::shared_ptr<state> state_;
     asio::any_io_executor executor_;

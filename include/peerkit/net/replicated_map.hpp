@@ -33,8 +33,11 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 class node_api;
+template <typename Node>
+class basic_thread_replicated_map;
 namespace detail {
 class data_routes;
+class reader_lock;
 class map_backup;
 } // namespace detail
 
@@ -194,6 +197,8 @@ public:
 
 private:
     friend class node_api;
+    template <typename>
+    friend class basic_thread_replicated_map;
     friend class detail::data_routes;
     class state;
 
@@ -203,6 +208,8 @@ private:
     [[nodiscard]] std::shared_ptr<replicated_map> borrow() const {
         return std::make_shared<replicated_map>(replicated_map{state_, executor_});
     }
+    /// Returns the lock under which other threads may call `get`, `count`, `ttl` and `list`.
+    [[nodiscard]] PEERKIT_DECL detail::reader_lock& allow_readers();
     PEERKIT_DECL subscription watch_queued(std::string_view prefix, detail::coroutine_handler<map_change> handler);
     PEERKIT_DECL static void start_confirm(state& self, std::size_t replicas, duration timeout,
                                            completer<void> const& done);

@@ -105,6 +105,8 @@ public:
     /// The type of the node's executor.
     using executor_type = asio::any_io_executor;
 
+    /// Constructs a stream that, like a moved-from one, may only be destroyed or assigned to.
+    stream() = default;
     /// Used by `streams` and `stream_listener`.
     PEERKIT_DECL explicit stream(detail::stream_ref ref);
 
@@ -113,8 +115,8 @@ public:
     /// Returns the member at the other end, which is authenticated.
     [[nodiscard]] node_id const& peer() const noexcept { return ref_.peer; }
 
-    /// Reads at least one byte. The completion signature is `void(result<std::size_t>)`, with 0 at the end of the stream
-    /// or for an empty buffer.
+    /// Reads at least one byte. The completion signature is `void(result<std::size_t>)`, with 0 at the end of the
+    /// stream or for an empty buffer.
     template <typename Token = asio::use_awaitable_t<>>
     auto receive_some(byte_span buffer, Token&& token = {}) {
         return ref_.transfer(buffer, std::forward<Token>(token));
@@ -180,8 +182,8 @@ public:
     /// Used by `streams`.
     PEERKIT_DECL explicit stream_listener(detail::stream_ref ref);
 
-    /// Waits for the next stream. The completion signature is `void(result<stream>)`. Supports `terminal`, `partial` and
-    /// `total` cancellation.
+    /// Waits for the next stream. The completion signature is `void(result<stream>)`. Supports `terminal`, `partial`
+    /// and `total` cancellation.
     /// @par Errors
     /// `data_error::stream_closed`; `net_error::stopped`, `cancelled`
     template <typename Token = asio::use_awaitable_t<>>

@@ -14,7 +14,8 @@ namespace net {
 /// Keeps a handler registered until it is destroyed or reset. It may outlive the object that returned it.
 ///
 /// @par Thread safety
-/// Destroy, reset or assign to it on the executor or thread that runs the handler.
+/// Destroy, reset or assign to it on the node's executor. One from a `thread_` wrapper may end on any thread, which
+/// then waits for a running handler to return, unless it is that handler's thread or the node's.
 /// @par Example
 /// @code
 /// auto sessions = net::or_throw(net::replicated_map::open(node, "sessions"));

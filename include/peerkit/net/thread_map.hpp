@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/services/on_node_thread.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/shared_map.hpp>
 #include <peerkit/net/subscription.hpp>
@@ -26,8 +27,7 @@ namespace net {
 /// `basic_node_thread`. Use the alias `net::thread_map` with `net::node_thread`. It may outlive the node.
 ///
 /// @par Thread safety
-/// All functions may be called from any thread, and block until the node's thread has run them. Do not call `on_change`
-/// or destroy the map while another thread is in `poll`.
+/// All functions may be called from any thread, and block until the node's thread has run them.
 /// @par Example
 /// @code
 /// net::thread_map settings{own_thread, "settings"};
@@ -38,10 +38,7 @@ class basic_thread_map {
 public:
     /// Joins the map called `name`, which may contain letters, digits and `-_.:`.
     basic_thread_map(basic_node_thread<Node>& thread, std::string_view name)
-        : state_{std::make_shared<state>(thread.running_)}, closer_{[self = state_] { self->close(); }} {
-        state_->name = name;
-        thread.call([&](Node& local_node) { state_->map.emplace(local_node, name); });
-    }
+        : map_{wrapper::proxy::construct(thread, name)}, name_{name} {}
     /// Moves the map and its handler. The moved-from object may only be destroyed or assigned to.
     /// @{
     basic_thread_map(basic_thread_map&&) noexcept = default;
@@ -53,30 +50,33 @@ public:
     /// Blocking version of the `shared_map` function, with the same limits and errors.
     /// @{
     [[nodiscard]] result<void> set(std::string_view key, payload_view value) {
-        return state_->thread->call_attached([&] { return state_->map->set(key, value); });
+        return map_->call([&](shared_map& map) { return map.set(key, value); });
     }
     [[nodiscard]] result<void> erase(std::string_view key) {
-        return state_->thread->call_attached([&] { return state_->map->erase(key); });
+        return map_->call([&](shared_map& map) { return map.erase(key); });
     }
     [[nodiscard]] std::optional<std::string> get(std::string_view key) const {
-        return state_->thread->call_attached([&] { return state_->map->get(key); });
+        return map_->call([&](shared_map& map) { return map.get(key); });
     }
     [[nodiscard]] std::map<std::string, std::string> values() const {
-        return state_->thread->call_attached([&] { return state_->map->values(); });
+        return map_->call([&](shared_map& map) { return map.values(); });
     }
     [[nodiscard]] std::vector<std::string> unkept() const {
-        return state_->thread->call_attached([&] { return state_->map->unkept(); });
+        return map_->call([&](shared_map& map) { return map.unkept(); });
     }
     /// @}
 
     /// Sets the handler that `poll` calls for changes; see `shared_map::on_change`. Changes to one key between polls
     /// are coalesced.
     void on_change(shared_map::handler callback) {
-        shared_map::handler mark_changed;
-        if (callback)
-            mark_changed = [self = state_.get()](std::string_view key, auto const&) { self->mark_changed(key); };
-        state_->callback = std::move(callback);
-        state_->thread->call_attached([&] { state_->map->on_change(std::move(mark_changed)); });
+        auto const add = [](std::optional<key_set>& keys, std::string_view key, auto const&) {
+            (keys ? *keys : keys.emplace()).emplace(key);
+        };
+        auto const report = [name = name_](auto& state, key_set const& keys) {
+            for (std::string const& key : keys) report_key(state, name, key);
+        };
+        auto installed = map_.set_handler(std::move(callback), add, report);
+        map_->call([&](shared_map& map) { map.on_change(std::move(installed)); });
     }
     /// @cond
     template <detail::NotPlainHandler<std::string_view, std::optional<std::string> const&> Handler>
@@ -86,47 +86,25 @@ public:
     /// @endcond
 
 private:
-    struct state : std::enable_shared_from_this<state> {
-        explicit state(std::shared_ptr<typename basic_node_thread<Node>::running> running)
-            : thread{std::move(running)} {}
+    using key_set = std::set<std::string>;
+    using wrapper = detail::polled_part<Node, shared_map, shared_map::handler, key_set>;
 
-        void close() {
-            callback = nullptr;
-            thread->call_attached([this] { map.reset(); });
+    static void report_key(typename wrapper::state& state, std::string const& name, std::string const& key) {
+        auto const handler = state.handler.get();
+        auto proxy = state.part.lock();
+        if (!handler || !proxy) return;
+        auto const value = proxy->call([&](shared_map& map) { return map.get(key); });
+        auto const on_exception = proxy->exception_reporter("the handler of the key \"" + name + '/' + key + '"');
+        proxy.reset(); // the handler may destroy the map
+        try {
+            (*handler)(key, value);
+        } catch (...) {
+            on_exception();
         }
+    }
 
-        /// Runs on the node's thread. One queued report covers all changes until the next `poll`.
-        void mark_changed(std::string_view key) {
-            if (changed.empty()) {
-                thread->inbox->push([weak = this->weak_from_this()] {
-                    if (auto const self = weak.lock()) self->report();
-                });
-            }
-            changed.emplace(key);
-        }
-        /// Runs in `poll`, on the application's thread.
-        void report() {
-            for (std::string const& key : thread->call_attached([this] { return std::exchange(changed, {}); })) {
-                auto const call = callback; // it may replace itself, or destroy the map
-                if (!call) return;
-                auto const value = thread->call_attached([&] { return map->get(key); });
-                try {
-                    call(key, value);
-                } catch (...) {
-                    thread->note_exception("the handler of the key \"" + name + '/' + key + '"');
-                }
-            }
-        }
-
-        std::shared_ptr<typename basic_node_thread<Node>::running> thread;
-        std::string name;
-        shared_map::handler callback;
-        std::optional<shared_map> map; ///< like `changed`, accessed only on the node's thread
-        std::set<std::string> changed;
-    };
-
-    std::shared_ptr<state> state_;
-    subscription closer_;
+    wrapper map_;
+    std::string name_;
 };
 /// A `shared_map` for a `net::node_thread`.
 using thread_map = basic_thread_map<node>;

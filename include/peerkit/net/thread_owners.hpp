@@ -9,6 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/member_query.hpp>
+#include <peerkit/net/detail/services/on_node_thread.hpp>
 #include <peerkit/net/key_owners.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/subscription.hpp>
@@ -27,8 +28,7 @@ namespace net {
 /// `net::node_thread`. It may outlive the node.
 ///
 /// @par Thread safety
-/// All functions may be called on any thread, and wait for the node. `on_moved` and the destructor must not run while
-/// another thread is in `poll`.
+/// All functions may be called on any thread, and wait for the node.
 /// @par Example
 /// @code
 /// net::thread_owners owners{own_thread, {.role = "cache"}};
@@ -42,9 +42,7 @@ public:
         : basic_thread_owners{of, std::move(among), {}} {}
     /// Does the same with weights and zones.
     basic_thread_owners(basic_node_thread<Node>& of, gossip::member_query among, owner_options placement)
-        : state_{std::make_shared<state>(of.running_)}, closer_{[self = state_] { self->close(); }} {
-        of.call([&](Node& n) { state_->owners.emplace(n, std::move(among), std::move(placement)); });
-    }
+        : owners_{wrapper::proxy::construct(of, std::move(among), std::move(placement))} {}
     /// Moves the object with its handler. The object moved from may only be destroyed or assigned to.
     /// @{
     basic_thread_owners(basic_thread_owners&&) noexcept = default;
@@ -56,29 +54,32 @@ public:
     /// The functions of `key_owners` with the same names; `request` blocks the caller.
     /// @{
     [[nodiscard]] std::vector<node_id> of(std::string_view key, std::size_t count = 1) const {
-        return state_->thread->call_attached([&] { return state_->owners->of(key, count); });
+        return owners_->call([&](key_owners& owners) { return owners.of(key, count); });
     }
     [[nodiscard]] bool ready() const {
-        return state_->thread->call_attached([&] { return state_->owners->ready(); });
+        return owners_->call([&](key_owners& owners) { return owners.ready(); });
     }
     [[nodiscard]] bool has(std::string_view key, std::size_t count = 1) const {
-        return state_->thread->call_attached([&] { return state_->owners->has(key, count); });
+        return owners_->call([&](key_owners& owners) { return owners.has(key, count); });
     }
     [[nodiscard]] result<std::vector<std::byte>> request(std::string_view key, std::string_view topic,
                                                          payload_view payload, duration timeout,
                                                          handled often = handled::at_most_once) {
-        return state_->thread->call_attached(
-            [&] { return state_->owners->request(key, topic, payload, timeout, often); });
+        return owners_->call([&](key_owners& owners) { return owners.request(key, topic, payload, timeout, often); });
     }
     /// @}
 
     /// Sets the function that `poll` calls when keys have moved; see `key_owners::on_moved`. All changes since the last
     /// `poll` come as one. An exception of the function leaves `poll`.
     void on_moved(key_owners::moved_handler tell) {
-        key_owners::moved_handler note;
-        if (tell) note = [of = state_.get()](moved_keys const& change) { of->note(change); };
-        state_->tell = std::move(tell);
-        state_->thread->call_attached([&] { state_->owners->on_moved(std::move(note)); });
+        auto const add = [](std::optional<moved_keys>& moved, moved_keys const& change) {
+            moved = moved ? moved->followed_by(change) : change;
+        };
+        auto const report = [](auto& state, moved_keys const& moved) {
+            if (auto const handler = state.handler.get()) (*handler)(moved);
+        };
+        auto installed = owners_.set_handler(std::move(tell), add, report);
+        owners_->call([&](key_owners& owners) { owners.on_moved(std::move(installed)); });
     }
     /// @cond
     template <detail::NotPlainHandler<moved_keys const&> Handler>
@@ -88,38 +89,9 @@ public:
     /// @endcond
 
 private:
-    struct state : std::enable_shared_from_this<state> {
-        explicit state(std::shared_ptr<typename basic_node_thread<Node>::running> on) : thread{std::move(on)} {}
+    using wrapper = detail::polled_part<Node, key_owners, key_owners::moved_handler, moved_keys>;
 
-        void close() {
-            tell = nullptr;
-            thread->call_attached([this] { owners.reset(); });
-        }
-
-        /// On the node's thread.
-        void note(moved_keys const& change) {
-            if (!moved) {
-                thread->inbox->push([weak = this->weak_from_this()] {
-                    if (auto const self = weak.lock()) self->report();
-                });
-            }
-            moved = moved ? moved->followed_by(change) : change;
-        }
-        /// In `poll`.
-        void report() {
-            auto const change = thread->call_attached([this] { return std::exchange(moved, std::nullopt); });
-            auto const call = tell; // it may replace itself, or destroy the owners
-            if (call && change) call(*change);
-        }
-
-        std::shared_ptr<typename basic_node_thread<Node>::running> thread;
-        key_owners::moved_handler tell;
-        std::optional<key_owners> owners; ///< only the node's thread uses this, and `moved`
-        std::optional<moved_keys> moved;
-    };
-
-    std::shared_ptr<state> state_;
-    subscription closer_;
+    wrapper owners_;
 };
 /// A `key_owners` for a `net::node_thread`.
 using thread_owners = basic_thread_owners<node>;

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,7 +33,7 @@ namespace net {
 ///
 /// @par Thread safety
 /// All functions may be called from any thread. They block until the node's thread has completed them, and cannot be
-/// cancelled. Do not destroy this object or a subscription while another thread is in `poll`.
+/// cancelled. `get_many` and `set_many` pay for that wait only once.
 /// @par Example
 /// @code
 /// auto cache = net::or_throw(net::thread_partitioned_map::open(own_thread, "cache"));
@@ -62,6 +63,13 @@ public:
     [[nodiscard]] result<void> set(std::string_view key, payload_view value,
                                    std::chrono::duration<Rep, Period> time_to_live) {
         return map_->call([&](partitioned_map& map) { return map.set(key, value, time_to_live); });
+    }
+    [[nodiscard]] result<partitioned_map::read_results> get_many(std::span<std::string const> keys) const {
+        return map_->call([&](partitioned_map& map) { return map.get_many(keys); });
+    }
+    [[nodiscard]] result<partitioned_map::write_results> set_many(
+        std::span<partitioned_map::values::value_type const> pairs, data::value_options const& options = {}) {
+        return map_->call([&](partitioned_map& map) { return map.set_many(pairs, options); });
     }
     [[nodiscard]] result<void> erase(std::string_view key) {
         return map_->call([&](partitioned_map& map) { return map.erase(key); });

@@ -30,7 +30,7 @@ namespace net {
 ///
 /// @par Thread safety
 /// All functions may be called from any thread. They block until the node's thread has completed them, and cannot be
-/// cancelled. Do not destroy this object or a subscription while another thread is in `poll`.
+/// cancelled. The exception is `publish_now`, which blocks only if that thread is a quarter of `queue_bytes` behind.
 /// @par Example
 /// @code
 /// auto topics = net::or_throw(net::thread_pubsub::open(own_thread));
@@ -43,7 +43,11 @@ public:
     /// @{
     [[nodiscard]] static result<basic_thread_pubsub> open(basic_node_thread<Node>& thread,
                                                           data::topic_options const& options = {}) {
-        auto opened = proxy::make(thread, [&](Node& local_node) { return pubsub::open(local_node, options); });
+        auto opened = proxy::make(thread, [&](Node& local_node) {
+            auto topics = pubsub::open(local_node, options);
+            if (topics && local_node.check_accepting()) topics->enable_staging();
+            return topics;
+        });
         if (!opened) return fail(opened.error());
         return basic_thread_pubsub{std::move(*opened)};
     }
@@ -51,25 +55,28 @@ public:
                                                  pubsub::gap_handler on_gap = {}) {
         std::weak_ptr<proxy> const weak = topics_;
         if (!on_gap) {
-            on_gap = [&topics = *topics_, prefix = std::string{prefix}](data::topic_gap const& gap) {
-                topics.call([&](pubsub& inner) { inner.report_gap(prefix, gap); });
+            on_gap = [weak, prefix = std::string{prefix}](data::topic_gap const& gap) {
+                if (auto const topics = weak.lock())
+                    topics->call([&](pubsub& inner) { inner.report_gap(prefix, gap); });
             };
         }
-        auto const handlers = std::make_shared<detail::topic_handlers>(detail::topic_handlers{
-            std::move(on_message), std::move(on_gap), topics_->exception_reporter(detail::handler_name(prefix))});
-        auto const on_batch = [handlers, weak, to_poll = topics_->to_poll()](topic_batch const& batch) {
-            to_poll([handlers, weak, batch] { handlers->call(batch, [&] { return !weak.expired(); }); });
+        auto const handlers = std::make_shared<detail::topic_handlers>(
+            std::move(on_message), std::move(on_gap), topics_->exception_reporter(detail::handler_name(prefix)));
+        auto const queue = topics_->make_poll_queue();
+        auto const on_batch = [handlers, weak, queue](topic_batch const& batch) {
+            queue.push([handlers, weak, batch] { handlers->call(batch, [&] { return !weak.expired(); }); });
         };
         auto batches = topics_->call([&](pubsub& inner) { return inner.subscribe_batches(prefix, on_batch); });
         if (!batches) return batches;
-        return proxy::wrap(topics_, std::move(*batches), [handlers] { handlers->has_ended = true; });
+        return proxy::wrap(topics_, std::move(*batches), queue, [handlers] { handlers->has_ended = true; });
     }
     [[nodiscard]] result<void> publish(std::string_view topic, payload_view payload,
                                        duration timeout = std::chrono::seconds{5}) {
         return topics_->call([&](pubsub& inner) { return inner.publish(topic, payload, timeout); });
     }
     [[nodiscard]] result<void> publish_now(std::string_view topic, payload_view payload) {
-        return topics_->call([&](pubsub& inner) { return inner.publish_now(topic, payload); });
+        if (!topics_->is_node_thread() && topics_->unsynchronised().try_stage(topic, payload)) return {};
+        return topics_->call([&](pubsub& inner) { return inner.publish_after_staged(topic, payload); });
     }
     [[nodiscard]] std::vector<node_id> subscribers(std::string_view topic) const {
         return topics_->call([&](pubsub& inner) { return inner.subscribers(topic); });

@@ -9,6 +9,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/detail/services/on_node_thread.hpp>
 #include <peerkit/net/detail/services/polled_changes.hpp>
+#include <peerkit/net/detail/services/reader_lock.hpp>
 #include <peerkit/net/node_thread.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
@@ -18,6 +19,7 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,8 +34,9 @@ namespace net {
 /// Watchers run in `poll` and cannot be coroutines. Changes to one key between polls are coalesced.
 ///
 /// @par Thread safety
-/// All functions may be called from any thread. Even reads block until the node's thread has completed them, and no
-/// call can be cancelled. Do not destroy this object or a subscription while another thread is in `poll`.
+/// All functions may be called from any thread. `get`, `count`, `ttl` and `list` run on the caller's thread under a
+/// shared lock, and see every write that has returned. The others block until the node's thread has completed them, and
+/// cannot be cancelled.
 /// @par Example
 /// @code
 /// auto players = net::or_throw(net::thread_replicated_map::open(own_thread, "players"));
@@ -68,15 +71,15 @@ public:
         return map_->call([&](replicated_map& map) { return map.add(counter, amount, time_to_live); });
     }
     [[nodiscard]] std::optional<std::string> get(std::string_view key) const {
-        return map_->call([&](replicated_map& map) { return map.get(key); });
+        return read([&](replicated_map const& map) { return map.get(key); });
     }
     [[nodiscard]] std::int64_t count(std::string_view counter) const {
-        return map_->call([&](replicated_map& map) { return map.count(counter); });
+        return read([&](replicated_map const& map) { return map.count(counter); });
     }
     [[nodiscard]] std::vector<std::pair<std::string, std::string>> list(
         std::string_view prefix, std::size_t max_keys = std::numeric_limits<std::size_t>::max(),
         std::optional<std::string_view> after = {}) const {
-        return map_->call([&](replicated_map& map) { return map.list(prefix, max_keys, after); });
+        return read([&](replicated_map const& map) { return map.list(prefix, max_keys, after); });
     }
     subscription watch(std::string_view prefix, replicated_map::change_handler on_change) {
         return *detail::polled_changes<Node, replicated_map>::watch(map_, prefix, std::move(on_change));
@@ -88,7 +91,7 @@ public:
         return map_->call([&](replicated_map& map) { return map.async_ready(timeout); });
     }
     [[nodiscard]] std::optional<duration> ttl(std::string_view key) const {
-        return map_->call([&](replicated_map& map) { return map.ttl(key); });
+        return read([&](replicated_map const& map) { return map.ttl(key); });
     }
     [[nodiscard]] result<bool> expire(std::string_view key, duration time_to_live) {
         return map_->call([&](replicated_map& map) { return map.expire(key, time_to_live); });
@@ -116,9 +119,19 @@ public:
 private:
     using proxy = detail::on_node_thread<Node, replicated_map>;
 
-    explicit basic_thread_replicated_map(std::shared_ptr<proxy> opened) noexcept : map_{std::move(opened)} {}
+    explicit basic_thread_replicated_map(std::shared_ptr<proxy> opened)
+        : map_{std::move(opened)}, lock_{map_->call([](replicated_map& map) { return &map.allow_readers(); })} {}
+
+    template <typename Read>
+    auto read(Read const& from_map) const {
+        // The node's thread is the only writer, and may hold the lock already.
+        std::shared_lock locked{*lock_, std::defer_lock};
+        if (!map_->is_node_thread()) locked.lock();
+        return from_map(map_->unsynchronised());
+    }
 
     std::shared_ptr<proxy> map_;
+    detail::reader_lock* lock_;
 };
 /// A `replicated_map` for a `net::node_thread`.
 using thread_replicated_map = basic_thread_replicated_map<node>;

@@ -13,6 +13,7 @@
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/message.hpp>
+#include <peerkit/net/system.hpp>
 #include <peerkit/sys/descriptor.hpp>
 
 #include <asio/any_io_executor.hpp>
@@ -32,6 +33,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -40,11 +42,39 @@ namespace net {
 
 namespace detail {
 
+/// A handler that one thread can replace while others call it.
+template <typename Handler>
+class replaceable_handler {
+public:
+    void set(Handler handler) {
+        auto replaced = handler ? std::make_shared<Handler const>(std::move(handler)) : nullptr;
+        std::lock_guard const locked{mutex_};
+        handler_.swap(replaced);
+    }
+    [[nodiscard]] std::shared_ptr<Handler const> get() const {
+        std::lock_guard const locked{mutex_};
+        return handler_;
+    }
+
+private:
+    mutable std::mutex mutex_;
+    std::shared_ptr<Handler const> handler_;
+};
+
 /// Events and messages of a node that wait until the program takes them. All functions may be called on any thread.
 class inbox : public std::enable_shared_from_this<inbox> {
 public:
     /// So many events wait, and so many messages.
     static constexpr std::size_t most = 1024;
+
+    /// Keeps its calls in order and on one thread at a time, however many threads are in `take`.
+    class strand {
+        friend inbox;
+        [[nodiscard]] bool is_free() const noexcept {
+            return owner_ == std::thread::id{} || owner_ == std::this_thread::get_id();
+        }
+        std::thread::id owner_; ///< guarded by the inbox's mutex
+    };
 
     /// Readable while something waits; not valid if the system has no descriptor left.
     [[nodiscard]] sys::descriptor descriptor() const noexcept { return waiting_.get(); }
@@ -54,10 +84,15 @@ public:
         events_.push(e);
         wake();
     }
-    void push(std::function<void()> call) {
+    void push(std::function<void()> call, std::shared_ptr<strand> order = nullptr) {
         std::lock_guard const locked{mutex_};
-        calls_.push_back(std::move(call));
+        calls_.push_back({std::move(call), std::move(order)});
         wake();
+    }
+    /// Waits until no other thread is in one of the strand's calls.
+    void wait_until_free(strand const& order) {
+        std::unique_lock locked{mutex_};
+        released_.wait(locked, [&] { return order.is_free(); });
     }
     /// Returns a handler for the node that has `handler` called by `take`.
     /// @param node the executor of the node, on which the answers are sent
@@ -84,26 +119,24 @@ public:
         std::unique_lock locked{mutex_};
         if (patience > duration::zero()) {
             auto const time = std::min<duration>(patience, std::chrono::hours{24});
-            arrived_.wait_for(locked, time, [this] { return !empty(); });
+            arrived_.wait_for(locked, time, [this] { return has_event() || next_call() != calls_.end(); });
         }
         std::size_t const count =
             events_.size() + calls_.size() + (dropped_ != 0 ? 1U : 0U); // not those that come meanwhile
-        for (std::size_t i = 0; i < count && !empty(); ++i) {
-            auto const event = next_event();
-            std::function<void()> call;
-            if (!event) {
-                call = std::move(calls_.front());
-                calls_.pop_front();
+        std::size_t taken = 0;
+        for (; taken < count; ++taken) {
+            if (has_event()) {
+                run(locked, &event_order_, [&, event = *next_event()] { tell(event); });
+            } else if (auto const found = next_call(); found != calls_.end()) {
+                queued_call next = std::move(*found);
+                calls_.erase(found);
+                // Destroyed before the lock is taken again, because it may own the application's objects.
+                run(locked, next.order.get(), [&] { std::exchange(next.call, nullptr)(); });
+            } else {
+                break;
             }
-            if (empty()) rest();
-            locked.unlock();
-            if (event)
-                tell(*event);
-            else
-                call();
-            locked.lock();
         }
-        return count;
+        return taken;
     }
     /// Drops everything.
     void clear() {
@@ -115,6 +148,37 @@ public:
     }
 
 private:
+    struct queued_call {
+        std::function<void()> call;
+        std::shared_ptr<strand> order;
+    };
+
+    [[nodiscard]] bool has_event() const noexcept {
+        return (dropped_ != 0 || !events_.empty()) && event_order_.is_free();
+    }
+    [[nodiscard]] std::deque<queued_call>::iterator next_call() {
+        return std::ranges::find_if(calls_,
+                                    [](queued_call const& next) { return !next.order || next.order->is_free(); });
+    }
+    template <typename Call>
+    void run(std::unique_lock<std::mutex>& locked, strand* order, Call const& call) {
+        if (empty())
+            rest();
+        else
+            arrived_.notify_one();
+        auto const previous =
+            order != nullptr ? std::exchange(order->owner_, std::this_thread::get_id()) : std::thread::id{};
+        locked.unlock();
+        at_exit const release{[&] {
+            locked.lock();
+            if (order == nullptr) return;
+            order->owner_ = previous;
+            released_.notify_all();
+            if (!empty()) arrived_.notify_one();
+        }};
+        call();
+    }
+
     /// A node, for handlers that run on other threads.
     class distant_host final : public handler_host {
     public:
@@ -166,7 +230,7 @@ private:
                              .what = error{net_error::inbox_full},
                              .count = std::exchange(dropped_, 0U)};
     }
-    [[nodiscard]] bool empty() const noexcept { return events_.empty() && calls_.empty(); }
+    [[nodiscard]] bool empty() const noexcept { return events_.empty() && calls_.empty() && dropped_ == 0; }
     void wake() {
         if (!std::exchange(awake_, true)) waiting_.raise();
         arrived_.notify_one();
@@ -176,9 +240,10 @@ private:
     }
 
     std::mutex mutex_;
-    std::condition_variable arrived_;
+    std::condition_variable arrived_, released_;
+    strand event_order_;
     gossip::event_queue events_{most};
-    std::deque<std::function<void()>> calls_;
+    std::deque<queued_call> calls_;
     std::uint32_t dropped_ = 0; ///< messages, since the last event that said so
     sys::flag waiting_;
     bool awake_ = false; ///< the descriptor is readable

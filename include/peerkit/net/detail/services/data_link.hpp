@@ -13,6 +13,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/io/virtual_host.hpp>
+#include <peerkit/net/detail/services/reader_lock.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/message.hpp>
 #include <peerkit/net/node_base.hpp>
@@ -24,6 +25,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -59,6 +61,9 @@ public:
     PEERKIT_DECL void report_problems(data::detail::map_machine const& map);
     /// Called after each input and once on closing, so that a persistent map can write its changes.
     std::function<void(bool is_closed)> after_input;
+    /// Returns a lock under which any thread may call the machine's `const` functions. Handlers run without it.
+    [[nodiscard]] reader_lock& allow_readers() { return readers_ ? *readers_ : readers_.emplace(); }
+
     /// Stops the machine and discards deferred calls. Idempotent.
     PEERKIT_DECL void close();
 
@@ -70,7 +75,7 @@ public:
     std::invoke_result_t<Call> change(Call&& call) {
         if (!node_) return fail(net_error::stopped);
         if (auto const ready = node_->check_accepting(); !ready) return fail(ready.error());
-        auto outcome = std::forward<Call>(call)();
+        auto outcome = exclusively(std::forward<Call>(call));
         flush_outputs();
         return outcome;
     }
@@ -118,6 +123,11 @@ public:
     PEERKIT_DECL void notify(error code, std::string text) override;
 
 private:
+    template <typename Call>
+    auto exclusively(Call&& call) {
+        auto const locked = readers_ ? std::unique_lock{*readers_} : std::unique_lock<reader_lock>{};
+        return std::forward<Call>(call)();
+    }
     PEERKIT_DECL void connect(std::shared_ptr<data::detail::machine> machine, backlog_source source);
     PEERKIT_DECL void flush_outputs();
     PEERKIT_DECL static void free_in_steps(asio::any_io_executor const& executor,
@@ -132,6 +142,7 @@ private:
     std::string topic_;
     crypto::secure_rng random_;
     std::shared_ptr<data::detail::machine> machine_;
+    std::optional<reader_lock> readers_;
     stop_state::hook stop_hook_;
     event_listener events_;
     std::shared_ptr<void> backlog_, troubles_;

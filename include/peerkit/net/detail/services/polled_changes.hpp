@@ -9,6 +9,7 @@
 #include <peerkit/net/map_change.hpp>
 #include <peerkit/net/subscription.hpp>
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -31,12 +32,13 @@ public:
     [[nodiscard]] static result<subscription> watch(std::shared_ptr<remote> const& map, std::string_view prefix,
                                                     handler on_change) {
         auto const made = std::make_shared<polled_changes>(map, std::move(on_change), prefix);
-        auto const note = [made, to_poll = map->to_poll()](map_change const& change) {
-            if (made->note(change)) to_poll([made] { made->report(); });
+        auto const queue = map->make_poll_queue();
+        auto const note = [made, queue](map_change const& change) {
+            if (made->note(change)) queue.push([made] { made->report(); });
         };
         auto inner = map->call([&](Map& m) -> result<subscription> { return m.watch(prefix, note); });
         if (!inner) return inner;
-        return remote::wrap(map, std::move(*inner), [made] { made->has_ended_ = true; });
+        return remote::wrap(map, std::move(*inner), queue, [made] { made->has_ended_ = true; });
     }
 
     polled_changes(std::shared_ptr<remote> const& of, handler on_change, std::string_view prefix)
@@ -67,7 +69,7 @@ private:
     std::weak_ptr<remote> map_;
     handler handler_;
     std::function<void()> on_exception_;
-    bool has_ended_ = false;
+    std::atomic<bool> has_ended_{false};
     std::mutex mutex_;
     std::map<std::pair<std::string, bool>, map_change> changes_;
 };

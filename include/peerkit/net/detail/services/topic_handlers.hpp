@@ -7,19 +7,25 @@
 #include <peerkit/data/topic.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <atomic>
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Is used on one thread: that of the node, or the one that polls.
+/// One thread at a time calls the handlers. Any thread may set `has_ended`.
 struct topic_handlers {
+    topic_handlers(std::function<void(data::topic_message const&)> message,
+                   std::function<void(data::topic_gap const&)> gap, std::function<void()> exception)
+        : on_message{std::move(message)}, on_gap{std::move(gap)}, on_exception{std::move(exception)} {}
+
     std::function<void(data::topic_message const&)> on_message;
     std::function<void(data::topic_gap const&)> on_gap;
     std::function<void()> on_exception; ///< is called while it is being handled
-    bool has_ended = false;
+    std::atomic<bool> has_ended{false};
 
     /// A handler may end the subscription. None is called after that, or once `is_open` returns false.
     /// `Batch` is `topic_batch`, whose header needs this one for its bodies.

@@ -97,7 +97,7 @@ PEERKIT_DECL void data_link::input(std::function<void()> const& call) {
     auto const machine = machine_; // a handler may close the link
     bool const is_nested = std::exchange(is_in_input_, true);
     at_exit const restore{[&] { is_in_input_ = is_nested; }};
-    call();
+    exclusively(call);
     flush_outputs();
     // Only the outermost input runs deferred calls, so handlers never nest.
     while (!is_nested && !deferred_.empty()) {

@@ -128,6 +128,48 @@ PEERKIT_DECL void partitioned_map::start_get(state& self, std::string_view key,
     self.link->begin(done, [&] { self.machine->get(key, self.timeout, done, done.interest()); });
 }
 
+namespace detail {
+
+/// Calls `start(index, handler)` for each of `count` calls, and completes `done` with their results.
+template <typename T, typename Start>
+void gather_results(std::size_t count, completer<std::vector<result<T>>> const& done, Start const& start) {
+    struct progress {
+        std::vector<result<T>> results;
+        std::size_t remaining;
+        completer<std::vector<result<T>>> done;
+    };
+    if (count == 0) return done(std::vector<result<T>>{});
+    auto const all = std::make_shared<progress>(progress{std::vector<result<T>>(count), count, done});
+    for (std::size_t i = 0; i < count; ++i) {
+        start(i, [all, i](result<std::optional<std::string>> outcome) {
+            if constexpr (!std::is_void_v<T>)
+                all->results[i] = std::move(outcome);
+            else if (!outcome)
+                all->results[i] = fail(outcome.error());
+            if (--all->remaining == 0) all->done(std::move(all->results));
+        });
+    }
+}
+
+} // namespace detail
+
+PEERKIT_DECL void partitioned_map::start_get_many(state& self, std::vector<std::string> const& keys,
+                                                  completer<read_results> const& done) {
+    auto const get_one = [&](std::size_t i, auto handler) {
+        self.machine->get(keys[i], self.timeout, std::move(handler), done.interest());
+    };
+    self.link->begin(done, [&] { detail::gather_results(keys.size(), done, get_one); });
+}
+
+PEERKIT_DECL void partitioned_map::start_set_many(state& self, values const& pairs, data::value_options const& options,
+                                                  completer<write_results> const& done) {
+    auto const set_one = [&](std::size_t i, auto handler) {
+        self.machine->set(pairs[i].first, as_bytes(pairs[i].second), options, self.timeout, std::move(handler),
+                          done.interest());
+    };
+    self.link->begin(done, [&] { detail::gather_results(pairs.size(), done, set_one); });
+}
+
 PEERKIT_DECL void partitioned_map::start_write(state& self, std::string_view key,
                                                std::optional<std::string> const& value,
                                                data::value_options const& options, completer<void> const& done) {

@@ -6,10 +6,13 @@
 #include <peerkit/data/detail/prefix_handlers.hpp>
 #include <peerkit/data/detail/pubsub/pubsub_machine.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
+#include <peerkit/net/detail/services/staged_messages.hpp>
 #include <peerkit/net/detail/services/topic_handlers.hpp>
 #include <peerkit/net/pubsub.hpp>
 
 #include <asio/dispatch.hpp>
+#include <asio/post.hpp>
+#include <asio/this_coro.hpp>
 
 #include <algorithm>
 #include <array>
@@ -22,7 +25,29 @@ public:
     state(std::shared_ptr<detail::data_link> host, data::topic_options const& options)
         : link{std::move(host)},
           machine{std::make_shared<data::detail::pubsub_machine>(
-              *link, options, [this](data::detail::received_batch batch) { defer_delivery(std::move(batch)); })} {}
+              *link, options, [this](data::detail::received_batch batch) { defer_delivery(std::move(batch)); })},
+          staged{options.queue_bytes / 4} {}
+
+    void publish_staged() {
+        if (link->is_closed()) return;
+        staged.drain([this](auto topic, auto payload) { static_cast<void>(machine->publish_now(topic, payload)); });
+    }
+
+    /// Publishes without a turn of the event loop, unless the caller has had its share of this one.
+    [[nodiscard]] bool try_publish_inline(outgoing_message const& outgoing) {
+        inline_bytes_ += outgoing.payload.size() + outgoing.topic.size();
+        if (inline_bytes_ > max_inline_bytes || link->now() >= inline_until_) return false;
+        auto const publish = [&] {
+            return data::detail::pubsub_machine::check(outgoing.topic, outgoing.payload).map([&] {
+                return machine->try_publish(outgoing.topic, outgoing.payload);
+            });
+        };
+        return link->change(publish).value_or(false);
+    }
+    void on_yielded() {
+        inline_bytes_ = 0;
+        inline_until_ = link->now() + max_inline_time;
+    }
 
     void report_gap(std::string_view prefix, data::topic_gap const& gap) {
         if (link->now() < next_gap_log_) return;
@@ -37,8 +62,13 @@ public:
     std::shared_ptr<detail::data_link> link;
     std::shared_ptr<data::detail::pubsub_machine> machine;
     data::detail::prefix_handlers<batch_handler> handlers;
+    detail::staged_messages staged;
+    std::shared_ptr<void> staging_backlog;
 
 private:
+    static constexpr std::size_t max_inline_bytes = std::size_t{256} << 10U;
+    static constexpr duration max_inline_time = std::chrono::microseconds{200};
+
     /// Acknowledges its batch when destroyed, which may happen on any thread.
     struct unacked_batch {
         unacked_batch(data::detail::received_batch received, state& self)
@@ -75,7 +105,8 @@ private:
         }
     }
 
-    time_point next_gap_log_ = time_point::min();
+    time_point next_gap_log_ = time_point::min(), inline_until_ = time_point::min();
+    std::size_t inline_bytes_ = 0;
 };
 
 PEERKIT_DECL void topic_batch::for_each(std::function<void(data::topic_message const&)> const& visit) const {
@@ -94,6 +125,12 @@ PEERKIT_DECL result<pubsub> pubsub::open(node_base& local_node, data::topic_opti
     auto link = detail::data_link::open(local_node, "peerkit/topics");
     if (!link) return fail(link.error());
     auto shared = std::make_shared<state>(std::move(*link), options);
+    // Registered before the machine's backlog, which then includes the staged messages.
+    shared->staging_backlog = local_node.add_backlog([&self = *shared](bool is_leaving) -> backlog_count {
+        if (is_leaving) self.staged.set_open(false);
+        self.publish_staged();
+        return [] { return std::size_t{0}; };
+    });
     shared->link->run(shared->machine);
     pubsub topics{shared, local_node.executor()};
     topics.closer_ = subscription{[shared] { shared->link->close(); }};
@@ -106,9 +143,9 @@ PEERKIT_DECL result<subscription> pubsub::subscribe(std::string_view prefix, mes
         on_gap = [&self = *state_, prefix = std::string{prefix}](data::topic_gap const& gap) {
             self.report_gap(prefix, gap);
         };
-    auto const handlers = std::make_shared<detail::topic_handlers>(detail::topic_handlers{
+    auto const handlers = std::make_shared<detail::topic_handlers>(
         std::move(on_message), std::move(on_gap),
-        [&link = *state_->link, name = detail::handler_name(prefix)] { link.report_exception(name); }});
+        [&link = *state_->link, name = detail::handler_name(prefix)] { link.report_exception(name); });
     auto batches = subscribe_batches(prefix, [handlers, &link = *state_->link](topic_batch const& batch) {
         handlers->call(batch, [&] { return !link.is_closed(); });
     });
@@ -176,10 +213,44 @@ PEERKIT_DECL void pubsub::report_gap(std::string_view prefix, data::topic_gap co
     state_->report_gap(prefix, gap);
 }
 
-PEERKIT_DECL void pubsub::start_publish(state& self, std::string topic, std::vector<std::byte> payload,
-                                        duration timeout, completer<void> const& done) {
-    self.link->begin(
-        done, [&] { self.machine->publish(std::move(topic), std::move(payload), timeout, done, done.interest()); });
+PEERKIT_DECL void pubsub::start_publish(state& self, outgoing_message outgoing, completer<void> const& done) {
+    self.link->begin(done, [&] {
+        self.machine->publish(std::move(outgoing.topic), std::move(outgoing.payload), outgoing.timeout, done,
+                              done.interest());
+    });
+}
+
+PEERKIT_DECL asio::awaitable<result<void>> pubsub::publish_from_coroutine(std::shared_ptr<state> self,
+                                                                          outgoing_message outgoing) {
+    auto const executor = co_await asio::this_coro::executor;
+    bool const is_on_node = executor == self->link->executor();
+    if (is_on_node && self->try_publish_inline(outgoing)) co_return result<void>{};
+    auto const outcome = co_await async_publish(self, self->link->executor(), std::move(outgoing), asio::use_awaitable);
+    if (is_on_node) self->on_yielded();
+    co_return outcome;
+}
+
+PEERKIT_DECL void pubsub::enable_staging() {
+    state_->staged.set_open(true);
+    state_->link->after_input = [&self = *state_](bool is_closed) {
+        if (is_closed) self.staged.set_open(false);
+    };
+}
+
+PEERKIT_DECL bool pubsub::try_stage(std::string_view topic, byte_view payload) {
+    if (!data::detail::pubsub_machine::check(topic, payload)) return false;
+    return state_->staged.try_push(topic, payload, [this] {
+        asio::post(executor_, [weak = std::weak_ptr{state_}] {
+            if (auto const self = weak.lock()) self->publish_staged();
+        });
+    });
+}
+
+PEERKIT_DECL result<void> pubsub::publish_after_staged(std::string_view topic, byte_view payload) {
+    state_->publish_staged();
+    auto const outcome = publish_now(topic, payload);
+    if (outcome) enable_staging(); // the node may have started after `open`
+    return outcome;
 }
 
 } // namespace net

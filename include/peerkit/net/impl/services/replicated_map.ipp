@@ -150,6 +150,8 @@ PEERKIT_DECL subscription replicated_map::watch_queued(std::string_view prefix,
     });
 }
 
+PEERKIT_DECL detail::reader_lock& replicated_map::allow_readers() { return state_->link->allow_readers(); }
+
 PEERKIT_DECL detail::map_backup replicated_map::backup_access() const { return {state_->link, state_->machine}; }
 
 PEERKIT_DECL void replicated_map::start_backup(state& self, std::string const& path,
