@@ -42,8 +42,8 @@ struct topic_options {
     std::size_t queue_bytes = std::size_t{4} << 20U;
     /// Size of all queues together, in bytes. At least `queue_bytes`. Waiting `publish` calls may hold as much again.
     std::size_t total_bytes = std::size_t{64} << 20U;
-    /// How long a subscriber may be unresponsive or spend handling one batch; must be positive. After that, it no longer
-    /// exerts backpressure and can lose messages. Up to 30 seconds in transit do not count.
+    /// How long a subscriber may be unresponsive or spend handling one batch; must be positive. After that, it no
+    /// longer exerts backpressure and can lose messages. Up to 30 seconds in transit do not count.
     duration stall_timeout = std::chrono::seconds{2};
     /// The members that may publish and subscribe. Empty allows all.
     std::vector<node_id> members{};

@@ -57,7 +57,7 @@ public:
                               std::size_t expected_result = 0);
     /// Sends all open batches.
     PEERKIT_DECL void flush();
-    /// Flushes once a tick passes without a new call, or after `max_linger`.
+    /// Sends a batch once a tick passes without a new call and its pipeline is idle, or after `max_linger`.
     PEERKIT_DECL void on_tick();
     void stop() { batches_.clear(); }
     /// @}

@@ -34,8 +34,9 @@ namespace data::detail {
 /// and a cursor per subscriber. For every cursor, acked <= next <= sent <= the end of the log. Its pipeline and the
 /// subscriber's credit limit the batches in flight; release 0.2 grants no credit, and so gets one at a time.
 ///
-/// To save uplink bandwidth, the subscribers of a large channel form a fan-out tree, ordered by id, in which slow and distant ancestors are bypassed. A child receives only the hash of a large batch and fetches the messages from an ancestor. The hash comes
-/// straight from the publisher, so the ancestor cannot alter them and no signature is needed.
+/// To save uplink bandwidth, the subscribers of a large channel form a fan-out tree, ordered by id, in which slow and
+/// distant ancestors are bypassed. A child receives only the hash of a large batch and fetches the messages from an
+/// ancestor. The hash comes straight from the publisher, so the ancestor cannot alter them and no signature is needed.
 class publisher {
 public:
     /// How much of a stream's tail a parent caches for its descendants.

@@ -41,7 +41,8 @@ struct received_batch {
 /// Announces this node's prefixes, and uses sequence numbers to discard retransmissions and detect gaps.
 ///
 /// At most one batch per publisher and prefix is with the application at a time. Its response is withheld until
-/// `confirm`, which is what creates backpressure. Pipelined batches wait in order, and small ones are merged. Parents in the publisher's fan-out tree also cache recent batches.
+/// `confirm`, which is what creates backpressure. Pipelined batches wait in order, and small ones are merged. Parents
+/// in the publisher's fan-out tree also cache recent batches.
 class subscriber {
 public:
     /// The maximum number of gossiped entries that hold prefixes.

@@ -29,6 +29,7 @@ public:
 
     /// The offset up to which the peer may send.
     [[nodiscard]] std::uint64_t limit() const noexcept { return read_ + window_; }
+    [[nodiscard]] std::uint64_t received() const noexcept { return received_; }
     [[nodiscard]] bool empty() const noexcept { return read_ == received_; }
     /// Whether the end of the stream has arrived, with everything before it.
     [[nodiscard]] bool is_complete() const noexcept { return end_ == received_; }

@@ -65,7 +65,7 @@ public:
     /// Ends the outgoing half, and completes once the peer's node has all of it.
     PEERKIT_DECL void finish(waiter<void> caller);
     /// Fails the pending and all later calls. The first reason sticks.
-    PEERKIT_DECL void abort(error const& reason);
+    PEERKIT_DECL void fail_with(error const& reason);
     /// @}
 
     /// @name The peer's messages
@@ -88,7 +88,8 @@ public:
     /// Returns the credit in a response, or the reason for a refusal.
     [[nodiscard]] PEERKIT_DECL static result<std::uint64_t> parse_credit(result<bytes> const& outcome);
 
-    [[nodiscard]] bool has_received_all() const noexcept { return incoming_.is_complete(); }
+    [[nodiscard]] bool is_established() const noexcept { return last_heard_ != never; }
+    [[nodiscard]] std::uint64_t received() const noexcept { return incoming_.received(); }
     [[nodiscard]] bool was_reset() const noexcept { return failure_ == data_error::stream_reset; }
     /// The offset after everything that was queued, including the end.
     [[nodiscard]] std::uint64_t written() const noexcept { return written_; }

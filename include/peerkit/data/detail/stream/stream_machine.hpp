@@ -17,7 +17,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -77,8 +76,8 @@ private:
     std::uint64_t last_listener_id_ = 0;
     std::map<stream_key, std::shared_ptr<stream_end>> streams_;
     std::map<stream_key, waiter<stream_key>> connecting_;
-    /// Streams that were closed after receiving everything, until the peer knows. Its `finish` must not fail.
-    std::set<stream_key> lingering_;
+    /// The bytes that each closed stream had received, until the peer knows. Its `finish` depends on them.
+    std::map<stream_key, std::uint64_t> lingering_;
 };
 
 } // namespace data::detail

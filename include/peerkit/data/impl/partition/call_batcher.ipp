@@ -51,7 +51,17 @@ PEERKIT_DECL void call_batcher::on_tick() {
     linger_until_ = std::min(linger_until_, now + max_linger);
     // While calls keep arriving, give the application another turn of the event loop to add more.
     if (std::exchange(has_new_calls_, false) && now < linger_until_) return group_.node().wake_at(now);
-    flush();
+    // Nagle's algorithm: without it, concurrent callers fragment into ever smaller batches.
+    for (auto it = batches_.begin(); it != batches_.end();) {
+        auto const current = it++;
+        std::shared_ptr<pipeline> const& pipe = current->second.pipe;
+        if (now >= linger_until_ || !pipe || pipe->in_flight() == 0)
+            send(std::move(batches_.extract(current).mapped()));
+    }
+    if (batches_.empty())
+        linger_until_ = never;
+    else
+        group_.node().wake_at(linger_until_);
 }
 
 PEERKIT_DECL void call_batcher::reject(ticket const& call, error const& reason) {
@@ -71,8 +81,9 @@ PEERKIT_DECL std::string_view call_batcher::check_invariants() const {
 }
 
 PEERKIT_DECL void call_batcher::send(open_batch batch) {
-    auto deliver = [handlers = std::move(batch.handlers)](result<byte_view> const& body) mutable {
+    auto deliver = [this, handlers = std::move(batch.handlers)](result<byte_view> const& body) mutable {
         deliver_results(handlers, body);
+        if (!batches_.empty()) group_.node().wake_at(group_.node().now());
     };
     using handler = group::response_handler;
     auto on_response =

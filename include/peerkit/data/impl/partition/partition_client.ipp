@@ -132,7 +132,8 @@ PEERKIT_DECL partition_client::call_pointer partition_client::dequeue(lane& rout
 PEERKIT_DECL void partition_client::send_queued(lane& route) {
     while (!route.queue.empty() && route.pipe->has_room()) {
         call_pointer const call = dequeue(route);
-        // The owners may have changed while the call waited. `on_tick` discards a cancelled call instead of retrying it.
+        // The owners may have changed while the call waited. `on_tick` discards a cancelled call instead of retrying
+        // it.
         storage_node const* const owner = choose_owner(*call);
         if (owner == nullptr || call->is_cancelled())
             wait_for_owner(call);

@@ -42,7 +42,7 @@ PEERKIT_DECL void stream_end::finish(waiter<void> caller) {
     advance();
 }
 
-PEERKIT_DECL void stream_end::abort(error const& reason) {
+PEERKIT_DECL void stream_end::fail_with(error const& reason) {
     if (!failure_) failure_ = reason;
     outgoing_.clear();
     complete_calls();
@@ -54,7 +54,7 @@ PEERKIT_DECL void stream_end::on_credit(std::uint64_t limit) {
 }
 
 PEERKIT_DECL result<msg::stream_credit_response> stream_end::on_chunk(msg::stream_chunk_request const& chunk) {
-    if (!failure_ && !incoming_.add(chunk)) abort(data_error::malformed);
+    if (!failure_ && !incoming_.add(chunk)) fail_with(data_error::malformed);
     if (failure_) return fail(data_error::stream_reset);
     on_credit(chunk.limit);
     complete_calls();
@@ -64,17 +64,18 @@ PEERKIT_DECL result<msg::stream_credit_response> stream_end::on_chunk(msg::strea
 }
 
 PEERKIT_DECL void stream_end::on_reset(msg::reset_stream_request const& reset) {
-    if (is_finishing_ && reset.was_complete) is_delivered_ = true;
-    abort(data_error::stream_reset);
+    // A peer that knows the length may close without waiting for the end.
+    if (!failure_ && reset.received == written_ - (is_finishing_ ? 1U : 0U)) is_delivered_ = true;
+    fail_with(data_error::stream_reset);
 }
 
 PEERKIT_DECL void stream_end::advance() {
     complete_calls();
-    if (failure_ || last_heard_ == never) return;
+    if (failure_ || !is_established()) return;
     time_point const now = node_.now();
     // Keepalives are datagrams, so they do not show that chunks get through.
     time_point const deadline = saturating_add(outgoing_.empty() ? last_heard_ : last_ack_, options_.timeout);
-    if (now >= deadline) return abort(data_error::stream_stalled);
+    if (now >= deadline) return fail_with(data_error::stream_stalled);
     node_.wake_at(deadline);
     if (now < retry_at_) return node_.wake_at(retry_at_);
     send_chunks(now);
@@ -121,6 +122,7 @@ PEERKIT_DECL void stream_end::complete_calls() {
             reader_.complete(fail(*failure_));
     }
     if (writer_.is_pending()) {
+        is_delivered_ = false;
         if (failure_)
             writer_.complete(fail(*failure_));
         else if (std::size_t const size = enqueue(write_buffer_); size != 0)
@@ -203,7 +205,9 @@ PEERKIT_DECL bool stream_end::on_response(result<bytes> const& outcome) {
         failures_ = 0;
         on_credit(*credit);
     } else if (credit.error() == data_error::stream_reset || credit.error() == data_error::streams_unsupported) {
-        on_reset({.was_complete = credit.error().position() == 1});
+        // The detail is one more than the bytes received, or 0 if the peer no longer knows the stream.
+        if (credit.error().position() != 0) on_reset({credit.error().position() - 1});
+        fail_with(data_error::stream_reset);
     } else {
         retry_at_ = node_.now() + retry_backoff(failures_++);
     }

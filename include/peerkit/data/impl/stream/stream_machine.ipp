@@ -66,7 +66,7 @@ PEERKIT_DECL void stream_machine::close(stream_key key) {
     auto const closed = streams_.extract(key);
     if (!closed) return;
     send_reset(key, *closed.mapped());
-    closed.mapped()->abort(data_error::stream_closed);
+    closed.mapped()->fail_with(data_error::stream_closed);
 }
 
 PEERKIT_DECL std::function<std::size_t()> stream_machine::backlog(bool is_leaving) const {
@@ -95,7 +95,7 @@ PEERKIT_DECL void stream_machine::on_event(gossip::event const& event) {
     // A restarted peer resets the next chunk or keepalive itself. Its event may come after it has opened new streams.
     if (event.kind != member_dead && event.kind != member_left && event.kind != member_removed) return;
     for (auto it = streams_.lower_bound({event.subject}); it != streams_.end() && it->first.peer == event.subject; ++it)
-        it->second->abort(data_error::stream_reset);
+        it->second->fail_with(data_error::stream_reset);
 }
 
 PEERKIT_DECL void stream_machine::on_tick() {
@@ -141,7 +141,8 @@ PEERKIT_DECL result<msg::stream_credit_response> stream_machine::handle(stream_k
         auto const open = msg::open_stream_request::parse(request.body);
         if (open && (key.id & 1U) != 0) return on_open(key, *open);
     } else if (stream == nullptr) {
-        return fail(data_error::stream_reset, lingering_.count(key));
+        auto const closed = lingering_.find(key);
+        return fail(data_error::stream_reset, closed == lingering_.end() ? 0 : closed->second + 1);
     } else if (request.kind == request_kind::stream_chunk) {
         if (auto const chunk = msg::stream_chunk_request::parse(request.body)) return stream->on_chunk(*chunk);
     } else if (auto const reset = msg::reset_stream_request::parse(request.body);
@@ -156,6 +157,9 @@ PEERKIT_DECL result<msg::stream_credit_response> stream_machine::on_open(stream_
                                                                          msg::open_stream_request const& request) {
     listener* const target = find_listener(request.name);
     if (target == nullptr) return fail(data_error::no_listener);
+    // A listener that has stopped accepting must leave room for the others.
+    std::size_t const max_backlog = options_.max_streams - options_.max_streams / 2;
+    if (target->backlog.size() >= max_backlog) return fail(data_error::stream_limit, max_backlog);
     auto const stream = add(key);
     if (!stream) return fail(stream.error());
     (*stream)->on_credit(request.limit);
@@ -176,9 +180,9 @@ PEERKIT_DECL void stream_machine::on_connected(stream_key const& key, result<std
 
 PEERKIT_DECL void stream_machine::send_reset(stream_key const& key, stream_end const& stream) {
     if (stream.was_reset()) return;
-    if (stream.has_received_all() && lingering_.size() < options_.max_streams) lingering_.insert(key);
+    if (stream.is_established() && lingering_.size() < options_.max_streams) lingering_[key] = stream.received();
     // If this is lost, the peer's next keepalive is refused instead.
-    stream.send(msg::reset_stream_request{stream.has_received_all()}, control_timeout,
+    stream.send(msg::reset_stream_request{stream.received()}, control_timeout,
                 [this, key](result<bytes> const&) { lingering_.erase(key); });
 }
 

@@ -77,13 +77,13 @@ struct stream_credit_response {
 struct reset_stream_request {
     static constexpr request_kind kind = request_kind::reset_stream;
 
-    /// It had received the whole stream. The reset may overtake the acknowledgements that say so.
-    bool was_complete = false;
+    /// The bytes that had arrived in order. The reset may overtake their acknowledgements.
+    std::uint64_t received = 0;
 
-    void write(byte_sink& out) const { out.u8(was_complete ? 1 : 0); }
+    void write(byte_sink& out) const { out.varint(received); }
     [[nodiscard]] static std::optional<reset_stream_request> parse(byte_view bytes) noexcept {
         byte_reader in{bytes};
-        reset_stream_request const request{(in.u8() & 1U) != 0};
+        reset_stream_request const request{read_varint(in)};
         return in ? std::optional{request} : std::nullopt;
     }
 };

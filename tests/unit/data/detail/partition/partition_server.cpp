@@ -61,7 +61,9 @@ TEST_CASE("a write that was delayed in the network replaces nothing newer") {
     map.on_tick();
     auto const send = [&](char const* key) {
         map.set(key, peerkit::byte_view{}, {}, 10s, [](auto const&) {});
-        for (int i = 0; i < 2; ++i) map.on_tick();
+        map.on_tick();
+        host.pass(1ms); // a batch lingers while another is in flight
+        map.on_tick();
         return host.requests.back().payload;
     };
     auto const is_accepted = [&](peerkit::data::detail::bytes const& request) {

@@ -159,3 +159,19 @@ TEST_CASE("total_bytes bounds all queues together") {
     c.publish_now(1'000, 1'000);
     CHECK(c.topics(0).counters().queued_bytes <= std::size_t{301} << 10U);
 }
+
+TEST_CASE("a subscriber that grants no credit, like release 0.2, gets one batch at a time") {
+    using namespace peerkit::data::detail;
+    tests::lone_host host;
+    pubsub_machine topics{host, {}, [](auto const&) {}};
+    REQUIRE(topics.subscribe("t"));
+    for (int i = 0; i < 20; ++i) REQUIRE(topics.publish_now("t", bytes(50'000)));
+    topics.on_tick();
+    for (std::size_t acked = 1; acked <= 5; ++acked) {
+        REQUIRE(host.requests.size() == acked);
+        peerkit::byte_sink response = group::begin_response();
+        msg::batch_response{acked, acked == 5 ? 2U : 0U}.write(response);
+        host.requests.back().then(response.take());
+    }
+    CHECK(host.requests.size() > 6);
+}

@@ -51,3 +51,22 @@ TEST_CASE("invalid pub/sub options are rejected") {
     CHECK(pubsub_machine::check({.total_bytes = 1'000}).error().field() == "total_bytes");
     CHECK(pubsub_machine::check({.stall_timeout = 0s}).error().field() == "stall_timeout");
 }
+
+TEST_CASE("a coroutine that publishes in a loop yields only now and then") {
+    tests::topic_cluster c{2};
+    auto const count_yields = [&]() -> asio::awaitable<int> {
+        auto const turns = std::make_shared<int>(0);
+        int yields = 0;
+        for (int i = 0; i < 1'000; ++i) {
+            int const before = *turns;
+            asio::post(c[0].executor(), [turns] { ++*turns; });
+            peerkit::net::or_throw(co_await c.topics(0).publish("t/a", c.next_payload(1'000)));
+            if (*turns != before) ++yields;
+        }
+        co_return yields;
+    };
+    int const yields = c.run(0, count_yields());
+    CHECK(yields > 2);
+    CHECK(yields < 20);
+    CHECK(c.has_all(1));
+}

@@ -106,3 +106,31 @@ TEST_CASE("subscriptions beyond the announcement's capacity are rejected") {
     CHECK(rejected > 7'000);
     CHECK(rejected < 8'000);
 }
+
+TEST_CASE("a subscriber orders pipelined batches, and merges those that waited") {
+    lone_subscriber s;
+    auto const pipelined = [&](std::uint64_t follows, std::uint64_t first) {
+        s.receive({.publisher_token = 7,
+                   .prefix = "t/",
+                   .acked = follows,
+                   .begin = {first, 4 * first},
+                   .count = 1,
+                   .is_pipelined = true},
+                  s.messages(first, 1));
+    };
+    s.receive({7, "t/", 0, {}, 1}, s.messages(0, 1));
+    s.receiver.confirm(s.received.at(0));
+    pipelined(3, 5);
+    pipelined(2, 2);
+    CHECK(s.received.size() == 1);
+    pipelined(1, 1);
+    CHECK(s.received.at(1).messages == s.messages(1, 2));
+    CHECK(s.host.answers.size() == 1);
+    s.receiver.confirm(s.received.at(1));
+    CHECK(s.host.answers.size() == 3);
+    CHECK(s.received.at(2).lost == 2);
+
+    for (std::uint64_t next = 6; next <= 6 + 256; ++next) pipelined(next, next);
+    CHECK(s.host.answers.size() == 4);
+    CHECK(s.host.refusal() == data_error::busy);
+}
