@@ -2,6 +2,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The examples that are built on a cluster go on when one of their processes is killed.
 import contextlib
+import filecmp
 import http.client
 import os
 import pathlib
@@ -17,6 +18,7 @@ from harness import skipping
 
 EXAMPLES = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples"))
 VALUES = 100_000 if os.environ.get("PEERKIT_FULL") == "1" else 2_560  # ten times as many as may be under way
+FILE_MEGABYTES = 1_000 if os.environ.get("PEERKIT_FULL") == "1" else 60
 
 
 def free_ports(count: int) -> list[int]:
@@ -120,6 +122,28 @@ class ClusterExamples(unittest.TestCase):
         self.assertEqual(len(answers), 10)
         for line in answers:
             self.assertRegex(line, r"^10000\d\d: 7849[89]$")
+
+    def test_a_file_transfer_resumes_after_the_receiver_is_killed(self) -> None:
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        original, copy, partial = folder / "original", folder / "copy", folder / "copy.part"
+        with original.open("wb") as file:
+            for _ in range(FILE_MEGABYTES):
+                file.write(secrets.token_bytes(1_000_000))
+        receiver = self.start("send_file", 0, "receive", str(copy))
+        sender = self.start("send_file", 1, "send", str(original))
+        while not partial.exists() or partial.stat().st_size < original.stat().st_size / 3:
+            self.assertIsNone(sender.poll())
+            time.sleep(0.005)
+        peaks = [pathlib.Path(f"/proc/{process.pid}/status").read_text() for process in (sender, receiver)]
+        receiver.kill()
+        receiver.wait()
+        kept = partial.stat().st_size
+        receiver = self.start("send_file", 0, "receive", str(copy))
+        self.assertEqual(sender.stdout.readline(), f"resuming at byte {kept}\n")
+        self.assertEqual((sender.wait(300), receiver.wait(30)), (0, 0))
+        self.assertTrue(filecmp.cmp(original, copy, shallow=False))
+        if FILE_MEGABYTES >= 1_000:
+            self.assertLess(max(int(status.split("VmHWM:")[1].split()[0]) for status in peaks), 64_000)
 
     def test_a_player_whose_process_is_killed_leaves_the_lobby(self) -> None:
         players = [self.start("lobby", number, name) for number, name in enumerate(("ann", "bob", "cy"))]
