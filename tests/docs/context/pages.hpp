@@ -19,6 +19,7 @@
 #include <peerkit/net/recorded_node.hpp>
 #include <peerkit/net/replicated_map.hpp>
 #include <peerkit/net/shared_map.hpp>
+#include <peerkit/net/thread_streams.hpp>
 #include <peerkit/peerkit.hpp>
 #include <peerkit/registry/make_strategy.hpp>
 #include <peerkit/sim/default_world.hpp>
@@ -30,11 +31,13 @@
 
 #include <asio/experimental/awaitable_operators.hpp>
 #include <asio/steady_timer.hpp>
+#include <asio/write.hpp>
 
 #include <iostream>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 namespace examples {
