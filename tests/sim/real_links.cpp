@@ -42,8 +42,8 @@ TEST_CASE("a node keeps its connections to more busy peers than max_streams") {
     c.net().set_default({50ms, 50ms});
     for (node_index i = 1; i <= peers; ++i) {
         c.calls(0, i, 2, 4s, {.size = 2'000});
-        c.calls(i, 0, 2, 4s, {.size = 2'000});
-        c.run_for(4ms); // stays within max_requests
+        if (full()) c.calls(i, 0, 2, 4s, {.size = 2'000}); // both sides dial at once
+        c.run_for(4ms);                                    // stays within max_requests
     }
     c.run_for(5s);
     CHECK(c.open_streams(0) >= peers);

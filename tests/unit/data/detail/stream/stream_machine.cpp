@@ -102,6 +102,7 @@ TEST_CASE("a stream survives packet loss and a dead connection, directly and thr
         c.net().set_default({.latency_min = 20ms, .latency_max = 40ms, .loss = 20'000});
         c.begin_transfer(3'000'000);
         c.silence_streams(1);
+        CHECK_FALSE(c.arrives(1, 2, 1500ms)); // the stall takes two seconds to detect
         CHECK(c.arrives(1, 2));
         CHECK((c[0].counters().bytes_relayed > 3'000'000) == is_relayed);
     }
@@ -110,7 +111,7 @@ TEST_CASE("a stream survives packet loss and a dead connection, directly and thr
 TEST_CASE("a reader that pauses holds the writer at the window, without a timeout") {
     stream_cluster c{{.receive_window = 100'000}};
     c.apps[1].send_and_finish(1'000'000);
-    c.run_for(2min);
+    c.run_for(122s); // between two keepalives, which would also carry credit
     CHECK_FALSE(c.apps[1].write_end);
     CHECK(c.bytes_received[2] < 105'000);
     c.apps[2].read_all();
