@@ -135,7 +135,8 @@ public:
 
     [[nodiscard]] bool knows(node_id const& other) const { return group_.find(other) != nullptr; }
     [[nodiscard]] std::shared_ptr<data::detail::anti_entropy_client> compare(node_id const& with, completion done) {
-        auto made = std::make_shared<data::detail::anti_entropy_client>(group_, store_, 0, with, std::move(done));
+        auto made = std::make_shared<data::detail::anti_entropy_client>(
+            group_, store_, 0, with, data::detail::anti_entropy_client::make_pipeline(node_), std::move(done));
         made->begin();
         return made;
     }
