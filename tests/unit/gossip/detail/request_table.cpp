@@ -133,7 +133,7 @@ TEST_CASE("a request is repeated as soon as its answer is late, but not before 1
     CHECK(by.patience(120ms) == pending_request::longest_wait);
 }
 
-TEST_CASE("a pair of members is busy when many requests are under way for long, even if datagrams are lost") {
+TEST_CASE("a sustained load prefers TCP, even under packet loss") {
     request_route by{short_id{1}, 1};
     by.under_way = request_route::many - 1;
     by.ready.resize(request_route::busy);
