@@ -60,7 +60,7 @@ struct domain_of<data::data_error> {
     using enum error_detail;
     static constexpr detail::error_row<data::data_error, internal> rows[]{
         {{}, "unknown data error"},
-        {name_in_use, "the node already has a map, listener or pub/sub instance with this name"},
+        {name_in_use, "the node already has pub/sub or streams open, or a map or listener with this name"},
         {bad_option, "an option has an invalid value"},
         {key_too_long, "the key is too long", limit},
         {value_too_large, "the value or message is too large", limit},
@@ -95,7 +95,7 @@ struct domain_of<data::data_error> {
         {stream_limit, "too many streams are open", limit},
         {stream_reset, "the peer has closed the stream or is gone"},
         {stream_stalled, "the stream timed out"},
-        {stream_closed, "the stream or listener is closed"},
+        {stream_closed, "the stream or listener is closed, or the stream was written to after finish()"},
         {operation_pending, "another read or write is in progress on this stream"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
