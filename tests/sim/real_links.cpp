@@ -35,6 +35,28 @@ TEST_CASE("a flood of small requests moves to TCP instead of overflowing the upl
     CHECK(c.suspicions() == 0);
 }
 
+TEST_CASE("a loaded connection that slows down is not bypassed with datagrams") {
+    hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
+    c.start();
+    c.net().set_default({50ms, 50ms});
+    c.calls(0, 1, 200, 10s, {.size = 800});
+    c.run_for(6s);
+    std::uint64_t const repeated = c[1].counters().requests_repeated;
+    c.net().set_link(0, 1, {900ms, 900ms});
+    c.finish();
+    CHECK(c[1].counters().requests_repeated == repeated);
+    CHECK(c.failures() == 0);
+}
+
+TEST_CASE("a load stays on UDP if the RTT is too short for packet loss to mean congestion") {
+    hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
+    c.start();
+    c.net().set_default({1ms, 1ms, peerkit::sim::percent(5)});
+    c.calls(0, 1, 10'000, 1s, {});
+    c.finish();
+    CHECK(c.failures() == 0);
+}
+
 TEST_CASE("a node keeps its connections to more busy peers than max_streams") {
     node_index const peers = full() ? 500 : 80;
     hidden_cluster c{{.open = peers + 1, .relays = 0, .hidden = 0}};

@@ -106,13 +106,17 @@ struct request_route {
 
     static constexpr std::size_t most_late = 1024;  ///< the receiver forgets the others in time
     static constexpr std::uint32_t many = 16;       ///< small requests in flight that make a pair of members busy
-    static constexpr std::uint32_t busy = 256;      ///< if so many are sent meanwhile
+    static constexpr std::uint32_t busy = 256;      ///< requests sent while busy before TCP takes over
     static constexpr std::uint32_t repetition = 32; ///< datagrams without a loss that make up for one
     static constexpr duration shortest_wait = std::chrono::milliseconds{10};
 
     /// Whether the load is high and lasting enough to need TCP's congestion control.
     [[nodiscard]] bool prefers_stream() const noexcept { return crowded >= busy; }
     [[nodiscard]] bool is_lossy() const noexcept { return lost >= 4 * repetition; }
+    /// An RTT below CoDel's target (RFC 8289) leaves no room for a standing queue, so any loss is random.
+    [[nodiscard]] bool may_be_congested() const noexcept {
+        return trip == duration{} || trip >= std::chrono::milliseconds{5};
+    }
     /// @param node_total the requests in flight to all members, which may share an uplink
     PEERKIT_DECL void note_load(std::size_t node_total) noexcept;
     PEERKIT_DECL void note_datagram(time_point now) noexcept;

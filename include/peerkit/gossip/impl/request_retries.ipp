@@ -58,7 +58,10 @@ PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) 
 PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     request_route& by = *pending_.route(r.to.short_id());
     stream_state const* const carrier = r.stream == stream_id{} ? nullptr : node.connections().find(r.stream);
-    if (carrier != nullptr && carrier->works() && carrier->flow.is_advancing(node.now(), node.numbers().probe_retry)) {
+    // Retransmitting a whole window would congest the link further, so under load only a stall justifies it.
+    bool const is_loaded = carrier != nullptr && by.prefers_stream() && by.may_be_congested();
+    duration const slack = is_loaded ? node.numbers().stream_timeout : node.numbers().probe_retry;
+    if (carrier != nullptr && carrier->works() && carrier->flow.is_advancing(node.now(), slack)) {
         r.next = node.now() + r.wait;
         return;
     }
@@ -66,7 +69,8 @@ PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     if (!r.running && r.repeated && !node.paths().relays().empty())
         node.paths().members().doubt(node, node.table().find(by.key));
     // Where a stream does not get through, a datagram may, and the other way round.
-    if (r.by_stream && r.payload.size() <= limits::datagram_payload) send_copy(node, by, r);
+    bool const may_copy = !is_loaded || r.number < by.places.low() + request_route::many;
+    if (r.by_stream && r.payload.size() <= limits::datagram_payload && may_copy) send_copy(node, by, r);
     // The waits of a request that the receiver is working on have grown already, so it spends one fewer on datagrams.
     unsigned const most_datagrams = pending_request::datagrams - (r.running ? 1U : 0U);
     if (r.tries >= most_datagrams && node.numbers().stream_fallback) r.by_stream = true;

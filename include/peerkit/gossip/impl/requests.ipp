@@ -270,8 +270,16 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
         by.this_second > node.numbers().packets_per_source / 2 && now - by.second < std::chrono::seconds{1};
     // A few small requests should not queue behind large ones.
     bool const is_busy = (by.prefers_stream() || too_many) && (by.large == 0 || by.under_way > by.large + sent_at_once);
-    // A direct UDP path beats TCP through a relay, until packet loss suggests congestion.
-    bool const prefers = is_busy && (by.is_lossy() || !is_detour(node, to, open));
+    // UDP beats TCP through a relay, and recovers from loss sooner, but must not congest the link.
+    bool const prefers = is_busy && (by.is_lossy() ? by.may_be_congested() : !is_detour(node, to, open));
+    bool const is_dialling = prefers && open == nullptr && !by.single && to != no_slot && by.dial_again <= now &&
+                             dial(node, by, to) != stream_id{};
+    auto const takes_stream = [&](pending_request const& r) {
+        // Retransmissions would crowd out the handshake, so all but the oldest wait for it.
+        if (is_dialling) return r.repeated && r.number >= by.places.low() + request_route::many;
+        // They avoid a connection that cannot report a stall.
+        return prefers && open != nullptr && (!r.repeated || open->flow.paced());
+    };
     over_stream_.clear();
     std::size_t left = 0;
     for (std::uint16_t const place : by.ready) {
@@ -280,7 +288,7 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
         bool const beyond = r.number >= by.places.low() + wire::arrived_view::window;
         if (to == no_slot || beyond) {
             r.ready = false;
-        } else if (r.by_stream || now < by.closed_until || (prefers && open != nullptr && !r.repeated)) {
+        } else if (r.by_stream || now < by.closed_until || takes_stream(r)) {
             over_stream_.push_back(place);
         } else {
             by.ready[left++] = place;
@@ -288,7 +296,6 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     }
     by.ready.resize(left);
     if (left != 0) send_datagrams(node, by, to);
-    if (prefers && open == nullptr && !by.single && to != no_slot && by.dial_again <= now) (void)dial(node, by, to);
     if (over_stream_.empty() && by.queued.empty()) return;
     if (open != nullptr) {
         by.ready = over_stream_;
@@ -330,8 +337,12 @@ PEERKIT_DECL void requests::send_frames(engine_context& node, request_route& by,
     for (std::size_t at = 0; at < by.ready.size();) {
         std::size_t const before = at;
         node.send_frame(over, [&](wire::packet_writer& packet) {
+            // No request is handled until its whole frame has arrived, which takes seconds on a slow link.
+            constexpr std::size_t max_batch = std::size_t{16} << 10U;
             write_ended(by, packet);
-            while (at < by.ready.size() && write(by, pending_.at(by.ready[at]), node.now(), packet)) ++at;
+            while (at < by.ready.size() && packet.size() < max_batch &&
+                   write(by, pending_.at(by.ready[at]), node.now(), packet))
+                ++at;
         });
         if (at == before) break;
     }
