@@ -103,6 +103,8 @@ TEST_CASE("a stream survives packet loss and a dead connection, directly and thr
         c.begin_transfer(3'000'000);
         c.silence_streams(1);
         CHECK_FALSE(c.arrives(1, 2, 1500ms)); // the stall takes two seconds to detect
+        std::size_t const before = c.apps[2].received.size();
+        CHECK(c.eventually([&] { return c.apps[2].received.size() > before; }, 4s));
         CHECK(c.arrives(1, 2));
         CHECK((c[0].counters().bytes_relayed > 3'000'000) == is_relayed);
     }
