@@ -148,6 +148,8 @@ peerkit_add_test(sim.sweep.partitioned.sequential.2171 LABELS short_sweep
     ${checked} --partitioned --operations sequential --seeds 2171)
 peerkit_add_test(sim.sweep.partitioned.overlapping.2149 LABELS short_sweep
     ${checked} --partitioned --operations overlapping --seeds 2149)
+# A probe of a member that moved while it had a tunnel.
+peerkit_add_test(sim.sweep.routers.178 LABELS short_sweep ${checked} --routers --nodes 16 --seeds 178)
 # Documented outages that the checker must accept: a new node whose seed is down, and a restored roster with a wiped node.
 foreach(seed IN ITEMS 4048 4098)
     peerkit_add_test(sim.sweep.partitioned.overlapping.${seed} LABELS short_sweep

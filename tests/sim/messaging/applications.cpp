@@ -80,8 +80,14 @@ void applications::start_call(net::node_base& node, node_index from, node_index 
     if (shape.kind == tests::call_kind::message) {
         call_recorder{cluster_, from, record, {}}.finish(error_of(node.send_message(receiver, "fast", payload)));
         if (record.error) return;
-        auto const replays = [this, to] {
-            return cluster_.up(to) ? cluster_[to].counters().refused(gossip::gossip_error::replayed) : 0;
+        auto const member = node.find(receiver);
+        auto const replays = [this, to, relay = member ? member->path.relay : peerkit::short_id{}] {
+            std::uint64_t count = 0;
+            for (node_index i = 0; i < cluster_.size(); ++i) {
+                if (cluster_.up(i) && (i == to || cluster_.id_of(i).short_id() == relay))
+                    count += cluster_[i].counters().refused(gossip::gossip_error::replayed);
+            }
+            return count;
         };
         return cluster_.after(
             500ms, [&record, replays, before = replays()] { record.met_replay_filter = replays() > before; });

@@ -224,9 +224,13 @@ PEERKIT_DECL void probing::ask_helpers(engine_context& node, probe& p) {
 
 PEERKIT_DECL void probing::dial(engine_context& node, probe& p) {
     slot const at = subject(node, p);
-    // Another port of an advertised address is only a source port, such as that of a tunnel.
+    // Another port of an advertised address is only a source port. A relay also knows those of tunnels, at any address.
     auto const is_source_port = [&](ip_endpoint const& way) {
-        return at != no_slot && membership::announcement_of(node.table()[at].record(), way).as == announced_as::address;
+        if (at == no_slot) return false;
+        wire::record_view const record = node.table()[at].record();
+        announced_as const known = membership::announcement_of(record, way).as;
+        return known == announced_as::address ||
+               (known == announced_as::nothing && node.relaying().is_willing() && way.port != record.gossip_port());
     };
     auto where = p.next_dial();
     while (where && (is_relayed(*where) || is_source_port(*where))) where = p.next_dial();
