@@ -2,11 +2,16 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # A cluster with data is upgraded from the real peerkit-node of release 0.2, one node at a time.
 """Needs PEERKIT_EXAMPLES_DIR, and builds the old daemon in release_0_2/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
+import concurrent.futures
+import functools
+import itertools
+import json
 import os
+import urllib.request
 
 from harness import skipping
 from map_operations import KEYS, OperationsCase
-from replaced_nodes import INSIDE, PROGRAM, Node, main
+from replaced_nodes import INSIDE, PATIENCE, PROGRAM, Node, main
 from two_releases import BUILD, build_release
 
 OLD = BUILD.parent / "release_0_2/peerkit-node"
@@ -46,6 +51,29 @@ class Upgrade(OperationsCase):
         self.restart(0)
         self.assertIn("upgrade it first", self.call("backup", "sessions", self.scratch / "backup", status=1))
         self.assertIn("0 keys", self.call("backup", "flags", self.scratch / "backup"))
+
+    def test_old_and_new_nodes_exchange_topics_in_order(self):
+        self.start_old(stored=False)
+        for number in 0, 1:
+            self.nodes[number].command[0] = PROGRAM
+            self.restart(number)
+        self.settle(*range(4))
+        payloads = [f"{number} " + "x" * (number * 997 % 30_000) for number in range(300)]
+
+        def receive(node, topic, subscribed):
+            with urllib.request.urlopen(f"http://127.0.0.1:{node.api}/topics?prefix={topic}", timeout=PATIENCE) as lines:
+                messages = (json.loads(line)["payload"] for line in lines if line.strip())
+                subscribed.append(next(messages))
+                return list(itertools.islice(filter("ping".__ne__, messages), len(payloads)))
+
+        for publisher in 0, 3:
+            topic, subscribed = f"from{publisher}", []
+            publish = functools.partial(self.request, "POST", f"/topics/{topic}", node=publisher)
+            with concurrent.futures.ThreadPoolExecutor(4) as pool:
+                readers = [pool.submit(receive, node, topic, subscribed) for node in self.nodes]
+                self.until(lambda publish=publish, ready=subscribed: publish(b"ping") and len(ready) == 4, "all subscribe")
+                self.assertEqual({publish(payload.encode())[0] for payload in payloads}, {200})
+                self.assertEqual([reader.result(PATIENCE) == payloads for reader in readers], [True] * 4)
 
     def test_in_memory(self):
         self.upgrade_in_turn(stored=False)
