@@ -206,6 +206,7 @@ static_assert(sim::check_simulated_node<buggy_node>());
 /// Ten nodes of which number 2 has the bug, through a crash, a goodbye and an hour of rest. What was found.
 std::string find(bug which, std::uint64_t* wrongly_dead = nullptr) {
     sim::default_nodes nodes;
+    nodes.tunables.max_connections = 0; // so that 100 leaked streams exceed the limit
     auto options = sim::options_for(nodes, 71);
     options.invariants.views_per_call = 20;
     options.intruder.packets_per_second = which == bug::chatters ? 0 : 50;
