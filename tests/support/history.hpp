@@ -96,7 +96,7 @@ struct recorded_call : call_outcome {
     bool is_unused = false;      ///< part of a group request that ended without this member's outcome
     bool under_overload = false; ///< the test drove its sender or receiver beyond a limit
 
-    bool met_replay_filter = false; ///< a `send_message` whose receiver then counted a datagram as `replayed`
+    bool met_replay_filter = false; ///< a `send_message` whose receiver or relay then counted a datagram as `replayed`
 
     unsigned handler_runs = 0;
     bool arrived_changed = false; ///< at another member, from another sender, or with other bytes

@@ -113,7 +113,7 @@ struct request_route {
     /// Whether the load is high and lasting enough to need TCP's congestion control.
     [[nodiscard]] bool prefers_stream() const noexcept { return crowded >= busy; }
     [[nodiscard]] bool is_lossy() const noexcept { return lost >= 4 * repetition; }
-    /// An RTT below CoDel's target (RFC 8289) leaves no room for a standing queue, so any loss is random.
+    /// An RTT below CoDel's target (RFC 8289) rules out a standing queue, though not a policer.
     [[nodiscard]] bool may_be_congested() const noexcept {
         return trip == duration{} || trip >= std::chrono::milliseconds{5};
     }
