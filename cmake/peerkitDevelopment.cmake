@@ -39,9 +39,9 @@ elseif(MSVC)
 endif()
 
 if(MSVC)
-    target_sources(peerkit_development INTERFACE "${PROJECT_SOURCE_DIR}/examples/process/utf8.manifest")
+    target_sources(peerkit_development INTERFACE "${PROJECT_SOURCE_DIR}/examples/programs/process/utf8.manifest")
 elseif(WIN32)
-    add_library(peerkit_manifest OBJECT "${PROJECT_SOURCE_DIR}/examples/process/utf8.rc")
+    add_library(peerkit_manifest OBJECT "${PROJECT_SOURCE_DIR}/examples/programs/process/utf8.rc")
 endif()
 
 # Fails with a sentence when a component peerkit's own programs need could not be had.

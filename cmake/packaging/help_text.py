@@ -1,5 +1,5 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Reads the commands and flags of a program from its --help, as examples/settings/command_line.cpp prints it.
+# Reads the commands and flags of a program from its --help, as examples/programs/settings/command_line.cpp prints it.
 import pathlib
 import re
 import subprocess

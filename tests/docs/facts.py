@@ -210,7 +210,7 @@ def strategies(discover: pathlib.Path) -> "list[str]":
 def routes() -> "list[str]":
     """What a node answers, as `GET /members`."""
     text = read("net/impl/api/node_api.ipp") + read("net/impl/api/data_routes.ipp")
-    text += "".join((ROOT / "examples/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp"))
+    text += "".join((ROOT / "examples/programs/node/daemon" / name).read_text() for name in ("run.cpp", "service_routes.cpp"))
     return [f"{method} {path}" for method, path in re.findall(r'(?:on|add)\(\s*"(\w+)",\s*"(/[^"]*)"', text)]
 
 

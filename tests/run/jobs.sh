@@ -14,7 +14,7 @@ job_programs() { # the programs and examples as real processes, the manual's com
     run_tests program_parts compiler short_sweep
     run_tests integration
     check "the demonstration" bash examples/demo.sh --node "$tree/examples/peerkit-node"
-    compile_each_file examples/{discover,node,registry,settings} # as the demonstration's own build does
+    compile_each_file examples/programs # as a default build does
 }
 
 job_released() { # programs, settings and stored state of earlier releases
