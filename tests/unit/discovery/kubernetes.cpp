@@ -164,6 +164,24 @@ TEST_CASE("a pod warns of a port name that the service does not have") {
     CHECK(explains(pod{}.run({.service = "peers", .port_name = "gosip"}), "no port named gosip"));
 }
 
+TEST_CASE("a pod points to the ports of a service that lacks the default port name") {
+    auto const run_with = [](std::string const& port) {
+        auto strategy =
+            discovery::kubernetes::make({.service = "db", .name_space = "lab", .server = "http://192.0.2.1"}).value();
+        std::string const body =
+            R"({"kind":"EndpointSliceList","items":[{"endpoints":[{"addresses":["192.0.2.7"]}],"ports":[)" + port +
+            "]}]}";
+        return peerkit_test::run(strategy, [&](discovery::effect const&, time_point) {
+            return std::optional{reply{discovery::http_reply{.status = 200, .body = body}}};
+        });
+    };
+    run_report const similar = run_with(R"({"name":"tcp-gossip","port":7946})");
+    REQUIRE(explains(similar, "set port_name or port to one of \"tcp-gossip\" (7946)"));
+    CHECK(similar.notices.front().level == discovery::notice::severity::warning);
+    CHECK(run_with(R"({"name":"http","port":80})").notices.at(0).level == discovery::notice::severity::info);
+    CHECK(run_with(R"({"name":"tcp-gossip","port":9000})").notices.empty());
+}
+
 TEST_CASE("outside a pod, the strategy says what is missing") {
     CHECK(explains(pod{.variables = {}}.run(), "KUBERNETES_SERVICE_HOST is not set"));
     CHECK(explains(pod{.files = {}}.run(), "automountServiceAccountToken"));

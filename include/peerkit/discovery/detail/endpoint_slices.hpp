@@ -37,6 +37,8 @@ public:
     std::size_t slices = 0;       ///< read so far
     std::size_t without_port = 0; ///< slices with pods, but without the port of that name
     std::size_t left_out = 0;     ///< endpoints with a host name or a wrong address, or beyond the limit
+    /// The ports of the last slice that counts towards `without_port`, by name.
+    std::map<std::string, std::uint64_t> other_ports;
 
 private:
     struct reader;

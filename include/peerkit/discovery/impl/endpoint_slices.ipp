@@ -46,7 +46,16 @@ struct endpoint_slices::reader {
                 named = static_cast<std::uint16_t>(number);
         }
         std::vector<element> const endpoints = list_of(slice["endpoints"]);
-        if (!named && !endpoints.empty()) ++into.without_port;
+        if (!named && !endpoints.empty()) {
+            constexpr std::size_t max_ports = 16, max_name_size = 63;
+            ++into.without_port;
+            into.other_ports.clear();
+            for (element const port : list_of(slice["ports"])) {
+                if (into.other_ports.size() == max_ports) break;
+                into.other_ports.emplace(text_of(port["name"]).substr(0, max_name_size),
+                                         value_of<std::uint64_t>(port["port"]));
+            }
+        }
         for (element const one : endpoints) read_endpoint(one, named.value_or(into.port_));
     }
 

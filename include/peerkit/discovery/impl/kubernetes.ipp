@@ -4,6 +4,7 @@
 #define PEERKIT_DISCOVERY_IMPL_KUBERNETES_IPP
 
 #include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/explain.hpp>
 #include <peerkit/core/request_target.hpp>
 #include <peerkit/discovery/detail/http_headers.hpp>
 #include <peerkit/discovery/error.hpp>
@@ -149,11 +150,26 @@ PEERKIT_DECL step kubernetes::finish() {
     std::string const service = settings_[own_name_space] + "/" + options_.service;
     if (slices_.slices == 0)
         warn(discovery_error::nobody_found, "the service " + service + " does not exist, or has no selector");
-    if (slices_.without_port != 0 && !options_.port_name.empty() &&
-        options_.port_name != kubernetes_options{}.port_name) {
-        warn({discovery_error::bad_option, 0, "port_name"}, "the service " + service + " has no port named " +
-                                                                options_.port_name + ", so this node contacts port " +
-                                                                std::to_string(options_.port));
+    if (slices_.without_port != 0 && !options_.port_name.empty()) {
+        std::string ports;
+        bool has_fallback = false, has_similar_name = false;
+        for (auto const& [name, number] : slices_.other_ports) {
+            ports.append(ports.empty() ? "; set port_name or port to one of " : ", ")
+                .append(in_quotes(name))
+                .append(" (")
+                .append(std::to_string(number))
+                .append(")");
+            has_fallback = has_fallback || number == options_.port;
+            has_similar_name = has_similar_name || name.find(options_.port_name) != name.npos;
+        }
+        bool const is_explicit = options_.port_name != kubernetes_options{}.port_name;
+        if (is_explicit || (!has_fallback && !ports.empty())) {
+            warn({discovery_error::bad_option, 0, "port_name"},
+                 "the service " + service + " has no port named " + options_.port_name +
+                     ", so this node contacts port " + std::to_string(options_.port) + ports);
+            // A service need not list the gossip port at all.
+            if (!is_explicit && !has_similar_name) told.back().level = notice::severity::info;
+        }
     }
     if (slices_.left_out != 0) {
         warn({discovery_error::left_out, slices_.left_out}, std::to_string(slices_.left_out) + " endpoints of " +
