@@ -6,7 +6,9 @@ import json
 import pathlib
 import shutil
 import subprocess
+import time
 
+from harness.certificates import make_certificate
 from harness.node_case import NodeCase
 from replaced_nodes import PATIENCE, PROGRAM, main
 
@@ -87,6 +89,53 @@ class KeptServices(NodeCase):
         self.assertEqual(self.services(), {"job": "no check has passed yet"})
         self.done("remove-service", "job")
         self.assertFalse(self.file.exists())
+
+    def test_a_check_with_a_missing_file_affects_only_its_own_service(self):
+        certificate, _ = make_certificate(self.scratch)
+        script = pathlib.Path(shutil.copy("/bin/true", self.scratch))
+        self.start(0, "--strict", "--state-dir", self.state, "--service", "sql=5432,job", "--check-service", f"job=command:{script}",
+                   "--check-interval", "1", "--check-failures", "1")
+        check = f"https://127.0.0.1:{self.nodes[0].api}/ ca_file={certificate}"
+        self.done("set-service", "web=443", "--check", check, "--keep")
+        certificate.unlink()
+        script.unlink()
+        for words in (["maintenance", "on", "sql"], ["set-service", "mail=25"], ["set-service", "web=8443"], ["reload"]):
+            self.done(*words)
+        self.assertIn("ca_file", self.done("set-service", "other", "--check", check, status=1))
+        self.restart()
+        self.until(lambda: self.services() == {"sql": "usable", "job": "No such file or directory", "web": "the check cannot use its ca_file"})
+        shutil.copy("/bin/true", script)
+        self.until(lambda: self.services()["job"] == "usable")
+
+    def test_a_report_holds_across_a_crash_and_maintenance(self):
+        self.start(0, "--state-dir", self.state, "--service", "job", "--check-service", "job=ttl:1h")
+        self.done("set-health", "job", "passing")
+        self.restart()
+        self.assertEqual(self.services(), {"job": "usable"})
+        self.done("maintenance", "on")
+        self.done("set-health", "job", "critical", "--reason", "disk")
+        self.done("maintenance", "off")
+        self.assertEqual(self.services(), {"job": "disk"})
+        (self.state / "health.json").write_text("{")
+        self.restart()
+        self.assertEqual(self.services(), {"job": "no check has passed yet"})
+
+    def test_a_restart_does_not_extend_a_report(self):
+        self.state.mkdir(mode=0o700)
+        ages = {"expired": 3601, "expiring": 3597, "fresh": 60}
+        reports = {name: {"health": "passing", "reason": "", "time_ms": int(time.time() - age) * 1000} for name, age in ages.items()}
+        (self.state / "health.json").write_text(json.dumps({"format": 1, "reports": reports}))
+        self.start(0, "--state-dir", self.state, "--service", *ages, "--check-service", *(f"{name}=ttl:1h" for name in ages))
+        self.assertNotEqual(self.services()["expired"], "usable")
+        self.until(lambda: self.services() == {"expired": "no report in time", "expiring": "no report in time", "fresh": "usable"})
+
+    def test_a_critical_report_counts_whatever_its_reason_contains(self):
+        self.start(0, "--service", "job", "--check-service", "job=ttl:1h")
+        for reason, shown in (("no space\nleft\t!\n", "no space left !"), ("\u00e9" * 40_000, "\u00e9" * 48 + "..."),
+                              (b"\x1b[1m\xff", "\\x1B[1m\\xFF"), ('"open', '"open')):
+            self.done("set-health", "job", "passing")
+            self.done("set-health", "job", "critical", "--reason", reason)
+            self.assertEqual(self.services(), {"job": shown})
 
     def test_a_node_without_a_state_directory_refuses_to_keep_a_service(self):
         self.start(0)

@@ -71,6 +71,29 @@ class ServiceChecks(NodeCase):
         web.status = 500
         self.until(lambda: self.health_at(node, "n0")["known"] == "critical")
 
+    def test_a_check_by_address_verifies_its_server_name_on_a_new_connection_each_time(self):
+        files, handshakes, hosts = make_certificate(self.scratch, "DNS:shop.example.test"), [], []
+
+        class KeepsConnections(Health):
+            protocol_version = "HTTP/1.1"
+
+            def do_GET(self):
+                hosts.append(self.headers["Host"])
+                self.send_response(204)
+                self.end_headers()
+
+        web = serve_https(self, KeepsConnections, files)
+        web.socket.context.sni_callback = lambda _socket, name, _context: handshakes.append(name)
+        node = self.start(0, "--check-interval", "1", "--check-failures", "1")
+        check = f"https://127.0.0.1:{web.server_address[1]}/ ca_file={files[0]} server_name="
+        for name in ("shop", "other"):
+            self.call("set-service", name, "--check", f"{check}{name}.example.test")
+        self.until(lambda: handshakes.count("shop.example.test") > 1 and "hostname mismatch" in self.call("services").stdout)
+        self.assertEqual(self.health_at(node, "n0"), {"shop": "passing", "other": "critical"})
+        self.assertEqual(set(hosts), {f"shop.example.test:{web.server_address[1]}"})
+        for name in ("", "shop:443", "192.0.2.7", "'a b'"):
+            self.assertIn("server_name", self.call("set-service", "bad", "--check", check + name).stderr)
+
     def test_an_api_client_can_make_a_check_use_any_client_certificate_that_the_node_can_read(self):
         certificate, key = make_certificate(self.scratch)
         web = serve_https(self, Health, (certificate, key))

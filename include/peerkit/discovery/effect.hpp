@@ -200,6 +200,8 @@ struct http_request {
     /// If not 0, the request completes after this many complete lines of the body, and the reply has only these. For
     /// replies that never end, such as event streams. If `max_bytes` is 0 as well, it completes with the head.
     std::size_t enough_lines = 0;
+    /// The host name for SNI, certificate verification and the Host header; empty: the host of `url`.
+    std::string server_name{};
     [[nodiscard]] friend bool operator==(http_request const&, http_request const&) = default;
 };
 

@@ -15,6 +15,7 @@
 #include <peerkit/net/subscription.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -31,6 +32,13 @@ struct health_change {
     service_health before = service_health::unknown;
     check_result now{};
     result<void> announced{}; ///< whether the node could announce it; if not, it tries again after the next check
+};
+
+/// A report that a `ttl_check` accepted earlier, for example before a restart.
+struct ttl_report {
+    service_health health = service_health::passing;
+    std::string reason{};
+    std::chrono::milliseconds age{};
 };
 
 /// Begins the key of the entry in which a node announces why a service is not passing. The name of the service follows.
@@ -109,6 +117,11 @@ public:
                                                 check_options const& how = {});
     [[nodiscard]] PEERKIT_DECL result<void> add(std::string_view service, ttl_check what);
     /// @}
+    /// Adds a `ttl_check` whose last report holds for the rest of its TTL. Calls the `on_change` handler as `report`
+    /// does.
+    /// @par Errors
+    /// those of `add` and `report`
+    [[nodiscard]] PEERKIT_DECL result<void> resume(std::string_view service, ttl_check what, ttl_report const& last);
 
     /// Sets the health of a service that has a `ttl_check`, for the time to live. Calls the function of `on_change`
     /// before it returns; an exception of that function reaches the caller.
@@ -137,7 +150,7 @@ private:
     struct running;
 
     [[nodiscard]] PEERKIT_DECL detail::handler_queue::options queue_options() const;
-    [[nodiscard]] PEERKIT_DECL result<void> begin(running wanted);
+    [[nodiscard]] PEERKIT_DECL result<void> begin(running wanted, duration report_age = {});
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> await_reports(std::shared_ptr<shared> self,
                                                                           std::shared_ptr<running> one);
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> follow(std::shared_ptr<shared> self,

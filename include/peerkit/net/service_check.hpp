@@ -48,13 +48,15 @@ struct pid_file_check {
 /// Any of the checks above.
 using service_check = std::variant<tcp_check, http_check, command_check, pid_file_check>;
 
-/// A check like `http_check`, over TLS. The certificate must be for the host of the URL. It needs an HTTP client, such
-/// as `http_client` of the component `http`.
+/// A check like `http_check`, over TLS. It needs an HTTP client, such as `http_client` of the component `http`. Set its
+/// `keep_alive` to zero, so that each check also tests whether the server accepts connections.
 struct https_check {
     std::string url{};     ///< "https://localhost:8443/health"
     std::string ca_file{}; ///< PEM file with the server's authority or its own certificate; empty: those of the system
     std::string cert_file{}; ///< PEM file of a client certificate; empty: none
     std::string key_file{};  ///< PEM file with the key of the client certificate
+    /// The name that the certificate must be valid for, also sent as SNI and Host; empty: the host of the URL.
+    std::string server_name{};
 };
 
 /// A check that the application feeds with `health_checks::report`. The service is critical if no report comes in time.
@@ -108,8 +110,9 @@ struct detail::braced<https_check> {
     std::string const& ca_file = defaults<https_check>().ca_file;
     std::string const& cert_file = defaults<https_check>().cert_file;
     std::string const& key_file = defaults<https_check>().key_file;
+    std::string const& server_name = defaults<https_check>().server_name;
 
-    operator https_check() const { return {url, ca_file, cert_file, key_file}; }
+    operator https_check() const { return {url, ca_file, cert_file, key_file, server_name}; }
 };
 /// @endcond
 

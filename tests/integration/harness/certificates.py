@@ -9,12 +9,12 @@ import threading
 import unittest
 
 
-def make_certificate(folder: pathlib.Path) -> tuple[pathlib.Path, pathlib.Path]:
-    """Returns the files of a self-signed certificate for 127.0.0.1, and of its key."""
+def make_certificate(folder: pathlib.Path, names: str = "IP:127.0.0.1") -> tuple[pathlib.Path, pathlib.Path]:
+    """Returns the files of a self-signed certificate, and of its key."""
     certificate, key = folder / "server.crt", folder / "server.key"
     new = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=server"]
     files = ["-keyout", str(key), "-out", str(certificate)]
-    subprocess.run([*new, *files, "-addext", "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
+    subprocess.run([*new, *files, "-addext", f"subjectAltName={names}"], check=True, capture_output=True)
     return certificate, key
 
 

@@ -134,6 +134,8 @@ void check_services(run_settings const& s, reader const& given) {
         auto const named = [&] {
             return given.find("--check-service")->values[static_cast<std::size_t>(one - all.begin())].named();
         };
+        // In a running node, this makes only its own service critical.
+        if (s.check_only && !one->file_fault.empty()) refuse(one->file_fault);
         if (s.self.find_service(service) == nullptr)
             refuse(named() + ": this node announces no service '" + service + "'; add --service " + service + "=PORT");
         if (std::any_of(all.begin(), one, [&](auto const& other) { return other.service == service; }))

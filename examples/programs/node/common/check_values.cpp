@@ -20,22 +20,27 @@ namespace {
 using namespace peerkit;
 using program_settings::trimmed;
 
-/// "https://HOST/PATH ca_file=FILE cert_file=FILE key_file=FILE"
-net::https_check read_https_check(std::string const& text, std::string const& named) {
+/// "https://HOST/PATH ca_file=FILE cert_file=FILE key_file=FILE server_name=HOST"
+net::https_check read_https_check(std::string const& text, std::string const& named, std::string& file_fault) {
     auto const words = command_words(text);
     if (!words) refuse(named + ": a quote is not closed");
     net::https_check made{.url = words->front()};
     for (std::string const& word : std::span{*words}.subspan(1)) {
         std::string const key = word.substr(0, word.find('='));
+        if (key == "server_name" && made.server_name.empty() && word.size() > key.size() + 1) {
+            made.server_name = word.substr(key.size() + 1);
+            continue;
+        }
         std::string* const file = key == "ca_file"     ? &made.ca_file
                                   : key == "cert_file" ? &made.cert_file
                                   : key == "key_file"  ? &made.key_file
                                                        : nullptr;
-        if (file == nullptr || !file->empty() || key == word)
-            refuse(named + ": after the URL, write only ca_file=FILE, cert_file=FILE and key_file=FILE, each once");
+        if (file == nullptr || !file->empty() || word.size() <= key.size() + 1)
+            refuse(named + ": after the URL, write only ca_file=FILE, cert_file=FILE, key_file=FILE and "
+                           "server_name=HOST, each once");
         *file = program_settings::at_home(word.substr(key.size() + 1));
         if (auto const why = net::pem_fault(*file, key == "key_file" ? "PRIVATE KEY" : "CERTIFICATE"))
-            refuse(std::string{named}.append(": ").append(key).append(": ").append(*why));
+            file_fault = std::string{named}.append(": ").append(key).append(": ").append(*why);
     }
     if (made.cert_file.empty() != made.key_file.empty()) refuse(named + ": write both cert_file and key_file");
     return made;
@@ -52,7 +57,7 @@ net::ttl_check read_ttl_check(std::string const& text, std::string const& named)
     return {time_to_live};
 }
 
-check_setting::kind read_check(std::string const& text, std::string const& named) {
+check_setting::kind read_check(std::string const& text, std::string const& named, std::string& file_fault) {
     std::string const kind = program_settings::lower(text.substr(0, text.find(':')));
     std::string rest{trimmed(std::string_view{text}.substr(std::min(kind.size() + 1, text.size())))};
     if (kind == "tcp") { // also tcp://HOST:PORT/
@@ -63,8 +68,8 @@ check_setting::kind read_check(std::string const& text, std::string const& named
         return net::tcp_check{std::move(rest)};
     }
     if (kind == "http") return net::http_check{kind + ":" + rest};
-    if (kind == "https") return read_https_check(kind + ":" + rest, named);
-    if (kind == "command") return net::command_check{read_program(rest, named)};
+    if (kind == "https") return read_https_check(kind + ":" + rest, named, file_fault);
+    if (kind == "command") return net::command_check{read_program(rest, named, &file_fault)};
     if (kind == "ttl") return read_ttl_check(rest, named);
     if (kind == "pid") {
         bool const is_quoted = program_settings::is_quoted(rest);
@@ -76,10 +81,11 @@ check_setting::kind read_check(std::string const& text, std::string const& named
 }
 
 check_setting read_valid_check(std::string service, std::string text, std::string const& named) {
-    check_setting::kind how = read_check(text, named);
+    std::string file_fault;
+    check_setting::kind how = read_check(text, named, file_fault);
     if (auto const valid = std::visit([](auto const& one) { return net::check(one); }, how); !valid)
         refuse(named, valid.error());
-    return {std::move(service), std::move(text), std::move(how)};
+    return {std::move(service), std::move(text), std::move(how), std::move(file_fault)};
 }
 
 std::vector<std::string> files_of(check_setting::kind const& how) {

@@ -83,6 +83,7 @@ struct check_setting {
     std::string service{};
     std::string text{}; ///< as the user wrote it
     kind how{};
+    std::string file_fault{}; ///< why a file or program that it needs could not be used when it was read
 };
 
 /// Which services the node checks, and how.

@@ -83,7 +83,7 @@ service read_service(value const& v) {
     return {std::move(name), *port, std::move(info)};
 }
 
-std::vector<std::string> read_program(std::string_view text, std::string const& named) {
+std::vector<std::string> read_program(std::string_view text, std::string const& named, std::string* file_fault) {
     auto words = command_words(text);
     if (!words) refuse(named + ": a quote is not closed; within double quotes, write \\\" and \\\\ for \" and \\");
     if (words->empty() || words->front().empty()) refuse(named + ": names no program");
@@ -98,9 +98,12 @@ std::vector<std::string> read_program(std::string_view text, std::string const& 
     // A path with an apostrophe, and another apostrophe further on.
     if (auto plain = peerkit::detail::split_command(text, false); plain && process::try_program(plain->front()) == 0)
         return std::move(*plain);
-    refuse(named + ": the program " + program_settings::shown(words->front()) +
-           " cannot be run: " + std::strerror(why) +
-           "; write a path or a name in PATH, and put the program and its arguments into one pair of quotes");
+    std::string fault =
+        named + ": the program " + program_settings::shown(words->front()) + " cannot be run: " + std::strerror(why) +
+        "; write a path or a name in PATH, and put the program and its arguments into one pair of quotes";
+    if (file_fault == nullptr) refuse(fault);
+    *file_fault = std::move(fault);
+    return std::move(*words);
 }
 
 std::string doubt_about_program(std::vector<std::string> const& argv) {

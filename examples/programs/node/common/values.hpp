@@ -24,7 +24,9 @@ check_setting read_service_check(program_settings::value const& v);
 /// The check that a command gives a service, such as "ttl:30s". None for "none" and for an empty text.
 std::optional<check_setting> read_added_check(std::string const& service, std::string const& text);
 /// The program and its arguments. Blanks separate them, outside of quotes. No shell reads them.
-std::vector<std::string> read_program(std::string_view text, std::string const& named);
+/// @param file_fault if given, receives the reason that the program cannot be run, which is otherwise thrown
+std::vector<std::string> read_program(std::string_view text, std::string const& named,
+                                      std::string* file_fault = nullptr);
 /// "10.0.0.0/8"
 peerkit::ip_prefix read_subnet(program_settings::value const& v);
 /// An address, with or without a port, where others reach this node

@@ -41,7 +41,8 @@ std::vector<service> own_services::sources::services(description const& announce
 }
 
 own_services::own_services(run_settings const& settings, reporter const& log)
-    : log_{log}, file_{settings.state_directory}, now_{settings.self.services, settings.checks, file_.load()} {
+    : log_{log}, file_{settings.state_directory}, reports_{settings.state_directory, log},
+      now_{settings.self.services, settings.checks, file_.load()} {
     description all{.name = "node", .services = at_start()};
     if (auto const ok = normalize(all); !ok) refuse("--service, with the services that --keep has kept", ok.error());
 }
@@ -50,7 +51,7 @@ std::vector<service> own_services::at_start() const { return now_.services({}); 
 
 void own_services::start(net::node_base& of) {
     node_ = &of;
-    checks_.emplace(of, log_);
+    checks_.emplace(of, reports_, log_);
     // Other members give back the entries of an earlier run. Such a reason would keep a service out of use.
     of.on_entry(net::health_reason_prefix, [this](net::entry_change const& change) {
         if (change.owner == node_->id() && !change.erased)
@@ -82,6 +83,7 @@ void own_services::report(std::string const& service, service_health health, std
     auto const check = now_.check_of(service);
     if (!check || !std::holds_alternative<net::ttl_check>(check->how))
         refuse("the service " + service + " takes no reports; give it a check such as ttl:30s");
+    reports_.record(service, health, std::string{reason}, std::get<net::ttl_check>(check->how).time_to_live);
     if (now_.changes.maintenance_of(service) != nullptr) return;
     if (auto const ok = checks_->report(service, health, reason); !ok) refuse("the report", ok.error());
 }
@@ -124,6 +126,11 @@ void own_services::follow() {
         auto check = now_.check_of(one.name);
         if (check && now_.changes.maintenance_of(one.name) == nullptr) wanted.services.push_back(std::move(*check));
     }
+    reports_.retain([&](std::string const& name) {
+        auto const check = now_.check_of(name);
+        return node_->self().find_service(name) != nullptr && check &&
+               std::holds_alternative<net::ttl_check>(check->how);
+    });
     checks_->run_only(std::move(wanted));
     for (service const& one : all) announce_reason(one.name);
 }

@@ -40,8 +40,11 @@ public:
     /// Lets `edit` work on a copy of the changes, then stores and announces them. @throws refusal
     void change(std::function<void(service_changes&)> const& edit);
 
-    /// Takes the report of a program whose service has a check `ttl`. In maintenance it has no effect. @throws refusal
+    /// Takes the report of a program whose service has a check `ttl`. In maintenance it takes effect afterwards.
+    /// @throws refusal
     void report(std::string const& service, peerkit::service_health health, std::string_view reason);
+    /// Call it before the process exits.
+    void save_reports() { reports_.flush(); }
 
 private:
     /// Everything that the services follow from.
@@ -63,6 +66,7 @@ private:
 
     reporter const& log_;
     kept_services file_;
+    health_reports reports_;
     sources now_;
     peerkit::net::node_base* node_ = nullptr;
     std::optional<service_checks> checks_;

@@ -98,6 +98,7 @@ public:
         schedule_members();
         count();
         loop_.run();
+        services_->save_reports();
         if (data_->report_sole_copies(reporter_) && code_ == exit_ok) code_ = exit_sole_copy;
         if (recorder_ && !write_recording() && code_ == exit_ok) code_ = exit_failed;
         return code_;

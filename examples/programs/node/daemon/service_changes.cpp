@@ -81,16 +81,23 @@ maintenance const* service_changes::maintenance_of(std::string const& service) c
     return of_node && !exempt.contains(service) ? &*of_node : nullptr;
 }
 
-std::optional<std::string> kept_services::read() const {
-    std::string const path = directory_ + "/" + file_name;
+std::optional<std::string> read_service_file(std::string const& directory, char const* name) {
+    std::string const path = directory + "/" + name;
     std::error_code failure;
-    if (directory_.empty() || (!std::filesystem::exists(process::path_of(path), failure) && !failure))
+    if (directory.empty() || (!std::filesystem::exists(process::path_of(path), failure) && !failure))
         return std::nullopt;
     return program_settings::read_file(path, "--state-dir");
 }
 
+result<void> write_service_file(std::string const& directory, char const* name, std::string const& text) {
+    auto const place = store::state_directory::open(directory, "services.lock");
+    if (!place) return fail(place.error());
+    if (!text.empty()) return place->replace(name, name, text);
+    return place->remove(name).and_then([&] { return place->sync(); });
+}
+
 service_changes kept_services::load() {
-    auto const text = read();
+    auto const text = read_service_file(directory_, file_name);
     if (!text) return {};
     try {
         simdjson::dom::parser parser;
@@ -105,13 +112,10 @@ service_changes kept_services::load() {
 
 void kept_services::save(service_changes const& all) {
     std::string text = kept_text(all);
-    if (text == text_ && (!last_save_failed_ || read().value_or("") == text)) return;
+    if (text == text_ && (!last_save_failed_ || read_service_file(directory_, file_name).value_or("") == text)) return;
     if (directory_.empty()) refuse("the node has no --state-dir, so it cannot keep this change");
     if (find_invalid_utf8(text)) refuse("a text that the node keeps has to be UTF-8");
-    auto const place = store::state_directory::open(directory_, "services.lock");
-    result<void> done = place ? result<void>{} : fail(place.error());
-    if (done) done = text.empty() ? place->remove(file_name) : place->replace(file_name, file_name, text);
-    if (done) done = place->sync();
+    result<void> const done = write_service_file(directory_, file_name, text);
     last_save_failed_ = !done;
     if (!done) throw refusal{exit_failed, directory_ + "/" + file_name + ": " + done.error().message()};
     text_ = std::move(text);

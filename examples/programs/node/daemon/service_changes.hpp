@@ -35,6 +35,12 @@ struct service_changes {
     [[nodiscard]] maintenance const* maintenance_of(std::string const& service) const;
 };
 
+/// Returns nothing only if the file does not exist, or there is no state directory. @throws refusal
+[[nodiscard]] std::optional<std::string> read_service_file(std::string const& directory, char const* name);
+/// Replaces a file durably, or removes it if `text` is empty.
+[[nodiscard]] peerkit::result<void> write_service_file(std::string const& directory, char const* name,
+                                                       std::string const& text);
+
 /// The file services.json in a state directory. It exists only while there are changes to keep.
 class kept_services {
 public:
@@ -47,9 +53,6 @@ public:
     void save(service_changes const& all);
 
 private:
-    /// Returns nothing only if the file does not exist. @throws refusal
-    [[nodiscard]] std::optional<std::string> read() const;
-
     std::string directory_;
     std::string text_;              ///< of the file; empty: there is none
     bool last_save_failed_ = false; ///< it may have changed the file nevertheless

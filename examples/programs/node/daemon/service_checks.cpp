@@ -32,7 +32,8 @@ bool has(check_settings const& all, check_setting const& wanted) {
 
 } // namespace
 
-service_checks::service_checks(net::node_base& of, reporter const& log) : node_{of}, log_{log}, checks_{of} {
+service_checks::service_checks(net::node_base& of, health_reports const& reports, reporter const& log)
+    : node_{of}, reports_{reports}, log_{log}, checks_{of} {
     checks_.on_change([&log](net::health_change const& change) {
         bool const well = change.now.health == service_health::passing;
         log.log(well ? log_level::info : log_level::warning, describe(change));
@@ -59,9 +60,17 @@ void service_checks::run_only(check_settings wanted) {
 result<void> service_checks::begin(check_setting const& one, check_settings const& timing) {
     net::check_options const how{
         .every = timing.interval, .timeout = timing.timeout, .failures = timing.failures, .announce_reason = true};
-    if (auto const* const reported = std::get_if<net::ttl_check>(&one.how)) return checks_.add(one.service, *reported);
+    if (auto const* const reported = std::get_if<net::ttl_check>(&one.how)) {
+        auto const last = reports_.last(one.service);
+        if (last && checks_.resume(one.service, *reported, *last)) return {};
+        return checks_.add(one.service, *reported);
+    }
+    if (!one.file_fault.empty())
+        log_.log(log_level::warning,
+                 "the service " + one.service + " fails its check until this is fixed: " + one.file_fault);
+    // A reused connection would hide a server that no longer accepts new ones.
     if (auto const* const https = std::get_if<net::https_check>(&one.how))
-        return checks_.add(one.service, *https, net::http_client{node_.executor()}, how);
+        return checks_.add(one.service, *https, net::http_client{node_.executor(), {.keep_alive = {}}}, how);
     return checks_.add(one.service, std::get<net::service_check>(one.how), how);
 }
 

@@ -3,6 +3,8 @@
 #ifndef PEERKIT_NODE_SERVICE_CHECKS_HPP
 #define PEERKIT_NODE_SERVICE_CHECKS_HPP
 
+#include "health_reports.hpp"
+
 #include <node/common/report.hpp>
 #include <node/common/settings.hpp>
 
@@ -16,8 +18,8 @@ namespace node_program {
 
 class service_checks {
 public:
-    /// The node has to be started. Both have to outlive this.
-    service_checks(peerkit::net::node_base& of, reporter const& log);
+    /// The node has to be started. All three have to outlive this.
+    service_checks(peerkit::net::node_base& of, health_reports const& reports, reporter const& log);
 
     /// Runs these checks, and ends all others. One that has not changed goes on.
     void run_only(check_settings wanted);
@@ -31,6 +33,7 @@ private:
     [[nodiscard]] peerkit::result<void> begin(check_setting const& one, check_settings const& timing);
 
     peerkit::net::node_base& node_;
+    health_reports const& reports_;
     reporter const& log_;
     peerkit::net::health_checks checks_;
     check_settings running_;

@@ -9,7 +9,9 @@
 #include <peerkit/core/flag_text.hpp>
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/core/name_list.hpp>
+#include <peerkit/core/utf8.hpp>
 
+#include <algorithm>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -37,6 +39,16 @@ struct service_call {
     }
 };
 
+/// Reduces any text, such as a job's error output, to a valid reason. Rejecting it would leave the service passing.
+std::string short_reason(std::string_view text) {
+    std::string line{program_settings::trimmed(text)};
+    std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+    line = printable(line);
+    if (line.size() <= longest_reason) return line;
+    line.resize(longest_reason - 3);
+    return line.substr(0, find_invalid_utf8(line).value_or(line.size())) + "...";
+}
+
 net::api_answer not_offered(std::string_view pattern) {
     return {404, net::error_json("this node has no service" + (pattern == "*" ? "" : " " + in_quotes(pattern)))};
 }
@@ -62,8 +74,11 @@ public:
         services_.change([&](service_changes& all) {
             added_service& one = all.added[call.name];
             one.is = read_service({call.name + "=" + std::string{call.body}, "the service"});
-            if (auto const check = call.target.find("check")) one.check = *check;
-            (void)read_added_check(call.name, one.check);
+            if (auto const text = call.target.find("check")) {
+                one.check = *text;
+                if (auto const check = read_added_check(call.name, one.check); check && !check->file_fault.empty())
+                    refuse(check->file_fault);
+            }
             one.is_kept = is_kept = is_kept || one.is_kept;
             all.removed.erase(call.name);
         });
@@ -122,11 +137,11 @@ public:
     /// The body is a health, and then perhaps a reason. An empty one means "passing".
     [[nodiscard]] net::api_answer report(service_call const& call) const {
         if (node_.self().find_service(call.name) == nullptr) return not_offered(call.name);
-        std::string_view const word = call.body.substr(0, call.body.find_first_of(" :"));
+        std::string_view const word = call.body.substr(0, call.body.find_first_of(" :\t\r\n"));
         std::string_view const reason = call.body.substr(std::min(word.size() + 1, call.body.size()));
         for (auto const health : {service_health::passing, service_health::warning, service_health::critical}) {
             if (!call.body.empty() && program_settings::lower(word) != to_string(health)) continue;
-            services_.report(call.name, health, program_settings::trimmed(reason));
+            services_.report(call.name, health, short_reason(reason));
             return changed({call.name});
         }
         refuse(in_quotes(word) + " is not a health; write passing, warning or critical, and then a reason");

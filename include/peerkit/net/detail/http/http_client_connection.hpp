@@ -26,6 +26,7 @@ struct tls_files {
     std::string authorities; ///< empty: those that the system trusts
     std::string certificate; ///< empty: none is shown
     std::string key;
+    std::string server_name{}; ///< what the certificate must be valid for; empty: the host
     [[nodiscard]] friend bool operator==(tls_files const&, tls_files const&) = default;
 };
 

@@ -50,6 +50,8 @@ struct http_origin {
     [[nodiscard]] PEERKIT_DECL std::string host() const;
     /// The host as the Host header names it: with the port if the scheme has another one.
     [[nodiscard]] PEERKIT_DECL std::string authority() const;
+    /// The same scheme and port under another host name. An empty name changes nothing.
+    [[nodiscard]] PEERKIT_DECL http_origin renamed(std::string_view name) const;
 
     [[nodiscard]] friend bool operator==(http_origin const&, http_origin const&) = default;
 };

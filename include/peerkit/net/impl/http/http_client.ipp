@@ -69,7 +69,8 @@ PEERKIT_DECL asio::awaitable<result<void>> http_client_connection::open(std::sha
     if (to.secure) {
         asio::error_code ec;
         tls_ = std::make_shared<tls_stream>(socket_, *context);
-        if (!tls_->expect_host(to)) co_return fail(discovery_error::bad_option, 0, "http url");
+        if (!tls_->expect_host(to.renamed(files.server_name)))
+            co_return fail(discovery_error::bad_option, 0, "http url");
         co_await tls_->async_handshake(tls_stream::client, asio::redirect_error(asio::use_awaitable, ec));
         if (ec) co_return fail(tls_->failure(ec));
     }
@@ -158,8 +159,9 @@ struct http_client::shared {
         co_await mine.turn.wait();
         if (stop->stopped()) co_return fail(cancelled);
 
-        tls_files const files{what.ca_file, what.cert_file, what.key_file};
-        std::string const text = http_request_text(what, origin.authority(), options.keep_alive.count() > 0);
+        tls_files const files{what.ca_file, what.cert_file, what.key_file, what.server_name};
+        std::string const text =
+            http_request_text(what, origin.renamed(what.server_name).authority(), options.keep_alive.count() > 0);
         // Whether a lost request was carried out cannot be known. So only those that change nothing are sent on a
         // connection that the server may be closing.
         if (what.method == discovery::http_method::get) connection = take(origin, files);

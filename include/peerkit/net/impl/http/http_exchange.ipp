@@ -57,6 +57,12 @@ PEERKIT_DECL std::string http_origin::authority() const {
     return text;
 }
 
+PEERKIT_DECL http_origin http_origin::renamed(std::string_view name) const {
+    http_origin copy = *this;
+    copy.where = endpoint::parse(name, where.port()).value_or(where);
+    return copy;
+}
+
 PEERKIT_DECL result<void> check_http_request(discovery::http_request const& request) {
     using discovery::discovery_error;
     constexpr std::size_t most_headers = 64, longest = 8 * 1024;
@@ -66,6 +72,11 @@ PEERKIT_DECL result<void> check_http_request(discovery::http_request const& requ
     for (std::size_t i = 0; i < request.target.size(); ++i) {
         auto const c = static_cast<unsigned char>(request.target[i]);
         if (c <= 0x20 || c >= 0x7f || c == '#') return fail(discovery_error::bad_option, i, "http target");
+    }
+    if (std::string const& name = request.server_name; !name.empty()) {
+        auto const host = endpoint::parse(name);
+        if (!host || !host->is_host_name() || name.find_first_of(": \t\r\n") != name.npos)
+            return fail(discovery_error::bad_option, 0, "server_name: write a host name without a port");
     }
     if (request.headers.size() > most_headers) {
         return fail(discovery_error::bad_option, most_headers, "http header");

@@ -98,7 +98,7 @@ inline void trust_system(asio::ssl::context& context) {
 [[nodiscard]] inline result<tls_context> tls_context_for(tls_files const& files, tls_trust& trust) {
     using asio::ssl::context;
     auto const now = std::chrono::steady_clock::now();
-    bool const of_system = files == tls_files{};
+    bool const of_system = files.authorities.empty() && files.certificate.empty() && files.key.empty();
     if (of_system && now < trust.until) return std::static_pointer_cast<context>(trust.context);
 
     auto const made = std::make_shared<context>(context::tls_client);

@@ -13,6 +13,7 @@
 
 #include <asio/co_spawn.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <map>
@@ -32,12 +33,20 @@ inline std::string reason_text(error const& why) {
     if (why == discovery_error::command_failed) return "exit status " + std::to_string(why.position());
     if (why == discovery_error::timed_out) return "no answer in time";
     if (why == net_error::no_report) return "no report in time";
+    if (why == discovery_error::bad_option) return "the check cannot use its " + std::string{why.field()};
     if (std::error_code const of_system = why.system_code()) return of_system.message();
     bool const field_says_more = why == discovery_error::untrusted_server || why == discovery_error::unavailable;
     return std::string{field_says_more && !why.field().empty() ? why.field() : why.sentence()};
 }
 
 inline constexpr std::string_view not_passed_yet = "no check has passed yet";
+inline constexpr check_options ttl_check_options{.failures = 1, .announce_reason = true};
+
+inline result<void> check_report(service_health health, std::string_view reason) {
+    constexpr std::size_t longest_reason = 100;
+    if (health == service_health::unknown) return fail(core_error::out_of_range, 0, "health");
+    return check_text(reason, longest_reason, "reason");
+}
 
 } // namespace detail
 
@@ -160,10 +169,22 @@ PEERKIT_DECL result<void> health_checks::add(std::string_view service, https_che
 }
 
 PEERKIT_DECL result<void> health_checks::add(std::string_view service, ttl_check what) {
-    return begin({std::string{service}, what, {.failures = 1, .announce_reason = true}});
+    return begin({std::string{service}, what, detail::ttl_check_options});
 }
 
-PEERKIT_DECL result<void> health_checks::begin(running wanted) {
+PEERKIT_DECL result<void> health_checks::resume(std::string_view service, ttl_check what, ttl_report const& last) {
+    if (auto const valid = check(what); !valid) return valid;
+    if (auto const valid = detail::check_report(last.health, last.reason); !valid) return valid;
+    auto const self = shared_;
+    auto const age = std::clamp(last.age, {}, what.time_to_live);
+    auto const added = begin({std::string{service}, what, detail::ttl_check_options}, age);
+    auto const found = self->all.find(service);
+    if (!added || age == what.time_to_live || found == self->all.end()) return added;
+    auto const resumed = found->second;
+    return self->take(*resumed, {last.health, {}, last.reason});
+}
+
+PEERKIT_DECL result<void> health_checks::begin(running wanted, duration report_age) {
     constexpr std::chrono::milliseconds apart{100};
     if (!shared_->node) return fail(net_error::stopped);
     if (auto const ready = shared_->node->check_running(); !ready) return ready;
@@ -181,7 +202,7 @@ PEERKIT_DECL result<void> health_checks::begin(running wanted) {
     bool const takes_reports = reported != nullptr;
     time_point const now = shared_->clock.now();
     wanted.schedule = {wanted.how, now + apart * shared_->all.size()};
-    if (takes_reports) wanted.expires = now + reported->time_to_live;
+    if (takes_reports) wanted.expires = now + reported->time_to_live - report_age;
     auto const one = std::make_shared<running>(std::move(wanted));
     shared_->all.emplace(one->service, one);
     asio::co_spawn(shared_->node->executor(), takes_reports ? await_reports(shared_, one) : follow(shared_, one),
@@ -196,13 +217,11 @@ PEERKIT_DECL result<void> health_checks::begin(running wanted) {
 
 PEERKIT_DECL result<void> health_checks::report(std::string_view service, service_health health,
                                                 std::string_view reason) {
-    constexpr std::size_t longest_reason = 100;
     auto const self = shared_;
     auto const found = self->all.find(service);
     if (found == self->all.end() || !std::holds_alternative<ttl_check>(found->second->what))
         return fail(core_error::not_found, 0, "service with a ttl_check");
-    if (health == service_health::unknown) return fail(core_error::out_of_range, 0, "health");
-    if (auto const ok = check_text(reason, longest_reason, "reason"); !ok) return ok;
+    if (auto const valid = detail::check_report(health, reason); !valid) return valid;
     auto const one = found->second;
     one->expires = self->clock.now() + std::get<ttl_check>(one->what).time_to_live;
     return self->take(*one, {health, {}, std::string{reason}});

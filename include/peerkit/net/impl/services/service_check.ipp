@@ -193,7 +193,10 @@ PEERKIT_DECL result<void> check(service_check const& what, check_options const& 
 }
 
 PEERKIT_DECL result<void> check(https_check const& what, check_options const& how) {
-    if (auto const asked = detail::request_for(what.url, "https://"); !asked) return fail(asked.error());
+    auto asked = detail::request_for(what.url, "https://");
+    if (!asked) return fail(asked.error());
+    asked->server_name = what.server_name;
+    if (auto const valid = check_http_request(*asked); !valid) return valid;
     if (what.cert_file.empty() != what.key_file.empty())
         return fail(core_error::empty, 0, what.key_file.empty() ? "key_file" : "cert_file");
     return detail::check_timing(how);
@@ -210,6 +213,7 @@ PEERKIT_DECL asio::awaitable<check_result> detail::run_https_check(std::shared_p
     asked->ca_file = std::move(what.ca_file);
     asked->cert_file = std::move(what.cert_file);
     asked->key_file = std::move(what.key_file);
+    asked->server_name = std::move(what.server_name);
     asked->max_bytes = 0; // the status counts, not the body
     asked->enough_lines = 1;
     auto const reply = co_await client.request(std::move(stop), std::move(*asked));
