@@ -595,11 +595,17 @@ set(peerkit_net_headers
 set(peerkit_api_headers
     peerkit/net/detail/api/api_guard.hpp
     peerkit/net/detail/api/api_router.hpp
+    peerkit/net/detail/api/attached_map.hpp
     peerkit/net/detail/api/data_routes.hpp
     peerkit/net/detail/api/data_streams.hpp
     peerkit/net/detail/api/event_followers.hpp
+    peerkit/net/detail/api/key_request.hpp
+    peerkit/net/detail/api/listings.hpp
+    peerkit/net/detail/api/map_feeds.hpp
     peerkit/net/detail/api/member_choice.hpp
     peerkit/net/detail/api/member_survey.hpp
+    peerkit/net/detail/api/paged_response.hpp
+    peerkit/net/detail/api/topic_feed.hpp
     peerkit/net/event_writer.hpp
     peerkit/net/impl/api/page_text.hpp
     peerkit/net/node_api.hpp

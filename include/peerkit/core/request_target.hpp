@@ -36,7 +36,8 @@ inline void append_escaped(std::string_view value, std::string& to) {
 }
 
 /// @param plus what a plus sign stands for @param offset of the text in the target
-[[nodiscard]] inline result<std::string> unescape(std::string_view text, char plus, std::size_t offset) {
+[[nodiscard]] inline result<std::string> unescape(std::string_view text, char plus, std::size_t offset,
+                                                  bool is_binary = false) {
     std::string made;
     made.reserve(text.size());
     for (std::size_t i = 0; i < text.size(); ++i) {
@@ -49,7 +50,7 @@ inline void append_escaped(std::string_view value, std::string& to) {
             c = static_cast<char>(high << 4U | low);
             i += 2;
         }
-        if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f)
+        if ((static_cast<unsigned char>(c) < 0x20 || c == 0x7f) && !is_binary)
             return fail(core_error::bad_character, offset + i, "control character");
         made.push_back(c);
     }
@@ -79,36 +80,10 @@ public:
     /// @par Errors
     /// `bad_character` with the offset of what is no path or no valid escape; `duplicate_key` with the offset of a
     /// parameter that occurs twice; `too_long` with the length of the target or the number of parameters.
-    [[nodiscard]] static result<request_target> parse(std::string_view target) {
-        request_target made;
-        if (target.size() > max_size) return fail(core_error::too_long, target.size(), "URL");
-        if (!target.starts_with('/')) return fail(core_error::bad_character, 0, "path");
-        std::size_t const question = target.find('?');
-        // A base address that ends with a slash gives "//health".
-        std::size_t const begin = std::min(target.find_first_not_of('/'), target.size()) - 1;
-        auto path = detail::unescape(target.substr(0, question).substr(begin), '+', begin);
-        if (!path) return fail(path.error());
-        made.path_ = std::move(*path);
-        if (question == target.npos) return made;
-        for (std::size_t at = question + 1; at <= target.size();) {
-            std::size_t const end = std::min(target.find('&', at), target.size());
-            std::string_view const part = target.substr(at, end - at);
-            if (!part.empty()) {
-                if (made.parameters_.size() == max_parameters)
-                    return fail(core_error::too_long, max_parameters + 1, "parameters");
-                std::size_t const equals = std::min(part.find('='), part.size());
-                auto name = detail::unescape(part.substr(0, equals), ' ', at);
-                if (!name) return fail(name.error());
-                auto value =
-                    detail::unescape(equals < part.size() ? part.substr(equals + 1) : "", ' ', at + equals + 1);
-                if (!value) return fail(value.error());
-                if (made.find(*name)) return fail(core_error::duplicate_key, at, "parameter; give it once");
-                made.parameters_.emplace_back(std::move(*name), std::move(*value));
-            }
-            at = end + 1;
-        }
-        return made;
-    }
+    [[nodiscard]] static result<request_target> parse(std::string_view target) { return decode(target, false); }
+    /// Like `parse`, for a target that carries arbitrary bytes: the path and values may decode to control characters,
+    /// and the size limit is doubled.
+    [[nodiscard]] static result<request_target> parse_binary(std::string_view target) { return decode(target, true); }
 
     /// Returns the path.
     [[nodiscard]] std::string_view path() const noexcept { return path_; }
@@ -127,6 +102,38 @@ public:
     }
 
 private:
+    [[nodiscard]] static result<request_target> decode(std::string_view target, bool is_binary) {
+        request_target made;
+        if (target.size() > (is_binary ? 2 * max_size : max_size))
+            return fail(core_error::too_long, target.size(), "URL");
+        if (!target.starts_with('/')) return fail(core_error::bad_character, 0, "path");
+        std::size_t const question = target.find('?');
+        // A base address that ends with a slash gives "//health".
+        std::size_t const begin = std::min(target.find_first_not_of('/'), target.size()) - 1;
+        auto path = detail::unescape(target.substr(0, question).substr(begin), '+', begin, is_binary);
+        if (!path) return fail(path.error());
+        made.path_ = std::move(*path);
+        if (question == target.npos) return made;
+        for (std::size_t at = question + 1; at <= target.size();) {
+            std::size_t const end = std::min(target.find('&', at), target.size());
+            std::string_view const part = target.substr(at, end - at);
+            if (!part.empty()) {
+                if (made.parameters_.size() == max_parameters)
+                    return fail(core_error::too_long, max_parameters + 1, "parameters");
+                std::size_t const equals = std::min(part.find('='), part.size());
+                auto name = detail::unescape(part.substr(0, equals), ' ', at);
+                if (!name) return fail(name.error());
+                auto value = detail::unescape(equals < part.size() ? part.substr(equals + 1) : "", ' ', at + equals + 1,
+                                              is_binary);
+                if (!value) return fail(value.error());
+                if (made.find(*name)) return fail(core_error::duplicate_key, at, "parameter; give it once");
+                made.parameters_.emplace_back(std::move(*name), std::move(*value));
+            }
+            at = end + 1;
+        }
+        return made;
+    }
+
     std::string path_{};
     std::vector<parameter> parameters_{};
 };

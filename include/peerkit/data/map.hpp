@@ -117,6 +117,15 @@ struct map_status {
     std::optional<error> disk{}; ///< set if the latest disk write failed
 };
 
+/// What an operator needs to know about a map before stopping a node, as that node sees it.
+struct map_overview {
+    std::size_t max_bytes = 0;    ///< this node's `map_options::max_bytes`
+    std::vector<node_id> nodes{}; ///< the participants that `map_status::holders` counts
+    /// Why stopping this node now could lose data or make calls fail. Empty if it is safe, provided that no other node
+    /// stops.
+    std::string stop_risk{};
+};
+
 /// The redundancy of a partitioned map, as one node sees it. A map has 1,024 partitions.
 struct replication_status {
     std::size_t replicas = 0;    ///< nodes that each partition is assigned to; at most `partition_options::copies`

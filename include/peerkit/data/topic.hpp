@@ -49,6 +49,15 @@ struct topic_options {
     std::vector<node_id> members{};
 };
 
+/// A node's statistics for one subscribed prefix. The counts restart when its subscriptions end.
+struct prefix_stats {
+    std::size_t subscribers = 0;  ///< live members, including this node
+    std::uint64_t published = 0;  ///< matching messages from this node
+    std::size_t queued_bytes = 0; ///< of this node's messages
+    std::uint64_t received = 0;
+    std::uint64_t lost = 0; ///< messages that this node missed
+};
+
 /// A node's statistics since it opened pub/sub.
 struct topic_counters {
     std::uint64_t published = 0;       ///< messages published, even if nobody subscribed

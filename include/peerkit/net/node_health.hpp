@@ -39,6 +39,7 @@ struct node_health {
     std::vector<map_health> maps{};
     std::map<std::string, data::replication_status> replication{};  ///< of the partitioned maps, by name
     std::map<std::string, std::vector<std::string>> map_problems{}; ///< the `troubles` that concern each map
+    std::map<std::string, data::map_overview> map_overviews{};      ///< by name
 };
 
 /// Returns the health of a node. Call it on the node's executor.

@@ -19,6 +19,8 @@ namespace net {
 PEERKIT_DECL void write_json(json_writer& out, member_info const& member);
 /// Writes a candidate as a JSON object.
 PEERKIT_DECL void write_json(json_writer& out, candidate_info const& candidate);
+/// Writes an entry as a JSON object. A value that is not UTF-8 also appears as `value_base64`.
+PEERKIT_DECL void write_json(json_writer& out, entry_info const& e);
 
 /// Returns members as JSON: `{"members":[..]}`.
 /// @par Example

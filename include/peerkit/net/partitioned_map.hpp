@@ -36,7 +36,8 @@ namespace net {
 
 class node_api;
 namespace detail {
-class data_routes;
+struct attached_map;
+class partitioned_feed;
 class map_backup;
 } // namespace detail
 
@@ -247,10 +248,7 @@ public:
     template <typename Token = asio::use_awaitable_t<>,
               std::convertible_to<data::list_options> Options = detail::braced<data::list_options>>
     auto list(std::string_view prefix, Options page = {}, Token&& token = {}) {
-        data::list_options options = std::move(page);
-        auto begin = [state = state_, prefix = std::string{prefix}, options = std::move(options)](
-                         completer<values> const& done) { start_list(*state, prefix, options, done); };
-        return async_call<values>(executor_, std::move(begin), std::forward<Token>(token));
+        return list_up_to(SIZE_MAX, prefix, std::move(page), std::forward<Token>(token));
     }
     /// Lists all keys that start with `prefix`, without paging.
     template <typename Token>
@@ -326,6 +324,8 @@ public:
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key) const;
     /// Returns the size of this node's share, its rebalancing progress and its disk error.
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
+    /// Returns the nodes that store the map, and whether this one is safe to stop.
+    [[nodiscard]] PEERKIT_DECL data::map_overview overview() const;
     /// Returns this map's part of `node_base::troubles`.
     [[nodiscard]] PEERKIT_DECL std::vector<peerkit::node::trouble> troubles() const;
     /// Returns the progress of a drain, and the unavailable, lost and under-replicated partitions.
@@ -333,7 +333,8 @@ public:
 
 private:
     friend class node_api;
-    friend class detail::data_routes;
+    friend struct detail::attached_map;
+    friend class detail::partitioned_feed;
     struct state;
 
     partitioned_map(std::shared_ptr<state> shared, asio::any_io_executor executor) noexcept
@@ -350,6 +351,13 @@ private:
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token),
                                 asio::cancellation_type::terminal);
     }
+    /// Ends the listing early once its keys and values have reached `max_bytes`.
+    template <typename Token>
+    auto list_up_to(std::size_t max_bytes, std::string_view prefix, data::list_options options, Token&& token) {
+        auto begin = [state = state_, prefix = std::string{prefix}, options = std::move(options), max_bytes](
+                         completer<values> const& done) { start_list(*state, prefix, options, max_bytes, done); };
+        return async_call<values>(executor_, std::move(begin), std::forward<Token>(token));
+    }
     template <typename Token>
     auto forget_nodes(std::optional<node_id> const& absent, Token&& token) {
         auto begin = [state = state_, absent](completer<void> const& done) { start_forget(*state, absent, done); };
@@ -359,7 +367,10 @@ private:
     [[nodiscard]] PEERKIT_DECL result<subscription> watch_queued(std::string_view prefix,
                                                                  detail::coroutine_handler<map_change> handler);
     [[nodiscard]] PEERKIT_DECL result<subscription> add_watcher(std::string_view prefix, change_handler on_change,
-                                                                std::uint64_t& id);
+                                                                std::uint64_t& id,
+                                                                std::function<void()> on_listed = {});
+    /// The watcher fetches no changes until the returned object is destroyed.
+    PEERKIT_DECL static subscription pause_watcher(std::weak_ptr<state> const& weak, std::uint64_t id);
     PEERKIT_DECL static void start_get(state& self, std::string_view key,
                                        completer<std::optional<std::string>> const& done);
     PEERKIT_DECL static void start_write(state& self, std::string_view key, std::optional<std::string> const& value,
@@ -377,7 +388,7 @@ private:
     PEERKIT_DECL static void start_erase_counter(state& self, std::string_view counter, completer<void> const& done);
     PEERKIT_DECL static void start_count(state& self, std::string_view counter, completer<std::int64_t> const& done);
     PEERKIT_DECL static void start_list(state& self, std::string const& prefix, data::list_options const& options,
-                                        completer<values> const& done);
+                                        std::size_t max_bytes, completer<values> const& done);
     PEERKIT_DECL static void start_handoff(state& self, duration timeout, completer<void> const& done);
     PEERKIT_DECL static void start_forget(state& self, std::optional<node_id> const& node, completer<void> const& done);
 

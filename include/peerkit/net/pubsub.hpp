@@ -20,7 +20,9 @@
 #include <chrono>
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -33,6 +35,9 @@ namespace net {
 class node_api;
 template <typename Node>
 class basic_thread_pubsub;
+namespace detail {
+class topic_feed;
+} // namespace detail
 
 /// Consecutive messages from one publisher for one prefix. Copies share the underlying buffer.
 ///
@@ -167,11 +172,14 @@ public:
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> subscribers(std::string_view topic) const;
     /// Returns the statistics since `open`.
     [[nodiscard]] PEERKIT_DECL data::topic_counters const& counters() const noexcept;
+    /// Returns the statistics of each prefix that a member subscribes to.
+    [[nodiscard]] PEERKIT_DECL std::map<std::string, data::prefix_stats> stats() const;
     /// Logs a gap as `subscribe` does by default, at most once every ten seconds.
     PEERKIT_DECL void report_gap(std::string_view prefix, data::topic_gap const& gap);
 
 private:
     friend class node_api;
+    friend class detail::topic_feed;
     template <typename>
     friend class basic_thread_pubsub;
     class state;
@@ -203,6 +211,8 @@ private:
     /// While the queue has space, this yields to the event loop only now and then.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> publish_from_coroutine(std::shared_ptr<state> self,
                                                                                            outgoing_message outgoing);
+
+    PEERKIT_DECL void count_dropped(std::string const& prefix, std::uint64_t messages);
 
     /// Lets `try_stage` succeed until the node stops accepting messages.
     PEERKIT_DECL void enable_staging();

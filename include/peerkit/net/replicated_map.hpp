@@ -36,7 +36,8 @@ class node_api;
 template <typename Node>
 class basic_thread_replicated_map;
 namespace detail {
-class data_routes;
+struct attached_map;
+class replicated_feed;
 class reader_lock;
 class map_backup;
 } // namespace detail
@@ -192,6 +193,8 @@ public:
 
     /// Returns the local replica's size, readiness, replication lag and disk error.
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;
+    /// Returns the nodes that store the map, and whether this one is safe to stop.
+    [[nodiscard]] PEERKIT_DECL data::map_overview overview() const;
     /// Returns this map's part of `node_base::troubles`.
     [[nodiscard]] PEERKIT_DECL std::vector<peerkit::node::trouble> troubles() const;
 
@@ -199,7 +202,8 @@ private:
     friend class node_api;
     template <typename>
     friend class basic_thread_replicated_map;
-    friend class detail::data_routes;
+    friend struct detail::attached_map;
+    friend class detail::replicated_feed;
     class state;
 
     replicated_map(std::shared_ptr<state> shared, asio::any_io_executor executor) noexcept
@@ -210,6 +214,8 @@ private:
     }
     /// Returns the lock under which other threads may call `get`, `count`, `ttl` and `list`.
     [[nodiscard]] PEERKIT_DECL detail::reader_lock& allow_readers();
+    [[nodiscard]] PEERKIT_DECL std::optional<std::string> next_counter(std::string_view prefix,
+                                                                       std::optional<std::string> const& after) const;
     PEERKIT_DECL subscription watch_queued(std::string_view prefix, detail::coroutine_handler<map_change> handler);
     PEERKIT_DECL static void start_confirm(state& self, std::size_t replicas, duration timeout,
                                            completer<void> const& done);

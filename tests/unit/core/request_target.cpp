@@ -71,3 +71,18 @@ TEST_CASE("a bare path has no further slashes at its beginning and its end") {
     CHECK(request_target::parse("//")->bare_path() == "/");
     CHECK(request_target::parse("/maps/m/key/")->path() == "/maps/m/key/");
 }
+
+TEST_CASE("a binary target carries every byte through its path and parameters") {
+    for (int byte = 0; byte < 256; ++byte) {
+        std::string const data(1024, static_cast<char>(byte));
+        std::string text = "/m/";
+        peerkit::detail::append_escaped(data, text);
+        peerkit::detail::append_escaped(data, text += "?after=");
+        auto const target = peerkit::request_target::parse_binary(text);
+        REQUIRE(target);
+        CHECK(target->path().substr(3) == data);
+        CHECK(target->find("after") == data);
+    }
+    CHECK_FALSE(peerkit::request_target::parse_binary("/m?%0A=1"));
+    CHECK_FALSE(peerkit::request_target::parse_binary("/" + std::string(8192, 'a')));
+}

@@ -33,6 +33,8 @@ public:
 
     /// Names have static lifetime.
     [[nodiscard]] PEERKIT_DECL std::optional<std::string_view> text(char const* name);
+    /// The exact value, including any surrounding spaces and quotes.
+    [[nodiscard]] PEERKIT_DECL std::optional<std::string_view> verbatim(char const* name);
     /// A list for `in_name_list`. @param longest of a name
     [[nodiscard]] PEERKIT_DECL std::string names(char const* name, std::size_t longest);
     [[nodiscard]] PEERKIT_DECL label_filter labels(char const* name);

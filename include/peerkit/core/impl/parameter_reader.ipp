@@ -17,9 +17,13 @@
 
 PEERKIT_BEGIN_NAMESPACE
 
-PEERKIT_DECL std::optional<std::string_view> parameter_reader::text(char const* name) {
+PEERKIT_DECL std::optional<std::string_view> parameter_reader::verbatim(char const* name) {
     known_.push_back(name);
-    auto value = target_->find(name);
+    return target_->find(name);
+}
+
+PEERKIT_DECL std::optional<std::string_view> parameter_reader::text(char const* name) {
+    auto value = verbatim(name);
     if (!value) return value;
     while (value->starts_with(' ')) value->remove_prefix(1);
     while (value->ends_with(' ')) value->remove_suffix(1);
@@ -37,8 +41,7 @@ PEERKIT_DECL std::string parameter_reader::names(char const* name, std::size_t l
 }
 
 PEERKIT_DECL label_filter parameter_reader::labels(char const* name) {
-    known_.push_back(name);
-    auto const value = target_->find(name); // its quotes are part of the filter
+    auto const value = verbatim(name); // its quotes are part of the filter
     if (!value) return {};
     auto filter = label_filter::parse(*value);
     if (!filter) refuse(name, std::string{filter.error().sentence()} + "; " + label_filter_words);

@@ -12,6 +12,7 @@
 #include <peerkit/wire/detail/data/scan_messages.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -34,7 +35,8 @@ public:
     struct range {
         std::string prefix{}, first{};
         std::size_t limit = 0;
-        bool is_export = false; ///< lists encoded backup entries, and stops after one round
+        bool is_export = false;           ///< lists encoded backup entries, and stops after one round
+        std::size_t max_bytes = SIZE_MAX; ///< stops after the round in which keys and values reach this size
     };
 
     list_client(group& participants, placement const& layout) noexcept : group_{participants}, placement_{layout} {}

@@ -40,8 +40,9 @@ public:
     watch_client(group& participants, placement const& layout, std::size_t max_bytes) noexcept
         : group_{participants}, placement_{layout}, max_bytes_{max_bytes} {}
 
-    /// Returns the new watcher's id.
-    [[nodiscard]] PEERKIT_DECL result<std::uint64_t> add(std::string_view prefix, handler on_change);
+    /// Returns the new watcher's id. `on_listed` is called once, after all existing keys have been reported.
+    [[nodiscard]] PEERKIT_DECL result<std::uint64_t> add(std::string_view prefix, handler on_change,
+                                                         std::function<void()> on_listed = {});
     PEERKIT_DECL void remove(std::uint64_t watcher_id);
     /// A watcher sends no requests until each `pause` has had its `resume`. Responses in flight are still reported.
     PEERKIT_DECL void pause(std::uint64_t watcher_id);
@@ -76,6 +77,7 @@ private:
     struct watcher_state {
         std::string prefix;
         handler on_change;
+        std::function<void()> on_listed;
         std::map<node_id, session_state> sessions{};
         std::map<std::string, reported_value, std::less<>> reported{};
         bool has_overflowed = false; ///< `reported` lacks some keys because of the memory limit

@@ -59,6 +59,7 @@ public:
 
     /// The live members that subscribe to a prefix of `topic`, sorted by id.
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> subscribers(std::string_view topic) const;
+    PEERKIT_DECL void add_stats(std::map<std::string, prefix_stats>& stats) const;
     /// Returns a function that counts how many of the messages published so far are still unacknowledged by each
     /// channel's slowest live subscriber.
     [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog() const;
@@ -119,6 +120,7 @@ private:
     struct channel {
         std::string prefix;
         topic_log log;
+        std::uint64_t first_sequence = log.end().sequence;
         std::vector<cursor_pointer> cursors{}; ///< sorted by id, and laid out as a heap: see `first_child_of`
         std::uint64_t new_messages = 0;        ///< published since `last_flush`
         time_point last_flush{};               ///< when new messages were last scheduled for sending

@@ -56,6 +56,13 @@ public:
     /// The `received_batch::publisher` of this node's messages.
     [[nodiscard]] std::uint64_t token() const noexcept { return group_.token(); }
     [[nodiscard]] topic_counters const& counters() const noexcept { return counters_; }
+    [[nodiscard]] std::map<std::string, prefix_stats> stats() const {
+        auto all = subscriber_.stats();
+        publisher_.add_stats(all);
+        return all;
+    }
+    /// Counts messages that were delivered to this node but dropped on the way to their reader.
+    void count_dropped(std::string const& prefix, std::uint64_t messages) { subscriber_.count(prefix, 0, messages); }
     /// @see net::node_base::add_backlog
     [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool is_leaving);
 

@@ -56,6 +56,8 @@ public:
     PEERKIT_DECL void remove(std::string const& prefix);
     /// Acknowledges a delivered batch. Call it exactly once per batch.
     PEERKIT_DECL void confirm(received_batch const& batch);
+    PEERKIT_DECL void count(std::string const& prefix, std::uint64_t received, std::uint64_t lost);
+    [[nodiscard]] std::map<std::string, prefix_stats> const& stats() const noexcept { return stats_; }
 
     PEERKIT_DECL void handle(group::request const& request, msg::batch_request batch);
     PEERKIT_DECL void handle(group::request const& request, msg::fetch_batch_request const& range);
@@ -111,6 +113,7 @@ private:
     std::map<std::string, std::size_t> part_of_;
     std::vector<std::set<std::string>> parts_;
     std::map<stream_key, stream> streams_;
+    std::map<std::string, prefix_stats> stats_;
     std::size_t cached_bytes_ = 0, waiting_count_ = 0;
     time_point next_sweep_ = time_point::min();
 };

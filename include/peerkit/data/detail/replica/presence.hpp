@@ -33,6 +33,7 @@ public:
     std::function<void(std::string_view key)> on_change;
 
     [[nodiscard]] std::size_t live_participants() const noexcept { return token_of_.size(); }
+    [[nodiscard]] std::map<node_id, std::uint64_t> const& participant_tokens() const noexcept { return token_of_; }
     [[nodiscard]] bool is_live(std::uint64_t token) const { return live_tokens_.contains(token); }
     [[nodiscard]] bool is_hidden(replica const& local, record const& version) const {
         return version.is_ephemeral && !is_live(local.owner_token_of(version));

@@ -16,6 +16,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,8 @@ public:
     [[nodiscard]] msg::sync_status status() const noexcept { return {is_ready_, active_ && active_->is_catching_up()}; }
     /// Whether the replica has merged every participant's, including those that are believed dead, since it was opened.
     [[nodiscard]] bool has_synced_with_all() const noexcept { return has_synced_with_all_; }
+    /// Whether a sync has shown that a peer caught up with this replica, and that peer has stayed alive since.
+    [[nodiscard]] bool has_caught_up_peer() const noexcept { return caught_up_peer_.has_value(); }
     /// @see map_status::lag
     [[nodiscard]] std::uint64_t lag() const noexcept {
         return store_.find(0)->versions().lag_behind(active_ ? active_->peer_versions() : unmerged_);
@@ -56,12 +59,15 @@ private:
 
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> live_peers() const;
     PEERKIT_DECL void update_readiness();
+    PEERKIT_DECL void check_caught_up(anti_entropy_client const& finished);
     PEERKIT_DECL void on_finished(result<void> const& outcome);
 
     group& group_;
     map_store& store_;
     std::shared_ptr<anti_entropy_client> active_;
     node_id peer_;
+    std::optional<node_id> caught_up_peer_;
+    std::optional<version_vector> previous_versions_; ///< ours at the previous sync, while no peer has caught up
     std::deque<node_id> queue_;
     std::set<node_id> synced_peers_; ///< recorded only until it has synced with all
     version_vector unmerged_;        ///< the peer's vector, if a sync has run out of room since the last success

@@ -57,6 +57,9 @@ public:
     PEERKIT_DECL void for_each(std::string_view prefix, std::string_view first,
                                std::function<bool(std::string_view, std::string_view)> const& visit) const;
 
+    /// The next counter with `prefix` and a nonzero count, in order of length and then name.
+    [[nodiscard]] PEERKIT_DECL std::optional<std::string> next_counter(std::string_view prefix,
+                                                                       std::optional<std::string> const& after) const;
     /// Waits until `acks` peers have acknowledged all local writes so far.
     PEERKIT_DECL void confirm(std::size_t acks, duration timeout, completion done, interest is_wanted = {});
     PEERKIT_DECL void wait_until_ready(duration timeout, completion done);
@@ -68,6 +71,7 @@ public:
 
     PEERKIT_DECL void begin() override;
     [[nodiscard]] PEERKIT_DECL map_status status() const override;
+    [[nodiscard]] PEERKIT_DECL map_overview overview() const;
     [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const override;
     [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool leaves) override;
     PEERKIT_DECL void on_request(node_id const& from, gossip::request_id id, byte_view payload) override;

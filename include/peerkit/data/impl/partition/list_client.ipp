@@ -99,8 +99,11 @@ PEERKIT_DECL void list_client::finish_round(scan_pointer const& scan, std::vecto
     std::ranges::sort(merged);
     merged.resize(std::min(merged.size(), scan->remaining.limit));
     scan->remaining.limit -= merged.size();
+    std::size_t& budget = scan->remaining.max_bytes;
+    for (auto const& [key, value] : merged) budget -= std::min(budget, key.size() + value.size());
     std::ranges::move(merged, std::back_inserter(scan->results));
-    if (!cutoff || scan->remaining.limit == 0 || scan->remaining.is_export) return scan->done(std::move(scan->results));
+    if (!cutoff || scan->remaining.limit == 0 || budget == 0 || scan->remaining.is_export)
+        return scan->done(std::move(scan->results));
 
     scan->remaining.first = msg::key_after(*cutoff);
     scan->retries = 0;

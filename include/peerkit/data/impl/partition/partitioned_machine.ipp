@@ -215,6 +215,23 @@ PEERKIT_DECL replication_status partitioned_machine::replication() const {
 
 PEERKIT_DECL std::vector<map_problem> partitioned_machine::problems() const { return monitor_.problems(); }
 
+PEERKIT_DECL map_overview partitioned_machine::overview() const {
+    map_overview now{store_.max_size()};
+    for (storage_node const& holder : placement_.storage_nodes()) now.nodes.push_back(holder.id);
+    replication_status const state = replication();
+    if (state.outgoing != 0)
+        now.stop_risk = "this node still has partitions to hand off";
+    else if (announcement_.weight == 0) // drained, or only a client
+        return now;
+    else if (!state.is_synced)
+        now.stop_risk = "some partitions are not fully replicated";
+    else if (state.successors < placement_.write_quorum())
+        now.stop_risk = "too few nodes would be left for a write quorum";
+    else if (state.replicas == 1)
+        now.stop_risk = "this node has the only copy of its partitions; drain it first";
+    return now;
+}
+
 PEERKIT_DECL map_status partitioned_machine::status() const {
     return {.keys = store_.values() - presence_.hidden_values(),
             .bytes = store_.size(),

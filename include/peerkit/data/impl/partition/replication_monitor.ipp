@@ -45,8 +45,9 @@ PEERKIT_DECL std::vector<map_problem> replication_monitor::problems() const {
     if (recently_lost_ != 0) all.push_back(loss(recently_lost_));
     if (handoff_.round() != 0 && placement_.owner_count() < placement_.write_quorum()) {
         all.push_back({{data_error::too_few_owners, placement_.owner_count()},
-                       map + " has too few nodes for its write quorum: " + std::to_string(placement_.owner_count()) +
-                           " of " + std::to_string(placement_.write_quorum()) + "; start more"});
+                       map + " has too few nodes for its write quorum: it needs " +
+                           std::to_string(placement_.write_quorum()) + " and has " +
+                           std::to_string(placement_.owner_count()) + "; start more"});
     } else if (now.under_replicated != 0) {
         all.push_back({{data_error::under_replicated, now.under_replicated},
                        map + " has " + std::to_string(now.under_replicated) + " partitions with fewer than " +

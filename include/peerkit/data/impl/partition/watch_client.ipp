@@ -13,11 +13,13 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-PEERKIT_DECL result<std::uint64_t> watch_client::add(std::string_view prefix, handler on_change) {
+PEERKIT_DECL result<std::uint64_t> watch_client::add(std::string_view prefix, handler on_change,
+                                                     std::function<void()> on_listed) {
     if (prefix.size() > most_key) return fail(data_error::key_too_long, most_key);
     if (watchers_.size() == max_watchers) return fail(data_error::too_many_watchers, max_watchers);
     auto& [id, watcher] =
-        *watchers_.emplace(++last_id_, watcher_state{std::string{prefix}, std::move(on_change)}).first;
+        *watchers_.emplace(++last_id_, watcher_state{std::string{prefix}, std::move(on_change), std::move(on_listed)})
+             .first;
     reset_sessions(id, watcher);
     return id;
 }
@@ -180,6 +182,9 @@ PEERKIT_DECL void watch_client::on_page(session_key const& key, session_state& s
         session.next_poll = now;
     }
     for (msg::key_page::entry const& entry : page->entries) report(watcher, entry.key, entry.value);
+    auto const is_listed = [](auto const& entry) { return entry.second.id != 0 && !entry.second.list_cursor; };
+    if (watcher.on_listed && std::ranges::all_of(watcher.sessions, is_listed))
+        std::exchange(watcher.on_listed, nullptr)();
     schedule(key, session, session.list_cursor ? now : std::max(now, session.next_poll));
 }
 

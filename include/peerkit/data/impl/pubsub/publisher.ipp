@@ -116,6 +116,15 @@ PEERKIT_DECL std::vector<node_id> publisher::subscribers(std::string_view topic)
     return {members.begin(), members.end()};
 }
 
+PEERKIT_DECL void publisher::add_stats(std::map<std::string, prefix_stats>& stats) const {
+    for (auto const& [prefix, chan] : channels_) {
+        prefix_stats& row = stats[prefix];
+        row.subscribers = static_cast<std::size_t>(std::ranges::count_if(chan.cursors, &cursor::is_alive));
+        row.published = chan.log.end().sequence - chan.first_sequence;
+        row.queued_bytes = chan.log.size();
+    }
+}
+
 PEERKIT_DECL std::function<std::size_t()> publisher::backlog() const {
     std::map<std::string, std::uint64_t> ends;
     for (std::string const& prefix : active_) ends[prefix] = channels_.find(prefix)->second.log.end().sequence;

@@ -23,6 +23,7 @@ PEERKIT_DECL result<void> subscriber::add(std::string const& prefix) {
     parts_.resize(std::max(parts_.size(), part + 1));
     parts_[part].insert(prefix);
     part_of_[prefix] = part;
+    stats_.try_emplace(prefix);
     announce(part);
     return {};
 }
@@ -31,7 +32,17 @@ PEERKIT_DECL void subscriber::remove(std::string const& prefix) {
     auto const removed = part_of_.extract(prefix);
     if (!removed) return;
     parts_[removed.mapped()].erase(prefix);
+    stats_.erase(prefix);
     announce(removed.mapped());
+}
+
+PEERKIT_DECL void subscriber::count(std::string const& prefix, std::uint64_t received, std::uint64_t lost) {
+    counters_.received += received;
+    counters_.lost += lost;
+    if (auto const row = stats_.find(prefix); row != stats_.end()) {
+        row->second.received += received;
+        row->second.lost += lost;
+    }
 }
 
 PEERKIT_DECL void subscriber::confirm(received_batch const& batch) {
@@ -170,11 +181,10 @@ PEERKIT_DECL void subscriber::deliver_next(stream_key const& key, stream& state)
         else
             merged.messages.insert(merged.messages.end(), fresh.begin(), fresh.end());
         merged.lost += first_fresh - expected;
-        counters_.received += end - first_fresh;
         state.next_sequence = end;
     }
     if (state.next_sequence == first) return acknowledge(state);
-    counters_.lost += merged.lost;
+    count(merged.prefix, state.next_sequence - first - merged.lost, merged.lost);
     deliver_(std::move(merged));
 }
 

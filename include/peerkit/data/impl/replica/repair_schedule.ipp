@@ -22,6 +22,7 @@ PEERKIT_DECL void repair_schedule::request_sync(node_id const& peer) {
 PEERKIT_DECL void repair_schedule::on_member_changed(node_id const& member) {
     // The peer may have failed or reopened the map, so do not wait for the requests to time out.
     if (active_ && member == peer_) active_.reset();
+    if (member == caught_up_peer_) caught_up_peer_.reset();
     if (group_.find(member) == nullptr) synced_peers_.erase(member);
     request_sync(member);
     group_.node().wake_at(not_before_);
@@ -75,6 +76,15 @@ PEERKIT_DECL void repair_schedule::update_readiness() {
     if (has_synced_with_all_) synced_peers_.clear();
 }
 
+PEERKIT_DECL void repair_schedule::check_caught_up(anti_entropy_client const& finished) {
+    // Under a steady write load a peer always lags a little, so compare it with an earlier state.
+    version_vector const& current = store_.find(0)->versions();
+    auto const target = std::exchange(previous_versions_, current).value_or(current);
+    if (!finished.is_peer_ready() || finished.peer_versions().lag_behind(target) != 0) return;
+    caught_up_peer_ = peer_;
+    previous_versions_.reset();
+}
+
 PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
     auto const finished = std::exchange(active_, nullptr);
     bool const is_full =
@@ -84,6 +94,7 @@ PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
         is_ready_ = is_ready_ || finished->is_peer_ready();
         if (!has_synced_with_all_) synced_peers_.insert(peer_);
         update_readiness();
+        if (!caught_up_peer_) check_caught_up(*finished);
     }
     has_failed_ = !outcome;
     if (is_full) unmerged_ = finished->peer_versions();

@@ -94,6 +94,18 @@ PEERKIT_DECL void replicated_machine::for_each(
     });
 }
 
+PEERKIT_DECL std::optional<std::string> replicated_machine::next_counter(
+    std::string_view prefix, std::optional<std::string> const& after) const {
+    std::string const first = after ? counter_prefix(*after) : std::string{};
+    std::optional<std::string> found;
+    local_.index().for_each({first, true}, [&](record const& total) {
+        std::string_view const name = name_of(total.key);
+        if (name != after && name.starts_with(prefix) && count(name) != 0) found.emplace(name);
+        return !found;
+    });
+    return found;
+}
+
 PEERKIT_DECL void replicated_machine::confirm(std::size_t acks, duration timeout, completion done, interest is_wanted) {
     acks_.wait({acks, acks, saturating_add(node_.now(), timeout), std::move(done), std::move(is_wanted)});
 }
@@ -141,6 +153,14 @@ PEERKIT_DECL map_status replicated_machine::status() const {
             .lag = repair_.lag(),
             .is_ready = repair_.status().is_ready,
             .disk = store_.disk_error()};
+}
+
+PEERKIT_DECL map_overview replicated_machine::overview() const {
+    map_overview now{store_.max_size()};
+    for (auto const& [id, token] : presence_.participant_tokens()) now.nodes.push_back(id);
+    if (store_.size() != 0 && !repair_.has_caught_up_peer())
+        now.stop_risk = now.nodes.size() > 1 ? "no other replica has caught up yet" : "this node has the only replica";
+    return now;
 }
 
 PEERKIT_DECL std::vector<map_problem> replicated_machine::problems() const {

@@ -54,8 +54,9 @@ struct api_call {
 
 /// Which parameters a route takes.
 enum class api_parameters : std::uint8_t {
-    none, ///< requests with parameters are refused
-    own,  ///< the route reads them, and refuses those that it does not know
+    none,   ///< requests with parameters are refused
+    own,    ///< the route reads them, and refuses those that it does not know
+    binary, ///< the same, and the path and values may contain any bytes
 };
 
 /// Finds the function that answers a request. Requests with other methods than GET change the node, so `api_guard` has

@@ -8,13 +8,15 @@
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/detail/api/api_router.hpp>
+#include <peerkit/net/detail/api/attached_map.hpp>
 #include <peerkit/net/detail/api/data_streams.hpp>
+#include <peerkit/net/detail/api/key_request.hpp>
+#include <peerkit/net/detail/api/map_feeds.hpp>
 #include <peerkit/net/node_health.hpp>
 #include <peerkit/net/partitioned_map.hpp>
 #include <peerkit/net/pubsub.hpp>
 #include <peerkit/net/replicated_map.hpp>
 
-#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -30,23 +32,6 @@ namespace net::detail {
 /// Lives as long as its router. docs/reference/http.md lists the routes.
 class data_routes {
 public:
-    /// One of the two is set.
-    struct attached_map {
-        std::shared_ptr<replicated_map> replicated{};
-        std::shared_ptr<partitioned_map> partitioned{};
-
-        [[nodiscard]] data::map_status status() const {
-            return replicated != nullptr ? replicated->status() : partitioned->status();
-        }
-        [[nodiscard]] std::vector<peerkit::node::trouble> troubles() const {
-            return replicated != nullptr ? replicated->troubles() : partitioned->troubles();
-        }
-        [[nodiscard]] bool has_problem(data::data_error code) const {
-            return std::ranges::any_of(troubles(),
-                                       [code](peerkit::node::trouble const& found) { return found.why == code; });
-        }
-    };
-
     data_routes(api_router& routes, std::size_t most_followers) noexcept : routes_{routes}, streams_{most_followers} {}
 
     /// @param has_routes false for an API that serves only metrics
@@ -54,9 +39,7 @@ public:
     PEERKIT_DECL void attach(std::shared_ptr<pubsub> topics, bool has_routes);
     PEERKIT_DECL void attach(std::string_view name, attached_map map, bool has_routes);
     /// @}
-    [[nodiscard]] PEERKIT_DECL std::vector<map_health> health() const;
-    [[nodiscard]] PEERKIT_DECL std::map<std::string, data::replication_status> replication() const;
-    [[nodiscard]] PEERKIT_DECL std::map<std::string, std::vector<std::string>> problems() const;
+    PEERKIT_DECL void add_health(node_health& health) const;
     PEERKIT_DECL void write_metrics(metrics_writer& out) const;
     void keep_alive() { streams_.keep_alive(); }
     void stop() noexcept { streams_.clear(); }
@@ -72,20 +55,19 @@ private:
     [[nodiscard]] PEERKIT_DECL std::optional<place> find(api_call const& call, http_responder& to) const;
     [[nodiscard]] PEERKIT_DECL bool may_read(api_call const& call, http_responder& to) const;
     PEERKIT_DECL void subscribe(api_call const& call, http_responder to);
-    PEERKIT_DECL void read(api_call const& call, http_responder to);
-    PEERKIT_DECL void list_or_watch(attached_map map, api_call const& call, http_responder to);
-    PEERKIT_DECL void write(api_call const& call, http_responder to) const;
-    PEERKIT_DECL void read_ttl(api_call const& call, http_responder to) const;
-    PEERKIT_DECL void write_ttl(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void read_topic_stats(api_call const& call, http_responder to) const;
+    PEERKIT_DECL void list_or_watch(attached_map const& map, api_call const& call, http_responder to);
     PEERKIT_DECL void read_backup_page(api_call const& call, http_responder to) const;
     PEERKIT_DECL void restore_frame(api_call const& call, http_responder to) const;
-    [[nodiscard]] PEERKIT_DECL static map_backup backup_of(attached_map const& map);
+    PEERKIT_DECL void add_key_operation(std::string_view method, std::string_view path,
+                                        void (key_request::*operation)());
     /// Adds a route that calls `operate(map, rest of the path, responder)` for the partitioned map in its path.
     template <typename Operation>
     void add_operation(std::string_view method, std::string_view path, Operation operate);
 
     api_router& routes_;
     data_streams streams_;
+    std::shared_ptr<replicated_feed::queue_budget> watch_budget_ = std::make_shared<replicated_feed::queue_budget>();
     std::shared_ptr<pubsub> topics_;
     std::map<std::string, attached_map, std::less<>> maps_;
 };

@@ -1,16 +1,15 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The clients of the API that follow topics or a map, each with a line of JSON for each message or change.
+// Streams of JSON lines to the HTTP clients that follow topics or a map.
 #ifndef PEERKIT_NET_DETAIL_API_DATA_STREAMS_HPP
 #define PEERKIT_NET_DETAIL_API_DATA_STREAMS_HPP
 
-#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/error.hpp>
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/detail/http/http_server.hpp>
-#include <peerkit/net/subscription.hpp>
 
+#include <chrono>
 #include <cstddef>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,28 +22,57 @@ namespace net::detail {
 /// Writes a field of text, or NAME_base64 for bytes that are not UTF-8.
 PEERKIT_DECL void write_text_or_base64(json_writer& out, std::string const& name, std::string_view bytes);
 
-/// A client that reads too slowly is disconnected, so it knows that it has missed something.
-class data_streams {
+/// One client's stream, as NDJSON or server-sent events. It is double-buffered: one write is in flight, and the
+/// subclass is asked for more lines only when that has completed.
+class json_feed : public std::enable_shared_from_this<json_feed> {
 public:
-    using line_sink = std::function<void(json_writer line)>;
-    using subscriber = std::function<result<subscription>(line_sink const&)>;
+    json_feed() = default;
+    json_feed(json_feed const&) = delete;
+    json_feed& operator=(json_feed const&) = delete;
+    virtual ~json_feed() = default;
 
-    explicit data_streams(std::size_t most) noexcept : most_{most} {}
-
-    /// Answers with a stream of the lines that `subscribe` sends. An empty line says that it has begun.
-    PEERKIT_DECL void add(http_responder to, subscriber const& subscribe);
-    /// Sends each client an empty line, and ends the subscriptions of those that have gone.
+    /// Responds with the stream, or with the error of `subscribe`.
+    PEERKIT_DECL void start(http_responder to, bool as_events);
     PEERKIT_DECL void keep_alive();
-    void clear() noexcept { clients_.clear(); }
+    [[nodiscard]] bool is_open() const noexcept { return stream_ && stream_->open(); }
+
+protected:
+    static constexpr std::size_t write_bytes = std::size_t{64} << 10U;
+
+    /// Must not call `flush`.
+    [[nodiscard]] virtual result<void> subscribe() = 0;
+    /// Adds the next lines, up to about `write_bytes`.
+    virtual void produce() = 0;
+
+    PEERKIT_DECL void add_line(json_writer line);
+    /// Calls `produce` and writes the buffer, unless a write is in flight.
+    PEERKIT_DECL void flush();
+    [[nodiscard]] std::size_t buffered() const noexcept { return buffer_.size(); }
+    PEERKIT_DECL void disconnect();
 
 private:
-    struct client {
-        std::optional<http_stream> stream;
-        subscription subscribed;
-    };
+    /// A stalled client costs little, so it may take its time.
+    static constexpr duration stall_timeout = std::chrono::hours{1};
+    static constexpr int send_buffer_bytes = 256 << 10;
 
-    std::size_t most_;
-    std::vector<std::unique_ptr<client>> clients_;
+    std::optional<http_stream> stream_;
+    std::string buffer_;
+    bool as_events_ = false, is_writing_ = false;
+};
+
+/// Owns the open feeds and limits their number.
+class data_streams {
+public:
+    explicit data_streams(std::size_t max_feeds) noexcept : max_feeds_{max_feeds} {}
+
+    PEERKIT_DECL void add(std::shared_ptr<json_feed> feed, http_request const& request, http_responder to);
+    /// Keeps proxies from closing idle streams, and ends the subscriptions of clients that have gone.
+    PEERKIT_DECL void keep_alive();
+    void clear() noexcept { feeds_.clear(); }
+
+private:
+    std::size_t max_feeds_;
+    std::vector<std::shared_ptr<json_feed>> feeds_;
 };
 
 } // namespace net::detail

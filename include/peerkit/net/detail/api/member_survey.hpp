@@ -45,13 +45,11 @@ public:
     PEERKIT_DECL void begin();
 
 private:
-    [[nodiscard]] static http_stream::piece line_of(json_writer out) {
-        return std::make_shared<std::string const>(std::move(out.close('}')).text() + "\n");
-    }
-
     static constexpr std::size_t most_at_once = 64; ///< a quarter of the requests that a node has under way
 
-    PEERKIT_DECL void ask_next();
+    /// Runs only once the client has accepted the earlier lines, which bounds the memory for responses.
+    PEERKIT_DECL void fill_window();
+    PEERKIT_DECL void write_line(json_writer line);
     PEERKIT_DECL void take(member_info const& from, result<std::vector<std::byte>> const& answer);
 
     std::shared_ptr<node_ref const> by_;

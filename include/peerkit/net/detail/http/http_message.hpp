@@ -29,8 +29,9 @@ struct http_message {
     std::string target;  ///< of a request: "/path?query", as sent; of an absolute URL without scheme and host
     unsigned status = 0; ///< of an answer
     std::vector<std::pair<std::string, std::string>> headers; ///< in the order received; names in lower case
-    std::string body;        ///< of an answer with spare memory behind it, where a JSON parser can work in place
-    bool keep_alive = false; ///< the sender wants to use the connection for another message
+    std::string body;         ///< of an answer with spare memory behind it, where a JSON parser can work in place
+    bool keep_alive = false;  ///< the sender wants to use the connection for another message
+    bool is_http_1_1 = false; ///< of a request; an HTTP/1.0 client cannot read chunks
 
     /// The first header of that name (in lower case), or empty.
     [[nodiscard]] PEERKIT_DECL std::string_view header(std::string_view lower_name) const noexcept;

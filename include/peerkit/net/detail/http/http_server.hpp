@@ -79,7 +79,7 @@ private:
 };
 
 /// The body of an answer that is sent in pieces as they come, such as server-sent events. On the server's executor. The
-/// connection ends with it, after everything was sent.
+/// connection ends with it, after everything was sent. It uses chunked encoding, and asks proxies not to buffer it.
 class http_stream {
 public:
     using piece = std::shared_ptr<std::string const>; ///< many streams may send the same one
@@ -91,6 +91,16 @@ public:
 
     /// @returns false if the client has gone, or was disconnected because more than `stream_bytes` wait for it
     PEERKIT_DECL bool send(piece what);
+    /// Sends with backpressure instead of the `stream_bytes` limit: the caller waits for `on_drained` before it
+    /// produces more. The handler runs once the queue is empty, never within this call, and is discarded if the
+    /// connection closes. It replaces any earlier handler.
+    /// @param stall_timeout disconnects a client that takes longer than this to accept one write
+    PEERKIT_DECL void write(std::string bytes, std::function<void()> on_drained,
+                            duration stall_timeout = std::chrono::minutes{1});
+    /// Shrinks the socket's send buffer, so that `on_drained` follows a slow client's progress more closely.
+    PEERKIT_DECL void limit_send_buffer(int bytes);
+    /// Closes the connection without the last chunk, which tells the client that the body is incomplete.
+    PEERKIT_DECL void abort();
     [[nodiscard]] PEERKIT_DECL bool open() const noexcept;
 
 private:

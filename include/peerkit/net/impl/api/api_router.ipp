@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_API_API_ROUTER_IPP
 #define PEERKIT_NET_IMPL_API_API_ROUTER_IPP
 
+#include <algorithm>
 #include <peerkit/net/detail/api/api_router.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -16,7 +17,10 @@ PEERKIT_DECL http_response api_document(unsigned status, std::string document) {
 }
 
 PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& from, http_responder to) const {
-    auto target = request_target::parse(request.target);
+    bool const is_binary = std::ranges::any_of(routes_, [&](route const& r) {
+        return r.takes == api_parameters::binary && request.target.starts_with(r.path);
+    });
+    auto target = is_binary ? request_target::parse_binary(request.target) : request_target::parse(request.target);
     if (!target) {
         unsigned const status = request.target.size() > request_target::max_size ? 414 : 400;
         return to(api_error(status, explain("the query", request.target, target.error())));

@@ -8,6 +8,8 @@
 #include <peerkit/core/json_writer.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/net/detail/api/data_routes.hpp>
+#include <peerkit/net/detail/api/listings.hpp>
+#include <peerkit/net/detail/api/topic_feed.hpp>
 #include <peerkit/net/detail/services/map_backup.hpp>
 
 #include <chrono>
@@ -17,23 +19,6 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
-
-/// 400 for what the client has got wrong, and 503 for what may work later.
-[[nodiscard]] inline http_response data_refusal(error const& why) {
-    using enum data::data_error;
-    if (why == map_full || why == disk_behind) return api_error(507, why.message());
-    if (why == replica_is_present || why == needs_upgrade || why == not_key_owner) return api_error(409, why.message());
-    bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large ||
-                          why == bad_option || why == bad_backup;
-    return api_error(is_wrong ? 400 : 503, why.message());
-}
-
-/// Returns a completion handler that answers the request.
-[[nodiscard]] inline auto answer_when_done(http_responder to) {
-    return [answer = std::make_shared<http_responder>(std::move(to))](result<void> const& done) {
-        (*answer)(done ? api_done({}) : data_refusal(done.error()));
-    };
-}
 
 [[nodiscard]] inline http_response backup_refusal(error const& why) {
     if (why == data::data_error::unavailable)
@@ -45,32 +30,19 @@ namespace net::detail {
     return data_refusal(why);
 }
 
-[[nodiscard]] inline http_response value_response(result<std::optional<std::string>> const& value) {
-    if (!value) return data_refusal(value.error());
-    if (!*value) return api_error(404, "this key has no value");
-    return {200, "application/octet-stream", {{"X-Content-Type-Options", "nosniff"}}, **value};
-}
-
-[[nodiscard]] inline http_response list_response(result<partitioned_map::values> const& values) {
-    if (!values) return data_refusal(values.error());
-    json_writer out;
-    out.open('{').key("values").open('[');
-    for (auto const& [key, value] : *values) {
-        write_text_or_base64(out.open('{'), "key", key);
-        write_text_or_base64(out, "value", value);
-        out.close('}');
-    }
-    return api_document(200, std::move(out.close(']').close('}')).text());
-}
-
-[[nodiscard]] inline json_writer change_line(map_change const& change) {
-    json_writer out;
-    write_text_or_base64(out.open('{'), "key", change.key);
-    if (change.value) write_text_or_base64(out, "value", *change.value);
-    if (change.count) out.field("count", *change.count);
-    if (!change.value && !change.count) out.field("erased", true);
-    out.close('}');
-    return out;
+PEERKIT_DECL void data_routes::add_key_operation(std::string_view method, std::string_view path,
+                                                 void (key_request::*operation)()) {
+    auto handle = [this, method, path, operation](api_call const& call, http_responder to) {
+        auto const found = method != "GET" || may_read(call, to) ? find(call, to) : std::nullopt;
+        if (!found) return;
+        parameter_reader parameters{call.target};
+        // Clients and proxies normalise paths, so keys such as ".." need the parameter.
+        auto const key = found->key ? std::optional<std::string_view>{*found->key} : parameters.verbatim("key");
+        if (!key && operation == &key_request::get) return list_or_watch(found->map, call, std::move(to));
+        if (!key) return to(api_error(400, "name a key, as in " + std::string{path} + "NAME/KEY"));
+        (key_request{found->map, *key, call.request.body, std::move(parameters), std::move(to)}.*operation)();
+    };
+    routes_.add(method, path, std::move(handle), api_parameters::binary);
 }
 
 template <typename Operation>
@@ -92,21 +64,24 @@ PEERKIT_DECL void data_routes::attach(std::shared_ptr<pubsub> topics, bool has_r
     routes_.add(
         "GET", "/topics", [this](api_call const& call, http_responder to) { subscribe(call, std::move(to)); },
         api_parameters::own);
+    routes_.add("GET", "/topic-stats",
+                [this](api_call const& call, http_responder to) { read_topic_stats(call, std::move(to)); });
 }
 
 PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, bool has_routes) {
-    maps_[std::string{name}] = map;
+    maps_[std::string{name}] = std::move(map);
     if (!has_routes) return;
-    auto const on_read = [this](api_call const& call, http_responder to) { read(call, std::move(to)); };
-    auto const on_write = [this](api_call const& call, http_responder to) { write(call, std::move(to)); };
-    routes_.add("GET", "/maps/", on_read, api_parameters::own);
-    routes_.add("PUT", "/maps/", on_write, api_parameters::own);
-    routes_.add("DELETE", "/maps/", on_write, api_parameters::own);
+    add_key_operation("GET", "/maps/", &key_request::get);
+    add_key_operation("PUT", "/maps/", &key_request::set);
+    add_key_operation("DELETE", "/maps/", &key_request::erase);
+    add_key_operation("GET", "/ttl/", &key_request::ttl);
+    add_key_operation("PUT", "/ttl/", &key_request::expire);
+    add_key_operation("GET", "/counters/", &key_request::count);
+    add_key_operation("POST", "/counters/", &key_request::add);
+    add_key_operation("DELETE", "/counters/", &key_request::erase_counter);
     auto const member = [this](auto handle) {
         return [this, handle](api_call const& call, http_responder to) { (this->*handle)(call, std::move(to)); };
     };
-    routes_.add("GET", "/ttl/", member(&data_routes::read_ttl));
-    routes_.add("PUT", "/ttl/", member(&data_routes::write_ttl), api_parameters::own);
     routes_.add("GET", "/backup/", member(&data_routes::read_backup_page), api_parameters::own);
     routes_.add("POST", "/restore/", member(&data_routes::restore_frame));
     add_operation("POST", "/drain/", [](partitioned_map& shards, std::string const&, http_responder to) {
@@ -137,8 +112,10 @@ PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
         out.gauge("topic_queued_bytes", "Bytes queued for subscribers.").sample(counted.queued_bytes);
     }
     if (maps_.empty()) return;
-    auto const of_each_map = [&out, all = health()](auto const& figure) {
-        for (map_health const& map : all) out.sample(figure(map.status), {{"map", map.name}});
+    node_health health;
+    add_health(health);
+    auto const of_each_map = [&](auto const& figure) {
+        for (map_health const& map : health.maps) out.sample(figure(map.status), {{"map", map.name}});
     };
     out.gauge("map_keys", "Keys stored on this node, by map.");
     of_each_map([](data::map_status const& of) { return of.keys; });
@@ -156,7 +133,7 @@ PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
     out.gauge("map_options_differ", "1 while participants have opened a map with different options.");
     for (auto const& [name, map] : maps_)
         out.sample(map.has_problem(data::data_error::options_differ) ? 1U : 0U, {{"map", name}});
-    auto const partitioned = replication();
+    auto const& partitioned = health.replication;
     if (partitioned.empty()) return;
     auto const of_each_partitioned = [&](auto figure) {
         for (auto const& [name, status] : partitioned) out.sample(std::uint64_t{status.*figure}, {{"map", name}});
@@ -177,7 +154,7 @@ PEERKIT_DECL std::optional<data_routes::place> data_routes::find(api_call const&
                      slash == std::string::npos ? std::nullopt : std::optional{call.below.substr(slash + 1)}};
     std::string why = "this node has no map " + in_quotes(name);
     for (auto const& [known, map] : maps_) why.append(known == maps_.begin()->first ? "; it has " : ", ").append(known);
-    to(api_error(404, why));
+    to(not_found_response("no_such_map", why));
     return std::nullopt;
 }
 
@@ -187,26 +164,14 @@ PEERKIT_DECL bool data_routes::may_read(api_call const& call, http_responder& to
     return !no;
 }
 
-PEERKIT_DECL std::vector<map_health> data_routes::health() const {
-    std::vector<map_health> all;
-    for (auto const& [name, map] : maps_) all.push_back({name, map.partitioned != nullptr, map.status()});
-    return all;
-}
-
-PEERKIT_DECL std::map<std::string, data::replication_status> data_routes::replication() const {
-    std::map<std::string, data::replication_status> all;
+PEERKIT_DECL void data_routes::add_health(node_health& health) const {
     for (auto const& [name, map] : maps_) {
-        if (map.partitioned != nullptr) all.emplace(name, map.partitioned->replication());
+        health.maps.push_back({name, map.partitioned != nullptr, map.status()});
+        health.map_overviews.emplace(name, map.overview());
+        if (map.partitioned != nullptr) health.replication.emplace(name, map.partitioned->replication());
+        for (peerkit::node::trouble const& problem : map.troubles())
+            health.map_problems[name].push_back(problem.message());
     }
-    return all;
-}
-
-PEERKIT_DECL std::map<std::string, std::vector<std::string>> data_routes::problems() const {
-    std::map<std::string, std::vector<std::string>> all;
-    for (auto const& [name, map] : maps_) {
-        for (peerkit::node::trouble const& problem : map.troubles()) all[name].push_back(problem.message());
-    }
-    return all;
 }
 
 PEERKIT_DECL void data_routes::subscribe(api_call const& call, http_responder to) {
@@ -214,116 +179,45 @@ PEERKIT_DECL void data_routes::subscribe(api_call const& call, http_responder to
     parameter_reader from{call.target};
     std::string_view const prefix = from.text("prefix").value_or("");
     if (auto const fault = from.finish()) return to(api_error(400, fault->why));
-    streams_.add(std::move(to), [&](data_streams::line_sink const& send) {
-        auto const on_message = [send](data::topic_message const& m) {
-            json_writer out;
-            write_text_or_base64(out.open('{').field("from", m.from.to_string()).field("topic", m.topic), "payload",
-                                 m.text());
-            send(std::move(out.close('}')));
-        };
-        auto const on_gap = [send](data::topic_gap const& gap) {
-            json_writer out;
-            send(std::move(out.open('{').field("from", gap.from.to_string()).field("lost", gap.count).close('}')));
-        };
-        return topics_->subscribe(prefix, on_message, on_gap);
-    });
+    streams_.add(std::make_shared<topic_feed>(topics_, prefix), call.request, std::move(to));
 }
 
-PEERKIT_DECL void data_routes::read(api_call const& call, http_responder to) {
-    auto const found = may_read(call, to) ? find(call, to) : std::nullopt;
-    if (!found) return;
-    replicated_map* const replicated = found->map.replicated.get();
-    if (!found->key) return list_or_watch(found->map, call, std::move(to));
-    if (auto const fault = parameter_reader{call.target}.finish()) return to(api_error(400, fault->why));
-    if (replicated != nullptr && !replicated->status().is_ready) return to(data_refusal(data::data_error::not_ready));
-    if (replicated != nullptr) return to(value_response(replicated->get(*found->key)));
-    found->map.partitioned->get(*found->key, [answer = std::make_shared<http_responder>(std::move(to))](
-                                                 auto const& value) { (*answer)(value_response(value)); });
-}
-
-PEERKIT_DECL void data_routes::list_or_watch(attached_map map, api_call const& call, http_responder to) {
-    parameter_reader from{call.target};
-    std::string_view const prefix = from.text("prefix").value_or("");
-    bool const watches = from.flag("watch");
-    auto const after = watches ? std::nullopt : from.text("after");
-    auto const most = watches ? std::nullopt : from.number("limit", 1, 1'000);
-    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
-    if (watches) {
-        return streams_.add(std::move(to), [&](data_streams::line_sink const& send) -> result<subscription> {
-            auto const on_change = [send](map_change const& change) { send(change_line(change)); };
-            if (map.replicated != nullptr) return map.replicated->watch(prefix, on_change);
-            return map.partitioned->watch(prefix, on_change);
-        });
-    }
-    data::list_options options{.most = static_cast<std::size_t>(most.value_or(100))};
-    if (map.replicated != nullptr) {
-        if (!map.status().is_ready) return to(data_refusal(data::data_error::not_ready));
-        return to(list_response(map.replicated->list(prefix, options.most, after)));
-    }
-    if (after) options.after = std::string{*after};
-    map.partitioned->list(prefix, std::move(options),
-                          [answer = std::make_shared<http_responder>(std::move(to))](auto const& values) {
-                              (*answer)(list_response(values));
-                          });
-}
-
-PEERKIT_DECL void data_routes::write(api_call const& call, http_responder to) const {
-    auto const found = find(call, to);
-    if (!found) return;
-    if (!found->key) return to(api_error(400, "name a key, as in /maps/NAME/KEY"));
-    bool const erases = call.request.method == "DELETE";
-    replicated_map* const replicated = found->map.replicated.get();
-    parameter_reader from{call.target};
-    data::value_options options;
-    if (!erases) options.time_to_live = std::chrono::seconds{from.number("ttl", 1, 1'000'000'000).value_or(0)};
-    auto const holders = replicated != nullptr ? from.number("confirm", 0, 1'000) : std::nullopt;
-    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
-
-    auto const answer = answer_when_done(std::move(to));
-    if (replicated == nullptr && erases) return found->map.partitioned->erase(*found->key, answer);
-    if (replicated == nullptr) return found->map.partitioned->set(*found->key, call.request.body, options, answer);
-    auto const done =
-        erases ? replicated->erase(*found->key) : replicated->set(*found->key, call.request.body, options);
-    if (!done) return answer(done);
-    replicated->confirm(static_cast<std::size_t>(holders.value_or(0)), std::chrono::seconds{10}, answer);
-}
-
-PEERKIT_DECL void data_routes::read_ttl(api_call const& call, http_responder to) const {
-    auto const found = may_read(call, to) ? find(call, to) : std::nullopt;
-    if (!found) return;
-    if (!found->key) return to(api_error(400, "name a key, as in /ttl/NAME/KEY"));
-    auto const respond =
-        [answer = std::make_shared<http_responder>(std::move(to))](result<std::optional<duration>> const& ttl) {
-            if (!ttl) return (*answer)(data_refusal(ttl.error()));
-            if (!*ttl) return (*answer)(value_response(std::nullopt));
-            json_writer out;
-            out.open('{').field("ttl", std::chrono::ceil<std::chrono::seconds>(**ttl).count());
-            (*answer)(api_document(200, std::move(out.close('}')).text()));
-        };
-    replicated_map const* const replicated = found->map.replicated.get();
-    if (replicated == nullptr) return found->map.partitioned->ttl(*found->key, respond);
-    if (!replicated->status().is_ready) return respond(fail(data::data_error::not_ready));
-    respond(replicated->ttl(*found->key));
-}
-
-PEERKIT_DECL void data_routes::write_ttl(api_call const& call, http_responder to) const {
-    auto const found = find(call, to);
-    if (!found) return;
-    parameter_reader from{call.target};
-    auto const seconds = from.number("ttl", 0, 1'000'000'000);
-    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
-    if (!found->key || !seconds) return to(api_error(400, "name a key and its TTL, as in /ttl/NAME/KEY?ttl=SECONDS"));
-    auto const respond = [answer = std::make_shared<http_responder>(std::move(to))](result<bool> const& exists) {
-        (*answer)(!exists ? data_refusal(exists.error()) : *exists ? api_done({}) : value_response(std::nullopt));
+PEERKIT_DECL void data_routes::read_topic_stats(api_call const& call, http_responder to) const {
+    if (!may_read(call, to)) return;
+    json_writer out;
+    auto const write_counts = [&out](auto const& counts) {
+        out.field("published", counts.published).field("received", counts.received).field("lost", counts.lost);
+        out.field("queued_bytes", counts.queued_bytes);
     };
-    std::chrono::seconds const ttl{*seconds};
-    replicated_map* const replicated = found->map.replicated.get();
-    if (replicated == nullptr) return found->map.partitioned->expire(*found->key, ttl, respond);
-    if (!replicated->status().is_ready) return respond(fail(data::data_error::not_ready));
-    auto const exists = replicated->expire(*found->key, ttl);
-    if (!exists || !*exists) return respond(exists);
-    replicated->confirm(0, std::chrono::seconds{10},
-                        [respond](result<void> const& stored) { respond(stored.map([] { return true; })); });
+    out.open('{');
+    write_counts(topics_->counters());
+    out.key("prefixes").open('[');
+    for (auto const& [prefix, stats] : topics_->stats()) {
+        out.open('{').field("prefix", prefix).field("subscribers", stats.subscribers);
+        write_counts(stats);
+        out.close('}');
+    }
+    to(api_document(200, std::move(out.close(']').close('}')).text()));
+}
+
+PEERKIT_DECL void data_routes::list_or_watch(attached_map const& map, api_call const& call, http_responder to) {
+    parameter_reader from{call.target};
+    std::string const prefix{from.verbatim("prefix").value_or("")};
+    if (from.flag("watch")) {
+        bool const snapshot = from.flag("snapshot");
+        if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+        std::shared_ptr<json_feed> feed;
+        if (map.replicated)
+            feed = std::make_shared<replicated_feed>(map.replicated, prefix, snapshot, watch_budget_);
+        else
+            feed = std::make_shared<partitioned_feed>(map.partitioned, prefix, snapshot);
+        return streams_.add(std::move(feed), call.request, std::move(to));
+    }
+    data::list_options page{static_cast<std::size_t>(from.number("limit", 1, 1'000'000'000).value_or(100))};
+    if (auto const after = from.verbatim("after")) page.after.emplace(*after);
+    bool const keys_only = from.flag("keys_only");
+    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+    send_listing({map, prefix, std::move(page), keys_only}, std::move(to));
 }
 
 PEERKIT_DECL void data_routes::read_backup_page(api_call const& call, http_responder to) const {
@@ -338,22 +232,18 @@ PEERKIT_DECL void data_routes::read_backup_page(api_call const& call, http_respo
     if (auto const fault = from.finish()) return to(api_error(400, fault->why));
     auto on_page = [answer = std::make_shared<http_responder>(std::move(to))](result<data::detail::backup_page> page) {
         if (!page) return (*answer)(backup_refusal(page.error()));
-        http_response response = value_response(std::move(page->bytes));
+        http_response response = binary_response(std::move(page->bytes));
         if (page->next) response.headers.emplace_back("Peerkit-Cursor", to_hex(as_bytes(*page->next)));
         (*answer)(std::move(response));
     };
-    backup_of(found->map).read_page(std::move(cursor), std::move(on_page));
+    found->map.backup().read_page(std::move(cursor), std::move(on_page));
 }
 
 PEERKIT_DECL void data_routes::restore_frame(api_call const& call, http_responder to) const {
     auto const found = find(call, to);
     if (!found) return;
     if (found->key) return to(api_error(400, "a map's name cannot contain '/'"));
-    backup_of(found->map).restore_frame(call.request.body, answer_when_done(std::move(to)));
-}
-
-PEERKIT_DECL map_backup data_routes::backup_of(attached_map const& map) {
-    return map.replicated != nullptr ? map.replicated->backup_access() : map.partitioned->backup_access();
+    found->map.backup().restore_frame(call.request.body, answer_when_done(std::move(to)));
 }
 
 } // namespace net::detail

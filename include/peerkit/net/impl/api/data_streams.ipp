@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/api/data_streams.hpp.
+// Implementation of net/detail/api/data_streams.hpp.
 #ifndef PEERKIT_NET_IMPL_API_DATA_STREAMS_IPP
 #define PEERKIT_NET_IMPL_API_DATA_STREAMS_IPP
 
@@ -19,23 +19,55 @@ PEERKIT_DECL void write_text_or_base64(json_writer& out, std::string const& name
         out.key(name + "_base64").base64(as_bytes(bytes));
 }
 
-PEERKIT_DECL void data_streams::add(http_responder to, subscriber const& subscribe) {
-    std::erase_if(clients_, [](auto const& one) { return !one->stream->open(); });
-    if (clients_.size() >= most_)
-        return to(api_error(503, std::to_string(most_) + " clients follow topics and maps already; close one of them"));
-    auto made = std::make_unique<client>();
-    auto subscribed = subscribe([&stream = made->stream](json_writer line) {
-        stream->send(std::make_shared<std::string const>(std::move(line).text() + '\n'));
-    });
-    if (!subscribed) return to(api_error(400, subscribed.error().message()));
-    made->subscribed = std::move(*subscribed);
-    made->stream = to.stream({200, "application/x-ndjson", {{"Cache-Control", "no-store"}}, "\n"});
-    clients_.push_back(std::move(made));
+PEERKIT_DECL void json_feed::start(http_responder to, bool as_events) {
+    if (auto const subscribed = subscribe(); !subscribed) return to(api_error(400, subscribed.error().message()));
+    as_events_ = as_events;
+    stream_ =
+        to.stream({200, as_events ? "text/event-stream" : "application/x-ndjson", {{"Cache-Control", "no-store"}}});
+    stream_->limit_send_buffer(send_buffer_bytes);
+    keep_alive(); // tells the client that the stream has begun
+}
+
+PEERKIT_DECL void json_feed::keep_alive() {
+    if (is_writing_) return;
+    buffer_ += as_events_ ? ":\n\n" : "\n";
+    flush();
+}
+
+PEERKIT_DECL void json_feed::add_line(json_writer line) {
+    buffer_.append(as_events_ ? "data: " : "").append(std::move(line).text()).append(as_events_ ? "\n\n" : "\n");
+}
+
+PEERKIT_DECL void json_feed::flush() {
+    if (!stream_ || !stream_->open() || std::exchange(is_writing_, true)) return;
+    produce(); // may call `flush` again, by acknowledging a batch
+    is_writing_ = !buffer_.empty();
+    if (!is_writing_) return;
+    auto on_drained = [weak = weak_from_this()] {
+        auto const self = weak.lock();
+        if (!self) return;
+        self->is_writing_ = false;
+        self->flush();
+    };
+    stream_->write(std::exchange(buffer_, {}), std::move(on_drained), stall_timeout);
+}
+
+PEERKIT_DECL void json_feed::disconnect() {
+    if (stream_) stream_->abort();
+}
+
+PEERKIT_DECL void data_streams::add(std::shared_ptr<json_feed> feed, http_request const& request, http_responder to) {
+    std::erase_if(feeds_, [](auto const& known) { return !known->is_open(); });
+    if (feeds_.size() >= max_feeds_)
+        return to(
+            api_error(503, std::to_string(max_feeds_) + " clients follow topics and maps already; close one of them"));
+    feed->start(std::move(to), request.header("accept").starts_with("text/event-stream"));
+    if (feed->is_open()) feeds_.push_back(std::move(feed));
 }
 
 PEERKIT_DECL void data_streams::keep_alive() {
-    auto const empty_line = std::make_shared<std::string const>("\n");
-    std::erase_if(clients_, [&](auto const& one) { return !one->stream->send(empty_line); });
+    std::erase_if(feeds_, [](auto const& feed) { return !feed->is_open(); });
+    for (auto const& feed : std::vector{feeds_}) feed->keep_alive(); // a feed may run handlers that stop the API
 }
 
 } // namespace net::detail

@@ -10,19 +10,22 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 PEERKIT_DECL void member_survey::begin() {
-    std::size_t const first = std::min(most_at_once, members_.size());
-    if (first == 0) (void)to_.send(line_of(std::move(json_writer{}.open('{').field("asked", 0).field("answered", 0))));
-    for (std::size_t i = 0; i < first; ++i) ask_next();
+    if (members_.empty()) write_line(std::move(json_writer{}.open('{').field("asked", 0).field("answered", 0)));
+    fill_window();
 }
 
-PEERKIT_DECL void member_survey::ask_next() {
-    if (!*by_ || next_ == members_.size() || !to_.open()) return;
-    member_info const& member = members_[next_++];
-    (*by_)->request(member.id, asked_.topic, as_bytes(asked_.payload), asked_.timeout,
-                    [self = shared_from_this(), &member](result<std::vector<std::byte>> answer) {
-                        self->take(member, answer);
-                        self->ask_next();
-                    });
+PEERKIT_DECL void member_survey::fill_window() {
+    while (*by_ && next_ < std::min(members_.size(), ended_ + most_at_once) && to_.open()) {
+        member_info const& member = members_[next_++];
+        (*by_)->request(member.id, asked_.topic, as_bytes(asked_.payload), asked_.timeout,
+                        [self = shared_from_this(), &member](result<std::vector<std::byte>> const& answer) {
+                            self->take(member, answer);
+                        });
+    }
+}
+
+PEERKIT_DECL void member_survey::write_line(json_writer line) {
+    to_.write(std::move(line.close('}')).text() + '\n', [self = shared_from_this()] { self->fill_window(); });
 }
 
 PEERKIT_DECL void member_survey::take(member_info const& from, result<std::vector<std::byte>> const& answer) {
@@ -38,12 +41,12 @@ PEERKIT_DECL void member_survey::take(member_info const& from, result<std::vecto
     } else {
         detail::write_text_or_base64(out, "answer", as_text(*answer));
     }
-    (void)to_.send(line_of(std::move(out)));
+    write_line(std::move(out));
     answered_ += answer ? 1U : 0U;
     if (++ended_ < members_.size()) return;
     json_writer sum;
     sum.open('{').field("asked", members_.size()).field("answered", answered_);
-    (void)to_.send(line_of(std::move(sum)));
+    write_line(std::move(sum));
 }
 
 } // namespace net

@@ -13,6 +13,7 @@
 #include <peerkit/net/detail/api/api_router.hpp>
 #include <peerkit/net/detail/api/data_routes.hpp>
 #include <peerkit/net/detail/api/event_followers.hpp>
+#include <peerkit/net/detail/api/listings.hpp>
 #include <peerkit/net/detail/api/member_choice.hpp>
 #include <peerkit/net/detail/api/member_survey.hpp>
 #include <peerkit/net/detail/http/http_server.hpp>
@@ -98,7 +99,9 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         });
         on("GET", "/members", [this](api_call const& call) { return members(call); }, api_parameters::own);
         on("GET", "/services", [this](api_call const& call) { return services(call); }, api_parameters::own);
-        on("GET", "/entries", [this](api_call const& call) { return entries(call); }, api_parameters::own);
+        routes.add(
+            "GET", "/entries", [this](api_call const& call, http_responder to) { entries(call, std::move(to)); },
+            api_parameters::own);
         on("GET", "/probes", [this](api_call const&) { return json(probes()); });
         on("GET", "/history", [this](api_call const&) { return json(history()); });
         routes.add("GET", "/events", [this](api_call const& call, http_responder to) {
@@ -159,9 +162,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     [[nodiscard]] node_health health() const {
         node_health now = health_of(node());
         now.uptime = std::chrono::duration_cast<std::chrono::seconds>(clock::now() - started);
-        now.maps = held.health();
-        now.replication = held.replication();
-        now.map_problems = held.problems();
+        held.add_health(now);
         if (complete) complete(now);
         return now;
     }
@@ -234,16 +235,15 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         out.field("since_s", std::chrono::duration_cast<std::chrono::seconds>(age).count());
         out.field("usable", is_usable(node(), member, one)).field("info", one.info).close('}');
     }
-    [[nodiscard]] http_response entries(api_call const& call) const {
-        if (auto const no = routes.refuse_reading(call)) return api_error(no->status, no->why);
+    void entries(api_call const& call, http_responder to) const {
+        if (auto const no = routes.refuse_reading(call)) return to(api_error(no->status, no->why));
         parameter_reader from{call.target};
-        std::string_view const prefix = from.text("prefix").value_or("");
+        std::string const prefix{from.text("prefix").value_or("")};
         node_id const member = from.id("member").value_or(node_id{});
-        if (auto const fault = from.finish()) return api_error(400, fault->why);
-        if (member && !node().find(member)) return api_error(404, "this member is not known");
-        auto found = node().entries_with(prefix);
-        if (member) std::erase_if(found, [&](entry_info const& e) { return e.owner != member; });
-        return json(to_json(found));
+        if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+        if (member && !node().find(member)) return to(api_error(404, "this member is not known"));
+        detail::send_entries(served, member ? std::vector{member} : node().ids({.departed = true}), prefix,
+                             std::move(to));
     }
     [[nodiscard]] std::string probes() const {
         json_writer out;

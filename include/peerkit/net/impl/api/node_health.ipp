@@ -37,6 +37,13 @@ inline void write_replication(json_writer& out, data::replication_status const& 
     out.close(']').close('}');
 }
 
+inline void write_overview(json_writer& out, data::map_overview const& now) {
+    if (!now.stop_risk.empty()) out.field("stop_risk", now.stop_risk);
+    out.field("max_bytes", now.max_bytes).key("nodes").open('[');
+    for (node_id const& id : now.nodes) out.value(id.to_string());
+    out.close(']');
+}
+
 inline void write_maps(json_writer& out, node_health const& health) {
     out.key("maps").open('[');
     for (auto const& [name, is_partitioned, now] : health.maps) {
@@ -45,6 +52,7 @@ inline void write_maps(json_writer& out, node_health const& health) {
         out.field("ready", now.is_ready);
         if (now.disk) out.field("trouble", now.disk->message());
         if (health.map_problems.contains(name)) write_texts(out, "problems", health.map_problems.at(name));
+        if (health.map_overviews.contains(name)) write_overview(out, health.map_overviews.at(name));
         if (health.replication.contains(name)) write_replication(out, health.replication.at(name));
         out.close('}');
     }
@@ -90,6 +98,10 @@ PEERKIT_DECL std::string to_json(node_health const& h) {
     for (candidate_info const& c : h.candidates) write_json(out, c);
     out.close(']');
     if (!h.maps.empty()) detail::write_maps(out, h);
+    if (!h.map_overviews.empty()) {
+        out.field("safe_to_stop",
+                  std::ranges::all_of(h.map_overviews, [](auto const& map) { return map.second.stop_risk.empty(); }));
+    }
     detail::write_texts(out, "troubles", h.troubles);
     return std::move(out.close('}')).text();
 }

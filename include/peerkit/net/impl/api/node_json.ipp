@@ -4,6 +4,7 @@
 #define PEERKIT_NET_IMPL_API_NODE_JSON_IPP
 
 #include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/utf8.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/net/node_json.hpp>
 
@@ -70,6 +71,12 @@ PEERKIT_DECL void write_json(json_writer& out, candidate_info const& c) {
     out.close('}');
 }
 
+PEERKIT_DECL void write_json(json_writer& out, entry_info const& e) {
+    out.open('{').field("member", e.owner.to_string()).field("key", e.key).field("value", e.text());
+    if (find_invalid_utf8(e.text())) out.key("value_base64").base64(e.value);
+    out.field("version", e.version).close('}');
+}
+
 PEERKIT_DECL std::string to_json(std::span<member_info const> members) {
     json_writer out;
     out.open('{').key("members").open('[');
@@ -103,10 +110,7 @@ PEERKIT_DECL std::string to_json(gossip::explanation const& why) {
 PEERKIT_DECL std::string to_json(std::span<entry_info const> entries) {
     json_writer out;
     out.open('{').key("entries").open('[');
-    for (entry_info const& e : entries) {
-        out.open('{').field("member", e.owner.to_string()).field("key", e.key).field("value", e.text());
-        out.field("version", e.version).close('}');
-    }
+    for (entry_info const& e : entries) write_json(out, e);
     return std::move(out.close(']').close('}')).text();
 }
 

@@ -141,7 +141,7 @@ PEERKIT_DECL void http_parser::on_request_line(std::string_view line, std::uint6
     if (!take_target(target)) return refuse(net_error::http_bad_request, begin, "target");
     if (version != "HTTP/1.1" && version != "HTTP/1.0") return refuse(net_error::http_bad_request, begin, "version");
     made_.method = method;
-    made_.keep_alive = modern_ = version == "HTTP/1.1";
+    made_.is_http_1_1 = made_.keep_alive = modern_ = version == "HTTP/1.1";
     at_ = where::header;
 }
 

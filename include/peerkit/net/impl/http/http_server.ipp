@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_HTTP_HTTP_SERVER_IPP
 #define PEERKIT_NET_IMPL_HTTP_HTTP_SERVER_IPP
 
+#include <charconv>
 #include <peerkit/net/detail/http/forwarded_for.hpp>
 #include <peerkit/net/detail/http/http_server.hpp>
 #include <peerkit/net/detail/io/port_pair.hpp>
@@ -43,6 +44,7 @@ PEERKIT_DECL ip_address source_of(ip_address const& address) noexcept {
     case 502: return "Bad Gateway";
     case 503: return "Service Unavailable";
     case 504: return "Gateway Timeout";
+    case 507: return "Insufficient Storage";
     default: return status < 400 ? "OK" : "Error";
     }
 }
@@ -110,8 +112,10 @@ public:
         if (without_body_) return write(std::move(what), false);
         state_ = state::streaming;
         stream_ = std::make_unique<stream_queue>();
-        std::string head = head_of(what, std::nullopt, false);
-        earlier.insert(earlier.begin(), std::make_shared<std::string const>(std::move(head += what.body)));
+        what.headers.emplace_back("X-Accel-Buffering", "no");
+        if (accepts_chunks_) what.headers.emplace_back("Transfer-Encoding", "chunked");
+        head_ = head_of(what, std::nullopt, false);
+        earlier.insert(earlier.begin(), std::make_shared<std::string const>(std::move(what.body)));
         stream_->waiting = std::move(earlier);
         write_pieces();
         if (!reading_on_) read(); // a client that closes the connection is noticed at once
@@ -128,10 +132,21 @@ public:
         if (!stream_->writing) write_pieces();
         return true;
     }
+    void write_paced(std::string bytes, std::function<void()> on_drained, duration stall_timeout) {
+        if (state_ != state::streaming) return;
+        stream_->on_drained = std::move(on_drained);
+        stream_->stall_timeout = stall_timeout;
+        stream_->waiting.push_back(std::make_shared<std::string const>(std::move(bytes)));
+        if (!stream_->writing) write_pieces();
+    }
+    void limit_send_buffer(int bytes) {
+        asio::error_code ignored;
+        socket_.set_option(asio::socket_base::send_buffer_size{bytes}, ignored);
+    }
     void end_stream() {
         if (state_ != state::streaming) return;
         stream_->ending = true;
-        if (!stream_->writing) drain();
+        if (!stream_->writing) write_pieces();
     }
     [[nodiscard]] bool streams() const noexcept { return state_ == state::streaming; }
     [[nodiscard]] bool wanted() const noexcept { return state_ == state::answering && !gone_; }
@@ -161,6 +176,8 @@ public:
     void close() {
         if (state_ == state::closed) return;
         state_ = state::closed;
+        // The handler may own the stream, and with it this connection.
+        auto const abandoned = stream_ ? std::exchange(stream_->on_drained, nullptr) : nullptr;
         detail::close_quietly(socket_);
         server_->answer_bytes -= body_.size(); // a write may use the body until its handler runs
         if (refusing_) --server_->refusing;
@@ -174,6 +191,8 @@ private:
     struct stream_queue {
         std::vector<http_stream::piece> waiting;
         std::size_t bytes = 0; ///< of the pieces of `send` that wait or are being written
+        std::function<void()> on_drained;
+        std::optional<duration> stall_timeout;
         bool writing = false;
         bool ending = false;
     };
@@ -229,6 +248,7 @@ private:
         ++server_->counted.requests;
         ++requests_;
         keep_alive_ = request.keep_alive;
+        accepts_chunks_ = request.is_http_1_1;
         confirms_keep_alive_ = !request.header("connection").empty();
         continued_ = false;
         without_body_ = request.method == "HEAD";
@@ -300,23 +320,36 @@ private:
         return clock::now() + server_->options.write_time +
                std::chrono::seconds{bytes / std::max<std::size_t>(1, server_->options.slowest)};
     }
+    /// Writes all waiting pieces as one chunk, after whatever is left in `head_`.
     void write_pieces() {
         auto pieces = std::exchange(stream_->waiting, {});
-        std::vector<asio::const_buffer> buffers;
+        std::vector<asio::const_buffer> buffers(1);
         for (auto const& one : pieces) buffers.push_back(asio::buffer(*one));
-        std::size_t const bytes = stream_->bytes;
+        std::size_t const bytes = stream_->bytes, size = asio::buffer_size(buffers);
+        bool const is_last = stream_->ending;
+        if (accepts_chunks_ && size != 0) {
+            std::array<char, 2 * sizeof size> digits{};
+            head_.append(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), size, 16).ptr) +=
+                "\r\n";
+            buffers.push_back(asio::buffer(std::string_view{"\r\n"}));
+        }
+        if (accepts_chunks_ && is_last) buffers.push_back(asio::buffer(std::string_view{"0\r\n\r\n"}));
+        buffers.front() = asio::buffer(head_);
         stream_->writing = true;
-        deadline_ = write_deadline(asio::buffer_size(buffers));
+        deadline_ = stream_->stall_timeout ? clock::now() + *stream_->stall_timeout : write_deadline(size);
         asio::async_write(
             socket_, buffers,
-            [self = shared_from_this(), pieces = std::move(pieces), bytes](asio::error_code ec, std::size_t) {
+            [self = shared_from_this(), pieces = std::move(pieces), bytes, is_last](asio::error_code ec, std::size_t) {
                 if (self->state_ != state::streaming) return;
                 if (ec) return self->close();
-                self->stream_->bytes -= bytes;
-                self->stream_->writing = false;
+                if (is_last) return self->drain();
+                stream_queue& queue = *self->stream_;
+                queue.bytes -= bytes;
+                queue.writing = false;
+                self->head_.clear();
                 self->deadline_ = clock::time_point::max();
-                if (!self->stream_->waiting.empty()) return self->write_pieces();
-                if (self->stream_->ending) self->drain();
+                if (!queue.waiting.empty() || queue.ending) return self->write_pieces();
+                if (queue.on_drained) std::exchange(queue.on_drained, nullptr)();
             });
     }
 
@@ -347,6 +380,7 @@ private:
     bool reading_on_ = false; ///< a read is under way
     bool refusing_ = false;
     bool keep_alive_ = false;
+    bool accepts_chunks_ = false;
     bool confirms_keep_alive_ = false; ///< a client of HTTP/1.0 otherwise waits for the end of the connection
     bool without_body_ = false;
     bool continued_ = false;
@@ -478,6 +512,18 @@ PEERKIT_DECL http_stream::~http_stream() {
 }
 
 PEERKIT_DECL bool http_stream::send(piece what) { return to_ && to_->send(std::move(what)); }
+
+PEERKIT_DECL void http_stream::write(std::string bytes, std::function<void()> on_drained, duration stall_timeout) {
+    if (to_) to_->write_paced(std::move(bytes), std::move(on_drained), stall_timeout);
+}
+
+PEERKIT_DECL void http_stream::limit_send_buffer(int bytes) {
+    if (to_) to_->limit_send_buffer(bytes);
+}
+
+PEERKIT_DECL void http_stream::abort() {
+    if (auto const to = std::exchange(to_, nullptr)) to->close();
+}
 
 PEERKIT_DECL bool http_stream::open() const noexcept { return to_ && to_->streams(); }
 

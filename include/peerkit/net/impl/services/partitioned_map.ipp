@@ -63,17 +63,21 @@ PEERKIT_DECL result<subscription> partitioned_map::watch_queued(std::string_view
     auto const queue = state_->link->make_queue("the watcher of the prefix " + in_quotes(prefix));
     // The watcher stays paused until every queued call has finished, which bounds the queue.
     auto enqueue = [weak = std::weak_ptr{state_}, id, queue, handler = std::move(handler)](map_change const& change) {
-        if (auto const self = weak.lock()) self->machine->watchers().pause(*id);
-        auto const paused = std::make_shared<subscription>([weak, id] {
-            if (auto const self = weak.lock()) self->machine->watchers().resume(*id);
-        });
+        auto const paused = std::make_shared<subscription>(pause_watcher(weak, *id));
         queue->push([handler, change, paused] { return handler(change); }, 0);
     };
     return add_watcher(prefix, std::move(enqueue), *id);
 }
 
+PEERKIT_DECL subscription partitioned_map::pause_watcher(std::weak_ptr<state> const& weak, std::uint64_t id) {
+    if (auto const self = weak.lock()) self->machine->watchers().pause(id);
+    return subscription{[weak, id] {
+        if (auto const self = weak.lock()) self->machine->watchers().resume(id);
+    }};
+}
+
 PEERKIT_DECL result<subscription> partitioned_map::add_watcher(std::string_view prefix, change_handler on_change,
-                                                               std::uint64_t& id) {
+                                                               std::uint64_t& id, std::function<void()> on_listed) {
     if (state_->link->is_closed()) return fail(net_error::stopped);
     // Only the subscription owns the handler, so destroying it also suppresses changes that are already deferred.
     auto handler = std::make_shared<change_handler const>(std::move(on_change));
@@ -87,7 +91,13 @@ PEERKIT_DECL result<subscription> partitioned_map::add_watcher(std::string_view 
             }
         });
     };
-    auto const added = state_->machine->watchers().add(prefix, defer_change);
+    auto const defer_listed = [&link = *state_->link, weak = std::weak_ptr{handler}, on_listed = std::move(on_listed)] {
+        if (!on_listed) return;
+        link.later([weak, on_listed] {
+            if (!weak.expired()) on_listed();
+        });
+    };
+    auto const added = state_->machine->watchers().add(prefix, defer_change, defer_listed);
     if (!added) return fail(added.error());
     id = *added;
     return subscription{[weak = std::weak_ptr{state_}, id, handler = std::move(handler)] {
@@ -112,6 +122,8 @@ PEERKIT_DECL void partitioned_map::start_restore(state& self, std::string const&
 }
 
 PEERKIT_DECL data::map_status partitioned_map::status() const { return state_->machine->status(); }
+
+PEERKIT_DECL data::map_overview partitioned_map::overview() const { return state_->machine->overview(); }
 
 PEERKIT_DECL std::vector<peerkit::node::trouble> partitioned_map::troubles() const {
     return detail::data_link::troubles_of(*state_->machine);
@@ -207,10 +219,11 @@ PEERKIT_DECL void partitioned_map::start_count(state& self, std::string_view cou
 }
 
 PEERKIT_DECL void partitioned_map::start_list(state& self, std::string const& prefix, data::list_options const& options,
-                                              completer<values> const& done) {
+                                              std::size_t max_bytes, completer<values> const& done) {
     std::string const first = options.after ? wire::detail::key_after(*options.after) : std::string{};
-    self.link->begin(done,
-                     [&] { self.machine->list({prefix, first, options.most}, self.timeout, done, done.interest()); });
+    data::detail::list_client::range const keys{
+        .prefix = prefix, .first = first, .limit = options.most, .max_bytes = max_bytes};
+    self.link->begin(done, [&] { self.machine->list(keys, self.timeout, done, done.interest()); });
 }
 
 PEERKIT_DECL void partitioned_map::start_handoff(state& self, duration timeout, completer<void> const& done) {

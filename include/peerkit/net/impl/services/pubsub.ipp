@@ -209,6 +209,12 @@ PEERKIT_DECL std::vector<node_id> pubsub::subscribers(std::string_view topic) co
 
 PEERKIT_DECL data::topic_counters const& pubsub::counters() const noexcept { return state_->machine->counters(); }
 
+PEERKIT_DECL std::map<std::string, data::prefix_stats> pubsub::stats() const { return state_->machine->stats(); }
+
+PEERKIT_DECL void pubsub::count_dropped(std::string const& prefix, std::uint64_t messages) {
+    state_->machine->count_dropped(prefix, messages);
+}
+
 PEERKIT_DECL void pubsub::report_gap(std::string_view prefix, data::topic_gap const& gap) {
     state_->report_gap(prefix, gap);
 }

@@ -127,6 +127,11 @@ PEERKIT_DECL std::vector<std::pair<std::string, std::string>> replicated_map::li
     return page;
 }
 
+PEERKIT_DECL std::optional<std::string> replicated_map::next_counter(std::string_view prefix,
+                                                                     std::optional<std::string> const& after) const {
+    return state_->machine->next_counter(prefix, after);
+}
+
 PEERKIT_DECL subscription replicated_map::watch(std::string_view prefix, change_handler on_change) {
     std::string owned_prefix{prefix};
     auto ticket = state_->watchers.add(owned_prefix, std::move(on_change));
@@ -165,6 +170,8 @@ PEERKIT_DECL void replicated_map::start_restore(state& self, std::string const& 
 }
 
 PEERKIT_DECL data::map_status replicated_map::status() const { return state_->machine->status(); }
+
+PEERKIT_DECL data::map_overview replicated_map::overview() const { return state_->machine->overview(); }
 
 PEERKIT_DECL std::vector<peerkit::node::trouble> replicated_map::troubles() const {
     return detail::data_link::troubles_of(*state_->machine);

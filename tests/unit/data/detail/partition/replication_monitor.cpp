@@ -83,3 +83,34 @@ TEST_CASE("a full map is a trouble until it has room again") {
     REQUIRE(c.map(0).erase("a"));
     CHECK(c[0].troubles().empty());
 }
+
+TEST_CASE("a rollout that kills each node once it is safe to stop loses nothing") {
+    partitioned_cluster c{3};
+    c.set_seeds({0, 1});
+    c.fill(0, 1'000, "v");
+    c.net().set_profile(peerkit::sim::link_profile::intercontinental);
+    for (node_index i = 0; i < 3; ++i) {
+        REQUIRE(c.eventually([&] { return c.map(i).overview().stop_risk.empty(); }));
+        c.crash(i);
+        c.restart(i, peerkit::sim::memory::lost);
+        REQUIRE(c.eventually([&] { return !c.map((i + 1) % 3).overview().stop_risk.empty(); }));
+    }
+    CHECK(c.count_of(0, 1'000, "v") == 1'000);
+}
+
+TEST_CASE("a node is not safe to stop if it has the only copy, or is needed for the write quorum") {
+    partitioned_cluster single_copy{3, {.copies = 1}}, pair{2};
+    CHECK(single_copy.eventually([&] { return single_copy.map(0).overview().stop_risk.ends_with("drain it first"); }));
+    CHECK(pair.eventually([&] { return pair.map(0).overview().stop_risk.ends_with("write quorum"); }));
+}
+
+TEST_CASE("the only replica of a map is safe to stop once another has all its keys") {
+    tests::replicated_cluster c{1};
+    c.fill(0, 20'000);
+    c.net().set_profile(peerkit::sim::link_profile::intercontinental);
+    node_index const joiner = c.spawn();
+    REQUIRE(c.eventually([&] { return c.map(0).overview().stop_risk.empty(); }));
+    CHECK(c.map(joiner).status().keys == 20'000);
+    c.crash(joiner);
+    CHECK(c.eventually([&] { return !c.map(0).overview().stop_risk.empty(); }));
+}

@@ -49,9 +49,9 @@ TEST_CASE("a client gets all kept events and the next one, also if they are larg
     one.ask("/");
     REQUIRE(eventually(f.bench.loop, [&] { return f.events.size() == 1; }));
     f.events.publish("event", "next", event_audience::all);
-    CHECK(eventually(f.bench.loop, [&] { return one.take() || one.got.ends_with("data: next\n\n"); }));
+    CHECK(eventually(f.bench.loop, [&] { return one.take() || one.got.ends_with("data: next\n\n\r\n"); }));
     CHECK(one.got.size() > event_followers::most_kept * large.size());
-    CHECK(one.got.ends_with("data: next\n\n"));
+    CHECK(one.got.ends_with("data: next\n\n\r\n"));
 }
 
 TEST_CASE("a client that comes back gets only what it has missed") {

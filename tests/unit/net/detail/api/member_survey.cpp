@@ -21,5 +21,5 @@ TEST_CASE("a question to no member ends at once") {
                                                   std::move(b.streams.front()))
         ->begin();
     CHECK(one.sees_end());
-    CHECK(one.got.ends_with("{\"asked\":0,\"answered\":0}\n"));
+    CHECK(one.got.ends_with("{\"asked\":0,\"answered\":0}\n\r\n0\r\n\r\n"));
 }

@@ -253,7 +253,35 @@ TEST_CASE("a client gets the pieces of a stream as they are sent, and its end") 
     REQUIRE(b.streams.front().send(piece_of("last")));
     b.streams.clear();
     CHECK(one.sees_end());
-    CHECK(one.got.ends_with("begin|first|last"));
+    CHECK(one.got.ends_with("\r\n\r\n6\r\nbegin|\r\n6\r\nfirst|\r\n4\r\nlast\r\n0\r\n\r\n"));
+}
+
+TEST_CASE("an HTTP/1.0 client, such as nginx, gets a stream without chunks and is asked not to buffer it") {
+    http_bench b;
+    http_client proxy{b};
+    proxy.send("GET /stream HTTP/1.0\r\n\r\n");
+    REQUIRE(proxy.sees("X-Accel-Buffering: no\r\n"));
+    b.streams.clear();
+    CHECK(proxy.sees_end());
+    CHECK(proxy.got.ends_with("\r\n\r\nbegin|"));
+}
+
+TEST_CASE("a paced write completes when its client has read it, and is abandoned if the client stalls") {
+    http_bench b;
+    http_client client{b};
+    client.ask("/stream");
+    REQUIRE(client.sees("begin|"));
+    auto& stream = b.streams.front();
+    stream.limit_send_buffer(1 << 16);
+    auto const drained = std::make_shared<int>(0);
+    stream.write(std::string(b.large, 'x'), [drained] { ++*drained; });
+    client.settle(50ms);
+    CHECK(*drained == 0);
+    REQUIRE(eventually(b.loop, [&] { return client.take() || *drained == 1; }));
+    stream.write(std::string(8 * b.large, 'x'), [drained] { ++*drained; }, 10ms);
+    CHECK(eventually(b.loop, [&] { return !stream.open(); }));
+    CHECK(*drained == 1);
+    CHECK(drained.use_count() == 1);
 }
 
 TEST_CASE("a stream is closed as soon as its client has gone") {

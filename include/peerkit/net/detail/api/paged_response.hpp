@@ -1,0 +1,49 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Sends a JSON document of any size in bounded memory.
+#ifndef PEERKIT_NET_DETAIL_API_PAGED_RESPONSE_HPP
+#define PEERKIT_NET_DETAIL_API_PAGED_RESPONSE_HPP
+
+#include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/http/http_server.hpp>
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+/// Requests each page only once the client has accepted the previous one. A document of one page is sent as an ordinary
+/// response with a Content-Length.
+class paged_response : public std::enable_shared_from_this<paged_response> {
+public:
+    /// How much data a producer should aim to put on one page.
+    static constexpr std::size_t page_bytes = std::size_t{64} << 10U;
+    /// Must call `write` or `fail` on its argument exactly once, now or later.
+    using producer = std::function<void(std::shared_ptr<paged_response> const&)>;
+
+    PEERKIT_DECL static void start(http_responder to, producer next_page);
+    paged_response(http_responder to, producer next_page)
+        : responder_{std::move(to)}, next_page_{std::move(next_page)} {}
+
+    PEERKIT_DECL void write(std::string text, bool is_last);
+    /// Responds with `refusal`, or cuts the body short if the status has already been sent.
+    PEERKIT_DECL void fail(http_response refusal);
+
+private:
+    http_responder responder_;
+    producer next_page_;
+    std::optional<http_stream> stream_;
+};
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/api/paged_response.ipp>
+#endif
+
+#endif

@@ -1,0 +1,71 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Implementation of net/detail/api/topic_feed.hpp.
+#ifndef PEERKIT_NET_IMPL_API_TOPIC_FEED_IPP
+#define PEERKIT_NET_IMPL_API_TOPIC_FEED_IPP
+
+#include <peerkit/net/detail/api/topic_feed.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+PEERKIT_DECL result<void> topic_feed::subscribe() {
+    return topics_->subscribe_batches(prefix_, [this](topic_batch const& batch) { on_batch(batch); })
+        .map([this](subscription added) { subscription_ = std::move(added); });
+}
+
+PEERKIT_DECL void topic_feed::produce() {
+    is_stalled_ = false;
+    for (auto const& [from, count] : std::exchange(dropped_, {})) add_gap({from, count});
+    while (!held_.empty() && buffered() < write_bytes) release_oldest();
+    if (!held_.empty()) start_hold_timer();
+}
+
+PEERKIT_DECL void topic_feed::on_batch(topic_batch const& batch) {
+    if (!is_open()) return;
+    held_.push_back(batch);
+    if (is_stalled_ || (held_.size() == 1 && buffered() < write_bytes))
+        release_oldest();
+    else if (held_.size() == 1)
+        start_hold_timer();
+    flush();
+}
+
+PEERKIT_DECL void topic_feed::start_hold_timer() {
+    hold_timer_.expires_after(max_hold);
+    hold_timer_.async_wait([this, weak = weak_from_this()](asio::error_code cancelled) {
+        auto const alive = weak.lock();
+        if (cancelled || !alive || held_.empty()) return;
+        is_stalled_ = true;
+        while (!held_.empty()) release_oldest();
+    });
+}
+
+PEERKIT_DECL void topic_feed::release_oldest() {
+    // Destroying the batch can deliver the next one, so take it out of the queue first.
+    topic_batch const batch = std::move(held_.front());
+    held_.pop_front();
+    if (is_stalled_ && buffered() >= max_stalled_bytes) {
+        std::uint64_t count = 0;
+        batch.for_each([&](data::topic_message const&) { ++count; });
+        dropped_[batch.gap().from] += batch.gap().count + count;
+        return topics_->count_dropped(prefix_, count);
+    }
+    add_gap(batch.gap());
+    batch.for_each([this, from = batch.gap().from.to_string()](data::topic_message const& received) {
+        json_writer line;
+        write_text_or_base64(line.open('{').field("from", from).field("topic", received.topic), "payload",
+                             received.text());
+        add_line(std::move(line.close('}')));
+    });
+}
+
+PEERKIT_DECL void topic_feed::add_gap(data::topic_gap const& gap) {
+    if (gap.count == 0) return;
+    json_writer line;
+    add_line(std::move(line.open('{').field("from", gap.from.to_string()).field("lost", gap.count).close('}')));
+}
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#endif
