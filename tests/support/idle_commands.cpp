@@ -50,6 +50,9 @@ int restore_map(backup_request const&) { return 0; }
 int print_value(data_request const&) { return 0; }
 int set_value(data_request const&) { return 0; }
 int erase_value(data_request const&) { return 0; }
+int list_keys(data_request const&) { return 0; }
+int add_to_counter(data_request const&) { return 0; }
+int print_count(data_request const&) { return 0; }
 int watch_map(data_request const&) { return 0; }
 int make_network(compose_settings const&, program_settings::reader const&) { return 0; }
 } // namespace node_program

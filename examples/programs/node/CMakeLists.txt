@@ -18,6 +18,7 @@ endif()
 # commands.cpp names are not in it, so that the tests can replace them.
 peerkit_add_program_library(peerkit_node_settings
     commands.cpp
+    commands/payload.cpp
     common/check_values.cpp
     common/exit_codes.cpp
     common/interpreters.cpp

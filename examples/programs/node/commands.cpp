@@ -221,7 +221,7 @@ void add_health(reader& all, health_request& to) {
     all.text("service", to.service, "SERVICE", "A service whose check is ttl:TIME").is_needed = true;
     all.choice("health", to.health, {{"passing", "passing"}, {"warning", "warning"}, {"critical", "critical"}},
                "Health status to report");
-    all.text("--reason", to.reason, "TEXT", "Reason shown to other operators; up to 100 bytes");
+    all.payload("--reason", to.reason, "TEXT", "Reason shown to other operators; shortened to one line of 100 bytes");
     add_api_and_token(all, to.api);
 }
 
@@ -232,13 +232,13 @@ void add_peers(reader& all, change_request& to) {
 
 void add_event(reader& all, event_request& to) {
     all.text("topic", to.topic, "NAME", "Topic name").is_needed = true;
-    all.payload("payload", to.payload, "TEXT", "Message payload");
+    to.payload.declare(all, "payload", "Message payload");
     add_api_and_token(all, to.api);
 }
 
 void add_query(reader& all, query_request& to) {
     all.text("topic", to.topic, "NAME", "Topic name").is_needed = true;
-    all.payload("question", to.payload, "TEXT", "Request payload");
+    to.payload.declare(all, "question", "Request payload");
     add_filter(all, to.filter);
     add_name(all, to.name);
     all.time("--timeout", to.timeout, "Timeout per member", 1, 60);
@@ -253,13 +253,12 @@ void add_removal(reader& all, member_choice& to) {
 
 void add_publication(reader& all, data_request& to) {
     all.text("topic", to.key, "TOPIC", "Topic name").is_needed = true;
-    all.payload("payload", to.value, "TEXT", "Message payload");
+    to.value.declare(all, "payload", "Message payload");
     add_api_and_token(all, to.api);
 }
 
-/// Of `subscribe` and `watch`.
-void add_prefix(reader& all, data_request& to) {
-    all.text("prefix", to.key, "PREFIX", "Only topics or keys with this prefix (default: all)");
+void add_subscription(reader& all, data_request& to) {
+    all.text("prefix", to.key, "PREFIX", "Only topics with this prefix (default: all)");
     add_format(all, to.json, "Plain text, or one JSON object per line");
     add_api_and_token(all, to.api);
 }
@@ -270,11 +269,19 @@ void add_map(reader& all, data_request& to) {
 
 void add_key(reader& all, data_request& to) {
     add_map(all, to);
-    all.text("key", to.key, "KEY", "The key").is_needed = true;
+    all.payload("key", to.key, "KEY", "The key, byte for byte. Put -- before a key or value that starts with a dash")
+        .is_needed = true;
+}
+
+void add_count(reader& all, data_request& to) {
+    add_key(all, to);
+    add_api_and_token(all, to.api);
 }
 
 void add_reading(reader& all, data_request& to) {
     add_key(all, to);
+    all.number("--missing-status", to.missing_status, program_settings::unit::number,
+               "If the key is missing, print nothing and exit with this status, to tell that from a failure", 3, 125);
     add_api_and_token(all, to.api);
 }
 
@@ -286,13 +293,23 @@ void add_confirmations(reader& all, data_request& to) {
 
 void add_writing(reader& all, data_request& to) {
     add_key(all, to);
-    all.payload("value", to.value, "TEXT", "The value").is_needed = true;
+    to.value.declare(all, "value", "The value", /*is_required=*/true);
     all.time("--ttl", to.time_to_live, "Expire the key after this long (default: never)", 1, 1'000'000'000);
+    all.yes_no("--ephemeral", to.is_ephemeral, "Remove the key when this node stops or fails");
+    add_confirmations(all, to);
+}
+
+void add_increment(reader& all, data_request& to) {
+    add_key(all, to);
+    all.text("amount", to.amount, "AMOUNT", "An integer, which may be negative");
+    all.time("--ttl", to.time_to_live, "Expire this node's contribution after this long (default: never)", 1,
+             1'000'000'000);
     add_confirmations(all, to);
 }
 
 void add_erasure(reader& all, data_request& to) {
     add_key(all, to);
+    all.yes_no("--counter", to.is_counter, "Erase the counter of this name instead of the value");
     add_confirmations(all, to);
 }
 
@@ -307,9 +324,21 @@ void add_backup_file(reader& all, backup_request& to) {
     add_api_and_token(all, to.api);
 }
 
-void add_watch(reader& all, data_request& to) {
+void add_key_range(reader& all, data_request& to) {
     add_map(all, to);
-    add_prefix(all, to);
+    all.payload("prefix", to.key, "PREFIX", "Only keys with this prefix (default: all)");
+    add_format(all, to.json, "Plain text, or one JSON object per line with the key and its value");
+    add_api_and_token(all, to.api);
+}
+
+void add_listing(reader& all, data_request& to) {
+    add_key_range(all, to);
+    all.yes_no("--null", to.ends_with_null, "End each key with a NUL byte instead of a newline, for xargs -0");
+}
+
+void add_watch(reader& all, data_request& to) {
+    add_key_range(all, to);
+    all.yes_no("--snapshot", to.wants_snapshot, "Start with the existing keys, followed by a marker");
 }
 
 void add_compose(reader& all, compose_settings& to) {
@@ -398,11 +427,14 @@ command_line all_commands() {
         add_compose, make_network);
 
     add(all, {"publish", "Data", "Publish a message to a pub/sub topic"}, add_publication, publish);
-    add(all, {"subscribe", "Data", "Stream published messages"}, add_prefix, subscribe);
+    add(all, {"subscribe", "Data", "Stream published messages"}, add_subscription, subscribe);
     add(all, {"get", "Data", "Print the value of a map key; exit status 1 if the key is missing or the read fails"},
         add_reading, print_value);
     add(all, {"set", "Data", "Set a map key"}, add_writing, set_value);
     add(all, {"erase", "Data", "Erase a map key"}, add_erasure, erase_value);
+    add(all, {"list", "Data", "List a map's keys in order"}, add_listing, list_keys);
+    add(all, {"add", "Data", "Add to a counter in a map"}, add_increment, add_to_counter);
+    add(all, {"count", "Data", "Print a counter's value, or 0 if it does not exist"}, add_count, print_count);
     add(all, {"watch", "Data", "Stream changes to a map"}, add_watch, watch_map);
     add(all, {"drain", "Maps", "Hand off a node's share of its partitioned maps, and wait until it is safe to remove"},
         add_api_and_token, drain);

@@ -22,7 +22,7 @@ inline void ignore_closed_pipes() noexcept {
 [[nodiscard]] inline int run_main(std::function<int()> const& body) {
 #if defined(_WIN32)
     if (auto const code = windows_service::run(body)) return *code;
-    for (int const one : {1, 2}) ::_setmode(one, _O_BINARY);
+    for (int const one : {0, 1, 2}) ::_setmode(one, _O_BINARY);
     struct handler {
         static BOOL WINAPI take(DWORD what) {
             if (what == CTRL_C_EVENT) return FALSE; // the C library makes it SIGINT

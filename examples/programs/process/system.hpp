@@ -10,6 +10,7 @@
 #if defined(_WIN32)
 #    include <io.h>
 #else
+#    include <sys/stat.h>
 #    include <unistd.h>
 #endif
 
@@ -41,6 +42,10 @@ inline void remove_variable(char const* name) noexcept { ::_putenv_s(name, ""); 
     DWORD mode = 0;
     return ::GetConsoleMode(::GetStdHandle(STD_OUTPUT_HANDLE), &mode) != FALSE;
 }
+[[nodiscard]] inline bool has_piped_input() noexcept {
+    DWORD const type = ::GetFileType(::GetStdHandle(STD_INPUT_HANDLE));
+    return type == FILE_TYPE_PIPE || type == FILE_TYPE_DISK;
+}
 
 [[nodiscard]] inline int try_directory(std::filesystem::path const& path) {
     return ::_waccess(path.c_str(), 0) == 0 ? 0 : errno; // only an attempt shows what an access list allows
@@ -59,6 +64,11 @@ inline constexpr char const* home_variable = "HOME";
 inline void remove_variable(char const* name) noexcept { ::unsetenv(name); }
 
 [[nodiscard]] inline bool prints_to_terminal() noexcept { return ::isatty(STDOUT_FILENO) == 1; }
+/// Whether standard input is a pipe or a file, rather than a terminal or /dev/null.
+[[nodiscard]] inline bool has_piped_input() noexcept {
+    struct stat input{};
+    return ::fstat(STDIN_FILENO, &input) == 0 && (S_ISFIFO(input.st_mode) || S_ISREG(input.st_mode));
+}
 
 /// Returns 0 if this process can make files in a directory, or errno.
 [[nodiscard]] inline int try_directory(std::filesystem::path const& path) {

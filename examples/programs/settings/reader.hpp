@@ -191,6 +191,8 @@ public:
     }
     /// Sentences for the user about what was ignored, or is perhaps a mistake.
     std::vector<std::string> warnings;
+    /// Checks how settings combine. `finish` calls it before it applies --strict to the warnings.
+    std::function<void(reader&)> cross_check;
     /// The command line, so that a node can read it again.
     std::vector<std::string> words;
     /// The variables of all commands of the program, for the same purpose.

@@ -148,7 +148,8 @@ int maintain(maintenance_request const& what) {
 
 int set_health(health_request const& what) {
     if (what.health == "passing" && !what.reason.empty()) refuse("--reason: belongs to warning and critical");
-    change(what.api, "PUT", "/checks/" + escaped(what.service), what.health + " " + what.reason);
+    constexpr std::size_t max_sent = 4096; // the node keeps only the beginning
+    change(what.api, "PUT", "/checks/" + escaped(what.service), what.health + " " + what.reason.substr(0, max_sent));
     put_line("The service " + what.service + " is reported as " + what.health + ".");
     return exit_ok;
 }

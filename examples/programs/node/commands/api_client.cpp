@@ -93,11 +93,13 @@ private:
         constexpr std::size_t longest = std::size_t{256} << 20U;
         net::http_parser parser = net::http_parser::of_answer(longest);
         auto const on_part = [&] {
-            guard.extend(patience_);
             if (take && parser.message().status >= 200) take(parser.message().status, parser.take_body());
+            guard.extend(patience_); // afterwards, because a full pipe can block `take` for any time
         };
         std::string text = net::http_request_text(request, there_.to_string(), false);
         net::http_exchange const ended = co_await net::exchange_http(socket, std::move(text), parser, on_part);
+        if (!parser.complete() && parser.message().status == 200 && !guard.timed_out())
+            throw refusal{exit_failed, there_.to_string() + " has ended its response early; the output is incomplete"};
         if (!parser.complete()) co_return fail(net::why_ended(guard, patience_, ended.failure(longest)));
         co_return parser.take();
     }
@@ -136,11 +138,13 @@ void refuse_registry(std::string const& api, std::string const& document) {
 }
 
 http_message send_with_token(api_target const& api, std::string const& method, std::string const& path,
-                             std::string const& body, std::chrono::seconds patience) {
+                             std::string const& body, std::chrono::seconds patience, bool allows_missing = false) {
     http_request request = make_request(method, path, {});
     add_token(request, api);
     request.body = body;
     http_message got = connection{api.where, patience}.send(request);
+    if (allows_missing && got.status == 404 && got.body.find(R"("code":"no_such_key")") != std::string::npos)
+        return got;
     if (got.status != 200) refuse_answer(api.where, got.body);
     if (got.header("content-type") != "application/octet-stream") refuse_registry(api.where, got.body);
     return got;
@@ -178,6 +182,11 @@ api_reply ask(std::string const& api, std::string const& path, api_parameters co
 std::string change(api_target const& api, std::string const& method, std::string const& path, std::string const& body,
                    std::chrono::seconds patience) {
     return send_with_token(api, method, path, body, patience).body;
+}
+
+std::optional<std::string> fetch_value(api_target const& api, std::string const& path, std::chrono::seconds patience) {
+    http_message const got = send_with_token(api, "GET", path, {}, patience, /*allows_missing=*/true);
+    return got.status == 200 ? std::optional{got.body} : std::nullopt;
 }
 
 api_page fetch_page(api_target const& api, std::string const& path, std::chrono::seconds patience) {

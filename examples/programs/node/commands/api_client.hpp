@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -48,6 +49,8 @@ api_reply ask(std::string const& api, std::string const& path, api_parameters co
 std::string change(api_target const& api, std::string const& method, std::string const& path,
                    std::string const& body = {}, std::chrono::seconds patience = std::chrono::seconds{5});
 
+/// Returns nullopt if the map has no such key. @throws refusal as `change`
+std::optional<std::string> fetch_value(api_target const& api, std::string const& path, std::chrono::seconds patience);
 /// Downloads one page of a backup. @throws refusal as `change`
 api_page fetch_page(api_target const& api, std::string const& path, std::chrono::seconds patience);
 

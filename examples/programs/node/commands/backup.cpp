@@ -24,7 +24,7 @@ namespace {
 /// Longer than a node tries: a replicated map may wait for its initial sync, and then for the other replicas.
 constexpr std::chrono::seconds step_timeout{130};
 
-std::string explain(peerkit::error const& reason) {
+std::string backup_failure(peerkit::error const& reason) {
     if (std::error_code const code = reason.system_code()) return code.message();
     if (reason == peerkit::store::store_error::not_regular) return "not a regular file";
     if (reason == peerkit::data::data_error::bad_backup) return "damaged, or not written by 'peerkit-node backup'";
@@ -33,7 +33,7 @@ std::string explain(peerkit::error const& reason) {
 
 template <typename T>
 T checked(peerkit::result<T> outcome, backup_request const& request) {
-    if (!outcome) throw refusal{exit_failed, request.file + ": " + explain(outcome.error())};
+    if (!outcome) throw refusal{exit_failed, request.file + ": " + backup_failure(outcome.error())};
     if constexpr (!std::is_void_v<T>) return std::move(*outcome);
 }
 

@@ -102,7 +102,8 @@ int join(change_request const& what) {
 }
 
 int send_event(event_request const& what) {
-    std::string const reason = reason_in(change(what.api, "POST", "/events/" + escaped(what.topic), what.payload));
+    std::string const reason =
+        reason_in(change(what.api, "POST", "/events/" + escaped(what.topic), what.payload.read()));
     if (!reason.empty()) std::fprintf(stderr, "peerkit-node: sent to the other members; %s\n", reason.c_str());
     confirm("The event " + what.topic + " is sent.");
     return exit_ok;
@@ -114,17 +115,19 @@ int query_members(query_request const& what) {
     if (!what.name.empty()) parameters.emplace_back("name", what.name);
     simdjson::dom::parser parser;
     tally all{what.api.where};
-    follow(what.api, "POST", "/queries/" + escaped(what.topic), what.payload, parameters, [&](std::string_view line) {
-        if (what.json) put_line(std::string{line});
-        simdjson::dom::element one;
-        if (parser.parse(std::string{line}).get(one) != simdjson::SUCCESS) return;
-        std::string const name = text_of(one, "name"), error = text_of(one, "error");
-        if (name.empty()) return; // the sum
-        all.add(one, error.empty());
-        if (!what.json)
-            put_line(name + ": " +
-                     on_one_line(error.empty() ? text_of(one, "answer") + text_of(one, "answer_base64") : error));
-    });
+    follow(what.api, "POST", "/queries/" + escaped(what.topic), what.payload.read(), parameters,
+           [&](std::string_view line) {
+               if (what.json) put_data(line);
+               simdjson::dom::element one;
+               if (parser.parse(std::string{line}).get(one) != simdjson::SUCCESS) return;
+               std::string const name = text_of(one, "name"), error = text_of(one, "error");
+               if (name.empty()) return; // the sum
+               all.add(one, error.empty());
+               if (!what.json)
+                   put_line(
+                       name + ": " +
+                       on_one_line(error.empty() ? text_of(one, "answer") + text_of(one, "answer_base64") : error));
+           });
     if (!what.json) put_line((all.self_answered() ? "this node and " : "") + all.text() + " have answered");
     if (!all.any()) explain_empty_choice({.api = what.api, .filter = what.filter, .name = what.name});
     return all.any() ? exit_ok : exit_failed;

@@ -4,6 +4,7 @@
 #define PEERKIT_NODE_CHANGE_HPP
 
 #include "api_client.hpp"
+#include "payload.hpp"
 
 #include <chrono>
 #include <string>
@@ -23,13 +24,15 @@ int join(change_request const& what);
 
 struct event_request {
     api_target api{};
-    std::string topic{}, payload{};
+    std::string topic{};
+    payload_source payload{};
 };
 int send_event(event_request const& what);
 
 struct query_request {
     api_target api{};
-    std::string topic{}, payload{};
+    std::string topic{};
+    payload_source payload{};
     std::string name{};              ///< of the members to ask; empty: all members
     std::string filter{};            ///< labels of the members to ask; empty: all members
     std::chrono::seconds timeout{5}; ///< for each member

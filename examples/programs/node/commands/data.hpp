@@ -4,6 +4,7 @@
 #define PEERKIT_NODE_DATA_HPP
 
 #include "api_client.hpp"
+#include "payload.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -16,10 +17,13 @@ struct data_request {
     api_target api{};
     std::string map{};
     std::string key{}; ///< or the topic, or a prefix of either
-    std::string value{};
+    payload_source value{};
+    std::string amount{"1"};
     std::chrono::seconds time_to_live{};
     std::uint32_t confirmations = 0;
+    std::uint8_t missing_status = 0; ///< 0: a missing key is an ordinary failure
     bool json = false;
+    bool is_ephemeral = false, is_counter = false, wants_snapshot = false, ends_with_null = false;
 };
 
 int publish(data_request const& what);
@@ -27,6 +31,9 @@ int subscribe(data_request const& what);
 int print_value(data_request const& what);
 int set_value(data_request const& what);
 int erase_value(data_request const& what);
+int list_keys(data_request const& what);
+int add_to_counter(data_request const& what);
+int print_count(data_request const& what);
 int watch_map(data_request const& what);
 
 } // namespace node_program

@@ -2,20 +2,34 @@
 // Aligns columns, and removes characters that a terminal obeys.
 #include "printing.hpp"
 
+#include <node/common/exit_codes.hpp>
 #include <process/system.hpp>
 
 #include <peerkit/core/explain.hpp>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstddef>
 #include <cstdio>
+#include <cstring>
 
 namespace node_program {
 
-void put_line(std::string const& line) {
-    std::puts(peerkit::printable(line).c_str());
-    std::fflush(stdout);
+namespace {
+
+void write_output(std::string const& bytes) {
+    if (std::fwrite(bytes.data(), 1, bytes.size(), stdout) != bytes.size() || std::fflush(stdout) != 0)
+        throw refusal{exit_failed, std::string{"cannot write to standard output: "} + std::strerror(errno)};
+}
+
+} // namespace
+
+void put_line(std::string const& line) { write_output(peerkit::printable(line) + '\n'); }
+
+void put_data(std::string_view bytes, std::string_view terminator) {
+    if (process::prints_to_terminal()) return put_line(std::string{bytes});
+    write_output(std::string{bytes}.append(terminator));
 }
 
 void confirm(std::string const& line) {

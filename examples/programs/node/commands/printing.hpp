@@ -6,12 +6,16 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace node_program {
 
 /// Prints a line at once, without characters that a terminal obeys.
 void put_line(std::string const& line);
+/// Prints data byte for byte, except on a terminal, where it is escaped like a line.
+/// @throws refusal if the output cannot be written, as does `put_line`
+void put_data(std::string_view bytes, std::string_view terminator = "\n");
 /// Tells a person what a command has done. Prints nothing into a pipe, because scripts call these commands in loops.
 void confirm(std::string const& line);
 /// Prints columns as wide as their longest text. The texts may be those of other members.

@@ -118,7 +118,12 @@ void print_words(std::string const& api, node_answer const& health, bool ready) 
              : !ready                    ? name + " cannot join " + network + " until you change a setting."
                       : name + " has run in " + network + " for " + age_text(number_of(root, "uptime_s")) +
                             ". Members: " + counts_text(root, false) + ".");
-    for (element const& map : list_in(root, "maps")) put_line(map_text(map));
+    for (element const& map : list_in(root, "maps")) {
+        put_line(map_text(map));
+        if (std::string const risk = text_of(map, "stop_risk"); !risk.empty())
+            put_line("  This node is not safe to stop: " + risk + ".");
+    }
+    if (field_of<bool>(root, "safe_to_stop")) put_line("This node is safe to stop.");
 }
 
 } // namespace

@@ -56,7 +56,7 @@ int monitor_events(monitor_request const& which) {
         std::string const kind = name == "event" ? text_of(what, "event") : name;
         if (!which.kinds.empty() && std::find(which.kinds.begin(), which.kinds.end(), kind) == which.kinds.end())
             return;
-        if (which.json) return put_line(text);
+        if (which.json) return put_data(text);
         put_line(text_of(what, "time") + "  " + on_one_line(line_of(name, what)));
     });
     throw refusal{exit_failed, which.api.where + " has ended"};

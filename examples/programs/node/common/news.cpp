@@ -18,8 +18,8 @@ bool news_filter::is_news(peerkit::gossip::event const& what) {
     case discovery_found:
     case discovery_failed: {
         searching_ = false;
-        std::string const outcome = what.what ? what.what->message() : std::to_string(what.count);
-        return std::exchange(outcome_, outcome) != outcome;
+        std::string const latest = what.what ? what.what->message() : std::to_string(what.count);
+        return std::exchange(outcome_, latest) != latest;
     }
     case join_failed: {
         if (failures_.size() == most) failures_.clear();

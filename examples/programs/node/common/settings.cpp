@@ -168,7 +168,8 @@ void add_this_node(reader& all, run_settings& s) {
                "nodes that all members can reach");
     all.list("--check-service", s.checks.services, list_of::texts, "NAME=CHECK",
              "Health check for a --service. CHECK is tcp:HOST:PORT, http://HOST:PORT/PATH, https://HOST:PORT/PATH "
-             "[ca_file=FILE], command:PROGRAM ARGUMENT... (exit status 0: passing, 1: warning, others: critical), "
+             "[ca_file=FILE] [server_name=HOST], command:PROGRAM ARGUMENT... (exit status 0: passing, 1: warning, "
+             "others: critical), "
              "pid:FILE, or ttl:TIME for a program that reports with `set-health`",
              read_service_check);
     all.time("--check-interval", s.checks.interval, "Interval between health checks", 1, 86400);
@@ -189,6 +190,10 @@ void add_maps(reader& all, run_settings& s) {
              "is partitioned, with that replication factor",
              read_map)
         .variable = "PEERKIT_MAPS";
+    all.find("--map")->doubt = [](std::string_view name) -> std::string {
+        if (name.find_first_not_of("0123456789") != name.npos) return {};
+        return "is read as the name of another map; for a replication factor, write NAME=" + std::string{name};
+    };
     all.number("--map-size", s.map_size, unit::mebibytes, "Size limit per map on this node", 1, 1'048'576);
     all.yes_no("--map-evict", s.map_evict, "Evict old values from a full map instead of rejecting writes");
     all.time("--map-wait-for-return", s.map_wait_for_return,

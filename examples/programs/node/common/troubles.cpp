@@ -2,6 +2,7 @@
 // Advice in terms of this program's flags.
 #include "troubles.hpp"
 
+#include <peerkit/data/error.hpp>
 #include <peerkit/gossip/contact_error.hpp>
 
 #include <cstdint>
@@ -31,6 +32,7 @@ std::string what_to_do(error const& why, std::uint16_t port) {
     if (why == contact_error::identity_in_use)
         return "; delete the identity file of the copy (identity.key in its --state-dir) and start it again";
     if (why == contact_error::double_address) return "; give one of them another address";
+    if (why == data::data_error::map_full) return " (--map-size, --map-evict)";
     if (why == contact_error::no_relay) return "; start a node that all members reach with --relay";
     if (why == contact_error::unreachable_address) {
         std::string const published = std::to_string(port) + ":" + std::to_string(port);

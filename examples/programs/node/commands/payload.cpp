@@ -1,0 +1,50 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Implementation of payload.hpp.
+#include "payload.hpp"
+
+#include <node/common/exit_codes.hpp>
+#include <process/system.hpp>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <memory>
+#include <utility>
+
+namespace node_program {
+
+void payload_source::declare(program_settings::reader& all, std::string name, std::string help, bool is_required) {
+    all.payload(std::move(name), text_, "TEXT", std::move(help));
+    all.payload("--file", file_, "FILE", "Send this file's contents instead of TEXT; - is standard input");
+    all.cross_check = [this, is_required](program_settings::reader& given) {
+        bool const has_text = given.find("TEXT")->is_given();
+        if (given.find("--file")->is_given()) {
+            if (has_text) refuse("give either TEXT or --file, not both");
+            if (file_.empty()) refuse("--file: is empty; it takes a file name, or - for standard input");
+        } else if (!has_text && is_required) {
+            refuse("TEXT: is missing; give the value, or --file FILE, or --file - for standard input");
+        } else if ((!has_text || text_ == "-") && process::has_piped_input()) {
+            // Reading it unasked would swallow the input of a shell loop around this command.
+            given.warnings.push_back(std::string{"standard input is ignored, and "} +
+                                     (has_text ? "the text '-'" : "an empty payload") +
+                                     " is sent; to send the input, use --file -");
+        }
+    };
+}
+
+std::string payload_source::read() const {
+    if (file_.empty()) return text_;
+    constexpr std::size_t max_bytes = std::size_t{64} << 10U; // the API's limit for a request body
+    std::string const source = "--file " + program_settings::shown(file_) + ": ";
+    std::unique_ptr<std::FILE, int (*)(std::FILE*)> const opened{
+        file_ == "-" ? nullptr : std::fopen(file_.c_str(), "rb"), &std::fclose};
+    std::FILE* const input = file_ == "-" ? stdin : opened.get();
+    if (input == nullptr) refuse(source + std::strerror(errno));
+    std::string bytes(max_bytes + 1, '\0');
+    bytes.resize(std::fread(bytes.data(), 1, bytes.size(), input));
+    if (std::ferror(input) != 0) refuse(source + std::strerror(errno));
+    if (bytes.size() > max_bytes) refuse(source + "is too large; a value or message holds about 60,000 bytes at most");
+    return bytes;
+}
+
+} // namespace node_program
