@@ -100,6 +100,15 @@ class RealNodes(PageCase):
         self.says("All is well: 3 .*")
         self.sees("#who-state", "alive")
 
+    def test_a_node_becomes_safe_to_stop_once_another_has_its_map(self):
+        self.look_at(self.add("db1", "--map", "flags"))
+        self.call("set", "flags", "theme", "dark")
+        self.sees("#stop", "db1 is not safe to stop")
+        self.add("db2", "--map", "flags")
+        self.sees("#stop", "db1 is safe to stop")
+        self.sees("#maps tr", "flags .* db1 and db2 up to date")
+        self.assertEqual([line for line in self.shown("#log li") if "peerkit/" in line], [])
+
     def test_the_page_marks_its_figures_as_old_while_its_node_hangs_or_is_down(self):
         node = self.add("api1")
         self.look_at(node)
@@ -171,6 +180,14 @@ def troubled():
     )
 
 
+def rebalancing_maps(incoming):
+    flags = {"name": "flags", "kind": "replicated", "keys": 1200, "bytes": 150_000, "max_bytes": 1_000_000, "holders": 2,
+             "nodes": [member(1)["id"], member(2)["id"]], "lag": 7, "ready": True}
+    replication = {"replicas": 2, "incoming": incoming, "absent": [member(7)["id"]]}
+    carts = {"name": "carts", "kind": "partitioned", "bytes": 950_000, "lag": incoming, "stop_risk": "a risk"}
+    return [flags, flags | carts | {"replication": replication}]
+
+
 def split(size):
     return [m | {"state": "dead", "in_state_s": 130} if m["labels"]["zone"] == "c" else m for m in cluster(size)]
 
@@ -236,10 +253,21 @@ class ScriptedAnswers(PageCase):
         self.show(troubled(), statuses={"services": 404})
         self.says(r"lab07 has been dead for 3 min; web on lab04 is critical\.")
 
-    def test_maps_are_listed_with_their_size_and_lag(self):
-        flags = {"name": "flags", "kind": "replicated", "keys": 1200, "bytes": 150000, "holders": 3, "lag": 7, "ready": True}
-        self.show(troubled(), maps=[flags])
-        self.sees("#maps td", "flags", "replicated", "1,200", "150 kB", "3", "7 writes behind")
+    def test_maps_are_listed_with_their_replicas_fill_level_and_progress(self):
+        self.show(troubled(), maps=rebalancing_maps(400), safe_to_stop=False)
+        self.sees("#maps tr", "flags replicated 2 replicas per key 1,200 15% full 150 kB of 1 MB lab01 and lab02 7 writes behind",
+                  "carts partitioned .* 95% full .* absent: lab07 rebalancing partitions: 400 to receive Not safe to stop: a risk")
+        self.sees("#stop", "lab01 is not safe to stop")
+        self.api.health["maps"] = rebalancing_maps(100)
+        self.until(lambda: self.browser.execute("return [...document.querySelectorAll('.bar div')].at(-1).style.width") == "75%")
+
+    def test_topics_are_listed_with_their_rates_and_gaps(self):
+        self.show(troubled())
+        self.sees("#topics tr", "Total .*", r"orders/\* 2 (9\d|10\d)/s 0/s 2 kB 12 lost")
+
+    def test_the_headline_names_a_map_whose_disk_fails(self):
+        self.show(cluster(3), maps=[rebalancing_maps(0)[0] | {"trouble": "the disk is full"}])
+        self.says(r"Calls to flags may fail\.")
 
     def test_the_page_shows_no_figures_if_only_a_proxy_answers(self):
         self.show(troubled(), statuses=dict.fromkeys(["health", "services", "probes", "history", "events"], 503))
@@ -351,8 +379,8 @@ class ScriptedAnswers(PageCase):
     def test_the_page_fits_a_phone(self):
         self.restore_window_later()
         self.browser.resize(*PHONE)
-        self.show(troubled())
-        self.sees("th", "Name", "State", "Services")
+        self.show(troubled(), maps=rebalancing_maps(400))
+        self.sees("#table th", "Name", "State", "Services")
         overflow = "[document.documentElement, document.getElementById('table')].map(e => e.scrollWidth - e.clientWidth)"
         self.assertEqual(self.browser.execute("return " + overflow), [0, 0])
 
@@ -381,7 +409,7 @@ class ScriptedAnswers(PageCase):
                 ("troubled", WIDE, troubled()),
             ):
                 self.browser.resize(*size)
-                self.show(members, samples=[sample(n, 18, 1) for n in range(60)], candidates=[refused])
+                self.show(members, samples=[sample(n, 18, 1) for n in range(60)], candidates=[refused], maps=rebalancing_maps(400))
                 for kind in ("up", "suspected", "dead", "left"):
                     self.api.event(kind, "lab02")
                 self.sees("#log b, #h-charts", "The last .*", "left", "dead", "suspected", "up")

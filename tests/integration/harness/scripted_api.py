@@ -96,6 +96,9 @@ class ScriptedApi(http.server.ThreadingHTTPServer):
         if route == "history":
             self.history_may_answer.wait()
             return {"every_s": 5, "samples": self.samples}
+        if route == "topic-stats":
+            counts = {"published": int(time.monotonic() * 100), "received": 0, "lost": 12, "queued_bytes": 2000}
+            return counts | {"prefixes": [counts | {"prefix": "orders/", "subscribers": 2}]}
         if route == "members":
             return {"text": "the explanation"}
         return {

@@ -159,6 +159,9 @@ td.version { max-width: 28ch; overflow: hidden; text-overflow: ellipsis; }
 .service .critical, .service .warning, .service .maintenance { font-weight: 600; }
 .tag { background: var(--soft); border-radius: 5px; padding: 0 7px; margin: 1px 0; font-size: 12.5px; }
 
+#maps small { display: block; font-weight: 400; }
+.bar { width: 100%; max-width: 160px; height: 4px; margin: 2px 0; border-radius: 2px; background: var(--line); }
+.bar div { height: 100%; border-radius: inherit; background: currentColor; }
 .ring { flex: 1; position: relative; min-height: 380px; }
 #ring { position: absolute; width: 100%; height: 100%; }
 main svg :is(path, circle) { fill: none; stroke: currentColor; stroke-linecap: round; stroke-linejoin: round; }
@@ -279,11 +282,20 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
       <dl id="facts"></dl><pre id="why"></pre>
     </div>
     <section class="card" id="held" aria-labelledby="h-maps" hidden>
-      <div class="head"><h2 id="h-maps">Maps</h2><span class="dim end">on this node</span></div>
+      <div class="head"><h2 id="h-maps">Maps</h2><span class="end" id="stop"></span></div>
       <div class="scroll" tabindex="0" role="group" aria-labelledby="h-maps"><table aria-labelledby="h-maps">
         <thead><tr>
-          <th>Name</th><th class="wider">Kind</th><th>Keys</th><th>Size</th><th class="wider">Holders</th><th>State</th>
+          <th>Name</th><th class="wider">Kind</th><th>Keys here</th><th>Memory</th><th class="wider">Stored on</th>
+          <th>State</th>
         </tr></thead><tbody id="maps"></tbody></table></div>
+    </section>
+    <section class="card" id="pubsub" aria-labelledby="h-topics" hidden>
+      <div class="head"><h2 id="h-topics">Topics</h2><span class="dim end">by prefix, on this node</span></div>
+      <div class="scroll" tabindex="0" role="group" aria-labelledby="h-topics"><table aria-labelledby="h-topics">
+        <thead><tr>
+          <th>Prefix</th><th class="wider">Subscribers</th><th>Published</th><th>Received</th>
+          <th class="wider">Queued</th><th>Gaps</th>
+        </tr></thead><tbody id="topics"></tbody></table></div>
     </section>
     <div class="pair">
       <section class="card" aria-labelledby="h-ring">
@@ -293,7 +305,8 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
           aria-label="The members of the table on a circle, with arrows to the members that they probe"></svg></div>
       </section>
       <section class="card" aria-labelledby="h-charts">
-        <div class="head"><h2 id="h-charts">History</h2><span class="dim end">as this node sees it</span></div>
+)page",
+R"page(        <div class="head"><h2 id="h-charts">History</h2><span class="dim end">as this node sees it</span></div>
         <div id="charts"></div>
       </section>
     </div>
@@ -307,8 +320,7 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
           <ol id="log"></ol><div class="empty" id="quiet">No events yet.</div></div>
       </section>
       <section class="card" aria-labelledby="h-found">
-)page",
-R"page(        <div class="head"><h2 id="h-found">Discovery</h2></div>
+        <div class="head"><h2 id="h-found">Discovery</h2></div>
         <div class="scroll" tabindex="0" role="group" aria-labelledby="h-found">
           <ul id="found"></ul><div class="empty" id="none-found">Discovery has found no other node.</div></div>
       </section>
@@ -344,7 +356,7 @@ const clock = ms => timeFormat.format(ms);
 const moment = ms => (dayFormat.format(ms) === dayFormat.format(Date.now()) ? '' : dayFormat.format(ms) + ' ') +
   clock(ms);
 const scaled = (n, units) => {
-  const power = n < 1000 ? 0 : n < 1e6 ? 1 : 2, value = n / 1000 ** power;
+  const power = n < 1000 ? 0 : n < 1e6 ? 1 : n < 1e9 || !units[3] ? 2 : 3, value = n / 1000 ** power;
   return +value.toFixed(power && value < 10 ? 1 : 0) + ' ' + units[power];
 };
 const trip = us => (us === undefined ? '\u2013' : scaled(us, ['\u00b5s', 'ms', 's']));
@@ -436,13 +448,15 @@ async function readHistory() {
 /** Events only cause a new read. Their own copy of a member can be old, because the node repeats past events. */
 async function read() {
   link.asked = Date.now();
-  const whole = link.changed || link.lost || Math.abs(link.asked - link.read) > 5000 + 10 * members.size;
+  const whole = link.changed || link.lost ||
+    Math.abs(link.asked - link.read) > (node?.maps ? 0 : 5000) + 10 * members.size; // rebalancing raises no events
   link.changed = false;
   try {
     const optional = error => (error.status ? { services: [] } : Promise.reject(error));
     const [probes, health, offered] = await Promise.all(
       whole ? [get('probes'), get('health'), get('services').catch(optional)] : [get('probes')]);
     order = probes.order;
+    readTopics();
     if (whole) take(health, offered.services ?? []);
     link.pause = 250 + members.size;
     // Only new members end a lost connection.
@@ -569,6 +583,8 @@ function assess() {
     if (label) details.push(`All members with ${label} are dead. The network may be split.`);
   }
   if (critical.length) clauses.push(clause(critical, place, 'more services', 'critical'));
+  const failing = (node.maps ?? []).filter(m => m.trouble || m.replication?.unavailable).map(name);
+  if (failing.length) clauses.push([`Calls to ${listed(failing)} may fail`]);
   const severe = clauses.length > 0;
   if (suspect.length && clauses.length < 2) clauses.push(clause(suspect, name, 'more members', 'suspect'));
   if (warning.length && !severe) clauses.push(clause(warning, place, 'more services', 'in a warning state'));
@@ -593,7 +609,9 @@ function secondNode() {
   const words = ['peerkit-node', '--name', node.name === 'second' ? 'third' : 'second'];
   words.push('--port', String(port > 0 && port < 65535 ? port + 1 : 0), '--peers', port ? here : 'HOST:PORT');
   if (node.network && node.network !== 'peerkit') words.push('--network', node.network);
-  return [...words, ...(node.open ? ['--open-network'] : ['--network-key-file', 'KEY_FILE'])].map(quoted).join(' ');
+)page",
+R"page(  words.push(...(node.open ? ['--open-network'] : ['--network-key-file', 'KEY_FILE']));
+  return words.map(quoted).join(' ');
 }
 const icon = document.querySelector('link[rel=icon]'), plainIcon = icon.href;
 function showSummary() {
@@ -611,8 +629,7 @@ function showSummary() {
   const tinted = plainIcon.replaceAll('0d9488', { lost: '888888', bad: 'dc2626', warn: 'd97706' }[level] ?? '0d9488');
   if (icon.href !== tinted) icon.href = tinted;
   $('lone').hidden = !lone;
-)page",
-R"page(  if (!lone) return;
+  if (!lone) return;
   write($('command'), secondNode());
   $('key-file').hidden = node.open;
 }
@@ -836,7 +853,7 @@ const shades = new Map(Object.entries({
 /** Returns false for an event that the page does not list. */
 function noteEvent(what) {
   const { time, event: kind, name } = what;
-  if (routine.includes(kind) || what.key?.startsWith('peerkit/health/')) return false;
+  if (routine.includes(kind) || what.key?.startsWith('peerkit/')) return false;
   if (kind === 'updated') {
     const named = text => (text.includes(` on ${name} `) ? text : `${name}: ${text}`);
     for (const text of what.changes ?? []) note({ time, kind, text: named(text) });
@@ -923,21 +940,80 @@ function showFound() {
   $('none-found').hidden = lines.length > 0;
 }
 
-const mapState = m =>
-  m.trouble ? 'cannot be stored: ' + m.trouble
-  : !m.ready ? 'waits for the other holders'
-  : m.lag === 0 ? 'up to date'
-  : m.kind === 'replicated' ? count(m.lag, 'write') + ' behind' : 'moves ' + count(m.lag, 'partition');
-function showMaps() {
-  const lines = (node.maps ?? []).map(m =>
-    [m.name, m.kind, m.keys.toLocaleString('en-GB'), scaled(m.bytes, ['B', 'kB', 'MB']), m.holders, mapState(m)]);
-  const looks = ['', 'wider', '', '', 'wider', 'wraps'];
-  fill($('maps'), lines, () => lines.map(cells => {
+// ---- Maps and topics ----
+)page",
+R"page(const size = n => scaled(n, ['B', 'kB', 'MB', 'GB']);
+const number = n => n.toLocaleString('en-GB');
+const memberName = id => members.get(id)?.name ?? id.slice(0, 16);
+/** Each cell is a text, or `{ text, note, shade, bar }` with a `bar` from 0 to 1. */
+function showRows(body, lines, looks) {
+  fill(body, lines, () => lines.map(cells => {
     const row = make('tr');
-    row.append(...cells.map((text, column) => make('td', text, looks[column])));
+    row.append(...cells.map((cell, column) => {
+      const element = make('td', cell.text ?? cell, `${looks[column]} ${cell.shade ?? ''}`);
+      if (cell.bar !== undefined) {
+        const bar = element.appendChild(make('div', '', 'bar ' + (cell.shade ?? 'accent')));
+        bar.appendChild(make('div')).style.width = Math.min(100, 100 * cell.bar) + '%';
+      }
+      if (cell.note) element.append(make('small', cell.note));
+      return element;
+    }));
     return row;
   }));
-  $('held').hidden = lines.length === 0;
+}
+const peakLag = new Map(); // by map, since its lag was last zero
+function mapState(m) {
+  const r = m.replication ?? {}, peak = m.lag && Math.max(m.lag, peakLag.get(m.name) ?? 0);
+  peakLag.set(m.name, peak);
+  if (m.trouble) return { text: 'cannot be stored: ' + m.trouble, shade: 'dead' };
+  if (r.unavailable) return { text: count(r.unavailable, 'partition') + ' unavailable', shade: 'dead' };
+  if (r.under_replicated)
+    return { text: count(r.under_replicated, 'partition') + ' under-replicated', shade: 'suspect' };
+  if (m.lag) {
+    const moves = [r.incoming && `${r.incoming} to receive`, r.outgoing && `${r.outgoing} to hand off`].filter(Boolean);
+    const text = m.kind === 'replicated' ? count(m.lag, 'write') + ' behind'
+      : `${r.draining ? 'draining' : 'rebalancing'} partitions: ${moves.join(', ')}`;
+    return { text, bar: 1 - m.lag / peak };
+  }
+  if (!m.ready) return { text: 'waiting for the other replicas' };
+  return { text: r.draining ? 'drained' : r.synced === false ? 'waiting for other nodes to sync' : 'up to date' };
+}
+function mapCells(m) {
+  const r = m.replication, level = m.bytes / m.max_bytes;
+  return [
+    m.name,
+    { text: m.kind, note: count(r?.replicas ?? m.holders, 'replica') + ' per key' },
+    number(m.keys),
+    { text: `${Math.floor(100 * level)}% full`, note: `${size(m.bytes)} of ${size(m.max_bytes)}`, bar: level,
+      shade: level >= 0.9 ? 'suspect' : undefined },
+    { text: listed(m.nodes.map(memberName).sort(compare)),
+      note: r?.absent.length ? 'absent: ' + listed(r.absent.map(memberName)) : '' },
+    { ...mapState(m), note: m.stop_risk && 'Not safe to stop: ' + m.stop_risk },
+  ];
+}
+function showMaps() {
+  showRows($('maps'), (node.maps ?? []).map(mapCells), ['', 'wider', '', 'wraps', 'wider wraps', 'wraps']);
+  write($('stop'), link.lost ? '' : `${node.name} is ${node.safe_to_stop ? '' : 'not '}safe to stop`);
+  $('stop').className = 'end state ' + (node.safe_to_stop ? 'alive' : 'suspect');
+  $('held').hidden = !node.maps;
+}
+let topicCounts = { time: 0, rows: new Map() };
+async function readTopics() {
+  // An application may have no topics, and a remote client may not read them.
+  const stats = await get('topic-stats').catch(() => null), time = performance.now();
+  $('pubsub').hidden = !stats || !(stats.prefixes.length || stats.published || stats.received);
+  if (!stats || (topicCounts.time && time - topicCounts.time < 1000)) return;
+  const all = [stats, ...stats.prefixes.sort((a, b) => b.lost - a.lost).slice(0, mostRows)];
+  const perSecond = (row, name) => {
+    const value = (1000 * (row[name] - topicCounts.rows.get(row.prefix)?.[name])) / (time - topicCounts.time);
+    return value >= 0 ? number(+value.toFixed(value < 10 ? 1 : 0)) + '/s' : '\u2013';
+  };
+  showRows($('topics'), all.map(row => [
+    row === stats ? 'Total' : row.prefix + '*', row.subscribers ?? '', perSecond(row, 'published'),
+    perSecond(row, 'received'), size(row.queued_bytes),
+    row.lost ? { text: number(row.lost) + ' lost', shade: 'dead' } : 'none',
+  ]), ['wraps', 'wider', '', '', 'wider', '']);
+  topicCounts = { time, rows: new Map(all.map(row => [row.prefix, row])) };
 }
 
 const shape = (tag, attributes, text = '') => {
@@ -950,8 +1026,7 @@ const point = (x, y) => x.toFixed(1) + ' ' + y.toFixed(1);
 const short = (text, most) => (text.length > most ? text.slice(0, most - 1) + '\u2026' : text);
 
 // ---- The ring ----
-)page",
-R"page(const groupedFrom = 30, mostGroups = 16;
+const groupedFrom = 30, mostGroups = 16;
 let places = new Map(), wantedLabel = null;
 /** Offers the labels that divide the members into a few groups, and returns the chosen one. */
 function groupLabel(all) {

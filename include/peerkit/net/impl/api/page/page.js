@@ -24,7 +24,7 @@ const clock = ms => timeFormat.format(ms);
 const moment = ms => (dayFormat.format(ms) === dayFormat.format(Date.now()) ? '' : dayFormat.format(ms) + ' ') +
   clock(ms);
 const scaled = (n, units) => {
-  const power = n < 1000 ? 0 : n < 1e6 ? 1 : 2, value = n / 1000 ** power;
+  const power = n < 1000 ? 0 : n < 1e6 ? 1 : n < 1e9 || !units[3] ? 2 : 3, value = n / 1000 ** power;
   return +value.toFixed(power && value < 10 ? 1 : 0) + ' ' + units[power];
 };
 const trip = us => (us === undefined ? '\u2013' : scaled(us, ['\u00b5s', 'ms', 's']));
@@ -116,13 +116,15 @@ async function readHistory() {
 /** Events only cause a new read. Their own copy of a member can be old, because the node repeats past events. */
 async function read() {
   link.asked = Date.now();
-  const whole = link.changed || link.lost || Math.abs(link.asked - link.read) > 5000 + 10 * members.size;
+  const whole = link.changed || link.lost ||
+    Math.abs(link.asked - link.read) > (node?.maps ? 0 : 5000) + 10 * members.size; // rebalancing raises no events
   link.changed = false;
   try {
     const optional = error => (error.status ? { services: [] } : Promise.reject(error));
     const [probes, health, offered] = await Promise.all(
       whole ? [get('probes'), get('health'), get('services').catch(optional)] : [get('probes')]);
     order = probes.order;
+    readTopics();
     if (whole) take(health, offered.services ?? []);
     link.pause = 250 + members.size;
     // Only new members end a lost connection.
@@ -249,6 +251,8 @@ function assess() {
     if (label) details.push(`All members with ${label} are dead. The network may be split.`);
   }
   if (critical.length) clauses.push(clause(critical, place, 'more services', 'critical'));
+  const failing = (node.maps ?? []).filter(m => m.trouble || m.replication?.unavailable).map(name);
+  if (failing.length) clauses.push([`Calls to ${listed(failing)} may fail`]);
   const severe = clauses.length > 0;
   if (suspect.length && clauses.length < 2) clauses.push(clause(suspect, name, 'more members', 'suspect'));
   if (warning.length && !severe) clauses.push(clause(warning, place, 'more services', 'in a warning state'));
@@ -273,7 +277,8 @@ function secondNode() {
   const words = ['peerkit-node', '--name', node.name === 'second' ? 'third' : 'second'];
   words.push('--port', String(port > 0 && port < 65535 ? port + 1 : 0), '--peers', port ? here : 'HOST:PORT');
   if (node.network && node.network !== 'peerkit') words.push('--network', node.network);
-  return [...words, ...(node.open ? ['--open-network'] : ['--network-key-file', 'KEY_FILE'])].map(quoted).join(' ');
+  words.push(...(node.open ? ['--open-network'] : ['--network-key-file', 'KEY_FILE']));
+  return words.map(quoted).join(' ');
 }
 const icon = document.querySelector('link[rel=icon]'), plainIcon = icon.href;
 function showSummary() {
@@ -515,7 +520,7 @@ const shades = new Map(Object.entries({
 /** Returns false for an event that the page does not list. */
 function noteEvent(what) {
   const { time, event: kind, name } = what;
-  if (routine.includes(kind) || what.key?.startsWith('peerkit/health/')) return false;
+  if (routine.includes(kind) || what.key?.startsWith('peerkit/')) return false;
   if (kind === 'updated') {
     const named = text => (text.includes(` on ${name} `) ? text : `${name}: ${text}`);
     for (const text of what.changes ?? []) note({ time, kind, text: named(text) });
@@ -602,21 +607,79 @@ function showFound() {
   $('none-found').hidden = lines.length > 0;
 }
 
-const mapState = m =>
-  m.trouble ? 'cannot be stored: ' + m.trouble
-  : !m.ready ? 'waits for the other holders'
-  : m.lag === 0 ? 'up to date'
-  : m.kind === 'replicated' ? count(m.lag, 'write') + ' behind' : 'moves ' + count(m.lag, 'partition');
-function showMaps() {
-  const lines = (node.maps ?? []).map(m =>
-    [m.name, m.kind, m.keys.toLocaleString('en-GB'), scaled(m.bytes, ['B', 'kB', 'MB']), m.holders, mapState(m)]);
-  const looks = ['', 'wider', '', '', 'wider', 'wraps'];
-  fill($('maps'), lines, () => lines.map(cells => {
+// ---- Maps and topics ----
+const size = n => scaled(n, ['B', 'kB', 'MB', 'GB']);
+const number = n => n.toLocaleString('en-GB');
+const memberName = id => members.get(id)?.name ?? id.slice(0, 16);
+/** Each cell is a text, or `{ text, note, shade, bar }` with a `bar` from 0 to 1. */
+function showRows(body, lines, looks) {
+  fill(body, lines, () => lines.map(cells => {
     const row = make('tr');
-    row.append(...cells.map((text, column) => make('td', text, looks[column])));
+    row.append(...cells.map((cell, column) => {
+      const element = make('td', cell.text ?? cell, `${looks[column]} ${cell.shade ?? ''}`);
+      if (cell.bar !== undefined) {
+        const bar = element.appendChild(make('div', '', 'bar ' + (cell.shade ?? 'accent')));
+        bar.appendChild(make('div')).style.width = Math.min(100, 100 * cell.bar) + '%';
+      }
+      if (cell.note) element.append(make('small', cell.note));
+      return element;
+    }));
     return row;
   }));
-  $('held').hidden = lines.length === 0;
+}
+const peakLag = new Map(); // by map, since its lag was last zero
+function mapState(m) {
+  const r = m.replication ?? {}, peak = m.lag && Math.max(m.lag, peakLag.get(m.name) ?? 0);
+  peakLag.set(m.name, peak);
+  if (m.trouble) return { text: 'cannot be stored: ' + m.trouble, shade: 'dead' };
+  if (r.unavailable) return { text: count(r.unavailable, 'partition') + ' unavailable', shade: 'dead' };
+  if (r.under_replicated)
+    return { text: count(r.under_replicated, 'partition') + ' under-replicated', shade: 'suspect' };
+  if (m.lag) {
+    const moves = [r.incoming && `${r.incoming} to receive`, r.outgoing && `${r.outgoing} to hand off`].filter(Boolean);
+    const text = m.kind === 'replicated' ? count(m.lag, 'write') + ' behind'
+      : `${r.draining ? 'draining' : 'rebalancing'} partitions: ${moves.join(', ')}`;
+    return { text, bar: 1 - m.lag / peak };
+  }
+  if (!m.ready) return { text: 'waiting for the other replicas' };
+  return { text: r.draining ? 'drained' : r.synced === false ? 'waiting for other nodes to sync' : 'up to date' };
+}
+function mapCells(m) {
+  const r = m.replication, level = m.bytes / m.max_bytes;
+  return [
+    m.name,
+    { text: m.kind, note: count(r?.replicas ?? m.holders, 'replica') + ' per key' },
+    number(m.keys),
+    { text: `${Math.floor(100 * level)}% full`, note: `${size(m.bytes)} of ${size(m.max_bytes)}`, bar: level,
+      shade: level >= 0.9 ? 'suspect' : undefined },
+    { text: listed(m.nodes.map(memberName).sort(compare)),
+      note: r?.absent.length ? 'absent: ' + listed(r.absent.map(memberName)) : '' },
+    { ...mapState(m), note: m.stop_risk && 'Not safe to stop: ' + m.stop_risk },
+  ];
+}
+function showMaps() {
+  showRows($('maps'), (node.maps ?? []).map(mapCells), ['', 'wider', '', 'wraps', 'wider wraps', 'wraps']);
+  write($('stop'), link.lost ? '' : `${node.name} is ${node.safe_to_stop ? '' : 'not '}safe to stop`);
+  $('stop').className = 'end state ' + (node.safe_to_stop ? 'alive' : 'suspect');
+  $('held').hidden = !node.maps;
+}
+let topicCounts = { time: 0, rows: new Map() };
+async function readTopics() {
+  // An application may have no topics, and a remote client may not read them.
+  const stats = await get('topic-stats').catch(() => null), time = performance.now();
+  $('pubsub').hidden = !stats || !(stats.prefixes.length || stats.published || stats.received);
+  if (!stats || (topicCounts.time && time - topicCounts.time < 1000)) return;
+  const all = [stats, ...stats.prefixes.sort((a, b) => b.lost - a.lost).slice(0, mostRows)];
+  const perSecond = (row, name) => {
+    const value = (1000 * (row[name] - topicCounts.rows.get(row.prefix)?.[name])) / (time - topicCounts.time);
+    return value >= 0 ? number(+value.toFixed(value < 10 ? 1 : 0)) + '/s' : '\u2013';
+  };
+  showRows($('topics'), all.map(row => [
+    row === stats ? 'Total' : row.prefix + '*', row.subscribers ?? '', perSecond(row, 'published'),
+    perSecond(row, 'received'), size(row.queued_bytes),
+    row.lost ? { text: number(row.lost) + ' lost', shade: 'dead' } : 'none',
+  ]), ['wraps', 'wider', '', '', 'wider', '']);
+  topicCounts = { time, rows: new Map(all.map(row => [row.prefix, row])) };
 }
 
 const shape = (tag, attributes, text = '') => {
