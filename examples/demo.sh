@@ -72,8 +72,9 @@ if [ -z "$program" ]; then
     install_missing
     echo "building peerkit-node in $build"
     read -ra more <<<"${CMAKE_ARGUMENTS:-}"
-    # The top-level CMakeLists.txt uses ccache where it is. -Og compiles in half the time of -O3, and five nodes are idle.
-    cmake -S "$root" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_FLAGS_RELEASE=-Og -DNDEBUG" \
+    # Five idle nodes need no optimisation, and a unity build parses the headers once per target instead of once per file.
+    cmake -S "$root" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_FLAGS_RELEASE=-O0 -DNDEBUG" \
+        -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=0 \
         -DPEERKIT_BUILD_TESTS=OFF -DPEERKIT_BUILD_EXAMPLES=ON "${more[@]}"
     cmake --build "$build" --target peerkit_node -j "${JOBS:-$(nproc)}"
     program=$build/examples/peerkit-node
