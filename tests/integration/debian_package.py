@@ -131,6 +131,12 @@ class Contents(Case):
         modes = {tuple(line.split()[:2]) for line in run("dpkg-deb", "--contents", PACKAGE).splitlines()}
         self.assertEqual(modes, {(mode, "root/root") for mode in ("drwxr-xr-x", "-rwxr-xr-x", "-rw-r--r--")})
 
+    def test_cmake_installs_the_programs_as_a_component(self) -> None:
+        prefix = self.scratch()
+        run("cmake", "--install", BUILD, "--component", "peerkit_programs", "--prefix", prefix)
+        self.assertEqual({path.name for path in prefix.rglob("*")}, {"bin", *PROGRAMS})
+        self.assertIn("peerkit-node", run(prefix / "bin/peerkit-node", "--version"))
+
     def test_the_package_names_its_copyright_holder_and_has_a_changelog_of_its_version(self) -> None:
         documents = FILES / "usr/share/doc/peerkit"
         self.assertRegex((documents / "copyright").read_text(), r"^Copyright \w")

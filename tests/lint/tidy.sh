@@ -16,6 +16,7 @@ for file in "${files[@]}"; do
     case $file in
         include/* | tests/odr/headers_alone.cpp) side_by_side[library]+=" $file" ;;
         examples/boost_asio/*.cpp) side_by_side[$file]=$file ;; # one source cannot have both kinds of Asio
+        examples/programs/*) side_by_side[$(cut -d / -f 1-3 <<<"$file")]+=" $file" ;;
         examples/*/*) side_by_side[$(cut -d / -f 1-2 <<<"$file")]+=" $file" ;;
         bench/support/* | tests/support/* | tests/sim/maps/* | tests/sim/messaging/*)
             side_by_side[$(dirname "$file")]+=" $file"
