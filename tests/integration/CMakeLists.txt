@@ -9,7 +9,7 @@ endif()
 set(only_long compose_containers dns_clients dns_forwarders map_rollouts map_upgrade prometheus_alerts registry_consul
     tailscale_real two_releases)
 # These have a long form as well.
-set(also_long cluster_examples cold_start debian_package key_rotation kubernetes node_page)
+set(also_long cluster_examples cold_start debian_package http_backpressure http_clients key_rotation kubernetes node_page)
 
 # A test has a loopback of its own, so that no other takes its ports. Where the system does not allow that, one runs at a
 # time. So do these, which use this machine's address or fetch something.
