@@ -11,7 +11,9 @@ import pathlib
 import subprocess
 import sys
 import tempfile
+import threading
 import time
+import urllib.request
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.append(str(HERE.parents[1]))
@@ -31,11 +33,25 @@ def start_node(name: str, key: pathlib.Path, cleanup: contextlib.ExitStack) -> "
     command += ["--bind", "127.0.0.1", "--port", str(FIRST_PORT + number), "--api-port", str(FIRST_API_PORT + number)]
     command += ["--peers", f"127.0.0.1:{FIRST_PORT}", "--label", f"zone={'abc'[number % 3]}"]
     command += ["--service", f"{service}={SERVICE_PORTS[service]}", "--check-service", f"{service}={check}"]
-    command += ["--check-failures", "1"]
+    command += ["--check-failures", "1", "--map", "flags,sessions=3", "--map-size", "4"]
     environment = {"PATH": os.environ["PATH"]}  # without the settings of the user's own node
     node = cleanup.enter_context(subprocess.Popen(command, env=environment, stdout=subprocess.DEVNULL))
     cleanup.callback(node.kill)
     return node
+
+
+def use_cluster(stop: threading.Event) -> None:
+    """Fills the maps and publishes orders, so that their tables have something to show."""
+
+    def send(method: str, path: str, size: int) -> None:
+        urllib.request.urlopen(urllib.request.Request(PAGE + path, b"x" * size, method=method)).close()
+
+    for key in range(2000):
+        send("PUT", f"maps/{'sessions' if key % 10 else 'flags'}/{key}", 2000)
+    with urllib.request.urlopen(PAGE + "topics?prefix=orders/") as orders:
+        while not stop.wait(0.04):
+            send("POST", "topics/orders/eu", 20)
+            orders.readline()
 
 
 def take_picture(browser: Browser, file: pathlib.Path) -> None:
@@ -46,7 +62,7 @@ def take_picture(browser: Browser, file: pathlib.Path) -> None:
         if time.monotonic() > deadline:
             sys.exit(f"{PAGE} does not show the charts and the dead member db2 after 60 s")
         time.sleep(0.1)
-    time.sleep(1)  # lets animations end
+    time.sleep(4)  # rates need two readings
     browser.screenshot(file)
 
 
@@ -63,10 +79,14 @@ def main() -> None:
         key = pathlib.Path(scratch) / "network.key"
         subprocess.run([PROGRAM, "psk", key], check=True)
         nodes = {name: start_node(name, key, cleanup) for name in NAMES}
-        time.sleep(110)  # the charts need something to show
+        time.sleep(10)
+        stop = threading.Event()
+        cleanup.callback(stop.set)
+        threading.Thread(target=use_cluster, args=(stop,)).start()
+        time.sleep(100)  # the charts need something to show
         nodes["db2"].kill()
         time.sleep(25)
-        browser = cleanup.enter_context(contextlib.closing(Browser()))
+        browser = cleanup.enter_context(contextlib.closing(Browser(height=1460)))
         take_picture(browser, folder / "page.png")
         browser.prefer_dark(True)
         browser.resize(390, 800)
