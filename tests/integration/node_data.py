@@ -160,6 +160,8 @@ class OneHolder(DataCase):
         for method, path, body, status, reason in (
             ("GET", "/maps/other/k", None, 404, "it has flags, sessions"),
             ("GET", "/maps/sessions?prefix=" + "k" * 1025, None, 400, "1024"),
+            ("GET", "/maps/flags?snapshot=yes", None, 400, "add watch=yes"),
+            ("POST", "/counters/flags/c?confirm=1", b"", 503, "has applied the write"),
             ("PUT", "/maps/flags", b"", 400, "name a key"),
             ("PUT", "/maps/flags/k?ttl=soon", b"", 400, "ttl"),
             ("PUT", "/maps/sessions/k?confirm=1", b"", 400, "confirm"),

@@ -255,6 +255,7 @@ void command_line::read_elsewhere() {
             throw refusal{s.flag() + ": is missing" + (s.is_flag ? "; it takes " + s.accepts : "") + ". Write " +
                           usage(*chosen_)};
     }
+    if (settings.cross_check) settings.cross_check(settings);
     settings.finish();
 }
 

@@ -616,7 +616,6 @@ void reader::finish() {
         if (s.protects && !s.is_given() && !s.mentioned_at.empty())
             warnings.push_back(s.mentioned_at + ": is empty, so this protection is off; give it a value or remove it");
     }
-    if (cross_check) cross_check(*this);
     refuse_if_strict(warnings);
 }
 

@@ -191,7 +191,7 @@ public:
     }
     /// Sentences for the user about what was ignored, or is perhaps a mistake.
     std::vector<std::string> warnings;
-    /// Checks how settings combine. `finish` calls it before it applies --strict to the warnings.
+    /// Checks how settings combine. The command line calls it before `finish`, so --strict covers its warnings.
     std::function<void(reader&)> cross_check;
     /// The command line, so that a node can read it again.
     std::vector<std::string> words;

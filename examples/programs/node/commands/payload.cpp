@@ -16,14 +16,16 @@ namespace node_program {
 void payload_source::declare(program_settings::reader& all, std::string name, std::string help, bool is_required) {
     all.payload(std::move(name), text_, "TEXT", std::move(help));
     all.payload("--file", file_, "FILE", "Send this file's contents instead of TEXT; - is standard input");
-    all.cross_check = [this, is_required](program_settings::reader& given) {
-        bool const has_text = given.find("TEXT")->is_given();
-        if (given.find("--file")->is_given()) {
+    all.cross_check = [is_required](program_settings::reader& given) {
+        auto const& text = given.find("TEXT")->values;
+        auto const& file = given.find("--file")->values;
+        bool const has_text = !text.empty();
+        if (!file.empty()) {
             if (has_text) refuse("give either TEXT or --file, not both");
-            if (file_.empty()) refuse("--file: is empty; it takes a file name, or - for standard input");
+            if (file.back().text.empty()) refuse("--file: is empty; it takes a file name, or - for standard input");
         } else if (!has_text && is_required) {
             refuse("TEXT: is missing; give the value, or --file FILE, or --file - for standard input");
-        } else if ((!has_text || text_ == "-") && process::has_piped_input()) {
+        } else if ((!has_text || text.back().text == "-") && process::has_piped_input()) {
             // Reading it unasked would swallow the input of a shell loop around this command.
             given.warnings.push_back(std::string{"standard input is ignored, and "} +
                                      (has_text ? "the text '-'" : "an empty payload") +

@@ -40,6 +40,9 @@ PEERKIT_DECL void attached_map::list(std::string_view prefix, data::list_options
 
 PEERKIT_DECL http_response data_refusal(error const& why) {
     using enum data::data_error;
+    if (why == not_confirmed)
+        return api_error(503, "this node has applied the write, but too few replicas acknowledged it in time (" +
+                                  std::to_string(why.position()) + " did)");
     if (why == map_full || why == disk_behind) return api_error(507, why.message());
     if (why == replica_is_present || why == needs_upgrade || why == not_key_owner) return api_error(409, why.message());
     bool const is_wrong = why.domain() == "core" || why == key_too_long || why == value_too_large ||

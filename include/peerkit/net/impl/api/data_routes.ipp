@@ -203,8 +203,8 @@ PEERKIT_DECL void data_routes::read_topic_stats(api_call const& call, http_respo
 PEERKIT_DECL void data_routes::list_or_watch(attached_map const& map, api_call const& call, http_responder to) {
     parameter_reader from{call.target};
     std::string const prefix{from.verbatim("prefix").value_or("")};
+    bool const snapshot = from.flag("snapshot");
     if (from.flag("watch")) {
-        bool const snapshot = from.flag("snapshot");
         if (auto const fault = from.finish()) return to(api_error(400, fault->why));
         std::shared_ptr<json_feed> feed;
         if (map.replicated)
@@ -213,6 +213,7 @@ PEERKIT_DECL void data_routes::list_or_watch(attached_map const& map, api_call c
             feed = std::make_shared<partitioned_feed>(map.partitioned, prefix, snapshot);
         return streams_.add(std::move(feed), call.request, std::move(to));
     }
+    if (snapshot) from.refuse("snapshot", "add watch=yes");
     data::list_options page{static_cast<std::size_t>(from.number("limit", 1, 1'000'000'000).value_or(100))};
     if (auto const after = from.verbatim("after")) page.after.emplace(*after);
     bool const keys_only = from.flag("keys_only");

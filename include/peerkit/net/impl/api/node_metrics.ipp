@@ -36,7 +36,7 @@ inline void write_membership(node_base const& of, metrics_writer& out) {
         auto const kind = static_cast<gossip::event_kind>(i);
         out.sample(of.count(kind), {{"kind", gossip::to_string(kind)}});
     }
-    out.gauge("ready", "1 if ready; 0 while a misconfiguration or duplicate identity isolates this node.")
+    out.gauge("ready", "1 if ready; 0 while its maps sync, or a misconfiguration isolates this node.")
         .sample(of.ready() ? 1 : 0);
     out.gauge("troubles", "Current problems with connectivity and maps.").sample(of.troubles().size());
 }

@@ -293,7 +293,7 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
       <div class="head"><h2 id="h-topics">Topics</h2><span class="dim end">by prefix, on this node</span></div>
       <div class="scroll" tabindex="0" role="group" aria-labelledby="h-topics"><table aria-labelledby="h-topics">
         <thead><tr>
-          <th>Prefix</th><th class="wider">Subscribers</th><th>Published</th><th>Received</th>
+          <th>Prefix</th><th class="wider">Subscribed nodes</th><th>Published</th><th>Received</th>
           <th class="wider">Queued</th><th>Gaps</th>
         </tr></thead><tbody id="topics"></tbody></table></div>
     </section>

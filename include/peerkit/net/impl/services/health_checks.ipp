@@ -33,6 +33,8 @@ inline std::string reason_text(error const& why) {
     if (why == discovery_error::command_failed) return "exit status " + std::to_string(why.position());
     if (why == discovery_error::timed_out) return "no answer in time";
     if (why == net_error::no_report) return "no report in time";
+    if (why == discovery_error::untrusted_server && why.field().starts_with("IP address mismatch"))
+        return "IP address mismatch; set server_name to a name that the certificate has";
     if (why == discovery_error::bad_option) return "the check cannot use its " + std::string{why.field()};
     if (std::error_code const of_system = why.system_code()) return of_system.message();
     bool const field_says_more = why == discovery_error::untrusted_server || why == discovery_error::unavailable;
