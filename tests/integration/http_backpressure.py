@@ -2,7 +2,7 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Listings, watches and subscriptions with large maps and slow clients.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built. PEERKIT_FULL=1
-adds a million keys under a memory limit."""
+adds a million keys under a memory limit, and a rollout at 100 ms RTT."""
 import concurrent.futures
 import http.client
 import itertools
@@ -13,7 +13,8 @@ import resource
 import time
 
 from harness.api_case import ApiCase
-from replaced_nodes import main
+from porcupine import link
+from replaced_nodes import INSIDE, main
 
 MARKER = {"synced": True}
 
@@ -78,6 +79,25 @@ class Maps:
 
     if os.environ.get("PEERKIT_FULL") == "1":
 
+        def test_a_snapshot_is_complete_during_a_rollout_at_100_ms_rtt(self):
+            if INSIDE not in os.environ or not os.access(link.DEVICE, os.R_OK | os.W_OK):
+                self.skipTest(f"this needs a network namespace and {link.DEVICE}")
+            self.addCleanup(link.Link(rtt_seconds=0.1).close)
+            self.start_at(0, link.LOCAL, link.REMOTE, "--map", self.flag)
+            keys = self.fill(20_000, b"v" * 100)
+            for number in (1, 2):
+                self.start_at(number, link.LOCAL, link.REMOTE, "--map", self.flag)
+            lines = self.stream("GET", "/maps/m?watch=yes&snapshot=yes", node=2)
+            for node in self.nodes[:2]:
+                self.settle(0, 1, 2)
+                node.process.terminate()
+                self.assertEqual(node.process.wait(), 0)
+                node.start()
+                self.until(node.alive)
+            self.assertTrue(sorted(line["key"] for line in until_marker(lines)) == keys)
+            self.settle(0, 1, 2)
+            self.assertTrue(self.call("list", "m", node=1).split() == keys)
+
         def test_a_million_keys_are_listed_and_watched_under_a_memory_limit(self):
             self.start_map()
             keys = self.fill(1_000_000, b"v" * 100)
@@ -88,6 +108,15 @@ class Maps:
 
 class Partitioned(Maps, ApiCase):
     flag, watcher_mib = "m=1", 100  # its watchers remember each key
+
+    def test_a_listing_is_cut_off_when_a_partition_becomes_unavailable(self):
+        for number in range(2):
+            self.start_at(number, "127.0.0.1", "127.0.0.1", "--map", self.flag, "--map-fail-on-loss")
+        self.settle(0, 1)
+        self.fill(100, bytes(60_000))
+        response = self.open("GET", "/maps/m")
+        self.nodes[1].kill()
+        self.assertRaises(http.client.IncompleteRead, response.read)
 
 
 class Replicated(Maps, ApiCase):
