@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import resource
+import socket
 import time
 
 from harness.api_case import ApiCase
@@ -64,6 +65,14 @@ class Maps:
         while state != expected:
             line = next(lines)
             state[line["key"]] = line.get("value")
+
+    def test_a_client_that_half_closes_like_socat_gets_the_whole_listing(self):
+        self.start_map()
+        self.fill(20, b"v" * 60_000)
+        with socket.create_connection(("127.0.0.1", self.nodes[0].api)) as client, client.makefile("rb") as response:
+            client.sendall(b"GET /maps/m HTTP/1.0\r\nHost: localhost\r\n\r\n")
+            client.shutdown(socket.SHUT_WR)
+            self.assertEqual(len(json.loads(response.read().partition(b"\r\n\r\n")[2])["values"]), 20)
 
     def test_an_empty_snapshot_is_just_the_marker(self):
         self.start(0, "--map", self.flag)

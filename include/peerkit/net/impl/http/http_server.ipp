@@ -108,7 +108,9 @@ public:
     }
     void begin_stream(http_response what, std::vector<http_stream::piece> earlier) {
         if (state_ != state::answering) return;
-        if (gone_) return close();
+        // A document ends by itself, so a client that has half-closed the connection still gets all of it.
+        bool const is_document = what.content_type == "application/json";
+        if (gone_ && !is_document) return close();
         if (without_body_) return write(std::move(what), false);
         state_ = state::streaming;
         stream_ = std::make_unique<stream_queue>();
@@ -118,7 +120,7 @@ public:
         earlier.insert(earlier.begin(), std::make_shared<std::string const>(std::move(what.body)));
         stream_->waiting = std::move(earlier);
         write_pieces();
-        if (!reading_on_) read(); // a client that closes the connection is noticed at once
+        if (!reading_on_ && !is_document) read(); // a client that closes the connection is noticed at once
     }
     bool send(http_stream::piece what) {
         if (state_ != state::streaming) return false;
