@@ -46,6 +46,7 @@ TEST_CASE("a node stays ready when another one crashes") {
     c.power_off(2);
     CHECK_FALSE(c.eventually([&] { return !c.ready(0); }, 30s));
     CHECK_FALSE(c.map(0).replication().is_synced);
+    CHECK(c.map(0).overview().stop_risk == "some partitions are not fully replicated");
 }
 
 TEST_CASE("too few nodes are a trouble until enough have joined") {
