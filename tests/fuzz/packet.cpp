@@ -83,7 +83,7 @@ void check_known_part(byte_view written, byte_view plain) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
         require(static_cast<bool>(theirs));
-        if (type > 134) continue;
+        if (type > static_cast<std::uint8_t>(message_type::tunnelled)) continue;
         require(ours.u8() == type);
         byte_view const known = ours.bytes(ours.u16());
         require(ours && !known.empty() && known.size() <= whole.size());

@@ -24,3 +24,14 @@ TEST_CASE("a rejection carries a detail of at most 64 bits") {
     CHECK(response_envelope::parse(unhex("08 ffffffffffffffffff01")).has_value());
     CHECK_FALSE(response_envelope::parse(unhex("08 ffffffffffffffffff02")).has_value());
 }
+
+TEST_CASE("calls on a key count as nested, so that they cannot take the request slots that replication needs") {
+    auto const is_nested = [](request_kind kind) {
+        auto request = unhex("00 0000000000000007");
+        request.front() = static_cast<std::byte>(kind);
+        return is_nested_request(request);
+    };
+    using enum request_kind;
+    for (request_kind const kind : {read_key, write_key, read_ttl, expire_key}) CHECK(is_nested(kind));
+    for (request_kind const kind : {batch, open_sync, sync_ranges}) CHECK_FALSE(is_nested(kind));
+}
