@@ -12,7 +12,6 @@ before those that were built. Only if no test notices the bug that way, every fi
 compiled again."""
 
 import argparse
-import collections
 import concurrent.futures
 import json
 import os
@@ -22,8 +21,10 @@ import shlex
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Sequence
 from typing import NamedTuple
+from xml.etree import ElementTree
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "tests/lint"))
@@ -54,6 +55,12 @@ class Mutation(NamedTuple):
     text: str  # of the whole header with the bug
 
 
+class Case(NamedTuple):
+    name: str
+    file: str
+    seconds: float  # without a bug
+
+
 class Broken(Exception):
     """The bug does not compile."""
 
@@ -71,6 +78,7 @@ class Tests:
         entries = json.loads((build / "compile_commands.json").read_text())
         commands = [shlex.split(entry["command"]) for entry in entries]
         self.compile = {command[command.index("-o") + 1]: command for command in commands}
+        self.cases: dict[str, list[Case]] = {}
         self.link = {}
         for program in programs:
             last = self.must(["ninja", "-t", "commands", program]).splitlines()[-1]
@@ -131,35 +139,44 @@ class Tests:
             raise Broken(done.stderr[-2000:])
         return changed
 
+    def passes(self, program: pathlib.Path, case: str) -> bool:
+        pattern = re.sub(r"[,\\]", "?", case)
+        done = run([str(program), "--abort-after=1", "--no-colors", f"--test-case={pattern}"], self.build / "tests", 300)
+        return done.returncode == 0 or "Status: SUCCESS" in done.stdout  # a skipped case has a nonzero status too
+
+    def time_cases(self, program: str) -> None:
+        """Runs each case on its own, as `complaint` will, and exits if one fails."""
+        listing = run([str(self.build / program), "--list-test-cases", "--reporters=xml"], self.build).stdout
+        self.cases[program] = []
+        for listed in ElementTree.fromstring(listing).iter("TestCase"):
+            name, started = listed.attrib["name"], time.monotonic()
+            if not self.passes(self.build / program, name):
+                sys.exit(f"{program} fails without any bug: {name}")
+            self.cases[program].append(Case(name, listed.attrib["filename"], time.monotonic() - started))
+
     def complaint(self, program: str, replaced: dict[str, pathlib.Path], bug: Mutation, room: pathlib.Path) -> str | None:
         """Runs the changed program. Returns the first test that fails."""
         changed = self.relink(program, replaced, room)
-        for some in filters_for(changed, bug):
+        for case in prioritise(self.cases[program], bug):
             try:
-                done = run([str(changed), "--abort-after=1", "--no-colors", some], self.build / "tests", 300)
+                if not self.passes(changed, case.name):
+                    return case.name
             except subprocess.TimeoutExpired:
-                return "it does not end"
-            # A program also fails if it skips a case, or has none in these files.
-            if done.returncode != 0 and "Status: SUCCESS" not in done.stdout:
-                case = re.search(r"^TEST CASE: +(.*)$", done.stdout, re.MULTILINE)
-                return case.group(1) if case else "it crashed"
+                return f"{case.name}; it does not end"
         return None
 
 
-def filters_for(program: pathlib.Path, bug: Mutation) -> list[str]:
-    """Returns doctest filters that cover the whole program, starting with the cases most likely to fail: those of the
-    header's own test file, then those whose names share the rarest words with the bug's."""
-    own = re.sub(r"/impl/(.*)\.[hi]pp$", r"/*\1.cpp", bug.path).replace(".hpp", ".cpp")
-    own = re.sub(r"engine_\w+\.cpp$", "engine_core*", own)
-    others = f"--source-file-exclude=*/unit/{own}"
-    cases = run([str(program), "--list-test-cases", others], program.parent).stdout.splitlines()
-    scores: dict[str, float] = collections.defaultdict(float)
-    for stem in re.findall(r"\b\w{3,6}", bug.name):
-        matching = [case for case in cases if stem in case]
-        for case in matching:
-            scores[case] += 1 / len(matching)
-    likely = sorted(scores, key=lambda case: -scores[case])[:12]
-    return [f"--source-file=*/unit/{own}", *(f"--test-case={case.replace(',', '?')}" for case in likely), others]
+def prioritise(cases: list[Case], bug: Mutation) -> list[Case]:
+    """Sorts the cases by their estimated chance of failing per second. The likeliest are those of the header's own test
+    file, and those whose names share rare words with the bug's."""
+    own_file = re.sub(r"^engine_\w+", "engine_core", pathlib.PurePath(bug.path).stem)
+    chances = {case: 1 / len(cases) for case in cases}
+    groups = [(3, [case for case in cases if f"/{own_file}" in case.file])]
+    groups += [(1, [case for case in cases if stem in case.name]) for stem in re.findall(r"\b\w{3,6}", bug.name)]
+    for weight, group in groups:
+        for case in group:
+            chances[case] += weight / len(group)
+    return sorted(cases, key=lambda case: case.seconds / chances[case])
 
 
 def notice(tests: Tests, bug: Mutation) -> str | None:
@@ -218,9 +235,6 @@ def main() -> int:
         parser.error("--part K N: K must be between 1 and N")
     bugs = read_bugs(given.text)[part - 1 :: parts]
     tests = Tests(given.build.resolve(), given.jobs)
-    for program in PROGRAMS:
-        if run([str(tests.build / program)], tests.build / "tests").returncode != 0:
-            sys.exit(f"{program} fails without any bug")
 
     def look(bug: Mutation) -> bool:
         try:
@@ -232,6 +246,7 @@ def main() -> int:
         return found is not None
 
     with concurrent.futures.ThreadPoolExecutor(given.jobs) as pool:
+        list(pool.map(tests.time_cases, PROGRAMS))
         noticed = sum(pool.map(look, bugs))
     print(f"{noticed} of {len(bugs)} seeded bugs noticed")
     return 0 if bugs and noticed == len(bugs) else 1
