@@ -8,8 +8,8 @@ text        only bugs whose name contains it
 
 BUILD_TREE is configured with the preset test-gcc. This builds the tests of the engine, of topics and maps, of the registry and
 of the stores there, once. Then each bug is compiled into one object file, of which the linker takes the changed functions
-before those that were built. Only if no test notices the bug that way, every file that reads the changed header is
-compiled again."""
+before those that were built. If a program misses the bug that way, its files that include the changed header are
+recompiled."""
 
 import argparse
 import concurrent.futures
@@ -73,7 +73,7 @@ class Tests:
     """The tests as they were built, and how."""
 
     def __init__(self, build: pathlib.Path, jobs: int, programs: Sequence[str] = PROGRAMS, level: str = "-O0") -> None:
-        self.build, self.jobs, self.level = build, jobs, level
+        self.build, self.level = build, level
         self.must(["cmake", "--build", str(build), "-j", str(jobs), "--target", *(p.split("/")[1] for p in programs)])
         entries = json.loads((build / "compile_commands.json").read_text())
         commands = [shlex.split(entry["command"]) for entry in entries]
@@ -194,19 +194,21 @@ def notice(tests: Tests, bug: Mutation) -> str | None:
         readers = tests.readers.get(str(ROOT / "include/peerkit" / bug.path), set()) & set(tests.compile)
         some = NEAR[bug.path.split("/")[0]]
         programs = [program for program in some if any(tests.has(program, output) for output in readers)]
-        outputs = sorted(output for output in readers if any(tests.has(program, output) for program in programs))
         like = next(word for word in tests.link[some[0]] if word in tests.compile and "/generated/" in word)
         tests.translate(like, room / "bug.o", room / "bug.cpp", options)
-        for program in programs:
-            if found := tests.complaint(program, {"": room / "bug.o"}, bug, room):
-                return found
-        replaced = {output: room / f"{number}.o" for number, output in enumerate(outputs)}
-        with concurrent.futures.ThreadPoolExecutor(tests.jobs) as pool:
-            list(pool.map(lambda output: tests.translate(output, replaced[output], first=["-I", str(room)]), outputs))
-        for program in programs:
-            linked = {output: made for output, made in replaced.items() if tests.has(program, output)}
+        objects = {output: room / f"{number}.o" for number, output in enumerate(sorted(readers))}
+        attempts = [(program, recompiles) for program in programs for recompiles in (False, True)]
+        if not bug.path.endswith(".hpp"):  # bug.o lacks only templates, which are rare outside headers
+            attempts.sort(key=lambda attempt: attempt[1])
+        for program, recompiles in attempts:
+            linked = {"": room / "bug.o"}
+            if recompiles:
+                linked = {output: made for output, made in objects.items() if tests.has(program, output)}
+            for output, made in linked.items():
+                if not made.exists():
+                    tests.translate(output, made, first=["-I", str(room)])
             if found := tests.complaint(program, linked, bug, room):
-                return f"{found}; everything compiled again"
+                return f"{found}; after recompiling" if recompiles else found
     return None
 
 
