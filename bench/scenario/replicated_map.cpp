@@ -117,8 +117,9 @@ void measure_one_large_map(std::vector<std::string> const& keys) {
         auto stored = net::or_throw(
             net::replicated_map::open(nodes[1], "bench", {.max_bytes = roomy.max_bytes, .directory = folder}));
         nodes.until("a holder with a disk has joined", [&] { return stored.status().keys == keys.size(); });
-        auto const has_snapshot = [&] { return std::filesystem::exists(folder + "/bench.map-next"); };
-        for (std::size_t i = 0; !has_snapshot(); ++i) {
+        auto const has_snapshot = [&] { return std::filesystem::exists(folder + "/bench.map-tmp"); };
+        for (auto const deadline = clock::now() + 5min; !has_snapshot();) {
+            require(clock::now() < deadline, "the log was never compacted");
             net::or_throw(stored.set(keys[0], std::string(data::most_value, 'w')));
             nodes.loop().run_for(1ms);
         }
