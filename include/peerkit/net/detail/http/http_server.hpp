@@ -69,6 +69,8 @@ public:
     /// @param earlier pieces that follow the beginning. They do not count towards `stream_bytes`.
     [[nodiscard]] PEERKIT_DECL http_stream stream(http_response what,
                                                   std::vector<std::shared_ptr<std::string const>> earlier = {});
+    /// Like `stream`, for a body that ends by itself. A client that half-closes the connection still gets all of it.
+    [[nodiscard]] PEERKIT_DECL http_stream finite_stream(http_response what);
     /// Returns false if the client has closed the connection.
     [[nodiscard]] PEERKIT_DECL bool wanted() const noexcept;
     /// Returns the address of this machine that the client reached; none if the connection is closed.

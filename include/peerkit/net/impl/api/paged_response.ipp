@@ -16,7 +16,7 @@ PEERKIT_DECL void paged_response::start(http_responder to, producer next_page) {
 
 PEERKIT_DECL void paged_response::write(std::string text, bool is_last) {
     if (!stream_ && is_last) return responder_(api_document(200, std::move(text)));
-    if (!stream_) stream_ = responder_.stream({});
+    if (!stream_) stream_ = responder_.finite_stream({});
     if (is_last) return stream_->write(std::move(text) + '\n', nullptr);
     stream_->write(std::move(text), [self = shared_from_this()] { self->next_page_(self); });
 }

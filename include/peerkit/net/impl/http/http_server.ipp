@@ -3,10 +3,11 @@
 #ifndef PEERKIT_NET_IMPL_HTTP_HTTP_SERVER_IPP
 #define PEERKIT_NET_IMPL_HTTP_HTTP_SERVER_IPP
 
-#include <charconv>
 #include <peerkit/net/detail/http/forwarded_for.hpp>
 #include <peerkit/net/detail/http/http_server.hpp>
 #include <peerkit/net/detail/io/port_pair.hpp>
+
+#include <charconv>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -106,11 +107,9 @@ public:
     void unanswered() {
         if (state_ == state::answering) answer(server_->options.refusal(500, "the request was not answered"));
     }
-    void begin_stream(http_response what, std::vector<http_stream::piece> earlier) {
+    void begin_stream(http_response what, std::vector<http_stream::piece> earlier, bool is_finite) {
         if (state_ != state::answering) return;
-        // A document ends by itself, so a client that has half-closed the connection still gets all of it.
-        bool const is_document = what.content_type == "application/json";
-        if (gone_ && !is_document) return close();
+        if (gone_ && !is_finite) return close();
         if (without_body_) return write(std::move(what), false);
         state_ = state::streaming;
         stream_ = std::make_unique<stream_queue>();
@@ -120,7 +119,7 @@ public:
         earlier.insert(earlier.begin(), std::make_shared<std::string const>(std::move(what.body)));
         stream_->waiting = std::move(earlier);
         write_pieces();
-        if (!reading_on_ && !is_document) read(); // a client that closes the connection is noticed at once
+        if (!reading_on_ && !is_finite) read(); // a client that closes the connection is noticed at once
     }
     bool send(http_stream::piece what) {
         if (state_ != state::streaming) return false;
@@ -500,7 +499,13 @@ PEERKIT_DECL void http_responder::operator()(http_response answer) {
 
 PEERKIT_DECL http_stream http_responder::stream(http_response what, std::vector<http_stream::piece> earlier) {
     auto to = std::exchange(to_, nullptr);
-    if (to) to->begin_stream(std::move(what), std::move(earlier));
+    if (to) to->begin_stream(std::move(what), std::move(earlier), /*is_finite=*/false);
+    return http_stream{std::move(to)};
+}
+
+PEERKIT_DECL http_stream http_responder::finite_stream(http_response what) {
+    auto to = std::exchange(to_, nullptr);
+    if (to) to->begin_stream(std::move(what), {}, /*is_finite=*/true);
     return http_stream{std::move(to)};
 }
 
