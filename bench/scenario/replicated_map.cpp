@@ -150,7 +150,10 @@ public:
             group_.dispatch<wire::detail::sync_ranges_request>(request, sync_server_);
     }
     void on_event(gossip::event const& e) override { static_cast<void>(group_.on_event(e)); }
-    void on_tick() override { group_.on_tick(); }
+    void on_tick() override {
+        group_.on_tick();
+        sync_server_.on_tick();
+    }
     void begin() override {}
     void on_stop() override {}
     void on_durable() override {}
