@@ -78,6 +78,8 @@ class DataCommands(ApiCase):
     def test_counters_can_be_changed_read_and_erased(self):
         self.script("add", "sharded", "hits")
         self.script("add", "sharded", "hits", "-5")
+        for amount in ("1.5", "", "ten", "1,000", "5k", str(2**63)):
+            self.script("add", "sharded", "hits", amount, status=2)
         self.assertEqual(self.script("count", "sharded", "hits").stdout, b"-4\n")
         self.script("erase", "sharded", "hits", "--counter")
         self.assertEqual(self.script("count", "sharded", "hits").stdout, b"0\n")

@@ -301,7 +301,7 @@ void add_writing(reader& all, data_request& to) {
 
 void add_increment(reader& all, data_request& to) {
     add_key(all, to);
-    all.text("amount", to.amount, "AMOUNT", "An integer, which may be negative");
+    all.payload("amount", to.amount, "AMOUNT", "An integer, which may be negative").standard = to.amount;
     all.time("--ttl", to.time_to_live, "Expire this node's contribution after this long (default: never)", 1,
              1'000'000'000);
     add_confirmations(all, to);

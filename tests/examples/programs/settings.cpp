@@ -148,7 +148,7 @@ std::vector<row> const of_node{
     {"PREFIX", kind::payload, not_utf8, ""},
     {"--file", kind::payload, "-", ""},
     {"set-health --reason", kind::payload, unseen, ""},
-    {"AMOUNT", kind::text, "-5", unseen},
+    {"AMOUNT", kind::payload, "-5", ""},
     {"--missing-status", kind::number, "3", "2"},
     {"--ephemeral", kind::yes_no, "yes", "maybe"},
     {"--counter", kind::yes_no, "yes", "maybe"},

@@ -13,6 +13,8 @@
 #include <peerkit/core/base64.hpp>
 #include <peerkit/core/explain.hpp>
 
+#include <charconv>
+#include <cstdint>
 #include <cstdio>
 #include <functional>
 #include <optional>
@@ -43,6 +45,16 @@ std::string target_of(data_request const& what, char const* route = "/maps/") {
     if (what.time_to_live.count() != 0) parameters.emplace_back("ttl", std::to_string(what.time_to_live.count()));
     if (what.confirmations != 0) parameters.emplace_back("confirm", std::to_string(what.confirmations));
     return with_parameters(route + escaped(what.map) + "/" + escaped(what.key), parameters);
+}
+
+std::int64_t parse_amount(std::string const& text) {
+    std::string const digits{program_settings::trimmed(text)};
+    char const* const end = digits.data() + digits.size();
+    std::int64_t amount = 0;
+    auto const parsed = std::from_chars(digits.data(), end, amount);
+    if (parsed.ec != std::errc{} || parsed.ptr != end)
+        refuse("AMOUNT " + peerkit::in_quotes(text) + ": write a 64-bit integer such as 5 or -1");
+    return amount;
 }
 
 std::string key_in(element const& entry) {
@@ -134,8 +146,9 @@ int list_keys(data_request const& what) {
 }
 
 int add_to_counter(data_request const& what) {
-    change(what.api, "POST", target_of(what, "/counters/"), what.amount, timeout);
-    confirm("Added " + what.amount + " to the counter " + what.key + ".");
+    std::string const amount = std::to_string(parse_amount(what.amount));
+    change(what.api, "POST", target_of(what, "/counters/"), amount, timeout);
+    confirm("Added " + amount + " to the counter " + what.key + ".");
     return exit_ok;
 }
 
