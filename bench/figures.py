@@ -4,7 +4,6 @@
 """usage: bench/figures.py [--check]
 
 Reads bench/results.json (from bench/run.sh) and bench/membership.json (from bench/compare/run.py --membership).
-bench/map_operations.json and bench/links.json supply those benchmarks' results for as long as the suite lacks them.
 With --check it changes nothing, and exits with 1 if a generated file is out of date.
 
 In bench/performance.md.in, {KEY} is a result, {KEY/1000} a thousandth of it, and {membership.KEY} a result of the
@@ -113,8 +112,7 @@ def missed_thresholds(runs: Mapping[str, Figures]) -> str:
     measured = {key for results in runs.values() for key in results}
     rows += [(f"`{key}`", "-", f"`{threshold}`", "-", "no result") for key, threshold in unmeasured(measured)]
     verdicts = [row[-1] for row in rows]
-    return (f"Of {len(rows)} thresholds, the published results meet {verdicts.count('met')}, miss "
-            f"{verdicts.count('not met')} and are too noisy to decide {verdicts.count('too noisy')}.\n\n"
+    return (f"Of {len(rows)} thresholds, {verdicts.count('met')} are met. The table lists the others.\n\n"
             + markdown_table(("Key", "Result", "Threshold", "Run", "Verdict"),
                              [row for row in rows if row[-1] != "met"]))
 
@@ -160,8 +158,6 @@ def generated_files(suite: Figures, membership: Figures) -> dict[str, str]:
 
 def main(only_check: bool) -> None:
     suite, membership = (json.loads((ROOT / f"bench/{name}.json").read_text()) for name in ("results", "membership"))
-    for name in ("map_operations", "links"):
-        suite = json.loads((ROOT / f"bench/{name}.json").read_text()) | suite
     for name, text in generated_files(suite, membership).items():
         path = ROOT / name
         if not only_check:
