@@ -1,6 +1,6 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # What was released keeps working: its state is opened whole, its programs compile unchanged and do what they did. This folder
-# has what commit 2489ad5 left. Each folder that is named after a commit has what was new in that commit.
+# has what commit 2489ad5 left. Each folder named after a commit or version has what was new in that release.
 
 file(GLOB header_lists CONFIGURE_DEPENDS public-headers.txt */public-headers.txt)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${header_lists})
@@ -39,7 +39,7 @@ foreach(header_list IN LISTS header_lists)
     foreach(source IN LISTS programs)
         cmake_path(GET source STEM name)
         set(target released_${release}_${name})
-        peerkit_add_program(${target} COMPONENTS peerkit api http sqlite SOURCES "${source}")
+        peerkit_add_program(${target} COMPONENTS peerkit api http sqlite simnet SOURCES "${source}")
         target_compile_options(${target} PRIVATE -w) # a new warning does not break a program
         peerkit_add_test(released.${release}.programs.${name} LABELS released NEEDS ${target}
             COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/in_new_folder.sh" $<TARGET_FILE:${target}> ${inputs})
