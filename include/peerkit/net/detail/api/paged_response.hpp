@@ -28,6 +28,10 @@ public:
     PEERKIT_DECL static void start(http_responder to, producer next_page);
     paged_response(http_responder to, producer next_page)
         : responder_{std::move(to)}, next_page_{std::move(next_page)} {}
+    paged_response(paged_response const&) = delete;
+    paged_response& operator=(paged_response const&) = delete;
+    /// Cuts the body short unless the last page was written.
+    PEERKIT_DECL ~paged_response();
 
     PEERKIT_DECL void write(std::string text, bool is_last);
     /// Responds with `refusal`, or cuts the body short if the status has already been sent.

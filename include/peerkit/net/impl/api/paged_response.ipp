@@ -14,11 +14,16 @@ PEERKIT_DECL void paged_response::start(http_responder to, producer next_page) {
     response->next_page_(response);
 }
 
+PEERKIT_DECL paged_response::~paged_response() {
+    if (stream_) stream_->abort();
+}
+
 PEERKIT_DECL void paged_response::write(std::string text, bool is_last) {
     if (!stream_ && is_last) return responder_(api_document(200, std::move(text)));
     if (!stream_) stream_ = responder_.finite_stream({});
-    if (is_last) return stream_->write(std::move(text) + '\n', nullptr);
-    stream_->write(std::move(text), [self = shared_from_this()] { self->next_page_(self); });
+    if (!is_last) return stream_->write(std::move(text), [self = shared_from_this()] { self->next_page_(self); });
+    stream_->write(std::move(text) + '\n', nullptr);
+    stream_.reset(); // sends the last chunk
 }
 
 PEERKIT_DECL void paged_response::fail(http_response refusal) {
