@@ -5,6 +5,7 @@
 adds Go, Node, a browser, nginx and HAProxy."""
 import importlib.util
 import itertools
+import json
 import os
 import pathlib
 import shutil
@@ -76,6 +77,10 @@ class Direct(DataCase):
         self.assertEqual(query.wait(PATIENCE), 0)
         self.nodes[0].process.terminate()
         self.assertEqual([client.wait(PATIENCE) for client in clients], [0] * len(clients), "a shutdown ends streams cleanly")
+        for file in (*outputs, answers):
+            for line in file.read_text().splitlines():
+                if line and not line.startswith((":", "id:", "event:", "retry:")):
+                    self.assertIsInstance(json.loads(line.removeprefix("data:")), dict)
 
     def test_curl(self):
         self.check_client("curl", "--silent", "--no-buffer", "--request")
