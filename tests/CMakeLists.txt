@@ -115,6 +115,11 @@ foreach(test IN ITEMS sim.sweep sim.entries)
         set_tests_properties(${test} PROPERTIES COST 100) # begins early, because it takes long
     endif()
 endforeach()
+if(TEST sim.comparing.long) # partitions and heals a cluster of 1,000 nodes ten times
+    get_test_property(sim.comparing.long TIMEOUT timeout)
+    math(EXPR timeout "${timeout} * 2")
+    set_tests_properties(sim.comparing.long PROPERTIES COST 100 TIMEOUT ${timeout})
+endif()
 
 # The map workload and its history checker.
 file(GLOB sources CONFIGURE_DEPENDS sim/maps/*.cpp)
