@@ -29,7 +29,7 @@ jobs:
           "newest", "compilers", "asan", "asan-simulations", "asan-programs", "clang-programs", "headers", "without-cmake",
           "porcupine", "model", "benchmarks", "demo", "windows", "arm64", "s390x", "musl", "mixed", "macos", "freebsd"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     container:
       image: debian:12
       options: --privileged --init # the tests make namespaces
