@@ -42,13 +42,13 @@ def call(*words, **variables):
 class Running:
     """A node that runs; `listen` and `api` are the ports it says it uses."""
 
-    def __init__(self, *words, profile="local", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, **variables):
+    def __init__(self, *words, profile="local", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, pass_fds=(), **variables):
         command = [PROGRAM, "--profile", profile, *map(str, words)]
         usual = {"--bind": "127.0.0.1", "--port": 0, "--api-port": random.randrange(20000, 30000)}
         for flag in usual.keys() - set(words):
             command += [flag, str(usual[flag])]
         pipes = {"stdin": stdin, "stdout": stdout, "stderr": subprocess.PIPE}
-        self.process = subprocess.Popen(command, env=environment(**variables), text=True, **pipes)
+        self.process = subprocess.Popen(command, env=environment(**variables), text=True, pass_fds=pass_fds, **pipes)
         self.lines, self.log = [], []
         self.threads = [threading.Thread(target=self._read, args=(self.process.stderr, self.log))]
         if stdout == subprocess.PIPE:
@@ -530,9 +530,13 @@ class Operating(Case):
         self.assertEqual(node.ended(), 0)
 
     def test_a_node_that_runs_out_of_file_descriptors_warns(self):
-        node = self.node()
-        used = len(os.listdir(f"/proc/{node.process.pid}/fd"))
-        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (used, used))
+        # UBSan opens a pipe to check a vptr, and reports the object as invalid if it cannot. The inherited
+        # descriptors keep usage above the warning threshold of 90% when a few are left free for that.
+        node = self.node(pass_fds=[self.enterContext_(open(os.devnull)).fileno() for _ in range(100)])
+        process = pathlib.Path(f"/proc/{node.process.pid}")
+        spare = 6 if "libubsan" in (process / "maps").read_text() else 0
+        limit = len(os.listdir(process / "fd")) + spare
+        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (limit, limit))
         until(lambda: any("warning" in line and "file descriptors are in use" in line for line in node.log), "a warning", node)
 
     def test_a_node_whose_output_is_not_read_goes_on_and_tells_what_is_missing(self):
