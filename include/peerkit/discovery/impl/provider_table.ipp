@@ -5,6 +5,8 @@
 
 #include <peerkit/discovery/provider_table.hpp>
 
+#include <algorithm>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 
@@ -69,9 +71,29 @@ PEERKIT_DECL result<any_strategy> provider_table::make(provider_text const& stra
     return make_checked(strategy, std::move(named), rng);
 }
 
+namespace detail {
+
+/// Returns the position of the comma in `(... key=a,b`, if `at` is in `b`; otherwise `npos`.
+[[nodiscard]] inline std::size_t comma_after_value(std::string_view text, std::size_t at) noexcept {
+    std::string_view const before = text.substr(0, at);
+    bool const is_in_list = std::ranges::count(before, '(') > std::ranges::count(before, ')');
+    if (!is_in_list || std::ranges::count(before, '"') % 2 != 0) return text.npos;
+    std::size_t const word = before.find_last_of(" \t\r\n()\"") + 1;
+    std::size_t const comma = before.find(',', before.find('=', word));
+    bool const is_followed_by_text = comma != text.npos && text.find_first_of(" \t\r\n)", comma) != comma + 1;
+    return is_followed_by_text && before.find('=', comma) == text.npos ? comma : text.npos;
+}
+
+} // namespace detail
+
 PEERKIT_DECL std::string provider_table::explain(std::string_view text, error const& why) const {
     auto const strategy = parse_provider(text);
     auto at = static_cast<std::size_t>(why.position());
+    if (std::size_t const comma = detail::comma_after_value(text, at); comma != text.npos) {
+        std::string_view const rest = text.substr(comma + 1);
+        if (find(rest.substr(0, rest.find_first_of(" \t\r\n(),"))) == nullptr)
+            return point_at(text, "a comma separates strategies here; put a value with commas in double quotes", comma);
+    }
     std::string sentence = strategy ? advise(*strategy, why) : advise_syntax(text, strategy.error(), at);
     return point_at(text, sentence.empty() ? why.message() : std::move(sentence), at);
 }
