@@ -967,6 +967,19 @@ TEST_CASE("a peer that does not run yet is a trouble that waiting mends") {
     CHECK(s->last_trouble() == time_point{}); // not worth a warning yet
 }
 
+TEST_CASE("an unreachable peer stops being a problem once it is removed from the list") {
+    node_stage s;
+    s.answer({candidate_at(address_of(1)), candidate_at(address_of(2))});
+    REQUIRE(s.dials.size() == 2);
+    s.closed(s.dials[0].id, error{gossip_error::stream_timed_out});
+    s.closed(s.dials[1].id, error{gossip_error::stream_timed_out});
+    REQUIRE(troubles_of(s).size() == 2);
+    s.advance(1s);
+    s.answer({candidate_at(address_of(2))});
+    REQUIRE(troubles_of(s).size() == 1);
+    CHECK(troubles_of(s)[0].where == address_of(2));
+}
+
 TEST_CASE("a machine of a tailnet that belongs to another network is no trouble") {
     node_stage s;
     candidate c = candidate_at(address_of(1));

@@ -16,6 +16,21 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
+namespace detail {
+
+/// Erases the failed joins of addresses that are no longer candidates. No later attempt would clear them.
+inline void forget_failed_joins(gossip::contact_notes& failures, candidate_book const& book, time_point now) {
+    using enum gossip::contact_error;
+    gossip::contact_notes const before = failures;
+    before.for_each(now, [&](gossip::contact_notes::note const& note) {
+        bool const is_about_member = note.why == identity_in_use || note.why == unreachable_address ||
+                                     note.why == datagrams_blocked || note.why == no_datagrams;
+        if (!is_about_member && book.find(note.where) == nullptr) failures.erase(note.where);
+    });
+}
+
+} // namespace detail
+
 PEERKIT_DECL node_core::node_core(options& chosen, node_id const& id, std::uint8_t suite, std::uint64_t random)
     : recorder_{begin_recording(chosen, id, suite, random)},
       rule_{chosen.may_dial ? std::make_shared<address_rule>(std::move(chosen.may_dial)) : nullptr},
@@ -169,6 +184,7 @@ PEERKIT_DECL void node_core::on_candidates(std::span<discovery::candidate const>
                                            gossip::outbox& out) {
     handle(input::candidates, now, out, arguments(found), [&] {
         auto const taken = book_.take_answer(found, gate_, now);
+        detail::forget_failed_joins(failures_, book_, now);
         clock_.ended(!engine().joined(), false, book_.shortest_life(), now, rng_);
         report(gossip::event_kind::discovery_found, taken.named, std::nullopt, out);
         if (taken.news) decider_.hurry(now);
