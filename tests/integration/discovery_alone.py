@@ -46,6 +46,11 @@ class Alone(DiscoveryCase):
         self.assertNotIn("alone", second.health())
         self.assertRegex(second.status(), r"^No problems\.\nm2 has run")
 
+    def test_an_empty_peers_file_is_named(self):
+        first, peers = self.host(1), self.write("peers.txt", "")
+        first.start(self.key, "--discover", "file", "--peers-file", peers)
+        self.explains(first, f"add a peer to the peers file {peers}")
+
     def test_peer_port_is_suggested_if_only_port_was_changed(self):
         first, second = self.host(1), self.host(2)
         second.start(self.key, port=7946)

@@ -52,6 +52,7 @@ TEST_CASE("candidates that fared alike share a finding, and a wrong key among th
     lines const said = messages(report);
     REQUIRE(said.size() == 3);
     CHECK(said[1].starts_with("10.0.0.1:9000, 10.0.0.2:9000, 10.0.0.3:9000 and 196 more from tailscale: no answer; "));
+    CHECK(said[1].ends_with("set filter.required_tag"));
     CHECK(said[2] == "10.0.0.200:9000 from tailscale: uses another network key; give both nodes the same network key");
 }
 

@@ -2,6 +2,8 @@
 // Tests of node/trouble.hpp: the sentences, and which troubles stay.
 #include <peerkit/node/trouble.hpp>
 
+#include <peerkit/discovery/error.hpp>
+
 #include <doctest/doctest.h>
 
 using namespace peerkit;
@@ -27,6 +29,12 @@ TEST_CASE("a trouble with a node whose port is not known names the address alone
 TEST_CASE("a trouble with an error of another layer names the address and that error") {
     error const why{core_error::not_found};
     CHECK(node::trouble{{there, 9000}, why}.message() == "192.0.2.7:9000: " + why.message());
+}
+
+TEST_CASE("a trouble with a system error gives the system's message") {
+    error const why{discovery::discovery_error::unavailable, static_cast<std::uint64_t>(std::errc::host_unreachable)};
+    CHECK(node::trouble{{there, 9000}, why}.message() ==
+          "192.0.2.7:9000 cannot be reached: " + why.system_code().message());
 }
 
 TEST_CASE("only what a changed setting mends is lasting") {

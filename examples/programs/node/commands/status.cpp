@@ -129,6 +129,7 @@ void print_words(std::string const& api, node_answer const& health, readiness co
     for (std::string const& one : problems) put_line("  " + one);
     if (!findings.empty()) put_line("This node is alone:");
     for (std::string const& finding : findings) put_line("  " + finding);
+    if (!findings.empty() && !texts_in(root, "troubles").empty()) put_line("  see also the problems above");
     if (waits_to_be_contacted(root)) put_line("This node has no discovery source, so it waits to be contacted.");
     std::string const name = text_of(root, "name"), network = "the network '" + text_of(root, "network") + "'";
     put_line(!health.ok()       ? name + " is leaving " + network + "."

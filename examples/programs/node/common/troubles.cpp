@@ -24,8 +24,8 @@ std::string what_to_do(error const& why, std::uint16_t port) {
     if (why == contact_error::other_is_open || why == contact_error::other_is_closed)
         return "; give both nodes the same --network-key-file, or start both with --open-network";
     if (why == contact_error::closed_unanswered)
-        return "; give both nodes the same --network-key-file and --network, and write the id of this node into the "
-               "--allow-file of the other one if it has one";
+        return "; give both nodes the same --network-key-file and --network, and check that node's --allow-file and "
+               "--deny-file";
     if (why == contact_error::refused) return "; start a node there, or correct its address and port";
     if (why == contact_error::timed_out)
         return "; correct its address and port, or let UDP and TCP pass the firewalls between the nodes";
@@ -67,6 +67,7 @@ std::string with_flags(std::string advice) {
         {"may_dial", "--dial-only"},
         {", or raise max_candidates", ""},
         {"a static list", "--peers"},
+        {"filter.required_tag", "--tag"},
         {"access lists and announcement handlers", "--allow-file and --deny-file"},
         {"access lists and announcement handler", "--allow-file and --deny-file"}};
     for (auto const& [option, flag] : replacements) {
@@ -95,6 +96,8 @@ std::string advice_on(peerkit::node::discovery_finding const& finding, run_setti
                                            : what_to_do(*finding.cause, finding.port);
     }
     if (advice.empty() && !finding.advice.empty()) advice = "; " + with_flags(finding.advice);
+    if (advice.ends_with("the peers file") && settings.discovery.text.empty())
+        advice += " " + settings.discovery.value_of("--peers-file");
     return finding.text + advice;
 }
 

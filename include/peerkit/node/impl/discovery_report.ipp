@@ -16,6 +16,20 @@ namespace node {
 
 namespace detail {
 
+/// How many candidates a finding names.
+inline constexpr std::size_t max_named = 3;
+
+[[nodiscard]] inline std::string advice_for_empty_source(std::string_view source) {
+    if (source == "file") return "add a peer to the peers file";
+    if (source == "static" || source == "environment") return "add a peer to its list";
+    return "start another node where it looks, or check its options";
+}
+
+/// Returns the message of an error, without the domain and number that a system error makes redundant.
+[[nodiscard]] inline std::string reason_for(error const& why) {
+    return why.system_code() ? std::string{why.sentence()} + ": " + why.system_code().message() : why.message();
+}
+
 [[nodiscard]] inline discovery_finding describe(source_report const& source) {
     using enum discovery::attempt::outcome_kind;
     discovery_finding finding{.text = source.name, .cause = source.why, .source = source.name};
@@ -28,9 +42,9 @@ namespace detail {
         break;
     case empty:
         finding.text += " returned no candidates";
-        finding.advice = "start another node where it looks, or check its options";
+        finding.advice = advice_for_empty_source(source.name);
         break;
-    case failed: finding.text += " failed: " + (source.why ? source.why->message() : "unknown error"); break;
+    case failed: finding.text += " failed: " + (source.why ? reason_for(*source.why) : "unknown error"); break;
     }
     return finding;
 }
@@ -76,7 +90,7 @@ namespace detail {
     if (why == gossip::gossip_error::not_admitted)
         return {"not admitted by this node", "check this node's access lists and announcement handler", why};
     if (why.domain() != domain_of<gossip::contact_error>::get().name)
-        return {why.message(), check_port + ", and that this machine has a route to it", not_connected};
+        return {reason_for(why), check_port + ", and that this machine has a route to it", not_connected};
 
     discovery_finding finding{.text = std::string{why.sentence()}, .cause = why};
     if (why == other_network_key || why == other_is_open || why == other_is_closed)
@@ -90,7 +104,6 @@ namespace detail {
 
 /// Returns "db1 (10.0.0.1:9000), 10.0.0.2:9000 and 7 more".
 [[nodiscard]] inline std::string name_some(std::vector<candidate_report const*> const& candidates) {
-    constexpr std::size_t max_named = 3;
     std::string text;
     for (std::size_t i = 0; i < std::min(candidates.size(), max_named); ++i) {
         std::string const address = candidates[i]->address.to_string();
@@ -133,7 +146,12 @@ PEERKIT_DECL std::vector<discovery_finding> discovery_report::findings() const {
     }
     for (std::size_t i = first_group; i < all.size(); ++i) {
         std::string const from = all[i].source.empty() ? "" : " from " + all[i].source;
-        all[i].text = detail::name_some(groups[i - first_group]) + from + ": " + all[i].text;
+        auto const& group = groups[i - first_group];
+        all[i].text = detail::name_some(group) + from + ": " + all[i].text;
+        bool const is_silent =
+            all[i].cause == gossip::contact_error::timed_out || all[i].cause == gossip::contact_error::refused;
+        if (all[i].source == "tailscale" && is_silent && group.size() > detail::max_named)
+            all[i].advice += "; to skip machines that run no node, set filter.required_tag";
     }
     return all;
 }

@@ -13,6 +13,8 @@ PEERKIT_DECL std::string trouble::message() const {
     std::string text = where.port != 0 ? where.to_string() : "a node at " + where.address.to_string();
     if (why.domain() == domain_of<gossip::contact_error>::get().name)
         text.append(" ").append(why.sentence());
+    else if (why.system_code())
+        text.append(" cannot be reached: ").append(why.system_code().message());
     else
         text.append(": ").append(why.message());
     return nodes.empty() ? text : text.append(": ").append(nodes);

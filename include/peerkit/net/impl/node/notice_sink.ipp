@@ -16,6 +16,8 @@ PEERKIT_DECL peerkit::node::trouble with_cause(peerkit::node::trouble from) noex
         from.why = contact_error::refused;
     else if (from.why == net_error::dial_timed_out || from.why == gossip::gossip_error::stream_timed_out)
         from.why = contact_error::timed_out;
+    else if (from.why == gossip::gossip_error::stream_refused)
+        from.why = contact_error::closed_unanswered;
     return from;
 }
 

@@ -20,6 +20,7 @@ TEST_CASE("a connection that the system reports as refused or as too slow gets t
     CHECK(net::with_cause(caused_by({net::net_error::dial_timed_out, 5000})).why == contact_error::timed_out);
     CHECK(net::with_cause(caused_by(gossip::gossip_error::stream_timed_out)).why == contact_error::timed_out);
     CHECK(net::with_cause(caused_by({net::net_error::dial_failed, EHOSTUNREACH})).why == net::net_error::dial_failed);
+    CHECK(net::with_cause(caused_by(gossip::gossip_error::stream_refused)).why == contact_error::closed_unanswered);
     CHECK(net::with_cause(caused_by(contact_error::other_network_key)).why == contact_error::other_network_key);
 }
 
