@@ -6,7 +6,7 @@
 # CONFIG package (vcpkg, Conan, upstream), pkg-config, a plain search for its header. Nothing is ever downloaded.
 #
 # A component is a target for programs, peerkit::<component>. It has
-#   peerkit_<component>_headers       its headers, listed in peerkitHeaders.cmake
+#   peerkit_<component>_headers       its headers, assigned in peerkitHeaders.cmake
 #   peerkit_<component>_sources       source files that compile function bodies (impl/*.ipp), once per project
 #   peerkit_<component>_dependencies  third-party libraries that its headers or source files include
 #   peerkit_<component>_requires      components that a program gets with it
@@ -15,7 +15,7 @@
 # link peerkit::node, peerkit::discovery or peerkit::data and not compile the rest. Each definition is compiled by exactly
 # one source file.
 #
-# A new component needs its lines below, a list in peerkitHeaders.cmake and, if it needs a library that is new here, a
+# A new component needs its lines below, patterns in peerkitHeaders.cmake and, if it needs a library that is new here, a
 # macro _peerkit_find_<name>. Its target, export set, install rules and package logic follow.
 
 # Lowest layer first: a component may only require components named before it.

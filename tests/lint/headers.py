@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The component lists in cmake/peerkitHeaders.cmake are complete, sorted and true; the version is the same everywhere.
-"""Checks that every header is in one list, and needs, through everything it includes, no more than its component has."""
+# cmake/peerkitHeaders.cmake assigns each header to the right component; the version is the same everywhere.
+"""Checks that every header has a component, and needs, through everything it includes, no more than its component has."""
+import fnmatch
 import json
 import re
 import sys
@@ -22,12 +23,10 @@ LIBRARY = {
     "sqlite3.h": "sqlite3",
 }
 RULES = {
-    "unlisted": "every header is in a list of cmake/peerkitHeaders.cmake",
-    "twice": "no header is in two lists",
-    "gone": "every listed header exists",
+    "unlisted": "every header matches a pattern of cmake/peerkitHeaders.cmake",
+    "gone": "every pattern assigns a header",
     "uncompiled": "one source file compiles each impl/*.ipp: one of the component whose header includes it, or of a required one",
     "entry": "the component of an entry header compiles every impl/*.ipp that the header reaches",
-    "unsorted": "each list is sorted",
     "component": "what a header reaches through its includes belongs to its component or one that component requires",
     "idle": "a header of a component with a dependency of its own reaches that dependency; else it belongs to core",
     "version": "detail/config.hpp states the version; the vcpkg port agrees",
@@ -60,16 +59,11 @@ def check(root):
         return seen
 
     shown = "cmake/peerkitHeaders.cmake"
-    owner = {}
-    for component, listed in lists.items():
-        if listed != sorted(listed):
-            yield tree.Finding("unsorted", shown, 1, f"peerkit_{component}_headers is not sorted")
-        for header in listed:
-            if header in owner:
-                yield tree.Finding("twice", shown, 1, f"{header} is in {owner[header]} and {component}")
-            owner[header] = component
-            if not (root / "include" / header).is_file():
-                yield tree.Finding("gone", shown, 1, f"{header} does not exist")
+    owner = {header: component for component, listed in lists.items() for header in listed}
+    for component, patterns in tree.component_patterns(root).items():
+        for pattern in patterns:
+            if not any(fnmatch.fnmatchcase(header, pattern) for header in lists[component]):
+                yield tree.Finding("gone", shown, 1, f"{pattern} assigns no header to {component}")
     compiled = {}
     for component, sources in tree.component_sources(root).items():
         for source in sources:
@@ -98,7 +92,7 @@ def check(root):
                     "uncompiled", "include/" + header, 1, f"is compiled by {', '.join(places)}, not by {component}"
                 )
         elif header not in owner:
-            yield tree.Finding("unlisted", "include/" + header, 1, "is in no component list")
+            yield tree.Finding("unlisted", "include/" + header, 1, "belongs to no component")
 
     for entry, component in tree.ENTRY_HEADERS.items():
         header = "peerkit/" + entry
@@ -108,8 +102,6 @@ def check(root):
                     yield tree.Finding("entry", "include/" + header, 1, f"peerkit::{component} does not compile <{name}>")
 
     for header, component in owner.items():
-        if not (root / "include" / header).is_file():
-            continue
         components = closure(component)
         libraries = {library for c in components for library in dependencies.get(c, [])}
         reached = reach(header, {header: [header]})

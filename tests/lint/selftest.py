@@ -28,7 +28,8 @@ def unit(path, body='TEST_CASE("it works") {}\n'):
 def lists(**components):
     text = TWO_SCRIPT
     for name in ("core", "crypto", "json", "net", "peerkit"):
-        text += f"set(peerkit_{name}_headers\n" + "".join(f"    {h}\n" for h in components.get(name, [])) + ")\n"
+        patterns = " ".join(h.removeprefix("peerkit/") for h in components.get(name, []))
+        text += f"peerkit_assign_headers({name} {patterns})\n"
     return text
 
 
@@ -247,8 +248,10 @@ BAD = {
     },
     "headers": {
         "unlisted": [relisted(core=LISTS["core"][:-1])],
-        "twice": [relisted(net=["peerkit/crypto/s.hpp", "peerkit/net/n.hpp"])],
-        "gone": [relisted(core=[*LISTS["core"], "peerkit/node/gone.hpp"])],
+        "gone": [
+            relisted(core=[*LISTS["core"], "peerkit/node/gone.hpp"]),
+            relisted(net=["peerkit/crypto/*", "peerkit/net/n.hpp"]),
+        ],
         "uncompiled": [{"include/peerkit/net/impl/n.ipp": header("peerkit/net/impl/n.ipp")}],
         "entry": [
             {
@@ -260,7 +263,6 @@ BAD = {
                 "include/peerkit/src/net.cpp": "#include <peerkit/net/impl/n.ipp>\n",
             }
         ],
-        "unsorted": [relisted(core=list(reversed(LISTS["core"])))],
         "component": [
             relisted(core=sorted([*LISTS["core"], "peerkit/crypto/s.hpp"]), crypto=[]),
             with_header("core", "peerkit/discovery/k.hpp", "#include <peerkit/discovery/j.hpp>"),

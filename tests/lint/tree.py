@@ -3,6 +3,7 @@
 """A lint is a module with RULES, a dict from the name of a rule to one sentence saying what it demands, and
 check(root), which yields findings. tree.main(module) prints them and returns the exit status. selftest.py holds, for
 every rule, a small tree that must be refused for exactly that rule."""
+import fnmatch
 import functools
 import pathlib
 import re
@@ -122,11 +123,21 @@ def includes(path):
             yield number, match[1], match[2]
 
 
+def component_patterns(root):
+    """component -> its patterns of headers, in the order of cmake/peerkitHeaders.cmake."""
+    text = re.sub(r"#[^\n]*", "", (root / "cmake/peerkitHeaders.cmake").read_text())
+    calls = re.findall(r"^peerkit_assign_headers\((\w+)([^)]*)\)", text, re.MULTILINE)
+    return {name: ["peerkit/" + pattern for pattern in patterns.split()] for name, patterns in calls}
+
+
 def component_lists(root):
-    """component -> listed headers in their order, from cmake/peerkitHeaders.cmake."""
-    text = (root / "cmake/peerkitHeaders.cmake").read_text()
-    text = re.sub(r"#[^\n]*", "", text)
-    return {name: body.split() for name, body in re.findall(r"set\(\s*peerkit_(\w+)_headers\b([^)]*)\)", text)}
+    """component -> its headers, lowest component first. As in CMake, the first matching pattern decides."""
+    unassigned = [header for header in headers(root) if header.endswith(".hpp")]
+    lists = {}
+    for name, patterns in component_patterns(root).items():
+        lists[name] = [header for header in unassigned if any(fnmatch.fnmatchcase(header, p) for p in patterns)]
+        unassigned = [header for header in unassigned if header not in lists[name]]
+    return dict(reversed(lists.items()))
 
 
 def component_table(root):
