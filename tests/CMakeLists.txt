@@ -120,23 +120,12 @@ foreach(kind IN ITEMS replicated partitioned)
         peerkit_add_test(sim.sweep.${kind}.${mode}.long LONG LABELS sweep ${maps} --operations ${mode} --seeds 1..30)
     endforeach()
 endforeach()
-# Seeds that found defects: a TCP connection in backoff, a missed announcement, and scaling in beside a full disk.
-peerkit_add_test(sim.sweep.partitioned.284 LABELS short_sweep ${checked} --partitioned --seeds 284)
-peerkit_add_test(sim.sweep.partitioned.sequential.2171 LABELS short_sweep
-    ${checked} --partitioned --operations sequential --seeds 2171)
-peerkit_add_test(sim.sweep.partitioned.overlapping.2149 LABELS short_sweep
-    ${checked} --partitioned --operations overlapping --seeds 2149)
-# A probe of a member that moved while it had a tunnel.
-peerkit_add_test(sim.sweep.routers.178 LABELS short_sweep ${checked} --routers --nodes 16 --seeds 178)
-# Documented outages that the checker must accept: a new node whose seed is down, and a restored roster with a wiped node.
-foreach(seed IN ITEMS 4048 4098)
-    peerkit_add_test(sim.sweep.partitioned.overlapping.${seed} LABELS short_sweep
-        ${checked} --partitioned --operations overlapping --seeds ${seed})
-endforeach()
-# With default options: a backup, a full restart, a rollout, scaling in, an isolated node and successive crashes.
-foreach(seed IN ITEMS 147 47 65 421 579 1169)
-    peerkit_add_test(sim.sweep.partitioned.single.${seed} LABELS short_sweep
-        ${checked} --partitioned --operations single --seeds ${seed})
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS sim/sweep/regressions.txt)
+file(STRINGS sim/sweep/regressions.txt regressions REGEX "^[a-z]")
+foreach(line IN LISTS regressions)
+    separate_arguments(arguments UNIX_COMMAND "${line}")
+    list(POP_FRONT arguments name)
+    peerkit_add_test(sim.sweep.${name} LABELS short_sweep ${checked} ${arguments})
 endforeach()
 foreach(kind IN ITEMS traffic entries sharing topics replicated partitioned)
     peerkit_add_test(sim.sweep.${kind}.long LONG LABELS sweep ${checked} --${kind} --seeds 201..500)
