@@ -52,8 +52,10 @@ TEST_CASE("a load stays on UDP if the RTT is too short for packet loss to mean c
     hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
     c.start();
     c.net().set_default({1ms, 1ms, peerkit::sim::percent(5)});
+    std::uint64_t const frames = c[0].counters().frames_sent;
     c.calls(0, 1, 10'000, 1s, {});
     c.finish();
+    CHECK(c[0].counters().frames_sent == frames); // frames travel only over TCP
     CHECK(c.failures() == 0);
 }
 
