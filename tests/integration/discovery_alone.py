@@ -44,7 +44,7 @@ class Alone(DiscoveryCase):
         second.start(self.key, "--discover", "mdns")
         self.join(first, second)
         self.assertNotIn("alone", second.health())
-        self.assertRegex(second.status(), r"^No problems\.\nm2 has run")
+        self.assertRegex(second.status(), r"^No problems\.\nm2 has been running")
 
     def test_an_empty_peers_file_is_named(self):
         first, peers = self.host(1), self.write("peers.txt", "")

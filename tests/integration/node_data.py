@@ -85,7 +85,7 @@ class ThreeHolders(DataCase):
             self.call("set", name, "a key/with ?&%", '{"role":"root"}', *confirm)
             self.assertEqual(self.call("get", name, "a key/with ?&%", node=2), '{"role":"root"}')
             self.call("erase", name, "a key/with ?&%", *confirm, node=1)
-            self.assertIn("this key has no value", self.call("get", name, "a key/with ?&%", node=2, status=1))
+            self.assertIn(f"key 'a key/with ?&%' not found in map {name}", self.call("get", name, "a key/with ?&%", node=2, status=1))
 
     def test_keys_and_values_may_have_any_bytes(self):
         self.assertEqual(self.request("PUT", "/maps/flags/%FF?confirm=2", bytes(range(256)))[0], 200)
@@ -105,7 +105,7 @@ class ThreeHolders(DataCase):
 
     def test_status_and_metrics_have_the_size_of_each_map(self):
         self.call("set", "flags", "k", "v")
-        self.assertIn("The map flags has 1 key in 1 KiB here, and 3 holders.", self.call("status", "--format", "text"))
+        self.assertIn("The map flags has 3 participants, and 1 key (1 KiB) on this node.", self.call("status", "--format", "text"))
         self.assertIn(b'peerkit_node_map_keys{map="flags"} 1\n', self.request("GET", "/metrics")[1])
 
     def write_all(self, name, query, strike):

@@ -179,7 +179,7 @@ class Variables(Case):
         for words in (["--discover", "environment"], ["--strategy", "first_of(environment, mdns)"], []):
             self.assertRead(self.check(NODE, "--open-network", *words, **peer), 'peers = "192.0.2.7"')
         read = self.check(NODE, "--open-network", "--discover", "mdns", **peer)
-        self.assertRefused(read, "peerkit-node: PEERKIT_PEERS: is of use with --discover static only")
+        self.assertRefused(read, "peerkit-node: PEERKIT_PEERS: applies only to --discover static")
 
 
 class NumberedNodes(Case):

@@ -107,7 +107,9 @@ int subscribe(data_request const& what) {
 int print_value(data_request const& what) {
     auto const value = fetch_value(what.api, target_of(what), timeout);
     if (!value && what.missing_status != 0) return what.missing_status;
-    if (!value) throw refusal{exit_failed, what.api.where + ": this key has no value"};
+    if (!value)
+        throw refusal{exit_failed,
+                      what.api.where + ": key '" + on_one_line(what.key) + "' not found in map " + what.map};
     put_data(process::prints_to_terminal() ? on_one_line(*value) : *value, "");
     return exit_ok;
 }

@@ -90,13 +90,14 @@ std::vector<std::string> failing_services(std::string const& api) {
     return lines;
 }
 
-/// "The map flags has 12 keys in 2 KiB here, and 3 holders. It is 7 writes behind."
+/// "The map flags has 3 participants, and 12 keys (2 KiB) on this node. It is 7 writes behind."
 std::string map_text(element const& map) {
-    std::string text = "The map " + text_of(map, "name") + " has " + count_text(number_of(map, "keys"), "key") +
-                       " in " + std::to_string((number_of(map, "bytes") + 1023) / 1024) + " KiB here, and " +
-                       count_text(number_of(map, "holders"), "holder") + ".";
+    std::string text = "The map " + text_of(map, "name") + " has " +
+                       count_text(number_of(map, "holders"), "participant") + ", and " +
+                       count_text(number_of(map, "keys"), "key") + " (" +
+                       std::to_string((number_of(map, "bytes") + 1023) / 1024) + " KiB) on this node.";
     std::uint64_t const lag = number_of(map, "lag");
-    if (!field_of<bool>(map, "ready")) return text + " It waits for the other holders.";
+    if (!field_of<bool>(map, "ready")) return text + " It is syncing.";
     element replication;
     if (map["replication"].get(replication) == simdjson::SUCCESS && field_of<bool>(replication, "draining"))
         text += lag == 0 ? " This node is drained." : " This node is draining.";
@@ -134,9 +135,10 @@ void print_words(std::string const& api, node_answer const& health, readiness co
     std::string const name = text_of(root, "name"), network = "the network '" + text_of(root, "network") + "'";
     put_line(!health.ok()       ? name + " is leaving " + network + "."
              : state.is_syncing ? name + " is not ready until its maps have synced."
-             : !state.is_ready  ? name + " cannot join " + network + " until you change a setting."
-                                : name + " has run in " + network + " for " + age_text(number_of(root, "uptime_s")) +
-                                     ". Members: " + counts_text(root, false) + ".");
+             : !state.is_ready
+                 ? name + " cannot join " + network + " until you change a setting."
+                 : name + " has been running in " + network + " for " + age_text(number_of(root, "uptime_s")) +
+                       ". Members: " + counts_text(root, false) + ".");
     for (element const& map : list_in(root, "maps")) {
         put_line(map_text(map));
         if (std::string const risk = text_of(map, "stop_risk"); !risk.empty())

@@ -165,7 +165,7 @@ void check_timing(timing_settings& t, reader const& given) {
     if (t.expect_members != 0 || t.expect_loss != 0) {
         if (t.profile != &gossip::lan)
             refuse(given.where(t.expect_members != 0 ? "--expect-members" : "--expect-loss") +
-                   ": is of use with --profile lan only, not with " + given.where("--profile"));
+                   ": applies only to --profile lan, not to " + given.where("--profile"));
         t.tunables =
             gossip::for_cluster(t.expect_members != 0 ? t.expect_members : t.tunables.max_members / 2, t.expect_loss);
     }
@@ -179,7 +179,7 @@ void check_hosted_registry(run_settings& s, reader const& given) {
     if (!r.role) {
         for (auto const& [flag, value] :
              {std::pair{"--registry-root", &r.root}, {"--registry-root-token-file", &r.token_file}}) {
-            if (!value->empty()) refuse(given.where(flag) + ": is of use with --serve-registry only");
+            if (!value->empty()) refuse(given.where(flag) + ": applies only to --serve-registry");
         }
         return;
     }

@@ -82,7 +82,7 @@ void check_effects(run_settings const& s, std::vector<std::string> const& modes,
             (one.flag == "--prefix" && s.number != 0) /* names this node */ ||
             std::any_of(modes.begin(), modes.end(), [&](auto const& mode) { return one_of(mode, one.modes); }))
             continue;
-        refuse(given.where(one.flag) + ": is of use with --discover " + std::string{one.modes.front()} + " only");
+        refuse(given.where(one.flag) + ": applies only to --discover " + std::string{one.modes.front()});
     }
 }
 

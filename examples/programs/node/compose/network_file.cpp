@@ -110,7 +110,7 @@ public:
         read_discovery(all);
         made_.publish_api = all.yes_no("publish_api").value_or(false);
         if (made_.publish_api && made_.discovery == network_discovery::tailscale)
-            all.report(fault_kind::bad_value, "publish_api", "is of use with discovery static and dns_pattern only");
+            all.report(fault_kind::bad_value, "publish_api", "applies only to discovery static and dns_pattern");
         all.each("nodes", most_nodes, [&](json_value const& one, std::string const& path) { read_node(one, path); });
         if (all.find("nodes") != nullptr && all.find("nodes")->is_array() && made_.nodes.empty())
             all.report(fault_kind::bad_value, "nodes", "is empty; write {} for each node");
@@ -148,7 +148,7 @@ private:
         if (!domain) return;
         made_.domain = *domain;
         if (made_.discovery != network_discovery::dns_pattern)
-            all.report(fault_kind::bad_value, "domain", "is of use with discovery dns_pattern only");
+            all.report(fault_kind::bad_value, "domain", "applies only to discovery dns_pattern");
         else if (!is_domain(*domain))
             all.report(fault_kind::bad_value, "domain",
                        shown(*domain) + " is not a domain; write one such as example.org");
@@ -197,7 +197,7 @@ private:
             all.report(fault_kind::missing, "address", "is missing; publish_api needs the address of each machine");
         if (!text) return;
         if (made_.discovery == network_discovery::tailscale)
-            return all.report(fault_kind::bad_value, "address", "is of use with discovery static and dns_pattern only");
+            return all.report(fault_kind::bad_value, "address", "applies only to discovery static and dns_pattern");
         if (auto const address = ip_address::parse(*text); address && can_be_reached(*address))
             one.address = *address;
         else
@@ -210,8 +210,7 @@ private:
         use_port(one.address, one.api_port, all.path_of("api_port"));
         if (made_.discovery == network_discovery::tailscale) {
             if (all.find("gossip_port") != nullptr)
-                all.report(fault_kind::bad_value, "gossip_port",
-                           "is of use with discovery static and dns_pattern only");
+                all.report(fault_kind::bad_value, "gossip_port", "applies only to discovery static and dns_pattern");
             return;
         }
         std::size_t const usual = default_gossip_port + (one.address ? 0 : number);

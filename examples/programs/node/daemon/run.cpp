@@ -159,8 +159,8 @@ private:
     void tell_memory() {
         auto const memory = node_.memory();
         if (memory.store == "none") return;
-        reporter_.log(log_level::info, "remembers " + std::to_string(memory.recalled) + " peers of an earlier run (" +
-                                           memory.store + ")");
+        reporter_.log(log_level::info,
+                      "saved peers loaded from the " + memory.store + " store: " + std::to_string(memory.recalled));
     }
     void on_event(peerkit::gossip::event const& what) {
         using peerkit::gossip::event_kind;
@@ -314,7 +314,7 @@ private:
     void leave() {
         if (std::exchange(leaving_, true)) return;
         manager_.notify("STOPPING=1");
-        reporter_.log(log_level::info, "leaving; once more to stop at once");
+        reporter_.log(log_level::info, "leaving the cluster; send the signal again to stop immediately");
         data_->before_leaving(reporter_);
         asio::co_spawn(loop_, node_.leave(), [this](std::exception_ptr) { end(); });
     }
