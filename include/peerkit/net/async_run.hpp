@@ -35,7 +35,7 @@ auto async_run(asio::any_io_executor const& executor, Make make, Token&& token,
                asio::cancellation_type supported = asio::cancellation_type::all) {
     using outcome = typename std::invoke_result_t<Make&>::value_type;
     auto begin = [executor, make = std::move(make)](std::shared_ptr<pending_operation> const& caller) mutable {
-        run_for_caller(executor, make(), caller);
+        detail::run_for_caller(executor, make(), caller);
     };
     return start_operation<outcome>(executor, std::move(begin), std::forward<Token>(token), supported);
 }

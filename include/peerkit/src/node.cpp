@@ -20,13 +20,16 @@
 #include <peerkit/net/impl/io/tasks.ipp>
 #include <peerkit/net/impl/io/unanswered_dials.ipp>
 #include <peerkit/net/impl/node/access_files.ipp>
-#include <peerkit/net/impl/node/address_follower.ipp>
+#include <peerkit/net/impl/node/address_advertiser.ipp>
+#include <peerkit/net/impl/node/backpressure_queue.ipp>
 #include <peerkit/net/impl/node/change_feed.ipp>
 #include <peerkit/net/impl/node/completion.ipp>
 #include <peerkit/net/impl/node/coroutine_operation.ipp>
+#include <peerkit/net/impl/node/discovery_runner.ipp>
 #include <peerkit/net/impl/node/entry_watch.ipp>
 #include <peerkit/net/impl/node/event_channel.ipp>
-#include <peerkit/net/impl/node/flushing.ipp>
+#include <peerkit/net/impl/node/event_dispatcher.ipp>
+#include <peerkit/net/impl/node/flush_operation.ipp>
 #include <peerkit/net/impl/node/group_request.ipp>
 #include <peerkit/net/impl/node/inbox.ipp>
 #include <peerkit/net/impl/node/key_change.ipp>
@@ -37,18 +40,15 @@
 #include <peerkit/net/impl/node/message_handlers.ipp>
 #include <peerkit/net/impl/node/node_base.ipp>
 #include <peerkit/net/impl/node/node_id_file.ipp>
+#include <peerkit/net/impl/node/node_logger.ipp>
 #include <peerkit/net/impl/node/node_runner.ipp>
 #include <peerkit/net/impl/node/node_runtime.ipp>
-#include <peerkit/net/impl/node/notice_sink.ipp>
-#include <peerkit/net/impl/node/open_requests.ipp>
-#include <peerkit/net/impl/node/peer_search.ipp>
 #include <peerkit/net/impl/node/read_config.ipp>
-#include <peerkit/net/impl/node/stream_connections.ipp>
-#include <peerkit/net/impl/node/subscribers.ipp>
+#include <peerkit/net/impl/node/request_tracker.ipp>
+#include <peerkit/net/impl/node/response_dispatcher.ipp>
 #include <peerkit/net/impl/node/subscription_queue.ipp>
-#include <peerkit/net/impl/node/trust_follower.ipp>
-#include <peerkit/net/impl/node/waiting_callers.ipp>
-#include <peerkit/net/impl/node/waiting_sends.ipp>
+#include <peerkit/net/impl/node/tcp_connections.ipp>
+#include <peerkit/net/impl/node/trust_watcher.ipp>
 #include <peerkit/net/node.hpp>
 
 PEERKIT_BEGIN_NAMESPACE

@@ -17,7 +17,7 @@
 namespace net_test {
 
 /// Drops the actions of its logic, and counts how often it was to carry them out.
-class bare_context final : public peerkit::net::node_context {
+class bare_context final : public peerkit::net::detail::node_context {
 public:
     bare_context(asio::io_context& loop, std::vector<peerkit::typed_address> addresses)
         : node_context{loop.get_executor(), make_logic(std::move(addresses)), {}} {}

@@ -49,14 +49,14 @@ public:
     PEERKIT_DECL void power_down();
 
     /// Null until the node exists, and after `power_down`.
-    [[nodiscard]] net::node_context* context() const noexcept { return context_.get(); }
+    [[nodiscard]] net::detail::node_context* context() const noexcept { return context_.get(); }
     [[nodiscard]] time_point next_deadline() const noexcept { return woken_at_.value_or(next_expiry()); }
     /// The state machine that serves a message topic, or null. For white-box tests.
     [[nodiscard]] PEERKIT_DECL data::detail::machine* data_machine(std::string const& topic) const;
 
     [[nodiscard]] PEERKIT_DECL time_point now() const noexcept override;
     [[nodiscard]] PEERKIT_DECL std::chrono::system_clock::time_point wall_time() const noexcept override;
-    [[nodiscard]] PEERKIT_DECL bool attach(std::shared_ptr<net::node_context> context) override;
+    [[nodiscard]] PEERKIT_DECL bool attach(std::shared_ptr<net::detail::node_context> context) override;
     [[nodiscard]] PEERKIT_DECL bool intercept(gossip::action const& action) override;
     [[nodiscard]] PEERKIT_DECL std::optional<std::pair<discovery::outcome, duration>> perform(
         discovery::effect const& effect) override;
@@ -83,7 +83,7 @@ private:
     std::optional<time_point> woken_at_; ///< set while work from outside a turn waits for one
     std::optional<time_point> ended_at_;
 
-    std::shared_ptr<net::node_context> context_;
+    std::shared_ptr<net::detail::node_context> context_;
     std::unique_ptr<gossip::outbox> actions_ = std::make_unique<gossip::outbox>();
     std::list<std::pair<net::node_timer, std::function<void()>>> writes_;
     std::map<std::string, std::weak_ptr<data::detail::machine>> audited_;

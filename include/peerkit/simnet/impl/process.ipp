@@ -64,7 +64,7 @@ void process::turn(time_point now, gossip::outbox& out, Input const& input, std:
 template <typename Input>
 void process::receive(time_point now, gossip::outbox& out, Input const& input,
                       std::optional<gossip::stream_id> closed) {
-    net::node_context& context = *host_.context();
+    net::detail::node_context& context = *host_.context();
     auto const handle = [&] {
         if (context.stopped()) return;
         input(context.outbox());

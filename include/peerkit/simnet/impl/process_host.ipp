@@ -119,7 +119,7 @@ PEERKIT_DECL std::chrono::system_clock::time_point process_host::wall_time() con
         now().time_since_epoch() + wall_clock_base_ + machine_.wall_clock_offset)};
 }
 
-PEERKIT_DECL bool process_host::attach(std::shared_ptr<net::node_context> context) {
+PEERKIT_DECL bool process_host::attach(std::shared_ptr<net::detail::node_context> context) {
     if (context_ || ended_at_) return false;
     context_ = std::move(context);
     return true;

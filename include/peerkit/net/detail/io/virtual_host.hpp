@@ -29,10 +29,9 @@ class map_directory;
 } // namespace store
 
 namespace net {
+namespace detail {
 
 class node_context;
-
-namespace detail {
 
 /// What a simulated process has instead of an operating system. Code that would use the system checks for a
 /// `virtual_host` first, so a real node pays one predictable branch.

@@ -17,7 +17,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 /// The lists of allowed and banned nodes that are in files. Banned nodes of a file are added to those that the
 /// application has banned.
@@ -45,7 +45,7 @@ private:
 /// Returns the warning for a node that its own lists do not admit.
 [[nodiscard]] PEERKIT_DECL discovery::notice refuses_itself(node_id const& self);
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -25,9 +25,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
-
-namespace detail {
+namespace net::detail {
 
 template <typename T>
 asio::awaitable<void> finish_with(asio::awaitable<result<T>> work, std::shared_ptr<pending_operation> caller) {
@@ -46,17 +44,15 @@ asio::awaitable<void> finish_with(asio::awaitable<result<T>> work, std::shared_p
 PEERKIT_DECL void spawn_for(asio::any_io_executor const& executor, asio::awaitable<void> work,
                             std::shared_ptr<pending_operation> caller);
 
-} // namespace detail
-
 /// Runs a coroutine that has not begun on `executor`, and finishes `caller` with its result. May be called on any
 /// thread. The caller's signature is `void(result<T>)`.
 template <typename T>
 void run_for_caller(asio::any_io_executor const& executor, asio::awaitable<result<T>> work,
                     std::shared_ptr<pending_operation> const& caller) {
-    detail::spawn_for(executor, detail::finish_with(std::move(work), caller), caller);
+    spawn_for(executor, finish_with(std::move(work), caller), caller);
 }
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

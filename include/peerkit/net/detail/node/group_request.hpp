@@ -10,8 +10,8 @@
 #include <peerkit/gossip/member_query.hpp>
 #include <peerkit/gossip/member_view.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/detail/node/callback_operation.hpp>
 #include <peerkit/net/detail/node/completion.hpp>
-#include <peerkit/net/detail/node/member_request.hpp>
 #include <peerkit/net/detail/node/node_runtime.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/message.hpp>
@@ -27,7 +27,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 /// Sends one request to each member of a group, some at a time, and collects what comes back. Lives on the node's
 /// executor.
@@ -70,7 +70,7 @@ private:
     std::vector<std::shared_ptr<pending_operation>> under_way_;
 };
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -39,9 +39,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
-
-namespace detail {
+namespace net::detail {
 
 /// A handler that one thread can replace while others call it.
 template <typename Handler>
@@ -144,9 +142,7 @@ private:
     bool awake_ = false; ///< the descriptor is readable
 };
 
-} // namespace detail
-
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -25,14 +25,14 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 /// Pings the members that match until each has a round trip time. Returns how many have none when the time is over.
 [[nodiscard]] PEERKIT_DECL asio::awaitable<result<std::size_t>> measure_members(std::shared_ptr<node_context> on,
                                                                                 gossip::member_query which,
                                                                                 duration timeout);
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -10,7 +10,7 @@
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/topics.hpp>
 #include <peerkit/net/detail/node/node_context.hpp>
-#include <peerkit/net/detail/node/notice_sink.hpp>
+#include <peerkit/net/detail/node/node_logger.hpp>
 #include <peerkit/net/message.hpp>
 
 #include <asio/awaitable.hpp>
@@ -27,12 +27,12 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 /// The handlers that the application has set for messages, broadcasts and requests, and the node as they see it.
 class message_handlers final : public handler_host {
 public:
-    message_handlers(node_context& context, notice_sink& notices) noexcept : context_{context}, notices_{notices} {}
+    message_handlers(node_context& context, node_logger& notices) noexcept : context_{context}, notices_{notices} {}
 
     /// @param topic empty: all topics that have no handler of their own
     void set(std::string_view topic, message_handler handler) {
@@ -57,7 +57,7 @@ public:
     /// waiting message has its sender's access checked again.
     void on_keys_exposed() noexcept {
         are_keys_unchecked_ = true;
-        *removals_ = detail::access_ticket::unknown_removals;
+        *removals_ = access_ticket::unknown_removals;
     }
     void on_keys_checked() noexcept { are_keys_unchecked_ = false; }
 
@@ -92,7 +92,7 @@ private:
     }
 
     node_context& context_;
-    notice_sink& notices_;
+    node_logger& notices_;
     std::map<std::string, std::shared_ptr<message_handler const>, std::less<>> by_topic_;
     std::shared_ptr<topics_handler const> compiled_; ///< of `node_base::on_topics`
     std::vector<std::byte> payload_;                 ///< of the message that is being handled
@@ -103,7 +103,7 @@ private:
     std::shared_ptr<std::atomic<std::uint64_t>> removals_ = std::make_shared<std::atomic<std::uint64_t>>(0);
 };
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

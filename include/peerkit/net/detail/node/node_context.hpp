@@ -25,7 +25,7 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 /// Returns a function of the application in the form in which a node keeps it; null for an empty one. Its caller holds
 /// a copy of the pointer, because the function may replace itself.
@@ -99,9 +99,7 @@ public:
         }
     }
     /// If the coroutine throws, the node stops and `run()` throws the exception.
-    void spawn(asio::awaitable<void> work) {
-        detail::spawn_task(executor_, std::move(work), detail::rethrow_in_run{stop_});
-    }
+    void spawn(asio::awaitable<void> work) { spawn_task(executor_, std::move(work), rethrow_in_run{stop_}); }
 
     /// Ends everything immediately. The coroutines end as soon as the executor runs them.
     void stop() {
@@ -127,7 +125,7 @@ public:
     [[nodiscard]] time_point now() const noexcept { return clock_.now(); }
     [[nodiscard]] std::chrono::system_clock::time_point wall_time() const noexcept { return clock_.wall_time(); }
     /// Null on a real executor.
-    [[nodiscard]] detail::virtual_host* simulation() const noexcept { return simulation_; }
+    [[nodiscard]] virtual_host* simulation() const noexcept { return simulation_; }
 
 protected:
     void set_started() noexcept { started_ = true; }
@@ -136,15 +134,15 @@ private:
     asio::any_io_executor executor_;
     std::shared_ptr<stop_state> stop_ = std::make_shared<stop_state>();
     std::shared_ptr<traffic> counters_ = std::make_shared<traffic>();
-    detail::executor_clock clock_ = detail::executor_clock::of(executor_);
-    detail::virtual_host* simulation_ = detail::virtual_host::of(executor_);
+    executor_clock clock_ = executor_clock::of(executor_);
+    virtual_host* simulation_ = virtual_host::of(executor_);
     std::unique_ptr<logic_type> logic_;
     gossip::outbox outbox_;
     gossip::tunables tunables_;
     bool started_ = false;
 };
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -9,8 +9,8 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/net/detail/io/coroutine_handler.hpp>
 #include <peerkit/net/detail/io/inline_function.hpp>
+#include <peerkit/net/detail/node/atomic_snapshot.hpp>
 #include <peerkit/net/detail/node/inbox.hpp>
-#include <peerkit/net/detail/node/published.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/event_channel.hpp>
 #include <peerkit/net/message.hpp>
@@ -143,7 +143,7 @@ private:
     node_id id_;
     event_listener events_;
     replaceable_handler<event_handler> on_event_;
-    published<std::vector<member_info>> members_;
+    atomic_snapshot<std::vector<member_info>> members_;
     std::optional<steady::time_point> ends_at_; ///< set by `shut_down`, on the node's thread
     std::thread thread_;
     std::atomic<std::thread::id> thread_id_;

@@ -16,17 +16,17 @@
 #include <peerkit/net/convert.hpp>
 #include <peerkit/net/datagram_transport.hpp>
 #include <peerkit/net/detail/io/port_pair.hpp>
-#include <peerkit/net/detail/node/address_follower.hpp>
+#include <peerkit/net/detail/node/address_advertiser.hpp>
 #include <peerkit/net/detail/node/completion.hpp>
+#include <peerkit/net/detail/node/discovery_runner.hpp>
+#include <peerkit/net/detail/node/event_dispatcher.hpp>
 #include <peerkit/net/detail/node/memory_keeper.hpp>
 #include <peerkit/net/detail/node/message_handlers.hpp>
 #include <peerkit/net/detail/node/node_context.hpp>
-#include <peerkit/net/detail/node/notice_sink.hpp>
-#include <peerkit/net/detail/node/open_requests.hpp>
-#include <peerkit/net/detail/node/peer_search.hpp>
-#include <peerkit/net/detail/node/stream_connections.hpp>
-#include <peerkit/net/detail/node/subscribers.hpp>
-#include <peerkit/net/detail/node/trust_follower.hpp>
+#include <peerkit/net/detail/node/node_logger.hpp>
+#include <peerkit/net/detail/node/request_tracker.hpp>
+#include <peerkit/net/detail/node/tcp_connections.hpp>
+#include <peerkit/net/detail/node/trust_watcher.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/udp_transport.hpp>
 #include <peerkit/store/detail/node_memory.hpp>
@@ -57,7 +57,7 @@ namespace net {
 ///
 /// Each turn of the loop is the same: a datagram, a frame, the timer or the application calls the logic, which writes
 /// actions into the outbox; `carry_out` passes each action to the part that it concerns, and sets the timer.
-class node_runtime final : public node_context {
+class node_runtime final : public detail::node_context {
 public:
     struct options {
         std::optional<port_pair> sockets; ///< none in a simulation
@@ -67,9 +67,9 @@ public:
         std::unique_ptr<logic_type> logic;
         gossip::tunables tunables;
         opened_memory store;
-        peer_search::options search;
-        address_follower::options addresses;
-        trust_follower::options trust; ///< its ring of keys is the sealing policy of `logic`
+        detail::discovery_runner::options search;
+        detail::address_advertiser::options addresses;
+        detail::trust_watcher::options trust; ///< its ring of keys is the sealing policy of `logic`
         bool wait_for_room;
         std::size_t max_waiting_bytes;
         crypto::secure_rng random;
@@ -120,15 +120,15 @@ public:
     [[nodiscard]] memory_status store_status() const { return store_ ? store_->status() : memory_status{}; }
 
     [[nodiscard]] std::uint64_t random() { return simulation() != nullptr ? simulation()->random() : random_(); }
-    [[nodiscard]] notice_sink& notices() noexcept { return notices_; }
-    [[nodiscard]] peer_search& search() noexcept { return search_; }
-    [[nodiscard]] subscribers& events() noexcept { return subscribers_; }
-    [[nodiscard]] message_handlers& handlers() noexcept { return handlers_; }
-    [[nodiscard]] open_requests& requests() noexcept { return requests_; }
+    [[nodiscard]] detail::node_logger& notices() noexcept { return notices_; }
+    [[nodiscard]] detail::discovery_runner& search() noexcept { return search_; }
+    [[nodiscard]] detail::event_dispatcher& events() noexcept { return subscribers_; }
+    [[nodiscard]] detail::message_handlers& handlers() noexcept { return handlers_; }
+    [[nodiscard]] detail::request_tracker& requests() noexcept { return requests_; }
     [[nodiscard]] std::vector<std::weak_ptr<backlog_source>>& backlog_sources() noexcept { return backlog_sources_; }
     [[nodiscard]] std::vector<std::weak_ptr<trouble_source>>& trouble_sources() noexcept { return trouble_sources_; }
-    [[nodiscard]] trust_follower& trust() noexcept { return trust_; }
-    [[nodiscard]] address_follower const& addresses() const noexcept { return addresses_; }
+    [[nodiscard]] detail::trust_watcher& trust() noexcept { return trust_; }
+    [[nodiscard]] detail::address_advertiser const& addresses() const noexcept { return addresses_; }
 
 private:
     /// How long leaving waits for the last write to the store.
@@ -182,15 +182,15 @@ private:
     bool carrying_out_ = false;
     bool ticks_soon_ = false;
 
-    notice_sink notices_{*this};
-    peer_search search_;
+    detail::node_logger notices_{*this};
+    detail::discovery_runner search_;
     std::shared_ptr<memory_keeper> store_; ///< null without a store
-    address_follower addresses_;
-    std::unique_ptr<stream_connections> connections_;
-    trust_follower trust_;
-    message_handlers handlers_{*this, notices_};
-    open_requests requests_;
-    subscribers subscribers_{*this, notices_};
+    detail::address_advertiser addresses_;
+    std::unique_ptr<detail::tcp_connections> connections_;
+    detail::trust_watcher trust_;
+    detail::message_handlers handlers_{*this, notices_};
+    detail::request_tracker requests_;
+    detail::event_dispatcher subscribers_{*this, notices_};
     std::vector<std::weak_ptr<backlog_source>> backlog_sources_;
     std::vector<std::weak_ptr<trouble_source>> trouble_sources_;
     crypto::secure_rng random_;

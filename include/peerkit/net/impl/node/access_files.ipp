@@ -6,7 +6,7 @@
 #include <peerkit/net/detail/node/access_files.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 PEERKIT_DECL result<void> access_files::read(gossip::access_lists& lists) {
     for (node_id_file* const file : {&allowed_, &banned_}) {
@@ -48,7 +48,7 @@ PEERKIT_DECL discovery::notice refuses_itself(node_id const& self) {
             true};
 }
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -6,9 +6,7 @@
 #include <peerkit/net/detail/node/coroutine_operation.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
-
-namespace detail {
+namespace net::detail {
 
 PEERKIT_DECL void spawn_for(asio::any_io_executor const& executor, asio::awaitable<void> work,
                             std::shared_ptr<pending_operation> caller) {
@@ -25,9 +23,7 @@ PEERKIT_DECL void spawn_for(asio::any_io_executor const& executor, asio::awaitab
     });
 }
 
-} // namespace detail
-
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -6,7 +6,7 @@
 #include <peerkit/net/detail/node/group_request.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 PEERKIT_DECL asio::awaitable<result<void>> group_request::run(std::shared_ptr<node_runtime> on,
                                                               gossip::member_query which, outgoing_request what,
@@ -21,7 +21,7 @@ PEERKIT_DECL asio::awaitable<result<void>> group_request::run(std::shared_ptr<no
             co_await group.over_.wait();
             break;
         } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
-            if (!detail::ignore_weak_cancellation(cancellation)) co_return fail(net_error::cancelled);
+            if (!ignore_weak_cancellation(cancellation)) co_return fail(net_error::cancelled);
         }
     }
     if (group.threw_) co_return fail(net_error::handler_failed, 0, "request_each");
@@ -46,7 +46,7 @@ PEERKIT_DECL void group_request::go_on() {
         what_.to = to_[next_++];
         what_.timeout = std::max<duration>(deadline_ - on_->now(), std::chrono::milliseconds{1});
         auto const take = [this](member_answer got) { on_answer(std::move(got)); };
-        under_way_.push_back(std::make_shared<member_request>(what_.to, take));
+        under_way_.push_back(std::make_shared<callback_operation>(what_.to, take));
         on_->requests().begin(what_, under_way_.back());
     }
     if (under_way_.empty()) over_.open();
@@ -57,14 +57,14 @@ PEERKIT_DECL void group_request::on_answer(member_answer got) {
     std::erase_if(under_way_, [](auto const& one) { return one->finished(); });
     bool wants_more = false;
     auto const name = [this] { return "the function for answers with the topic \"" + what_.topic + '"'; };
-    detail::at_exit const ends{[&] { // also if the handler of notices throws
+    at_exit const ends{[&] { // also if the handler of notices throws
         if (!wants_more) over_.open();
     }};
     threw_ = !on_->notices().contain(name, [&] { wants_more = take_(std::move(got)); });
     if (wants_more) go_on();
 }
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #endif

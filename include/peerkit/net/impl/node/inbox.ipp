@@ -6,7 +6,7 @@
 #include <peerkit/net/detail/node/inbox.hpp>
 
 #include <peerkit/net/detail/io/tasks.hpp>
-#include <peerkit/net/detail/node/lag_notice.hpp>
+#include <peerkit/net/detail/node/slow_handler_warning.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
@@ -188,7 +188,7 @@ PEERKIT_DECL std::optional<gossip::event> inbox::next_event() {
 }
 
 PEERKIT_DECL discovery::notice inbox::next_notice() {
-    if (dropped_notices_ != 0) return lag_notice("the notice handler", std::exchange(dropped_notices_, 0U));
+    if (dropped_notices_ != 0) return slow_handler_warning("the notice handler", std::exchange(dropped_notices_, 0U));
     discovery::notice next = std::move(notices_.front());
     notices_.pop_front();
     return next;

@@ -5,7 +5,7 @@
 
 #include <peerkit/crypto/sealed_keys.hpp>
 #include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/node/member_request.hpp>
+#include <peerkit/net/detail/node/callback_operation.hpp>
 #include <peerkit/net/detail/node/node_runtime.hpp>
 #include <peerkit/net/key_change.hpp>
 #include <peerkit/wire/key_message.hpp>
@@ -21,7 +21,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 /// One change. Requests under way may outlast the coroutine.
 class key_changer : public std::enable_shared_from_this<key_changer> {
@@ -89,7 +89,7 @@ private:
         outgoing_request what{one.to, std::string{wire::keys_topic}, std::move(*payload), std::chrono::seconds{5},
                               false};
         auto const take = [self = shared_from_this()](member_answer const& got) { self->hear(got.from, got.answer); };
-        on_->requests().begin(std::move(what), std::make_shared<member_request>(one.to, take));
+        on_->requests().begin(std::move(what), std::make_shared<callback_operation>(one.to, take));
     }
     static asio::awaitable<void> ask_itself(std::shared_ptr<key_changer> self, std::vector<std::byte> payload) {
         node_id const id = self->on_->logic().id();
@@ -109,9 +109,9 @@ private:
     std::vector<rotation::request> requests_;
 };
 
-PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> detail::rotate_keys(node_ref by,
-                                                                                           crypto::network_keys keys,
-                                                                                           key_change_options options) {
+PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> rotate_keys(node_ref by,
+                                                                                   crypto::network_keys keys,
+                                                                                   key_change_options options) {
     if (!by) co_return fail(net_error::stopped);
     asio::cancellation_state const cancellation = co_await asio::this_coro::cancellation_state;
     auto const on = key_changer::runtime_of(*by);
@@ -127,7 +127,7 @@ PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> detail::r
     co_return changer->change();
 }
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -6,7 +6,7 @@
 #include <peerkit/net/detail/node/measure_members.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 PEERKIT_DECL asio::awaitable<result<std::size_t>> measure_members(std::shared_ptr<node_context> on,
                                                                   gossip::member_query which, duration timeout) {
@@ -40,7 +40,7 @@ PEERKIT_DECL asio::awaitable<result<std::size_t>> measure_members(std::shared_pt
     }
 }
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -9,7 +9,7 @@
 #include <chrono>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
 PEERKIT_DECL void message_handlers::dispatch(gossip::delivery const& in_outbox, byte_view payload) {
     gossip::delivery const delivery = in_outbox; // both are copied, because the handler may grow the outbox
@@ -67,7 +67,7 @@ PEERKIT_DECL void message_handlers::handler_failed(gossip::delivery const& what,
     notices_.on_handler_failed("the handler of messages with the topic \"" + std::string{what.topic.view()} + '"', why);
 }
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #endif

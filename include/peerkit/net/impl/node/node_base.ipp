@@ -9,13 +9,13 @@
 #include <peerkit/net/detail/io/port_pair.hpp>
 #include <peerkit/net/detail/io/tasks.hpp>
 #include <peerkit/net/detail/node/coroutine_operation.hpp>
-#include <peerkit/net/detail/node/flushing.hpp>
+#include <peerkit/net/detail/node/flush_operation.hpp>
 #include <peerkit/net/detail/node/group_request.hpp>
 #include <peerkit/net/detail/node/incarnation.hpp>
-#include <peerkit/net/detail/node/lag_notice.hpp>
 #include <peerkit/net/detail/node/measure_members.hpp>
 #include <peerkit/net/detail/node/memory_keeper.hpp>
 #include <peerkit/net/detail/node/node_runtime.hpp>
+#include <peerkit/net/detail/node/slow_handler_warning.hpp>
 #include <peerkit/net/interfaces.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/net/system.hpp>
@@ -106,7 +106,7 @@ PEERKIT_NODE_DECL handler_queue::options queue_options(node_ref const& host, std
     };
     options.is_open = [host] { return host && !host->stopping()->stopped(); };
     options.on_overflow = [host, name](std::size_t dropped) -> handler_queue::call {
-        host->notify(lag_notice(name, dropped));
+        host->notify(slow_handler_warning(name, dropped));
         return [] { return asio::awaitable<void>{}; };
     };
     if (reaction == on_handler_exception::notify) {
@@ -125,7 +125,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     if (auto const invalid = config.discovery.configuration_error()) return fail(*invalid);
     auto generator = crypto::secure_rng::make();
     if (!generator) return fail(generator.error());
-    access_files access{config.allow_file, config.deny_file};
+    detail::access_files access{config.allow_file, config.deny_file};
     if (auto const read = access.read(config.access); !read) return read;
     auto memory = open_memory(std::move(config.store), self, network, verify);
     if (!memory) return fail(memory.error());
@@ -183,7 +183,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     auto [logic, ring] = make(std::move(options));
     config.key_operators.push_back(self); // for `change_network_key`, which treats all members alike
     key_keeper keys{ring, std::move(config.key_file), std::move(config.key_operators)};
-    address_follower::options addresses{.advertised = std::move(advertised), .family = only};
+    detail::address_advertiser::options addresses{.advertised = std::move(advertised), .family = only};
     *addresses.routes = detail::peer_routes::for_socket(
         bound, interfaces, chosen_here ? std::span<typed_address const>{} : addresses.advertised);
     if (watch) addresses.interfaces = std::move(interfaces);
@@ -276,7 +276,7 @@ PEERKIT_NODE_DECL discovery::notice_handler node_base::queue_notices(
     std::string const name = "the notice handler";
     auto options = detail::queue_options(ref(), name, detail::on_handler_exception::stop_node);
     options.on_overflow = [handler, name](std::size_t dropped) -> detail::handler_queue::call {
-        return [handler, lagged = detail::lag_notice(name, dropped)] { return handler(lagged); };
+        return [handler, lagged = detail::slow_handler_warning(name, dropped)] { return handler(lagged); };
     };
     return detail::queued_handler(std::move(handler), std::move(options));
 }
@@ -332,13 +332,14 @@ PEERKIT_NODE_DECL asio::awaitable<result<std::vector<std::byte>>> node_base::req
 
 PEERKIT_NODE_DECL asio::awaitable<result<std::vector<member_answer>>> node_base::request_all(
     gossip::query_argument which, std::string_view topic, payload_view payload, duration timeout) {
-    return group_request::collect(runtime_, which.copy(), request_to({}, topic, payload, timeout, false));
+    return detail::group_request::collect(runtime_, which.copy(), request_to({}, topic, payload, timeout, false));
 }
 
 PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::request_each(gossip::query_argument which,
                                                                         std::string_view topic, payload_view payload,
                                                                         duration timeout, answer_handler take) {
-    return group_request::run(runtime_, which.copy(), request_to({}, topic, payload, timeout, false), std::move(take));
+    return detail::group_request::run(runtime_, which.copy(), request_to({}, topic, payload, timeout, false),
+                                      std::move(take));
 }
 
 PEERKIT_NODE_DECL result<void> node_base::respond(gossip::request_id to, payload_view answer) {
@@ -455,7 +456,7 @@ PEERKIT_NODE_DECL std::vector<member_info> node_base::nearest(std::size_t count,
 
 PEERKIT_NODE_DECL asio::awaitable<result<std::size_t>> node_base::measure(gossip::query_argument which,
                                                                           duration timeout) {
-    return measure_members(runtime_, which.copy(), timeout);
+    return detail::measure_members(runtime_, which.copy(), timeout);
 }
 
 PEERKIT_NODE_DECL std::optional<member_info> node_base::find(node_id const& id) const {
@@ -513,8 +514,8 @@ PEERKIT_NODE_DECL std::vector<candidate_info> node_base::candidates() const {
 
 PEERKIT_NODE_DECL std::vector<peerkit::node::trouble> node_base::troubles() const {
     std::vector<peerkit::node::trouble> copies;
-    runtime_->logic().for_each_trouble(runtime_->now(),
-                                       [&](peerkit::node::trouble const& one) { copies.push_back(with_cause(one)); });
+    runtime_->logic().for_each_trouble(
+        runtime_->now(), [&](peerkit::node::trouble const& one) { copies.push_back(detail::with_cause(one)); });
     for (auto const& weak : runtime_->trouble_sources()) {
         if (auto const source = weak.lock()) std::ranges::move((*source)(), std::back_inserter(copies));
     }
@@ -619,7 +620,8 @@ PEERKIT_NODE_DECL void node_base::begin_detached(outgoing_request what) {
 
 PEERKIT_NODE_DECL void node_base::begin_all(runtime_pointer const& on, gossip::member_query which,
                                             outgoing_request what, std::shared_ptr<pending_operation> const& caller) {
-    run_for_caller(on->executor(), group_request::collect(on, std::move(which), std::move(what)), caller);
+    detail::run_for_caller(on->executor(), detail::group_request::collect(on, std::move(which), std::move(what)),
+                           caller);
 }
 
 PEERKIT_NODE_DECL void node_base::begin_each(runtime_pointer const& on, gossip::member_query which,
@@ -628,18 +630,19 @@ PEERKIT_NODE_DECL void node_base::begin_each(runtime_pointer const& on, gossip::
     answer_handler until_cancelled = [caller, take = std::move(take)](member_answer got) {
         return !caller->finished() && take(std::move(got));
     };
-    run_for_caller(on->executor(),
-                   group_request::run(on, std::move(which), std::move(what), std::move(until_cancelled)), caller);
+    detail::run_for_caller(
+        on->executor(), detail::group_request::run(on, std::move(which), std::move(what), std::move(until_cancelled)),
+        caller);
 }
 
 PEERKIT_NODE_DECL void node_base::begin_measuring(runtime_pointer const& on, gossip::member_query which,
                                                   duration timeout, std::shared_ptr<pending_operation> const& caller) {
-    run_for_caller(on->executor(), measure_members(on, std::move(which), timeout), caller);
+    detail::run_for_caller(on->executor(), detail::measure_members(on, std::move(which), timeout), caller);
 }
 
 PEERKIT_NODE_DECL void node_base::begin_flushing(runtime_pointer const& on, duration timeout,
                                                  std::shared_ptr<pending_operation> const& caller) {
-    run_for_caller(on->executor(), flushing::flush(on, timeout), caller);
+    detail::run_for_caller(on->executor(), detail::flush_operation::flush(on, timeout), caller);
 }
 
 PEERKIT_NODE_DECL void node_base::spawn(asio::awaitable<void> what) { runtime_->spawn(std::move(what)); }
@@ -656,7 +659,7 @@ PEERKIT_NODE_DECL void node_base::begin_joining(runtime_pointer const& on, std::
 }
 
 PEERKIT_NODE_DECL void node_base::begin_leaving(runtime_pointer const& on, std::shared_ptr<pending_operation> caller) {
-    on->spawn(flushing::leave(on, std::move(caller)));
+    on->spawn(detail::flush_operation::leave(on, std::move(caller)));
 }
 
 PEERKIT_NODE_DECL void node_base::handle(std::string_view topic, message_handler handler) {

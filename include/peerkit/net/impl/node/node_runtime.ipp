@@ -35,7 +35,7 @@ PEERKIT_DECL node_runtime::node_runtime(asio::any_io_executor on, options from)
     if (!datagrams_)
         datagrams_ = udp_transport{std::move(sockets_->datagrams()), sockets_->system_family(), from.send_queue,
                                    counters(), addresses_.routes()};
-    connections_ = std::make_unique<stream_connections>(*this, addresses_, *sockets_);
+    connections_ = std::make_unique<detail::tcp_connections>(*this, addresses_, *sockets_);
 }
 
 PEERKIT_DECL result<void> node_runtime::start() {

@@ -11,7 +11,7 @@
 
 using namespace peerkit;
 using gossip::access_lists;
-using net::access_files;
+using net::detail::access_files;
 
 namespace {
 

@@ -1,0 +1,100 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Opens, accepts and closes a node's TCP connections, and passes their frames to its logic.
+#ifndef PEERKIT_NET_DETAIL_NODE_TCP_CONNECTIONS_HPP
+#define PEERKIT_NET_DETAIL_NODE_TCP_CONNECTIONS_HPP
+
+#include <peerkit/core/bytes.hpp>
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/contact_error.hpp>
+#include <peerkit/gossip/error.hpp>
+#include <peerkit/gossip/outbox.hpp>
+#include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/convert.hpp>
+#include <peerkit/net/detail/io/framed_stream.hpp>
+#include <peerkit/net/detail/io/port_pair.hpp>
+#include <peerkit/net/detail/io/unanswered_dials.hpp>
+#include <peerkit/net/detail/node/address_advertiser.hpp>
+#include <peerkit/net/detail/node/node_context.hpp>
+#include <peerkit/net/error.hpp>
+#include <peerkit/net/system.hpp>
+
+#include <asio/awaitable.hpp>
+#include <asio/error.hpp>
+#include <asio/ip/tcp.hpp>
+#include <asio/redirect_error.hpp>
+#include <asio/use_awaitable.hpp>
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+/// A TCP connection for each stream that the logic knows. The logic decides when one is opened or closed.
+class tcp_connections {
+public:
+    tcp_connections(node_context& context, address_advertiser& addresses, port_pair& sockets)
+        : context_{context}, addresses_{addresses}, sockets_{sockets} {}
+
+    void listen() { context_.spawn(accept_loop(context_.share(*this))); }
+    PEERKIT_DECL void open(gossip::stream_id id, ip_endpoint const& to);
+    /// @param more whether another frame for the same stream follows; they are then written together
+    void send(gossip::stream_id id, byte_view frame, bool more) {
+        auto const found = connections_.find(id); // a stream that has just ended is reported by its own coroutine
+        if (found != connections_.end() && found->second.stream) found->second.stream->send(frame, more);
+    }
+    PEERKIT_DECL void close(gossip::stream_id id);
+    /// The node stops. Its stop signal closes the sockets.
+    void stop() noexcept { connections_.clear(); }
+
+private:
+    using tcp = asio::ip::tcp;
+    using pointer = std::shared_ptr<tcp_connections>;
+
+    struct connection {
+        std::shared_ptr<tcp::socket> dialling; ///< null once it is connected
+        std::shared_ptr<framed_stream> stream; ///< null until then
+    };
+
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> dial(pointer self, gossip::stream_id id, ip_endpoint to,
+                                                                 std::shared_ptr<tcp::socket> socket);
+    /// Opens a socket, so that `to` sees the address that this node is bound to or advertises, and not another one.
+    [[nodiscard]] PEERKIT_DECL asio::error_code prepare(tcp::socket& socket, ip_endpoint const& to,
+                                                        sys::packet_info const& route) const;
+
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> accept_loop(pointer self);
+    PEERKIT_DECL void accept(tcp::socket socket);
+
+    [[nodiscard]] PEERKIT_DECL std::shared_ptr<framed_stream> add(gossip::stream_id id, tcp::socket socket);
+    /// Reads frames until the stream ends.
+    /// @param dialled empty for a connection that was accepted
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> serve(pointer self, gossip::stream_id id,
+                                                                  std::shared_ptr<framed_stream> stream,
+                                                                  ip_endpoint dialled);
+    void on_closed(gossip::stream_id id, std::optional<error> const& why) {
+        connections_.erase(id);
+        context_.logic().on_stream_closed(id, why, context_.now(), context_.outbox());
+        context_.carry_out();
+    }
+
+    node_context& context_;
+    address_advertiser& addresses_;
+    port_pair& sockets_;
+    std::unordered_map<gossip::stream_id, connection> connections_;
+    unanswered_dials unanswered_;
+};
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#ifndef PEERKIT_COMPILED
+#    include <peerkit/net/impl/node/tcp_connections.ipp>
+#endif
+
+#endif

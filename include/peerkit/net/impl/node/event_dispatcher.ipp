@@ -1,0 +1,99 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of net/detail/node/event_dispatcher.hpp.
+#ifndef PEERKIT_NET_IMPL_NODE_EVENT_DISPATCHER_IPP
+#define PEERKIT_NET_IMPL_NODE_EVENT_DISPATCHER_IPP
+
+#include <peerkit/net/detail/node/event_dispatcher.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace net::detail {
+
+PEERKIT_DECL void event_dispatcher::set_changes_handler(changes_handler handler,
+                                                        gossip::member_changes::options const& options) {
+    if (auto const before = std::exchange(changes_, nullptr)) before->close();
+    if (!handler) return;
+    auto guarded = [stop = context_.stopping(),
+                    handler = std::move(handler)](std::span<gossip::member_change const> batch) {
+        stop_on_exception(stop, [&] { handler(batch); });
+    };
+    changes_ = std::make_shared<change_feed>(context_.executor(), std::move(guarded), options);
+}
+
+PEERKIT_DECL event_subscription event_dispatcher::subscribe(std::size_t most) {
+    auto const queue = std::make_shared<event_channel>(context_.executor(), most);
+    if (context_.stopped())
+        queue->close();
+    else
+        queues_.push_back(queue);
+    return event_subscription{queue};
+}
+
+PEERKIT_DECL void event_dispatcher::enqueue(gossip::event const& event) {
+    ++counts_[static_cast<std::size_t>(event.kind)];
+    std::erase_if(queues_, [&](std::weak_ptr<event_channel> const& weak) {
+        auto const queue = weak.lock();
+        if (queue) queue->push(event);
+        return !queue;
+    });
+    if (changes_) changes_->push(event);
+}
+
+PEERKIT_DECL void event_dispatcher::before_own_change(gossip::event_kind kind) {
+    if (self_listeners_.empty() || !context_.check_running()) return;
+    gossip::event event;
+    event.kind = kind;
+    event.subject = context_.logic().id();
+    context_.guarded([&] { call_each(self_listeners_, event); });
+}
+
+PEERKIT_DECL void event_dispatcher::close() {
+    for (auto const& weak : std::exchange(queues_, {})) {
+        if (auto const queue = weak.lock()) queue->close();
+    }
+    if (changes_) changes_->close();
+}
+
+PEERKIT_DECL void event_dispatcher::clear() noexcept {
+    event_handler_.reset();
+    entries_.clear();
+    if (auto const changes = std::exchange(changes_, nullptr)) changes->close();
+    listeners_.clear();
+    self_listeners_.clear();
+}
+
+PEERKIT_DECL event_listener event_dispatcher::add(listener_list& to, event_handler handler) {
+    drop_expired(to);
+    auto listener = shared_handler(std::move(handler));
+    if (listener) to.push_back(listener);
+    return listener;
+}
+
+PEERKIT_DECL void event_dispatcher::call_each(listener_list& listeners, gossip::event const& event) {
+    ++calls_under_way_;
+    at_exit const ends{[&] {
+        --calls_under_way_;
+        drop_expired(listeners);
+    }};
+    for (std::size_t i = 0; i < listeners.size() && !context_.stopped(); ++i) { // a listener may add others
+        if (auto const listener = listeners[i].lock()) (*listener)(event);
+    }
+}
+
+PEERKIT_DECL void event_dispatcher::call_entry_handlers(gossip::event const& event) {
+    bool const erased = event.kind == gossip::event_kind::entry_erased;
+    if (entries_.empty() || (!erased && event.kind != gossip::event_kind::entry_changed)) return;
+    auto const held = context_.logic().get(event.subject, event.key.view());
+    if (erased ? held.has_value() : !held || held->version() != event.version) return;
+    std::vector<std::byte> value; // a copy: the handler may change what is held
+    if (held) value.assign(held->value().begin(), held->value().end());
+    entry_change const change{event.subject, event.key.view(), value, event.version, erased};
+    entries_.for_each_handler(change.key, context_.stopping().get(), [&](entry_handler const& handler) {
+        notices_.contain([&] { return "the handler of the entry \"" + std::string{change.key} + '"'; },
+                         [&] { handler(change); });
+    });
+}
+
+} // namespace net::detail
+PEERKIT_END_NAMESPACE
+
+#endif

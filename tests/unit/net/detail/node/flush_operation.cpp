@@ -1,0 +1,161 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of flush, and of what a node delivers before it leaves.
+#include <peerkit/net/detail/node/flush_operation.hpp>
+
+#include "unit/net/nodes.hpp"
+
+#include <asio/detached.hpp>
+#include <doctest/doctest.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+using namespace net_test;
+using peerkit::result;
+using peerkit::gossip::incoming;
+using peerkit::net::net_error;
+
+namespace {
+
+/// A node that has joined one other.
+struct sender_and_member {
+    explicit sender_and_member(peerkit::duration leave_patience = 30s)
+        : sender{make(loop.get_executor(), configured(leave_patience))} {
+        member.on_topic("count", [this](incoming const&) { ++received; });
+        member.on_topic("silent", [](incoming const&) {});
+        sender.on_notice([this](peerkit::discovery::notice const& n) {
+            if (n.what == net_error::not_delivered) notices.push_back(n.text);
+        });
+        REQUIRE(member.start());
+        REQUIRE(sender.start());
+        REQUIRE(eventually(loop, [&] { return sender.alive_count() + member.alive_count() == 4; }));
+    }
+    [[nodiscard]] node_config configured(peerkit::duration leave_patience) const {
+        node_config config = quick("sender", {member.local()});
+        config.wait_for_room = true;
+        config.tunables.leave_patience = leave_patience;
+        return config;
+    }
+
+    void accept_much() {
+        for (int i = 0; i < 200; ++i) REQUIRE(sender.put("key" + std::to_string(i), std::string(100, 'v')));
+        for (int i = 0; i < 100; ++i) REQUIRE(sender.broadcast("count", std::string(800, 'b')));
+        for (int i = 0; i < 2'560; ++i) sender.send_reliably(member.id(), "count", "", 1min, asio::detached);
+    }
+    [[nodiscard]] bool member_has_all() const { return member.entries(sender.id()).size() == 200 && received == 2'660; }
+    result<void> flush(peerkit::duration timeout) {
+        std::optional<result<void>> done;
+        sender.flush(timeout, [&](result<void> how) { done = how; });
+        REQUIRE(eventually(loop, [&] { return done.has_value(); }));
+        return *done;
+    }
+    void leave() {
+        sender.leave(asio::detached);
+        REQUIRE(eventually(loop, [&] { return !sender.running(); }));
+    }
+
+    asio::io_context loop;
+    node member = make(loop.get_executor(), quick("member"));
+    node sender;
+    int received = 0;
+    std::vector<std::string> notices;
+};
+
+} // namespace
+
+TEST_CASE("a flush ends when entries, broadcasts and waiting messages have arrived") {
+    sender_and_member s;
+    s.accept_much();
+    CHECK(s.flush(1min));
+    CHECK(s.member_has_all());
+}
+
+TEST_CASE("a node delivers what it has accepted before it leaves") {
+    sender_and_member s;
+    s.accept_much();
+    s.leave();
+    CHECK(s.member_has_all());
+    CHECK(s.notices.empty());
+}
+
+TEST_CASE("a flush fails once for detached messages that have failed") {
+    sender_and_member s;
+    for (int i = 0; i < 3; ++i) s.sender.send_reliably(s.member.id(), "unknown", "", 1min, asio::detached);
+    auto const done = s.flush(1min);
+    CHECK(done.error() == net_error::not_delivered);
+    CHECK(done.error().position() == 3);
+    CHECK(s.flush(1min));
+}
+
+TEST_CASE("a flush without any other member says how many entries are left") {
+    sender_and_member s;
+    s.member.stop();
+    REQUIRE(s.sender.put("key", "value"));
+    auto const done = s.flush(20ms);
+    CHECK(done.error() == net_error::not_delivered);
+    CHECK(std::string_view{done.error().field()} == "entries");
+}
+
+TEST_CASE("a node that leaves says what it could not deliver") {
+    sender_and_member s{50ms};
+    s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
+    s.leave();
+    REQUIRE(s.notices.size() == 1);
+    CHECK(s.notices[0].ends_with("(messages: 1)"));
+}
+
+TEST_CASE("the last member leaves without a notice") {
+    sender_and_member s;
+    REQUIRE(s.sender.put("key", "value"));
+    s.member.leave(asio::detached);
+    REQUIRE(eventually(s.loop, [&] { return s.sender.alive_count() == 1; }));
+    s.leave();
+    CHECK(s.notices.empty());
+}
+
+TEST_CASE("a node accepts nothing new while it delivers before it leaves") {
+    sender_and_member s;
+    s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
+    s.sender.leave(asio::detached);
+    run_ready(s.loop);
+    CHECK(s.sender.put("key", "value").error() == peerkit::gossip::gossip_error::not_running);
+    CHECK(s.sender.broadcast("count", "").error() == peerkit::gossip::gossip_error::not_running);
+    CHECK(s.sender.send_message(s.member.id(), "count", "").error() == peerkit::gossip::gossip_error::not_running);
+}
+
+TEST_CASE("a flush ends when its node stops") {
+    sender_and_member s;
+    s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
+    s.member.on_topic("silent", [&](incoming const&) { s.sender.stop(); });
+    CHECK(s.flush(1min).error() == net_error::stopped);
+}
+
+TEST_CASE("a flush says how much of a backlog is left") {
+    sender_and_member s;
+    auto const source = s.sender.add_backlog([](bool) { return [] { return std::size_t{7}; }; });
+    auto const done = s.flush(20ms);
+    REQUIRE_FALSE(done);
+    CHECK(done.error().field() == "backlog");
+    CHECK(done.error().position() == 7);
+}
+
+TEST_CASE("a flush does not wait for the backlog of a source that is gone") {
+    sender_and_member s;
+    s.sender.add_backlog([](bool) { return [] { return std::size_t{7}; }; }).reset();
+    CHECK(s.flush(1min));
+}
+
+TEST_CASE("a node sends its backlog before it leaves") {
+    sender_and_member s;
+    std::size_t left = 1;
+    auto const source = s.sender.add_backlog([&](bool) {
+        peerkit::net::outgoing_request const last{
+            .to = s.member.id(), .topic = "count", .timeout = 1min, .confirm_only = true, .while_leaving = true};
+        s.sender.request(last, [&](auto const&) { left = 0; });
+        return [&] { return left; };
+    });
+    s.leave();
+    CHECK(s.received == 1);
+}
