@@ -65,7 +65,7 @@ public:
     /// Handler type for changes. `value` is nullopt if the key was erased.
     using handler = std::function<void(std::string_view key, std::optional<std::string> const& value)>;
     /// Maximum size of a value, in bytes.
-    static constexpr std::size_t most_value = limits::entry_value - peerkit::node::shared_values::head;
+    static constexpr std::size_t most_value = limits::entry_value - peerkit::node::detail::shared_values::header_size;
 
     /// Joins the map called `name`, which may contain letters, digits and `-_.:`.
     explicit shared_map(node_base& local_node, std::string_view name)
@@ -86,7 +86,7 @@ public:
         events_ = std::move(other.events_);
         if (same_name) { // closing has withdrawn the entry that announces both
             replica_->values.leave();
-            replica_->values.take_part();
+            replica_->values.join();
         }
         return *this;
     }
@@ -155,7 +155,7 @@ public:
 
 private:
     /// Hosts `shared_values` on the node. Timers and handlers hold a strong reference only while they run.
-    class local_replica final : public peerkit::node::shared_values::host,
+    class local_replica final : public peerkit::node::detail::shared_values::host,
                                 public std::enable_shared_from_this<local_replica> {
     public:
         local_replica(node_base& local_node, std::string_view name)
@@ -163,7 +163,7 @@ private:
 
         [[nodiscard]] node_ref const& host_node() const noexcept { return node_; }
         void begin() {
-            values.take_part();
+            values.join();
             for (entry_info const& entry : node_->entries_with(values.prefix()))
                 values.on_entry(entry.owner, entry.key, now());
             watch_orphans();
@@ -185,7 +185,7 @@ private:
             });
         }
 
-        peerkit::node::shared_values values;
+        peerkit::node::detail::shared_values values;
         handler callback;
 
     private:
@@ -214,7 +214,7 @@ private:
         [[nodiscard]] bool adopt_orphans() {
             is_watching_ = !stop_->stopped() && values.may_have_orphans();
             if (!is_watching_) return false;
-            auto const unkept = values.look_after_orphans(now());
+            auto const unkept = values.adopt_orphans(now());
             if (unkept.empty()) return true;
             std::string text = "no member has room for these values, whose writer has gone; erase entries, or add a "
                                "member that uses the map:";
@@ -235,7 +235,7 @@ private:
                                                                 std::string_view entry) const override {
             return node_ ? node_->get(owner, entry) : std::nullopt;
         }
-        [[nodiscard]] bool lives(node_id const& member) const override {
+        [[nodiscard]] bool is_live(node_id const& member) const override {
             auto const found = node_ ? node_->find(member) : std::nullopt;
             return found && found->state <= membership::member_state::suspect;
         }
@@ -245,8 +245,8 @@ private:
             std::erase_if(owners, [&](node_id const& member) { return !node_->get(member, entry); });
             return owners;
         }
-        [[nodiscard]] peerkit::node::shared_values::usage usage_of(node_id const& member) const override {
-            peerkit::node::shared_values::usage used;
+        [[nodiscard]] peerkit::node::detail::shared_values::usage usage_of(node_id const& member) const override {
+            peerkit::node::detail::shared_values::usage used;
             if (!node_) return used;
             for (entry_info const& entry : node_->entries(member)) used.add(entry.key, entry.value.size());
             return used;

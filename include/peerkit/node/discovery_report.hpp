@@ -21,13 +21,13 @@ namespace node {
 
 /// What one discovery source returned when it last ran.
 struct source_report {
-    std::string name{}; ///< of the strategy, such as "tailscale"
+    std::string name{}; ///< the strategy's name, such as "tailscale"
     discovery::attempt::outcome_kind state = discovery::attempt::outcome_kind::not_tried;
     std::size_t candidates = 0; ///< how many it returned, this node included
     std::optional<error> why{}; ///< if it failed
 };
 
-/// What became of one address of a candidate.
+/// The outcome for one of a candidate's addresses.
 struct candidate_report {
     std::string name{};   ///< from the source or from reverse DNS; may be empty
     std::string source{}; ///< the strategy that reported it, or its provenance, such as "stored"
@@ -37,12 +37,12 @@ struct candidate_report {
     std::optional<error> why{};              ///< if `last` is `refused`
 };
 
-/// One sentence of a `discovery_report`: about a source, or about its candidates that fared alike.
+/// One line of a `discovery_report`, about a source or about its candidates that had the same outcome.
 struct discovery_finding {
     std::string text{};           ///< such as "10.0.0.2:9000 from static: connection refused"
     std::string advice{};         ///< the likely fix; empty if nothing is wrong
     std::optional<error> cause{}; ///< the source's error, or a `gossip::contact_error` for candidates
-    std::uint16_t port = 0;       ///< of the first candidate; 0 if the finding is about a source
+    std::uint16_t port = 0;       ///< the first candidate's port; 0 for a finding about a source
     std::string source{};         ///< the name of the source
 
     /// Returns the text and the advice as one line.
@@ -63,7 +63,7 @@ struct discovery_report {
     std::uint16_t port = 0;                     ///< the gossip port of this node
     std::vector<source_report> sources{};       ///< in configured order; empty if there is none
     std::vector<candidate_report> candidates{}; ///< in no particular order
-    std::vector<std::string> warnings{};        ///< of the latest run, such as a name that does not resolve; up to 16
+    std::vector<std::string> warnings{};        ///< up to 16 from the latest run, such as an unresolved name
 
     /// Summarises the sources and then the candidates, for a node that is alone. Candidates of one source with the same
     /// outcome share a finding, which names the first three.

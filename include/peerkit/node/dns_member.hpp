@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What DNS answers are made of: members, and the client that asks.
+// The inputs to a DNS response: the members, and the querying client.
 #ifndef PEERKIT_NODE_DNS_MEMBER_HPP
 #define PEERKIT_NODE_DNS_MEMBER_HPP
 
@@ -15,19 +15,19 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
-/// A member, as far as DNS shows it.
+/// A member, as the DNS zone sees it.
 struct dns_member {
     node_id id{};
     membership::member_state state{};
     ip_address address{};                 ///< where this node reaches it
     std::optional<duration> round_trip{}; ///< zero for the node itself
-    description about{};                  ///< its critical services are left out of answers
+    description about{};                  ///< services in the critical state are omitted from responses
 };
 
-/// The two ends of a DNS question. Either may be unknown.
+/// The source and destination of a DNS query. Either may be unknown.
 struct dns_client {
-    ip_address from{};   ///< the address of the client
-    ip_address called{}; ///< the address of this machine that the client has asked
+    ip_address from{};   ///< the client's address
+    ip_address called{}; ///< the local address that received the query
 };
 
 } // namespace node

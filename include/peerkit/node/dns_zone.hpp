@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Answers DNS questions about members and their services, without I/O.
+// A sans-I/O authoritative DNS zone for members and their services.
 #ifndef PEERKIT_NODE_DNS_ZONE_HPP
 #define PEERKIT_NODE_DNS_ZONE_HPP
 
@@ -31,33 +31,33 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
-/// The order of the records in an answer.
+/// The order of the records in a response.
 enum class dns_order : std::uint8_t {
-    shuffled, ///< another one in each answer, which spreads the load
-    nearest,  ///< by round trip, the node itself first; SRV records have rising priorities
+    shuffled, ///< random in each response, which spreads the load
+    nearest,  ///< by RTT, this node first; SRV records get increasing priority values
 };
 
-/// The value of `dns_zone_options::most_addresses` for answers with all addresses.
+/// The value of `dns_zone_options::most_addresses` that removes the limit.
 inline constexpr std::size_t all_addresses = std::numeric_limits<std::size_t>::max();
 
-/// How a `dns_zone` answers.
+/// Options for a `dns_zone`.
 struct dns_zone_options {
-    std::string domain = "peerkit";       ///< the end of all names
-    std::chrono::seconds time_to_live{5}; ///< how long clients may keep an answer, also an empty one; up to a day
+    std::string domain = "peerkit";       ///< the suffix of every name
+    std::chrono::seconds time_to_live{5}; ///< TTL of records and of negative responses; up to a day
     dns_order order = dns_order::shuffled;
-    /// An answer of type A or AAAA has the first so many addresses of its order; at least 1. That suits clients that
-    /// use one of them. Load balancers need `all_addresses`. SRV answers always have all instances.
+    /// The maximum number of addresses in an A or AAAA response; at least 1. The default suits clients that pick one
+    /// address, while load balancers need `all_addresses`. SRV responses are not limited.
     std::size_t most_addresses = 8;
-    std::string zone_label = "zone"; ///< the label of members that ZONE in a name refers to
+    std::string zone_label = "zone"; ///< the member label that ZONE in a name is matched against
 };
 
-/// How a question has arrived.
+/// The transport that a query arrived on.
 enum class dns_transport : std::uint8_t {
-    datagram, ///< UDP: answers have up to 512 bytes, or as many as the client announces with EDNS
+    datagram, ///< UDP: responses have up to 512 bytes, or the size that the client advertises with EDNS
     stream,   ///< TCP: up to 65,535 bytes
 };
 
-/// Answers questions of the types A, AAAA and SRV about these names. Upper and lower case does not matter.
+/// Answers A, AAAA and SRV queries for the following names, which are case-insensitive.
 ///
 /// | Name | Members |
 /// |---|---|
@@ -67,52 +67,53 @@ enum class dns_transport : std::uint8_t {
 /// | `VALUE.KEY.SERVICE.service.DOMAIN` | those with this label |
 /// | any of these with `ZONE` or `ZONE.dc` before `DOMAIN` | those whose label `zone` has this value |
 ///
-/// The forms with underscores may have `service` after them. A zone that has a dot, or is called `node` or `service`,
-/// works only as `VALUE.zone.SERVICE.service.DOMAIN`. The zone also answers SOA and NS, and PTR for the addresses of
-/// members.
+/// The forms with underscores may be followed by `service`. A zone that contains a dot, or is called `node` or
+/// `service`, works only as `VALUE.zone.SERVICE.service.DOMAIN`. SOA and NS queries are also answered, as are PTR
+/// queries for members' addresses.
 ///
-/// Answers have the members that are alive, or the suspected ones if none is. A name that no member has does not exist
-/// (NXDOMAIN); one whose members are all dead or critical has no records. Questions about other domains are refused, so
-/// this is no resolver. An answer that does not fit has the flag "truncated", and the members with the lowest ids: the
-/// same ones each time and at every node. `net::dns_server` adds the sockets.
+/// A response lists the alive members, or the suspected ones if none is alive. A name that no member has gets NXDOMAIN,
+/// and one whose members are all dead or critical gets an empty response. Queries for other domains are refused: this
+/// is not a recursive resolver. A response that does not fit has the TC flag and keeps the members with the lowest ids,
+/// so every node returns the same subset every time. Not thread safe. `net::dns_server` adds the sockets.
 ///
 /// @par Example
 /// @code
 /// auto zone = peerkit::node::dns_zone::make({.domain = "lab.internal"}, 7).value();
 /// zone.set_members({{.address = ip_address::v4(192, 0, 2, 7), .about = {.name = "db1"}}});
-/// std::array<std::byte, 1232> room{};
-/// send(zone.answer(bytes, peerkit::node::dns_transport::datagram, room));
+/// std::array<std::byte, 1232> buffer{};
+/// send(zone.answer(bytes, peerkit::node::dns_transport::datagram, buffer));
 /// @endcode
 class dns_zone {
 public:
-    /// Makes a zone without members. `seed` begins the random order of answers.
+    /// Creates a zone without members. `seed` seeds the shuffling of records.
     /// @par Errors
     /// those of `wire::dns_name::parse`; `core_error::empty` for the root as domain; `core_error::too_long` for a
     /// domain of more than 178 characters; `core_error::out_of_range` (the field names the option)
     [[nodiscard]] PEERKIT_DECL static result<dns_zone> make(dns_zone_options options, std::uint64_t seed);
 
-    /// Replaces the members that answers are made of. Include those that are dead or have left.
-    /// @param complete false while the node has not joined yet: an unknown name is then a server failure, which
-    /// resolvers do not keep
+    /// Replaces the member list. Include the members that are dead or have left.
+    /// @param complete false until the node has joined; unknown names then get SERVFAIL, which is not cached
     PEERKIT_DECL void set_members(std::vector<dns_member> members, bool complete = true);
 
-    /// Sets the subnets of this machine, as `net::own_subnets` lists them. From then on, answers have an announced
-    /// address only if it is in one of them, or if this machine or the client is in the same overlay or the internet.
+    /// Sets this machine's subnets, as `net::own_subnets` lists them. An announced address is then returned only if it
+    /// is in one of them, or if this machine or the client is on the same overlay network or on the internet.
     void set_subnets(std::vector<ip_prefix> own) { addresses_.set_subnets(std::move(own)); }
 
-    /// Writes the answer to a message into `out`, whose size limits it as well. With `client`, the answer prefers
-    /// addresses in the client's subnet, and has loopback addresses only for a client on loopback.
-    /// @returns the answer; empty if there must be none, because the message is too short or an answer itself
+    /// Writes the response to a query into `out`, truncating it to fit. With `client`, it prefers addresses in the
+    /// client's subnet, and gives loopback addresses only to a client on loopback.
+    /// @returns the response; empty if none must be sent, because the message is too short or is itself a response
     /// @{
-    [[nodiscard]] PEERKIT_DECL byte_view answer(byte_view message, dns_transport over, byte_span out,
+    [[nodiscard]] PEERKIT_DECL byte_view answer(byte_view message, dns_transport transport, byte_span out,
                                                 dns_client const& client);
-    [[nodiscard]] byte_view answer(byte_view message, dns_transport over, byte_span out) {
-        return answer(message, over, out, {});
+    [[nodiscard]] byte_view answer(byte_view message, dns_transport transport, byte_span out) {
+        return answer(message, transport, out, {});
     }
     /// @}
 
 private:
-    enum class code : std::uint8_t {
+    using instance_list = std::vector<detail::dns_instance>;
+
+    enum class rcode : std::uint8_t {
         ok = 0,
         format_error = 1,
         server_failure = 2,
@@ -122,28 +123,29 @@ private:
     };
     static constexpr auto soa = static_cast<wire::dns_type>(6);
     static constexpr auto edns = static_cast<wire::dns_type>(41);
-    static constexpr std::size_t plain_datagram = 512;
-    static constexpr std::size_t largest_datagram = 65'507;  ///< of UDP over IPv4
-    static constexpr std::uint16_t largest_question = 1'232; ///< is not fragmented on any IPv6 path
+    static constexpr std::size_t max_plain_udp_size = 512;
+    static constexpr std::size_t max_udp_size = 65'507;         ///< over IPv4
+    static constexpr std::uint16_t advertised_udp_size = 1'232; ///< never fragmented on an IPv6 path
     static constexpr std::size_t edns_size = 11;
-    static constexpr std::size_t record_head_size = 12; ///< with a pointer to the name of the question
+    static constexpr std::size_t record_header_size = 12; ///< when the name is a compression pointer
 
-    struct request {
-        std::optional<wire::dns_question> question{}; ///< none unless the message is valid and has exactly one
-        std::optional<std::uint32_t> edns_flags{};    ///< with the version; none without EDNS
-        std::size_t size = 0;                         ///< of the largest datagram that the client takes
+    struct query {
+        std::optional<wire::dns_question> question{}; ///< empty unless the query is valid and has exactly one
+        std::optional<std::uint32_t> edns_flags{};    ///< includes the version; empty without EDNS
+        std::size_t size = 0;                         ///< the client's maximum UDP payload
 
-        [[nodiscard]] bool has_later_edns() const noexcept { return (edns_flags.value_or(0) >> 16U & 0xffU) != 0; }
+        [[nodiscard]] bool has_unsupported_edns() const noexcept {
+            return (edns_flags.value_or(0) >> 16U & 0xffU) != 0;
+        }
     };
 
-    /// An answer while it is written.
-    struct reply {
+    struct response_builder {
         wire::dns_question question;
         dns_client client;
-        wire::dns_writer to;
-        std::size_t limit; ///< of its size
+        wire::dns_writer writer;
+        std::size_t limit; ///< maximum size in bytes
 
-        [[nodiscard]] std::size_t bytes_left() const noexcept { return limit - to.written().size(); }
+        [[nodiscard]] std::size_t bytes_left() const noexcept { return limit - writer.written().size(); }
     };
 
     dns_zone(dns_zone_options options, wire::dns_name const& domain, std::uint64_t seed)
@@ -152,55 +154,57 @@ private:
 
     // ---- Messages --------------------------------------------------------------------------------------------------
 
-    [[nodiscard]] PEERKIT_DECL static wire::dns_header header_for(wire::dns_header asked, code status,
-                                                                  bool is_own = false) noexcept;
-    [[nodiscard]] PEERKIT_DECL static request read_request(byte_view bytes) noexcept;
-    [[nodiscard]] PEERKIT_DECL byte_view write_answer(wire::dns_header asked, request const& read,
+    [[nodiscard]] PEERKIT_DECL static wire::dns_header header_for(wire::dns_header query_header, rcode status,
+                                                                  bool is_authoritative = false) noexcept;
+    [[nodiscard]] PEERKIT_DECL static query parse_query(byte_view bytes) noexcept;
+    [[nodiscard]] PEERKIT_DECL byte_view write_answer(wire::dns_header query_header, query const& parsed,
                                                       dns_client const& client, byte_span out);
-    /// Adds the record of RFC 6891 after the first `size` bytes.
-    [[nodiscard]] PEERKIT_DECL static byte_view add_edns(byte_span out, std::size_t size, request const& read) noexcept;
+    /// Appends the EDNS OPT record (RFC 6891) after the first `size` bytes.
+    [[nodiscard]] PEERKIT_DECL static byte_view add_edns(byte_span out, std::size_t size, query const& parsed) noexcept;
     [[nodiscard]] PEERKIT_DECL static std::vector<std::string_view> labels_of(wire::dns_name_view name);
 
     // ---- Members ---------------------------------------------------------------------------------------------------
 
-    /// Returns the members that have the address of a reverse name.
-    [[nodiscard]] PEERKIT_DECL std::vector<dns_instance> members_at(ip_address const& address,
-                                                                    dns_client const& client) const;
-    PEERKIT_DECL static void keep_best_state(std::vector<dns_instance>& all);
-    PEERKIT_DECL void put_in_order(std::span<dns_instance> all);
-    /// `NAME.node.DOMAIN`; with the short id if the name is no host name, or another member has it as well.
-    [[nodiscard]] PEERKIT_DECL wire::dns_name target_of(dns_member const& m) const;
+    /// Returns the members at an address, for a PTR query.
+    [[nodiscard]] PEERKIT_DECL instance_list members_at(ip_address const& address, dns_client const& client) const;
+    PEERKIT_DECL static void keep_healthiest(instance_list& instances);
+    PEERKIT_DECL void order_instances(std::span<detail::dns_instance> instances);
+    /// Returns `NAME.node.DOMAIN`, using the short id if the member's name is ambiguous or not a valid host name.
+    [[nodiscard]] PEERKIT_DECL wire::dns_name target_of(dns_member const& member) const;
 
-    // ---- Records: each function returns false if the answer is not complete ----------------------------------------
+    // ---- Records: each function returns false if it had to truncate -----------------------------------------------
 
-    [[nodiscard]] wire::dns_record_head head_of(wire::dns_name_view name, wire::dns_section section) const noexcept {
+    [[nodiscard]] wire::dns_record_head record_header(wire::dns_name_view name,
+                                                      wire::dns_section section) const noexcept {
         return {name, static_cast<std::uint32_t>(options_.time_to_live.count()), section};
     }
     /// @param apex the domain, or the subdomain that the name is in
-    [[nodiscard]] PEERKIT_DECL bool write_records(reply& made, std::vector<dns_instance> all, wire::dns_name_view apex);
-    [[nodiscard]] PEERKIT_DECL bool write_addresses(reply& made, ip_family family,
-                                                    std::vector<dns_instance> const& all);
-    [[nodiscard]] PEERKIT_DECL bool write_services(reply& made, std::vector<dns_instance> all);
-    [[nodiscard]] PEERKIT_DECL bool write_names(reply& made, std::vector<dns_instance> const& all) const;
-    [[nodiscard]] PEERKIT_DECL bool write_name_server(reply& made) const;
-    /// Tells resolvers how long they may keep an empty answer (RFC 2308). There are no secondary servers.
-    [[nodiscard]] PEERKIT_DECL bool write_soa(reply& made, wire::dns_name_view apex, wire::dns_section section) const;
+    [[nodiscard]] PEERKIT_DECL bool write_records(response_builder& response, instance_list instances,
+                                                  wire::dns_name_view apex);
+    [[nodiscard]] PEERKIT_DECL bool write_addresses(response_builder& response, ip_family family,
+                                                    instance_list const& instances);
+    [[nodiscard]] PEERKIT_DECL bool write_srv(response_builder& response, instance_list instances);
+    [[nodiscard]] PEERKIT_DECL bool write_ptr(response_builder& response, instance_list const& instances) const;
+    [[nodiscard]] PEERKIT_DECL bool write_ns(response_builder& response) const;
+    /// The SOA record sets the negative caching TTL (RFC 2308). Its other timers are unused: there are no secondaries.
+    [[nodiscard]] PEERKIT_DECL bool write_soa(response_builder& response, wire::dns_name_view apex,
+                                              wire::dns_section section) const;
 
     dns_zone_options options_;
     wire::dns_name domain_;
-    wire::dns_name name_server_; ///< has the address that the client has asked
+    wire::dns_name name_server_; ///< resolves to the address that received the query
     seeded_rng rng_;
     std::vector<dns_member> members_; ///< sorted by id
-    dns_addresses addresses_;
+    detail::dns_addresses addresses_;
     bool complete_ = true;
-    std::map<std::string, unsigned> name_counts_; ///< how many live members have each name, in lower case
+    std::map<std::string, unsigned> name_counts_; ///< live members per lower-case name
 };
 
 } // namespace node
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/dns_answers.ipp>
+#    include <peerkit/node/impl/dns_zone.ipp>
 #endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Replaces the network key of all members while they run.
+// Rotates the network key of a running cluster.
 #ifndef PEERKIT_NODE_KEY_ROTATION_HPP
 #define PEERKIT_NODE_KEY_ROTATION_HPP
 
@@ -22,15 +22,15 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
-/// Decides which members to ask for which change of keys, and when. It runs at one member, the key operator. Programs
-/// call `net::change_network_key`, which returns an object of this class with the result; hosts without Asio use it
-/// directly.
+/// Coordinates a three-phase key rotation from one member, the key operator. Most programs call
+/// `net::change_network_key`, which returns this object as its result; hosts without Asio drive it directly.
 ///
-/// There are three steps: all members accept both keys, all encrypt with the new key, and all remove the old key. A
-/// step begins when every member has confirmed the one before. Members that are away, do not answer or refuse have
-/// `patience` to follow; then the change goes on without them. After an interruption, begin again with the same keys.
+/// After querying everyone's keys, it makes all members accept both keys, then encrypt with the new key, then remove
+/// the old key. Each step waits for every member to confirm the previous one, so members can always decrypt each
+/// other's packets. A member that is down, silent or refusing is left behind after `options::patience` (the timeout).
+/// To resume an interrupted rotation, start again with the same keys.
 ///
-/// The object knows keys only by their ids. Not thread safe.
+/// The object sees only key ids, never key material. Not thread safe.
 ///
 /// @par Example
 /// @code
@@ -43,65 +43,65 @@ namespace node {
 /// @endcode
 class key_rotation {
 public:
-    /// The present step, or how the change ended.
+    /// The current step, or how the rotation ended.
     enum class step : std::uint8_t {
-        asking,         ///< this node asks all members which keys they have
-        opening,        ///< the members begin to accept both keys
-        sealing,        ///< they begin to encrypt with the new key
-        removing,       ///< they remove the old key
-        done,           ///< ended; `for_each` shows which members have followed
-        other_change,   ///< ended with an error: a member has a third key, see `third_key`
-        nobody_follows, ///< ended with an error: no other member has this node among its key operators
+        asking,         ///< querying the members' keys
+        opening,        ///< making the members accept both keys
+        sealing,        ///< switching them to encrypt with the new key
+        removing,       ///< removing the old key
+        done,           ///< finished; `for_each` shows which members have the new key
+        other_change,   ///< failed: a member has a third key; see `third_key`
+        nobody_follows, ///< failed: no other member accepts this node as a key operator
     };
     /// The result for one member.
     enum class outcome : std::uint8_t {
         followed,   ///< it has only the new key
         not_stored, ///< it has only the new key, but could not store it: after a restart it has the old one
-        refused,    ///< it does not have this node among its key operators
-        unanswered, ///< it has not answered
+        refused,    ///< it does not accept this node as a key operator
+        unanswered, ///< it has not responded
         away,       ///< it is dead, or has left
     };
 
-    /// What to change.
+    /// The parameters of a rotation.
     struct options {
         node_id self{};                              ///< this node
-        std::uint32_t old_key = 0;                   ///< id of the old key
-        std::uint32_t new_key = 0;                   ///< id of the new key; equal to `old_key` if that is not known
-        duration patience = std::chrono::minutes{5}; ///< longest wait for members that do not follow, in each step
+        std::uint32_t old_key = 0;                   ///< id of the old key; equal to `new_key` if it is not known
+        std::uint32_t new_key = 0;                   ///< id of the new key
+        duration patience = std::chrono::minutes{5}; ///< how long each step waits for lagging members
     };
-    /// One member, as `see` needs it.
+    /// A member, as passed to `see`.
     struct member {
         node_id id;
-        std::uint64_t run = 0; ///< a number that changes with each start of the member
+        std::uint64_t run = 0; ///< any number that changes when the member restarts
         bool alive = false;
-        bool left = false; ///< it is not alive because it has left. The change waits for it as for a dead one.
+        bool left = false; ///< it left gracefully; the rotation still waits for it, as for a dead member
     };
     /// A request to one member.
     struct request {
         node_id to;
         wire::key_ids held;                  ///< the keys that it has
-        wire::key_address address;           ///< where to encrypt the new keys for it
-        std::optional<wire::key_ids> wanted; ///< the keys that it should have; empty: only ask which ones it has
+        wire::key_address address;           ///< the recipient to encrypt the new keys for
+        std::optional<wire::key_ids> wanted; ///< the keys that it should have; empty to query them only
     };
 
-    /// A time within which a member usually restarts. The change does not use it: it waits for `options::patience`.
+    /// A typical restart time. Unused: the rotation waits for `options::patience`.
     static constexpr duration time_to_restart = std::chrono::seconds{30};
 
-    /// Begins a change.
-    PEERKIT_DECL key_rotation(options const& chosen, time_point now);
-    /// Makes an object that is not used: coroutines that return a `key_rotation` need it.
+    /// Starts a rotation.
+    PEERKIT_DECL key_rotation(options const& config, time_point now);
+    /// Constructs a placeholder, which coroutines that return a `key_rotation` require.
     key_rotation() : key_rotation{options{}, time_point{}} {}
 
-    /// Sets the present members, this node included. Members that are not in the list do not get the key.
-    PEERKIT_DECL void see(std::span<member const> all, time_point now);
-    /// Takes the answer to a request, or the reason why there is none.
+    /// Sets the current member list, including this node. Members that are not listed do not get the key.
+    PEERKIT_DECL void see(std::span<member const> members, time_point now);
+    /// Handles the response to a request, or its failure. Call it once per request.
     PEERKIT_DECL void on_answer(node_id const& from, result<wire::key_answer> const& answer, time_point now);
-    /// Begins the next step if the present one is complete, and appends the requests to send now.
+    /// Moves to the next step if the current one is complete, and appends the requests that are due to `out`.
     PEERKIT_DECL void next(time_point now, std::vector<request>& out);
 
-    /// Returns the present step.
+    /// Returns the current step.
     [[nodiscard]] step at() const noexcept { return step_; }
-    /// Returns true if the change has ended, with or without an error.
+    /// Returns true once the rotation has finished or failed.
     [[nodiscard]] bool ended() const noexcept { return step_ >= step::done; }
     /// A key that is neither the old nor the new one.
     struct third {
@@ -114,52 +114,51 @@ public:
     /// Calls `f(node_id const&, outcome)` for every member.
     template <typename F>
     void for_each(F&& f) const {
-        for (auto const& [id, r] : rows_) f(id, outcome_of(r));
+        for (auto const& [id, status] : members_) f(id, outcome_of(status));
     }
-    /// Calls `f(node_id const&, outcome)` for every member for which the present step waits.
+    /// Calls `f(node_id const&, outcome)` for every member that the current step is waiting for.
     template <typename F>
     void for_each_awaited(F&& f) const {
-        for (auto const& [id, r] : rows_) {
-            if (holds_up(r)) f(id, outcome_of(r));
+        for (auto const& [id, status] : members_) {
+            if (is_awaited(status)) f(id, outcome_of(status));
         }
     }
 
 private:
-    struct row {
+    struct member_status {
         std::uint64_t run = 0;
         bool alive = false;
-        bool listed = false; ///< in the latest `see`
-        bool asked = false;  ///< a request is under way
+        bool is_listed = false; ///< in the latest `see`
+        bool is_in_flight = false;
         bool refused = false;
-        bool left_behind = false; ///< no step waits for it any more
-        time_point next_try{};
-        std::optional<wire::key_answer> has; ///< in its present run
+        bool is_skipped = false; ///< it timed out once, so later steps do not wait for it
+        time_point retry_at{};
+        std::optional<wire::key_answer> keys; ///< its last response; cleared when it restarts
     };
 
-    /// Greatest number of requests at a time.
-    static constexpr std::size_t most_asked = 64;
-    /// Time without new members before the first step ends: a new member may bring others.
-    static constexpr duration settling = std::chrono::seconds{2};
-    /// How long `asking` waits for members that do not answer.
-    static constexpr duration time_to_ask = std::chrono::seconds{10};
+    static constexpr std::size_t max_in_flight = 64;
+    /// The first step lasts until no member has appeared for this long, because a new member may bring others.
+    static constexpr duration settle_time = std::chrono::seconds{2};
+    /// How long `step::asking` waits for unresponsive members.
+    static constexpr duration query_timeout = std::chrono::seconds{10};
 
-    [[nodiscard]] PEERKIT_DECL bool has_reached(wire::key_ids held, step which) const noexcept;
-    [[nodiscard]] PEERKIT_DECL wire::key_ids wanted_of(wire::key_ids held) const noexcept;
-    [[nodiscard]] PEERKIT_DECL bool holds_up(row const& r) const noexcept;
-    [[nodiscard]] PEERKIT_DECL outcome outcome_of(row const& r) const noexcept;
-    [[nodiscard]] PEERKIT_DECL bool is_alone() const noexcept;
-    PEERKIT_DECL void go_on(time_point now);
+    [[nodiscard]] PEERKIT_DECL bool has_reached(wire::key_ids held, step target) const noexcept;
+    [[nodiscard]] PEERKIT_DECL wire::key_ids next_keys(wire::key_ids held) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_awaited(member_status const& status) const noexcept;
+    [[nodiscard]] PEERKIT_DECL outcome outcome_of(member_status const& status) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool has_no_followers() const noexcept;
+    PEERKIT_DECL void advance(time_point now);
 
     options options_;
     step step_ = step::asking;
-    time_point since_; ///< when the step began
-    time_point last_new_;
-    std::map<node_id, row> rows_;
+    time_point step_started_;
+    time_point last_member_added_;
+    std::map<node_id, member_status> members_;
     third third_;
 };
 
 /// Returns the outcome in words.
-[[nodiscard]] PEERKIT_DECL std::string_view to_string(key_rotation::outcome what) noexcept;
+[[nodiscard]] PEERKIT_DECL std::string_view to_string(key_rotation::outcome value) noexcept;
 
 } // namespace node
 PEERKIT_END_NAMESPACE

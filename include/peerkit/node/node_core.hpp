@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The functions of `node::node_logic` that do not depend on its policies, and the options of a node without I/O.
+// The policy-independent part of a sans-I/O node, and its options.
 #ifndef PEERKIT_NODE_NODE_CORE_HPP
 #define PEERKIT_NODE_NODE_CORE_HPP
 
@@ -66,7 +66,7 @@ class flight_recorder;
 
 namespace node {
 
-/// What a `node_logic` is made from, besides its policies.
+/// The configuration of a `node_logic`, apart from its policies.
 ///
 /// @par Example
 /// @code
@@ -77,41 +77,40 @@ namespace node {
 /// options.self.gossip_port = 9000;
 /// @endcode
 struct node_options {
-    network_id network{}; ///< all nodes of a network have the same; see `crypto::network_id_of`
-    description self{};   ///< what the node announces about itself: at least one address
+    network_id network{}; ///< the same on every node of a network; see `crypto::network_id_of`
+    description self{};   ///< what the node announces about itself; needs at least one address
     gossip::tunables tunables = gossip::lan();
     discovery_schedule discovery{};
-    /// The first incarnation. It must be higher than any that this identity has used before: the greater one of the
-    /// stored number plus one, and the Unix time in microseconds. If other members know a higher one, the node goes on
-    /// above that.
+    /// The initial incarnation number, which must exceed any that this identity has used. Pass the stored number plus
+    /// one or the Unix time in microseconds, whichever is greater. If other members know a higher number, the node
+    /// jumps past it.
     std::uint64_t incarnation = 1;
-    /// The subnets of this host, each with the host's own address in it, without loopback and container bridges. They
-    /// decide which address of a member is tried first. Without any it is the first one that the member announces.
+    /// This host's subnets, each given with the host's own address, excluding loopback and container bridges. They
+    /// decide which of a member's addresses is tried first; if empty, that is the first one it announces.
     std::vector<ip_prefix> subnets{};
     bool advertise_observed = false;              ///< also announce the address at which other members see this node
     membership::shared_records* shared = nullptr; ///< saves memory if one thread runs many nodes; must outlive them
-    discovery::own_identity own{};                ///< addresses of this machine
+    discovery::own_identity own{};                ///< this machine's addresses
     dial_rule may_dial{};                         ///< decides which addresses the node may contact; empty: all
     gossip::name_policy names = gossip::name_policy::allow;
-    /// Peers of an earlier run, the most recently active first; see `node_core::recollect`. Their signatures must have
-    /// been checked.
+    /// Peers saved before the last restart, most recently active first; see `node_core::recollect`. The caller must
+    /// have verified their signatures.
     std::vector<remembered_peer> remembered{};
-    std::size_t most_remembered = 1024; ///< greatest number of peers that `node_core::recollect` returns
-    /// The host stores what the action `persist` contains, and then calls `on_kept`. Until then the node sends nothing,
-    /// but it waits at most `start_order::store_patience`.
+    std::size_t most_remembered = 1024; ///< maximum number of peers that `node_core::recollect` returns
+    /// Set this if the host stores the contents of the `persist` action and then calls `on_kept`. The node sends
+    /// nothing until then, but waits no longer than `start_order::store_patience`.
     bool has_store = false;
-    /// Records the run of the node, so that `sim::replay` can repeat it. Must outlive the node. Null: nothing is
-    /// recorded.
+    /// Records the node's inputs for `sim::replay`. Must outlive the node; null disables recording.
     gossip::flight_recorder* recorder = nullptr;
-    gossip::relay_limits relay_limits{}; ///< count while `self` has `gossip::relay_capability`
+    gossip::relay_limits relay_limits{}; ///< apply while `self` has `gossip::relay_capability`
 };
 
-/// The functions of `node_logic` that do not depend on its policies. Programs make a `node_logic` and call these
-/// functions on it.
+/// A sans-I/O node: the gossip engine plus peer discovery. It schedules discovery runs, keeps their results as
+/// candidates, and contacts those candidates until they are members. Construct a `node_logic`, which adds the policies.
 ///
-/// Functions that take an `outbox` append actions to it, which the host carries out afterwards. `now` is the present
-/// time on a steady clock; it must never go back. Many functions do the same as those of `gossip::engine_core`, where
-/// their errors and limits are described.
+/// Functions that take an `outbox` append actions to it for the host to carry out. `now` is the current time on a
+/// steady clock and must never decrease. Many functions forward to `gossip::engine_core`, which documents their errors
+/// and limits. Not thread safe.
 ///
 /// @par Example
 /// @code
@@ -124,7 +123,7 @@ class node_core {
 public:
     using options = node_options;
 
-    /// Starts the node. Can be called once.
+    /// Starts the node. Call it only once.
     /// @par Errors
     /// those of `check(discovery_schedule)` and `gossip::engine_core::start`
     [[nodiscard]] PEERKIT_DECL result<void> start(time_point now, gossip::outbox& out);
@@ -135,7 +134,7 @@ public:
     void expect_following(byte_view datagram, byte_view after_that = {}) noexcept {
         engine().expect_following(datagram, after_that);
     }
-    /// Handles a received datagram. Changes `bytes`.
+    /// Handles a received datagram. Modifies `bytes` in place.
     /// @see gossip::engine_core::on_datagram
     PEERKIT_DECL void on_datagram(byte_span bytes, ip_endpoint const& from, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::on_unreachable
@@ -150,23 +149,20 @@ public:
     /// @copydoc gossip::engine_core::on_stream_closed
     PEERKIT_DECL void on_stream_closed(gossip::stream_id stream, std::optional<error> why, time_point now,
                                        gossip::outbox& out);
-    /// Handles timers. Call it when the time of `next_deadline()` has come.
+    /// Runs the timers that are due. Call it at `next_deadline()`.
     PEERKIT_DECL void on_tick(time_point now, gossip::outbox& out);
-    /// Returns when to call `on_tick`. It can change with every other call.
+    /// Returns when to call `on_tick`. Any non-const call can change it.
     [[nodiscard]] PEERKIT_DECL time_point next_deadline() const noexcept;
 
-    /// Takes the results of the discovery strategies, after the action `run_discovery`. They replace the earlier ones,
-    /// except those whose time to live is not over.
+    /// Completes a `run_discovery` action. The results replace the previous ones, except those whose TTL is unexpired.
     PEERKIT_DECL void on_candidates(std::span<discovery::candidate const> found, time_point now, gossip::outbox& out);
-    /// Notes that the discovery strategies failed, after the action `run_discovery`. Their earlier results stay valid.
+    /// Completes a `run_discovery` action that failed. The previous results stay valid.
     PEERKIT_DECL void on_discovery_failed(error why, time_point now, gossip::outbox& out);
-    /// Notes that the host has stored the node's record, or could not, after the action `persist`. Only needed during
-    /// the start, and with `options::has_store`.
+    /// Completes a `persist` action, whether or not it succeeded. Needed only at startup, with `options::has_store`.
     PEERKIT_DECL void on_kept(time_point now, gossip::outbox& out);
-    /// Runs discovery soon, because something that a strategy watches has changed. Not more than once a second.
+    /// Schedules an early discovery run because something that a strategy watches has changed. At most one per second.
     PEERKIT_DECL void on_discovery_hint(time_point now, gossip::outbox& out);
-    /// Takes a host name that reverse DNS has found, or the error, after the action `resolve_address`. Ignored after
-    /// more than 30 seconds.
+    /// Completes a `resolve_address` action (reverse DNS). A result that takes over 30 seconds is ignored.
     PEERKIT_DECL void on_host_name(ip_address const& of, result<std::string_view> name, time_point now,
                                    gossip::outbox& out);
 
@@ -176,13 +172,13 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> update(description changed, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::introduce
     [[nodiscard]] PEERKIT_DECL result<void> introduce(byte_view record, time_point now, gossip::outbox& out);
-    /// Replaces the subnets and addresses of this machine after its network interfaces have changed. To announce other
+    /// Replaces this machine's subnets and addresses after its network interfaces have changed. To announce the new
     /// addresses, call `update`.
     PEERKIT_DECL void moved(std::vector<ip_prefix> subnets, std::vector<ip_address> own);
     /// @copydoc gossip::engine_core::leave
     PEERKIT_DECL void leave(time_point now, gossip::outbox& out);
 
-    // Which nodes may be members. Call these functions after `start`; no packet has been handled by then.
+    // Access control. Call these functions right after `start`, before the node has handled any packet.
 
     /// @copydoc gossip::engine_core::set_access
     PEERKIT_DECL void set_access(gossip::access_lists lists, time_point now, gossip::outbox& out);
@@ -218,17 +214,16 @@ public:
                                                                   byte_view payload, duration timeout, time_point now,
                                                                   gossip::outbox& out);
     /// @copydoc gossip::engine_core::cancel_request
-    PEERKIT_DECL void cancel_request(gossip::request_id which, gossip::outbox& out);
+    PEERKIT_DECL void cancel_request(gossip::request_id id, gossip::outbox& out);
     /// @copydoc gossip::engine_core::respond
     [[nodiscard]] PEERKIT_DECL result<void> respond(gossip::request_id to, byte_view payload, time_point now,
                                                     gossip::outbox& out);
     /// @copydoc gossip::engine_core::defer_confirmation
-    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(gossip::request_id which, time_point now);
+    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(gossip::request_id id, time_point now);
     /// @copydoc gossip::engine_core::decline
-    [[nodiscard]] PEERKIT_DECL result<void> decline(gossip::request_id which, time_point now, gossip::outbox& out);
+    [[nodiscard]] PEERKIT_DECL result<void> decline(gossip::request_id id, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::report_failure
-    [[nodiscard]] PEERKIT_DECL result<void> report_failure(gossip::request_id which, time_point now,
-                                                           gossip::outbox& out);
+    [[nodiscard]] PEERKIT_DECL result<void> report_failure(gossip::request_id id, time_point now, gossip::outbox& out);
 
     // Entries.
 
@@ -236,81 +231,80 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> put(std::string_view key, byte_view value, time_point now);
     /// @copydoc gossip::engine_core::erase
     [[nodiscard]] PEERKIT_DECL result<void> erase(std::string_view key, time_point now);
-    /// Returns an entry of a member; nothing if there is none. Valid until the next call that is not `const`.
+    /// Returns a member's entry, if it exists. The view is valid until the next non-const call.
     [[nodiscard]] PEERKIT_DECL std::optional<wire::entry_view> get(node_id const& owner,
                                                                    std::string_view key) const noexcept;
-    /// Calls `f(wire::entry_view)` for each entry of a member, in ascending order of the keys.
+    /// Calls `f(wire::entry_view)` for each of a member's entries, in ascending key order.
     template <typename F>
     void for_each_entry(node_id const& owner, F&& f) const {
         engine().for_each_entry(owner, static_cast<F&&>(f));
     }
-    /// Calls `f(gossip::member_view const&, wire::entry_view)` for the entries of all members whose key begins with
-    /// `prefix`.
+    /// Calls `f(gossip::member_view const&, wire::entry_view)` for every member's entries under the key prefix.
     template <typename F>
     void for_each_entry_with(std::string_view prefix, F&& f) const {
         engine().for_each_entry_with(prefix, static_cast<F&&>(f));
     }
-    /// Returns the number of entries of all members. Entries that were erased lately count as well.
+    /// Returns the total number of entries across all members, including tombstones.
     [[nodiscard]] std::size_t entry_count() const noexcept { return engine().entry_count(); }
-    /// Returns how many bytes of memory they take.
+    /// Returns the memory used by those entries, in bytes.
     [[nodiscard]] std::size_t entry_memory() const noexcept { return engine().entry_memory(); }
 
-    /// Adds a candidate and contacts it at once. It stays a candidate, whatever discovery finds later.
+    /// Adds a candidate and contacts it immediately. Later discovery results do not remove it.
     PEERKIT_DECL void contact(ip_endpoint const& where, time_point now, gossip::outbox& out);
 
-    /// Returns the peers to store for `options::remembered` of the next run. Call it from time to time, and before the
-    /// node stops. Valid until the next call.
-    /// @param now      the present time
-    /// @param clock_ms the same as Unix time in milliseconds
+    /// Returns the peers to save for `options::remembered` after a restart. Call it periodically, and before the node
+    /// stops. The result is valid until the next call.
+    /// @param now      the current time
+    /// @param clock_ms the same instant as Unix time, in milliseconds
     [[nodiscard]] PEERKIT_DECL std::vector<remembered_peer> const& recollect(time_point now, std::int64_t clock_ms);
 
     // Members and state.
 
-    /// Returns true from `start` until a leave has ended.
+    /// Returns true from `start` until the node has finished leaving.
     [[nodiscard]] bool running() const noexcept { return engine().running(); }
-    /// Returns the identity of this node.
+    /// Returns this node's id.
     [[nodiscard]] node_id const& id() const noexcept { return engine().id(); }
-    /// Returns the present incarnation of this node. Store it for the next start.
+    /// Returns this node's current incarnation number. Save it for the next start.
     [[nodiscard]] std::uint64_t incarnation() const noexcept { return engine().incarnation(); }
     /// Returns the number of members that are alive or suspected, this node included.
     /// @{
     [[nodiscard]] std::size_t alive_count() const noexcept { return engine().alive_count(); }
     [[nodiscard]] std::size_t size() const noexcept { return engine().alive_count(); }
     /// @}
-    /// Calls `f(gossip::member_view)` for all known members, those that died or left included.
+    /// Calls `f(gossip::member_view)` for every known member, including those that have died or left.
     template <typename F>
     void for_each_member(F&& f) const {
         engine().for_each_member(std::forward<F>(f));
     }
     /// Calls `f(gossip::member_view)` for the members that match.
     template <typename F>
-    void for_each_member(gossip::member_query const& which, F&& f) const {
-        engine().for_each_member(which, std::forward<F>(f));
+    void for_each_member(gossip::member_query const& query, F&& f) const {
+        engine().for_each_member(query, std::forward<F>(f));
     }
     /// @copydoc gossip::engine_core::for_each_nearest
     template <typename F>
-    void for_each_nearest(std::size_t count, gossip::member_query const& which, F&& f) const {
-        engine().for_each_nearest(count, which, std::forward<F>(f));
+    void for_each_nearest(std::size_t count, gossip::member_query const& query, F&& f) const {
+        engine().for_each_nearest(count, query, std::forward<F>(f));
     }
-    /// Returns a member, which can be this node; nothing if it is not known.
+    /// Looks up a member, which may be this node.
     /// @{
     [[nodiscard]] PEERKIT_DECL std::optional<gossip::member_view> find(node_id const& id) const noexcept;
     [[nodiscard]] PEERKIT_DECL std::optional<gossip::member_view> find(short_id key) const noexcept;
     /// @}
-    /// Returns why a member has its state; nothing if it is not known.
+    /// Explains a member's current state. Returns nothing for an unknown member.
     [[nodiscard]] PEERKIT_DECL std::optional<gossip::explanation> explain(node_id const& id, time_point now) const;
     /// Returns the totals of what this node has sent, received and refused.
     [[nodiscard]] gossip::counters const& counters() const noexcept { return engine().counters(); }
-    /// Returns the present step of the start.
-    [[nodiscard]] start_step starting() const noexcept { return order_.step(); }
-    /// Returns true from the action `listen` on.
-    [[nodiscard]] bool listening() const noexcept { return order_.listening(); }
-    /// Returns the recorder of this node; null if there is none.
+    /// Returns the current startup phase.
+    [[nodiscard]] start_step starting() const noexcept { return startup_.step(); }
+    /// Returns true once the node has emitted the `listen` action.
+    [[nodiscard]] bool listening() const noexcept { return startup_.listening(); }
+    /// Returns this node's recorder, or null.
     [[nodiscard]] gossip::flight_recorder* recorder() const noexcept { return recorder_; }
     /// Returns this object.
     [[nodiscard]] node_core const& state() const noexcept { return *this; }
-    /// Returns the membership protocol without discovery. Use it to read its state; call functions that change
-    /// something on the node itself, if it has them.
+    /// Returns the gossip engine, for reading its state. To change anything, prefer the node's function of the same
+    /// name: calls to the engine bypass discovery and the recorder.
     /// @{
     [[nodiscard]] virtual gossip::engine_core& engine() noexcept = 0;
     [[nodiscard]] virtual gossip::engine_core const& engine() const noexcept = 0;
@@ -325,75 +319,77 @@ public:
     /// Returns whether a candidate has led to a member. Hosts pass this to their strategy before each run; see
     /// `discovery::set_candidate_check_in`.
     [[nodiscard]] PEERKIT_DECL discovery::candidate_status status_of(discovery::candidate const& found) const noexcept;
-    /// Returns what became of each address that this node has been given. The host adds the sources and their warnings.
+    /// Returns the outcome for each discovered address. The host fills in the sources and their warnings.
     [[nodiscard]] PEERKIT_DECL discovery_report explain_discovery(time_point now) const;
 
-    /// Calls `f(trouble const&)` for every problem that keeps this node from others: configured peers that it does not
-    /// reach, members to which it has no path, nodes of another network that send packets to it, and another node with
-    /// its identity.
+    /// Calls `f(trouble const&)` for each connectivity problem: unreachable configured peers, members without a path,
+    /// senders from another network, and another node that uses this node's identity.
     template <typename F>
     void for_each_trouble(time_point now, F&& f) const {
         using gossip::contact_error;
         using note = gossip::contact_notes::note;
-        gossip::contact_notes const& others = engine().other_networks();
-        auto const& rival = engine().rival();
+        gossip::contact_notes const& foreign = engine().other_networks();
+        auto const& conflict = engine().rival();
         bool const alone = engine().alive_count() < 2;
-        if (rival.proven()) {
-            note const* const told = failures_.find(rival.where(), now);
-            f(trouble{rival.where(), contact_error::identity_in_use, true, 1,
-                      told != nullptr ? told->reported : time_point{}});
+        if (conflict.proven()) {
+            note const* const failure = failures_.find(conflict.where(), now);
+            f(trouble{conflict.where(), contact_error::identity_in_use, true, 1,
+                      failure != nullptr ? failure->reported : time_point{}});
         }
-        failures_.for_each(now, [&](note const& n) {
-            if (rival.proven() && n.where == rival.where()) return;
-            if (*n.why == contact_error::unreachable_address && engine().has_relay_at(n.where)) return;
-            trouble t{n.where, *n.why, false, n.times, n.reported};
-            if (t.why == contact_error::identity_in_use) {
-                // One that cannot be asked is there as long as it announces itself.
-                if (rival.proven() || n.last <= rival.gone() || now - n.last >= std::chrono::minutes{1}) return;
-                t.lasting = n.times > 1;
-            } else if (t.why != contact_error::unreachable_address) {
-                t.lasting = alone && is_lasting(t.why);
-                note const* const said = others.find(n.where, now);
-                bool const both = said != nullptr && *said->why == contact_error::double_address; // has its own trouble
-                if (said != nullptr && !both && ended_by_other(t.why)) t.why = *said->why;
+        failures_.for_each(now, [&](note const& failure) {
+            if (conflict.proven() && failure.where == conflict.where()) return;
+            if (*failure.why == contact_error::unreachable_address && engine().has_relay_at(failure.where)) return;
+            trouble problem{failure.where, *failure.why, false, failure.times, failure.reported};
+            if (problem.why == contact_error::identity_in_use) {
+                // A duplicate that cannot be challenged counts as present for as long as it keeps announcing itself.
+                bool const is_stale = failure.last <= conflict.gone() || now - failure.last >= std::chrono::minutes{1};
+                if (conflict.proven() || is_stale) return;
+                problem.lasting = failure.times > 1;
+            } else if (problem.why != contact_error::unreachable_address) {
+                problem.lasting = alone && is_lasting(problem.why);
+                // The peer's own packets may explain why it hung up. Address conflicts are reported separately below.
+                note const* const hint = foreign.find(failure.where, now);
+                if (hint != nullptr && *hint->why != contact_error::double_address && is_closed_by_peer(problem.why))
+                    problem.why = *hint->why;
             }
-            f(std::as_const(t));
+            f(std::as_const(problem));
         });
-        engine().for_each_cut_off([&](gossip::member_view const& m, time_point since) {
-            f(trouble{m.record().first_endpoint(), contact_error::no_relay, false, 1, since,
-                      std::string{m.record().name()}});
+        engine().for_each_cut_off([&](gossip::member_view const& member, time_point since) {
+            f(trouble{member.record().first_endpoint(), contact_error::no_relay, false, 1, since,
+                      std::string{member.record().name()}});
         });
-        others.for_each(now, [&](note const& n) {
-            bool const both = *n.why == contact_error::double_address;
-            if (!both && failures_.find(n.where, now) != nullptr) return;
-            f(trouble{n.where, *n.why, false, n.times, n.reported, both ? engine().nodes_at(n.where) : std::string{}});
+        foreign.for_each(now, [&](note const& sender) {
+            bool const is_shared = *sender.why == contact_error::double_address;
+            if (!is_shared && failures_.find(sender.where, now) != nullptr) return; // reported above
+            f(trouble{sender.where, *sender.why, false, sender.times, sender.reported,
+                      is_shared ? engine().nodes_at(sender.where) : std::string{}});
         });
     }
-    /// Returns when a trouble was last due for a log. Call `for_each_trouble` only when this has changed.
+    /// Returns when a problem was last due to be logged. A logger need only call `for_each_trouble` when this changes.
     [[nodiscard]] PEERKIT_DECL time_point last_trouble() const noexcept;
-    /// Returns the number of candidates. Members are candidates as well.
+    /// Returns the number of candidates, which includes members.
     [[nodiscard]] std::size_t candidate_count() const noexcept { return book_.size(); }
-    /// Returns how many candidates were dropped because there were too many.
+    /// Returns how many candidates were dropped or evicted at the limit.
     [[nodiscard]] PEERKIT_DECL std::uint64_t candidates_dropped() const noexcept;
 
-    /// Checks the internal state, for tests. Returns 0 if all is well, and otherwise the number of the first fault:
-    /// those of `gossip::engine_core::check_invariants`, 41 to 48 for candidates, or 51 for host names.
+    /// Checks internal invariants, for tests. Returns 0, or the code of the first violation: one from
+    /// `gossip::engine_core::check_invariants`, 41 to 48 for candidates, or 51 for reverse lookups.
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
     PEERKIT_DECL virtual ~node_core();
 
 protected:
-    /// Loads the memory of this class into the processor's caches; see `node_logic::expect`.
+    /// Prefetches the members that every input touches; see `node_logic::expect`.
     PEERKIT_DECL void expect_core() const noexcept;
 
     /// Returns `options::may_dial` in the form that the engine needs.
     [[nodiscard]] PEERKIT_DECL membership::contact_rule member_rule() const;
 
     /// Called by `node_logic`.
-    /// @param id     identity of the node
-    /// @param suite  number of its sealing policy, see `wire::suites`
-    /// @param random seed of the random numbers of this class
-    PEERKIT_DECL node_core(options& chosen, node_id const& id, std::uint8_t suite, std::uint64_t random);
+    /// @param id     the node's id
+    /// @param suite  the number of its sealing policy; see `wire::suites`
+    /// @param random the seed for discovery's random choices
+    PEERKIT_DECL node_core(options& config, node_id const& id, std::uint8_t suite, std::uint64_t random);
     /// Copies or moves a node.
     /// @{
     node_core(node_core const&) = default;
@@ -406,101 +402,101 @@ private:
     using input = gossip::input_kind;
     using address_list = discovery::bounded_list<ip_endpoint, limits::addresses>;
 
-    /// An answer to a contact is expected within this time.
-    static constexpr duration answer_time = std::chrono::seconds{10};
-    /// After a member has answered at an address that it does not announce, it counts as being there for so long. Then
-    /// the address is contacted again: the member may have moved, and another node may have come there.
-    static constexpr duration answer_counts = std::chrono::seconds{90};
+    /// How long after dialling to check incoming datagrams against the candidates.
+    static constexpr duration response_timeout = std::chrono::seconds{10};
+    /// How long a member that responded at an address that it does not announce is assumed to be there. The address is
+    /// then contacted again, because the member may have moved and another node may have taken it over.
+    static constexpr duration response_ttl = std::chrono::seconds{90};
 
     // ---- Inputs ----------------------------------------------------------------------------------------------------
 
-    // Every function that changes the node does so through `handle` or `record`. So a recorder gets all inputs.
+    // Every mutating function goes through `handle` or `record`, so that a recorder sees all inputs.
 
-    /// Returns a function that writes these values into a recording. A tuple of them takes much longer to compile.
-    static auto arguments(auto const&... each);
-    /// Records an input, and calls `after` when `call` has handled it.
-    /// @param given the `arguments` of the input without `now` and `out`
+    /// Returns a function that writes these values to a recording. A tuple would take much longer to compile.
+    static auto arguments(auto const&... values);
+    /// Records an input, runs `call`, and then runs `after_input`.
+    /// @param write_arguments the input's `arguments`, without `now` and `out`
     template <typename Arguments, typename Call>
-    auto handle(input what, time_point now, gossip::outbox& out, Arguments const& given, Call&& call);
-    /// The same without `after`.
+    auto handle(input kind, time_point now, gossip::outbox& out, Arguments const& write_arguments, Call&& call);
+    /// Like `handle`, but by default without `after_input`.
     /// @param out null if the input has none
-    template <bool CallsAfter = false, typename Arguments, typename Call>
-    auto record(input what, time_point now, gossip::outbox* out, Arguments const& given, Call&& call);
-    /// Returns the time to record for an input that has none: that of the last one.
-    [[nodiscard]] PEERKIT_DECL time_point last_recorded() const noexcept;
-    /// Records what the node is made of, and from then on the answers of `may_dial`. Returns the recorder.
-    PEERKIT_DECL static gossip::flight_recorder* begin_recording(options& chosen, node_id const& id, std::uint8_t suite,
+    template <bool RunsAfterInput = false, typename Arguments, typename Call>
+    auto record(input kind, time_point now, gossip::outbox* out, Arguments const& write_arguments, Call&& call);
+    /// The time to record for an input that has no `now` parameter.
+    [[nodiscard]] PEERKIT_DECL time_point last_input_time() const noexcept;
+    /// Records the configuration, and wraps `may_dial` so that its verdicts are recorded too. Returns the recorder.
+    PEERKIT_DECL static gossip::flight_recorder* begin_recording(options& config, node_id const& id, std::uint8_t suite,
                                                                  std::uint64_t random);
 
-    [[nodiscard]] bool active() const noexcept { return engine().running() && !engine().leaving(); }
-    [[nodiscard]] bool may_call() const noexcept { return active() && order_.step() >= start_step::announcing; }
+    [[nodiscard]] bool is_active() const noexcept { return engine().running() && !engine().leaving(); }
+    [[nodiscard]] bool may_contact() const noexcept { return is_active() && startup_.step() >= start_step::announcing; }
 
-    [[nodiscard]] PEERKIT_DECL static address_list addresses_of(gossip::member_view const& m) noexcept;
-    /// Whether a live member is at a candidate's address: the expected one, the one found there last, or any that
-    /// announces the address. The last case reads all members.
+    [[nodiscard]] PEERKIT_DECL static address_list addresses_of(gossip::member_view const& member) noexcept;
+    /// Decides whether a candidate still needs contacting. It does not if the expected member is live, or if a live
+    /// member is at one of its addresses. In the worst case this scans the member list.
     [[nodiscard]] PEERKIT_DECL candidate_standing standing_of(known_candidate& entry, time_point now) const noexcept;
 
-    /// Returns the other live member that was last found at a candidate, if there is one.
+    /// Returns the member last found at a candidate, if it is live and is not this node.
     [[nodiscard]] PEERKIT_DECL std::optional<gossip::member_view> member_of(
         known_candidate const& entry) const noexcept;
     /// Whether another live member announces this address.
-    [[nodiscard]] PEERKIT_DECL bool is_claimed(ip_endpoint const& where) const noexcept;
-    /// Contacts the addresses that a source lists for a member, but no member announces. Returns whether there are any.
-    PEERKIT_DECL bool call_unclaimed(known_candidate const& entry, time_point now, gossip::outbox& out);
-    /// Goes on with the start, and then contacts the candidates that are due, if the node may do so.
-    PEERKIT_DECL void call_candidates(time_point now, gossip::outbox& out);
+    [[nodiscard]] PEERKIT_DECL bool is_announced(ip_endpoint const& where) const noexcept;
+    /// Contacts the listed addresses that no member announces, as another node may be there. Returns true if any.
+    PEERKIT_DECL bool contact_unannounced(known_candidate const& entry, time_point now, gossip::outbox& out);
+    /// Advances startup, and then contacts the candidates that are due.
+    PEERKIT_DECL void contact_candidates(time_point now, gossip::outbox& out);
 
-    // ---- The start -------------------------------------------------------------------------------------------------
+    // ---- Startup ---------------------------------------------------------------------------------------------------
 
-    PEERKIT_DECL void go_on_starting(time_point now, gossip::outbox& out);
-    /// Adds peers of an earlier run. Those that discovery found are in the book already.
-    PEERKIT_DECL void recall(time_point now, gossip::outbox& out);
-    PEERKIT_DECL void end_announcing(time_point now, gossip::outbox& out);
-    /// Reports a step of the start or of discovery as an event about this node.
-    PEERKIT_DECL void report(gossip::event_kind kind, std::size_t count, std::optional<error> why,
+    PEERKIT_DECL void advance_startup(time_point now, gossip::outbox& out);
+    /// Adds the peers saved before the last restart to those that discovery has found.
+    PEERKIT_DECL void load_remembered_peers(time_point now, gossip::outbox& out);
+    PEERKIT_DECL void finish_announcing(time_point now, gossip::outbox& out);
+    /// Emits a startup or discovery event about this node.
+    PEERKIT_DECL void notify(gossip::event_kind kind, std::size_t count, std::optional<error> why,
                              gossip::outbox& out) const;
 
-    // ---- Contacting candidates ------------------------------------------------------------------------------
+    // ---- Contacting candidates -------------------------------------------------------------------------------------
 
-    PEERKIT_DECL void call(ip_endpoint const& where, bool by_stream, time_point now, gossip::outbox& out);
+    PEERKIT_DECL void dial(ip_endpoint const& where, bool over_tcp, time_point now, gossip::outbox& out);
 
-    /// Reads the events of one input: new members, and outcomes of joins.
-    PEERKIT_DECL void take_events(std::size_t told, time_point now, gossip::outbox& out);
-    /// The other side ended a connection without a reason.
-    [[nodiscard]] PEERKIT_DECL static bool ended_by_other(error const& why) noexcept;
-    PEERKIT_DECL void join_failed(ip_endpoint const& where, error why, time_point now);
-    /// The node at a candidate's addresses is not admitted, as far as is known.
+    /// Updates the candidates and failures from the events that the engine has appended since `first_event`.
+    PEERKIT_DECL void process_events(std::size_t first_event, time_point now, gossip::outbox& out);
+    /// Whether the peer closed the connection without giving a reason.
+    [[nodiscard]] PEERKIT_DECL static bool is_closed_by_peer(error const& why) noexcept;
+    PEERKIT_DECL void on_join_failed(ip_endpoint const& where, error why, time_point now);
+    /// Whether access control is known to reject the node at a candidate's addresses.
     [[nodiscard]] PEERKIT_DECL bool is_refused(known_candidate const& entry) const noexcept;
-    /// Lists or policy have changed: candidates that are admitted again are contacted soon.
-    PEERKIT_DECL void access_changed(time_point now) noexcept;
-    /// A member is new or has changed: it is a candidate as well.
-    PEERKIT_DECL void learn(gossip::event const& e, bool came, time_point now, gossip::outbox& out);
+    /// Reschedules the candidates that access control had rejected and now admits.
+    PEERKIT_DECL void on_access_changed(time_point now) noexcept;
+    /// Keeps a new or updated member as a candidate, so that it can be found again after the engine has forgotten it.
+    PEERKIT_DECL void add_member_as_candidate(gossip::event const& event, bool is_new_member, time_point now,
+                                              gossip::outbox& out);
 
-    /// In a small cluster a node soon knows all round trip times, so that the application can choose near members. In a
-    /// large one it measures those that the application asks for.
-    PEERKIT_DECL void measure_members(time_point now, gossip::outbox& out);
-    /// Called after most inputs. Begins discovery when it is due, which is immediately when this node has become
-    /// isolated.
-    PEERKIT_DECL void after(std::size_t told, time_point now, gossip::outbox& out);
+    /// In a small cluster, pings the members whose RTT is unknown, so that the application can soon choose the nearest.
+    /// A large cluster measures only on request.
+    PEERKIT_DECL void measure_round_trips(time_point now, gossip::outbox& out);
+    /// Runs after most inputs: reacts to the engine's events, and starts a discovery run if one is due.
+    PEERKIT_DECL void after_input(std::size_t first_event, time_point now, gossip::outbox& out);
 
     gossip::flight_recorder* recorder_;
-    std::shared_ptr<address_rule> rule_; ///< none: all addresses may be contacted
+    std::shared_ptr<detail::address_rule> rule_; ///< null if every address is allowed
     seeded_rng rng_;
     discovery_schedule schedule_;
-    discovery_clock clock_;
+    discovery_clock discovery_clock_;
     call_decider decider_;
     candidate_book book_;
     candidate_gate gate_;
-    start_order order_;
-    recollection memory_;
+    start_order startup_;
+    recollection remembered_;
     bool has_store_;
     bool was_joined_ = false;
-    std::size_t joins_ = 0; ///< begun while alone, and not over
-    time_point awaiting_until_{};
-    host_name_queue names_;
-    time_point measures_at_ = never;
-    std::size_t measures_left_ = 0;  ///< pings that `measure_members` may still send
-    gossip::contact_notes failures_; ///< of this node's own attempts
+    std::size_t joins_in_flight_ = 0; ///< TCP joins started by `dial`
+    time_point responses_expected_until_{};
+    host_name_queue reverse_lookups_;
+    time_point next_rtt_probe_ = never;
+    std::size_t rtt_probes_left_ = 0; ///< budget of `measure_round_trips`
+    gossip::contact_notes failures_;  ///< this node's failed contact attempts
 };
 
 } // namespace node

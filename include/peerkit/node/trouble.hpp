@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Problems that keep a node from other nodes.
+// Connectivity problems between this node and others.
 #ifndef PEERKIT_NODE_TROUBLE_HPP
 #define PEERKIT_NODE_TROUBLE_HPP
 
@@ -16,9 +16,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
-/// A reason why a node is not in contact with another one. `net::node::troubles` and `node_core::for_each_trouble`
-/// report them. The former also reports the problems of maps, with a `data::data_error` in `why`, no `where`, and the
-/// whole sentence in `nodes`; `lasting` then marks a map that is not ready.
+/// A connectivity problem, as reported by `net::node::troubles` and `node_core::for_each_trouble`.
+///
+/// `net::node::troubles` also reports problems with maps. These have a `data::data_error` in `why`, no `where`, and the
+/// whole message in `nodes`; `lasting` then marks a map that is not ready.
 ///
 /// @par Example
 /// @code
@@ -27,28 +28,38 @@ namespace node {
 /// });
 /// @endcode
 struct trouble {
-    ip_endpoint where{}; ///< port 0 if the port of the other node is not known
-    error why;           ///< a `gossip::contact_error`, or the error of the connection
-    /// The problem does not end by itself, and this node has not reached any other. Packets of unauthenticated senders
-    /// never set this.
+    ip_endpoint where{}; ///< the other node; its port is 0 if unknown
+    error why;           ///< a `gossip::contact_error`, or the connection's error
+    /// True if the problem will not clear by itself: either a misconfiguration has left this node alone, or another
+    /// node is using its identity. Unauthenticated packets never set this.
     bool lasting = false;
-    std::uint32_t times = 0; ///< how often it has happened
-    time_point reported{};   ///< when it was due for a log; zero: not yet
-    std::string nodes{};     ///< the nodes at `where`, if there are two; the member, if there is no path to it
+    std::uint32_t times = 0; ///< number of occurrences
+    time_point reported{};   ///< when it was last due to be logged; zero if never
+    std::string nodes{};     ///< the two nodes that share `where`, or the member that has no path
 
     /// Returns the address and the reason as one sentence.
-    [[nodiscard]] PEERKIT_DECL std::string message() const;
+    [[nodiscard]] std::string message() const {
+        if (why.domain() == "data") return nodes;
+        std::string text = where.port != 0 ? where.to_string() : "a node at " + where.address.to_string();
+        if (why.domain() == domain_of<gossip::contact_error>::get().name)
+            text.append(" ").append(why.sentence());
+        else if (why.system_code())
+            text.append(" cannot be reached: ").append(why.system_code().message());
+        else
+            text.append(": ").append(why.message());
+        return nodes.empty() ? text : text.append(": ").append(nodes);
+    }
 };
 
-/// Returns true for an error that stays until the user changes a setting, such as another network key.
+/// Returns true for an error that persists until the configuration changes, such as a different network key.
 [[nodiscard]] constexpr bool is_lasting(error const& why) noexcept {
     using enum gossip::contact_error;
     return why == closed_unanswered || why == other_network_key || why == other_network_name || why == other_is_open ||
            why == other_is_closed;
 }
 
-/// Returns true if one of the sources should report only members of this network: the user, DNS or a registry. Other
-/// sources can report nodes of other networks as well, which is no error.
+/// Returns true if any of the sources is expected to list only this network's members: the user, DNS or a registry.
+/// Other sources, such as a tailnet, may legitimately list unrelated nodes.
 [[nodiscard]] constexpr bool names_members(provenance_set sources) noexcept {
     using enum discovery::provenance;
     return trust_of(sources) == trust::user || sources.contains(dns) || sources.contains(registry);
@@ -56,9 +67,5 @@ struct trouble {
 
 } // namespace node
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/trouble.ipp>
-#endif
 
 #endif

@@ -3,8 +3,8 @@
 #include <peerkit/core/impl/metrics_writer.ipp>
 #include <peerkit/core/impl/parameter_reader.ipp>
 #include <peerkit/node/impl/dns_addresses.ipp>
-#include <peerkit/node/impl/dns_answers.ipp>
 #include <peerkit/node/impl/dns_names.ipp>
+#include <peerkit/node/impl/dns_zone.ipp>
 #include <peerkit/registry/impl/admission.ipp>
 #include <peerkit/registry/impl/api_format.ipp>
 #include <peerkit/registry/impl/authority.ipp>

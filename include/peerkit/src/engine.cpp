@@ -104,7 +104,6 @@
 #include <peerkit/membership/impl/return_paths.ipp>
 #include <peerkit/membership/impl/suspicion.ipp>
 #include <peerkit/membership/impl/table_comparison.ipp>
-#include <peerkit/node/impl/address_rule.ipp>
 #include <peerkit/node/impl/call_decider.ipp>
 #include <peerkit/node/impl/candidate_book.ipp>
 #include <peerkit/node/impl/candidate_gate.ipp>
@@ -121,7 +120,6 @@
 #include <peerkit/node/impl/provenance_set.ipp>
 #include <peerkit/node/impl/recollection.ipp>
 #include <peerkit/node/impl/start_order.ipp>
-#include <peerkit/node/impl/trouble.ipp>
 #include <peerkit/store/impl/any_store.ipp>
 #include <peerkit/store/impl/node_memory.ipp>
 #include <peerkit/store/impl/stored_state.ipp>

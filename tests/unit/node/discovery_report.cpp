@@ -44,7 +44,7 @@ TEST_CASE("findings name each source, the node itself, and a port that differs f
                                     "there on port 9000 (this node uses 7946)"});
 }
 
-TEST_CASE("candidates that fared alike share a finding, and a wrong key among them stands out") {
+TEST_CASE("candidates with the same outcome share a finding, and a wrong key among them stands out") {
     node::discovery_report report{.port = 9000, .sources = {{"tailscale", kind::found, 200}}};
     for (std::uint8_t host = 200; host != 0; --host) report.candidates.push_back(contacted("", "tailscale", host));
     report.candidates[0].last = node::call_result::refused;

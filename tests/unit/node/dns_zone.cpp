@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the answers to DNS questions.
+// Tests of the responses to DNS queries.
 #include <peerkit/node/dns_zone.hpp>
 
 #include <doctest/doctest.h>
@@ -24,13 +24,13 @@ using texts = std::vector<std::string>;
 constexpr unsigned format_error = 1, server_failure = 2, no_such_name = 3, not_implemented = 4, refused = 5;
 
 node::dns_member web_server(std::string name, unsigned number) {
-    node::dns_member made;
-    made.id.bytes[0] = static_cast<std::byte>(number >> 8U);
-    made.id.bytes[1] = static_cast<std::byte>(number);
-    made.address = ip_address::v4(10, 0, static_cast<std::uint8_t>(number >> 8U), static_cast<std::uint8_t>(number));
-    made.about.name = std::move(name);
-    made.about.services = {{.name = "web", .port = 8080}};
-    return made;
+    node::dns_member member;
+    member.id.bytes[0] = static_cast<std::byte>(number >> 8U);
+    member.id.bytes[1] = static_cast<std::byte>(number);
+    member.address = ip_address::v4(10, 0, static_cast<std::uint8_t>(number >> 8U), static_cast<std::uint8_t>(number));
+    member.about.name = std::move(name);
+    member.about.services = {{.name = "web", .port = 8080}};
+    return member;
 }
 
 std::vector<node::dns_member> web_servers(unsigned count) {
@@ -47,8 +47,8 @@ struct question {
     std::uint16_t flags = wire::dns_header::recursion_desired_bit;
 
     [[nodiscard]] std::vector<std::byte> bytes() const {
-        std::array<std::byte, 512> room{};
-        wire::dns_writer out{room, {0x1234, flags}};
+        std::array<std::byte, 512> buffer{};
+        wire::dns_writer out{buffer, {0x1234, flags}};
         REQUIRE(out.question(wire::dns_name::parse(name).value(), type));
         wire::dns_record_head const edns{{}, edns_version << 16U, wire::dns_section::additional, edns_size};
         if (edns_size != 0) REQUIRE(out.raw(edns, dns_type{41}, {}));
@@ -78,31 +78,31 @@ struct zone_with {
         zone.set_members(std::move(members));
     }
 
-    reply send(byte_view message, dns_transport over = dns_transport::datagram, std::size_t room_size = 65535) {
-        std::vector<std::byte> room(room_size);
-        auto const read = wire::dns_message_view::parse(zone.answer(message, over, room, client));
-        REQUIRE(read);
-        reply made;
-        made.header = read->header();
-        made.size = read->bytes().size();
-        if (wire::dns_question one; read->questions().next(one)) made.name = one.name.to_string();
-        auto records = read->records();
-        for (wire::dns_record one; records.next(one);) {
-            texts& to = one.section == wire::dns_section::answer ? made.answers : made.additional;
-            if (one.type == dns_type{41}) made.edns_flags = one.time_to_live;
-            if (one.type == dns_type{6}) made.soa_time_to_live = one.time_to_live;
-            if (one.section == wire::dns_section::answer) made.time_to_live = one.time_to_live;
-            if (one.address()) to.push_back(one.address().to_string());
-            if (one.type == dns_type{6}) made.soa_name = one.name.to_string();
-            if (auto const target = one.target(); target && !one.service()) to.push_back(target->to_string());
-            if (auto const service = one.service()) {
+    reply send(byte_view message, dns_transport over = dns_transport::datagram, std::size_t buffer_size = 65535) {
+        std::vector<std::byte> buffer(buffer_size);
+        auto const parsed = wire::dns_message_view::parse(zone.answer(message, over, buffer, client));
+        REQUIRE(parsed);
+        reply response;
+        response.header = parsed->header();
+        response.size = parsed->bytes().size();
+        if (wire::dns_question first; parsed->questions().next(first)) response.name = first.name.to_string();
+        auto records = parsed->records();
+        for (wire::dns_record record; records.next(record);) {
+            texts& to = record.section == wire::dns_section::answer ? response.answers : response.additional;
+            if (record.type == dns_type{41}) response.edns_flags = record.time_to_live;
+            if (record.type == dns_type{6}) response.soa_time_to_live = record.time_to_live;
+            if (record.section == wire::dns_section::answer) response.time_to_live = record.time_to_live;
+            if (record.address()) to.push_back(record.address().to_string());
+            if (record.type == dns_type{6}) response.soa_name = record.name.to_string();
+            if (auto const target = record.target(); target && !record.service()) to.push_back(target->to_string());
+            if (auto const service = record.service()) {
                 to.push_back(service->target.to_string() + ":" + std::to_string(service->port));
-                made.priorities.push_back(service->priority);
+                response.priorities.push_back(service->priority);
             }
         }
-        return made;
+        return response;
     }
-    reply ask(question const& what, dns_transport over = dns_transport::datagram) { return send(what.bytes(), over); }
+    reply ask(question const& query, dns_transport over = dns_transport::datagram) { return send(query.bytes(), over); }
     texts addresses(std::string name) { return ask({std::move(name)}).sorted(); }
 
     node::dns_zone zone;
@@ -111,20 +111,20 @@ struct zone_with {
 
 } // namespace
 
-TEST_CASE("a service has the addresses of the live members at which it is not critical") {
+TEST_CASE("a service resolves to the live members on which it is not critical") {
     auto members = web_servers(6);
     members[1].about.services[0].health = service_health::warning;
     members[2].about.services[0].health = service_health::critical;
     members[3].state = member_state::dead;
     members[4].state = member_state::left;
     members[5].about.services.clear();
-    reply const got = zone_with{members}.ask({"web.service.peerkit"});
-    CHECK(got.sorted() == texts{"10.0.0.1", "10.0.0.2"});
-    CHECK(got.header == wire::dns_header{0x1234, 0x8580});
-    CHECK(got.time_to_live == 5U);
+    reply const response = zone_with{members}.ask({"web.service.peerkit"});
+    CHECK(response.sorted() == texts{"10.0.0.1", "10.0.0.2"});
+    CHECK(response.header == wire::dns_header{0x1234, 0x8580});
+    CHECK(response.time_to_live == 5U);
 }
 
-TEST_CASE("suspected members are in an answer only if no member is alive") {
+TEST_CASE("suspected members are returned only if no member is alive") {
     auto members = web_servers(2);
     members[0].state = member_state::suspect;
     CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.2"});
@@ -132,15 +132,15 @@ TEST_CASE("suspected members are in an answer only if no member is alive") {
     CHECK(zone_with{members}.addresses("web.service.peerkit") == texts{"10.0.0.1"});
 }
 
-TEST_CASE("a member is found by its name or short id, in any case, and the question comes back as it was") {
+TEST_CASE("a member resolves by name or short id in any case, and the question is echoed unchanged") {
     zone_with zone{{web_server("Db1.example.org", 1), web_server("db2", 2)}, {.domain = "Lab.Internal."}};
-    reply const got = zone.ask({"dB1.EXAMPLE.org.Node.lab.internaL"});
-    CHECK(got.answers == texts{"10.0.0.1"});
-    CHECK(got.name == "dB1.EXAMPLE.org.Node.lab.internaL");
+    reply const response = zone.ask({"dB1.EXAMPLE.org.Node.lab.internaL"});
+    CHECK(response.answers == texts{"10.0.0.1"});
+    CHECK(response.name == "dB1.EXAMPLE.org.Node.lab.internaL");
     CHECK(zone.addresses("0002000000000000.node.lab.internal") == texts{"10.0.0.2"});
 }
 
-TEST_CASE("a role, a label or a zone in the name chooses some of the members") {
+TEST_CASE("a role, label or zone in the name filters the members") {
     auto members = web_servers(3);
     members[0].about.roles = {"primary"};
     members[1].about.labels = {{"release", "1.2"}, {"zone", "b"}};
@@ -167,23 +167,23 @@ TEST_CASE("an AAAA answer has the announced IPv6 address, but no link-local one"
     CHECK(zone_with{members}.ask({"web.service.peerkit", dns_type::aaaa}).answers == texts{"2001:db8::1"});
 }
 
-TEST_CASE("an SRV answer has the port and a name with its address, in each form of the question") {
+TEST_CASE("an SRV response has the port, the target and its address, for each form of the name") {
     zone_with zone{web_servers(1)};
     for (char const* const name : {"web.service.peerkit", "_web._tcp.peerkit", "_web._udp.service.peerkit"}) {
-        reply const got = zone.ask({name, dns_type::srv});
-        CHECK(got.answers == texts{"lab1.node.peerkit:8080"});
-        CHECK(got.additional == texts{"10.0.0.1"});
+        reply const response = zone.ask({name, dns_type::srv});
+        CHECK(response.answers == texts{"lab1.node.peerkit:8080"});
+        CHECK(response.additional == texts{"10.0.0.1"});
     }
 }
 
-TEST_CASE("an SRV answer names a member by its short id if its name is not unique or is no host name") {
+TEST_CASE("an SRV target uses the short id if the member's name is ambiguous or not a valid host name") {
     zone_with zone{{web_server("twin", 1), web_server("TWIN", 2), web_server("a/b", 3), web_server("a..b", 4)}};
     CHECK(zone.ask({"web.service.peerkit", dns_type::srv}).sorted() ==
           texts{"0001000000000000.node.peerkit:8080", "0002000000000000.node.peerkit:8080",
                 "0003000000000000.node.peerkit:8080", "0004000000000000.node.peerkit:8080"});
 }
 
-TEST_CASE("only names that no member has do not exist, and empty answers say how long they hold") {
+TEST_CASE("only unknown names get NXDOMAIN, and negative responses carry a TTL") {
     auto members = web_servers(1);
     members[0].about.name = "db.example";
     members[0].about.labels = {{"zone", "b"}};
@@ -192,20 +192,20 @@ TEST_CASE("only names that no member has do not exist, and empty answers say how
     for (std::string const name : {"", "service.", "node.", "_tcp.", "b.", "service.b.", "example.node.",
                                    "web.service.", "zone.web.service.", "main.service."}) {
         CAPTURE(name);
-        reply const got = zone.ask({name + "peerkit"});
-        CHECK(got.header.code() == 0);
-        CHECK(got.answers.empty());
-        CHECK(got.soa_time_to_live == 2U);
+        reply const response = zone.ask({name + "peerkit"});
+        CHECK(response.header.code() == 0);
+        CHECK(response.answers.empty());
+        CHECK(response.soa_time_to_live == 2U);
     }
     for (std::string const name : {"sql.service.", "db.node.", "c.", "web.service.c.", "web.services.", "_sql._tcp."}) {
         CAPTURE(name);
-        reply const got = zone.ask({name + "peerkit"});
-        CHECK(got.header.code() == no_such_name);
-        CHECK(got.soa_time_to_live == 2U);
+        reply const response = zone.ask({name + "peerkit"});
+        CHECK(response.header.code() == no_such_name);
+        CHECK(response.soa_time_to_live == 2U);
     }
 }
 
-TEST_CASE("a node that has not joined yet does not say that a name does not exist") {
+TEST_CASE("a node that has not joined yet returns SERVFAIL instead of NXDOMAIN") {
     zone_with zone{{}};
     zone.zone.set_members(web_servers(1), false);
     CHECK(zone.ask({"sql.service.peerkit"}).header.code() == server_failure);
@@ -216,15 +216,15 @@ TEST_CASE("answers have at most eight addresses, and every member comes first so
     zone_with zone{web_servers(12)};
     std::set<std::string> first;
     for (int i = 0; i < 200; ++i) {
-        reply const got = zone.ask({"web.service.peerkit"});
-        REQUIRE(got.answers.size() == 8);
-        REQUIRE_FALSE(got.header.is_truncated());
-        first.insert(got.answers[0]);
+        reply const response = zone.ask({"web.service.peerkit"});
+        REQUIRE(response.answers.size() == 8);
+        REQUIRE_FALSE(response.header.is_truncated());
+        first.insert(response.answers[0]);
     }
     CHECK(first.size() == 12);
 }
 
-TEST_CASE("the order nearest sorts by round trip, with rising priorities") {
+TEST_CASE("nearest-first order sorts by RTT and assigns increasing SRV priorities") {
     auto members = web_servers(3);
     members[1].round_trip = 9ms;
     members[2].round_trip = 1ms;
@@ -233,7 +233,7 @@ TEST_CASE("the order nearest sorts by round trip, with rising priorities") {
     CHECK(zone.ask({"web.service.peerkit", dns_type::srv}).priorities == std::vector<std::uint16_t>{1, 2, 3});
 }
 
-TEST_CASE("an SRV answer that does not fit a datagram is truncated, and whole on a stream") {
+TEST_CASE("a large SRV response is truncated over UDP and complete over TCP") {
     zone_with zone{web_servers(300)};
     reply const plain = zone.ask({"web.service.peerkit", dns_type::srv});
     CHECK(plain.header.is_truncated());
@@ -248,14 +248,14 @@ TEST_CASE("an SRV answer that does not fit a datagram is truncated, and whole on
     CHECK(whole.answers.size() == 300);
 }
 
-TEST_CASE("an answer with no more room than its question only says that it is truncated") {
+TEST_CASE("a response with space for only its question just sets the TC flag") {
     auto const asked = question{"web.service.peerkit", dns_type::a, 1232}.bytes();
-    reply const got = zone_with{web_servers(1)}.send(asked, dns_transport::datagram, asked.size());
-    CHECK(got.header.is_truncated());
-    CHECK(got.header.code() == 0);
+    reply const response = zone_with{web_servers(1)}.send(asked, dns_transport::datagram, asked.size());
+    CHECK(response.header.is_truncated());
+    CHECK(response.header.code() == 0);
 }
 
-TEST_CASE("the zone refuses other domains, transfers, other operations and later versions of EDNS") {
+TEST_CASE("the zone refuses other domains, zone transfers, other opcodes and newer EDNS versions") {
     zone_with zone{web_servers(1)};
     CHECK(zone.ask({"example.org"}).header.code() == refused);
     CHECK(zone.ask({"web.service.notpeerkit"}).header.code() == refused);
@@ -269,22 +269,22 @@ TEST_CASE("the zone refuses other domains, transfers, other operations and later
     CHECK((later.header.flags & wire::dns_header::authoritative_bit) == 0);
 }
 
-TEST_CASE("a question that is cut off gets a format error; a fragment of a header and an answer get nothing") {
+TEST_CASE("a truncated query gets FORMERR, while a partial header or a response is ignored") {
     zone_with zone{web_servers(1)};
     auto const asked = question{"web.service.peerkit"}.bytes();
-    std::array<std::byte, 512> room{};
+    std::array<std::byte, 512> buffer{};
     for (std::size_t size = 0; size < asked.size(); ++size) {
         byte_view const part = byte_view{asked}.first(size);
         if (size < wire::dns_header_size)
-            CHECK(zone.zone.answer(part, dns_transport::datagram, room).empty());
+            CHECK(zone.zone.answer(part, dns_transport::datagram, buffer).empty());
         else
             CHECK(zone.send(part).header.code() == format_error);
     }
     auto const answer = question{.name = "web.service.peerkit", .flags = wire::dns_header::response_bit}.bytes();
-    CHECK(zone.zone.answer(answer, dns_transport::datagram, room).empty());
+    CHECK(zone.zone.answer(answer, dns_transport::datagram, buffer).empty());
 }
 
-TEST_CASE("a zone is not made with options that cannot work") {
+TEST_CASE("creating a zone with invalid options fails") {
     auto const why = [](node::dns_zone_options options) { return node::dns_zone::make(std::move(options), 1).error(); };
     CHECK(why({.domain = "."}) == core_error::empty);
     CHECK(why({.domain = "a..b"}) == wire::wire_error::bad_label);
@@ -298,24 +298,24 @@ TEST_CASE("an answer has all instances that fit the size that the client allows"
     for (unsigned const count : {10U, 100U, 1000U}) {
         zone_with zone{web_servers(count), {.most_addresses = node::all_addresses}};
         for (dns_type const type : {dns_type::a, dns_type::srv}) {
-            reply const got = zone.ask({"web.service.peerkit", type, 65535});
-            CHECK(got.answers.size() == count);
-            CHECK_FALSE(got.header.is_truncated());
+            reply const response = zone.ask({"web.service.peerkit", type, 65535});
+            CHECK(response.answers.size() == count);
+            CHECK_FALSE(response.header.is_truncated());
         }
     }
 }
 
 TEST_CASE("a truncated answer has the same instances each time, and at every node") {
     auto members = web_servers(300);
-    zone_with one{members, {.most_addresses = node::all_addresses}};
+    zone_with zone{members, {.most_addresses = node::all_addresses}};
     std::reverse(members.begin(), members.end());
     zone_with other{members, {.order = node::dns_order::nearest, .most_addresses = node::all_addresses}};
     for (dns_type const type : {dns_type::a, dns_type::srv}) {
         question const asked{"web.service.peerkit", type, 1232};
-        reply const first = one.ask(asked);
+        reply const first = zone.ask(asked);
         CHECK(first.header.is_truncated());
         CHECK(first.size > 1232 - 40);
-        CHECK(one.ask(asked).sorted() == first.sorted());
+        CHECK(zone.ask(asked).sorted() == first.sorted());
         CHECK(other.ask(asked).sorted() == first.sorted());
     }
 }
@@ -328,23 +328,23 @@ TEST_CASE("an SRV answer leaves out a member for which the client would get no a
     CHECK(zone.ask({"web.service.peerkit", dns_type::srv}).answers == texts{"lab2.node.peerkit:8080"});
 }
 
-TEST_CASE("the name server of the zone has the address that the client has asked") {
+TEST_CASE("the zone's name server resolves to the address that received the query") {
     zone_with zone{web_servers(1)};
     zone.client.called = ip_address::v4(10, 0, 0, 53);
-    reply const got = zone.ask({"peerkit", dns_type::ns});
-    CHECK(got.answers == texts{"ns.peerkit"});
-    CHECK(got.additional == texts{"10.0.0.53"});
+    reply const response = zone.ask({"peerkit", dns_type::ns});
+    CHECK(response.answers == texts{"ns.peerkit"});
+    CHECK(response.additional == texts{"10.0.0.53"});
     CHECK(zone.addresses("ns.peerkit") == texts{"10.0.0.53"});
 }
 
-TEST_CASE("an empty answer names the subdomain of its question as the zone") {
+TEST_CASE("a negative response's SOA names the query's subdomain") {
     zone_with zone{web_servers(1)};
     CHECK(zone.ask({"web.service.peerkit", dns_type::aaaa}).soa_name == "service.peerkit");
     CHECK(zone.ask({"other.node.peerkit"}).soa_name == "node.peerkit");
     CHECK(zone.ask({"other.peerkit"}).soa_name == "peerkit");
 }
 
-TEST_CASE("a reverse question gets the name of a member, and is refused for any other address") {
+TEST_CASE("a PTR query returns the member's name, and is refused for other addresses") {
     zone_with zone{web_servers(2)};
     CHECK(zone.ask({"2.0.0.10.in-addr.arpa", dns_type::ptr}).answers == texts{"lab2.node.peerkit"});
     CHECK(zone.ask({"3.0.0.10.in-addr.arpa", dns_type::ptr}).header.code() == refused);

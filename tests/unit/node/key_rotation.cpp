@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of key changes: whom the operator asks for what, when it goes on, and what it reports.
+// Tests of key rotation: the operator's requests, when it advances, and what it reports.
 #include <peerkit/node/key_rotation.hpp>
 
 #include <peerkit/gossip/error.hpp>
@@ -24,10 +24,10 @@ namespace {
 
 constexpr key_ids only_old{1, 1}, old_first{1, 2}, new_first{2, 1}, only_new{2, 2};
 
-node_id number(char digit) { return *node_id::parse(std::string(64, digit)); }
+node_id id_of(char digit) { return *node_id::parse(std::string(64, digit)); }
 
-/// An operator, number 1, and members that answer at once.
-struct changing_cluster {
+/// An operator (member 1) and members that respond immediately.
+struct rotating_cluster {
     struct node {
         key_ids held = only_old;
         std::uint64_t run = 1;
@@ -37,200 +37,201 @@ struct changing_cluster {
         bool stores = true;
         key_status refuses = key_status::done;
     };
-    explicit changing_cluster(std::string const& names, std::uint32_t old_key = 1)
-        : change{{number('1'), old_key, 2, 1min}, {}} {
+    explicit rotating_cluster(std::string const& names, std::uint32_t old_key = 1)
+        : rotation{{id_of('1'), old_key, 2, 1min}, {}} {
         for (char const name : names) nodes[name];
     }
 
-    void look() {
+    void poll() {
         std::vector<key_rotation::member> members;
-        for (auto const& [name, n] : nodes) members.push_back({number(name), n.run, n.alive, n.left});
-        change.see(members, now);
+        for (auto const& [name, n] : nodes) members.push_back({id_of(name), n.run, n.alive, n.left});
+        rotation.see(members, now);
         std::vector<key_rotation::request> requests;
-        change.next(now, requests);
-        for (key_rotation::request const& r : requests) {
-            node& n =
-                std::find_if(nodes.begin(), nodes.end(), [&](auto& one) { return number(one.first) == r.to; })->second;
+        rotation.next(now, requests);
+        for (key_rotation::request const& request : requests) {
+            node& n = std::find_if(nodes.begin(), nodes.end(), [&](auto& item) {
+                          return id_of(item.first) == request.to;
+                      })->second;
             CHECK(n.alive);
             if (!n.answers) {
-                change.on_answer(r.to, fail(gossip::gossip_error::request_timed_out), now);
+                rotation.on_answer(request.to, fail(gossip::gossip_error::request_timed_out), now);
                 continue;
             }
-            key_answer said{n.refuses, n.stores, n.held, {}};
-            if (r.wanted && said.status == key_status::done) {
-                said.status = wire::judge(n.held, {{}, r.held}, *r.wanted);
-                if (said.status == key_status::done) said.held = n.held = *r.wanted;
-                // At no time is there a member that another one does not understand.
+            key_answer response{n.refuses, n.stores, n.held, {}};
+            if (request.wanted && response.status == key_status::done) {
+                response.status = wire::judge(n.held, {{}, request.held}, *request.wanted);
+                if (response.status == key_status::done) response.held = n.held = *request.wanted;
+                // Every pair of cooperating members can decrypt each other's packets at all times.
                 for (auto const& [name, other] : nodes) {
                     if (other.alive && other.answers && other.refuses == key_status::done && n.alive)
                         CHECK((other.held.has(n.held.seals) && n.held.has(other.held.seals)));
                 }
             }
-            change.on_answer(r.to, said, now);
+            rotation.on_answer(request.to, response, now);
         }
     }
-    void go_on(duration most) {
-        for (time_point const end = now + most; now < end && !change.ended(); now += 100ms) look();
+    void run_for(duration limit) {
+        for (time_point const end = now + limit; now < end && !rotation.ended(); now += 100ms) poll();
     }
-    void go_on_to(step which) {
-        while (change.at() < which) go_on(100ms);
+    void run_until(step target) {
+        while (rotation.at() < target) run_for(100ms);
     }
-    outcome of(char name) const {
+    outcome outcome_of(char name) const {
         outcome found{};
-        change.for_each([&](node_id const& id, outcome is) {
-            if (id == number(name)) found = is;
+        rotation.for_each([&](node_id const& id, outcome current) {
+            if (id == id_of(name)) found = current;
         });
         return found;
     }
     bool awaits(char name) const {
         bool found = false;
-        change.for_each_awaited([&](node_id const& id, outcome) { found |= id == number(name); });
+        rotation.for_each_awaited([&](node_id const& id, outcome) { found |= id == id_of(name); });
         return found;
     }
 
     std::map<char, node> nodes;
-    key_rotation change;
+    key_rotation rotation;
     time_point now{};
 };
 
 } // namespace
 
-TEST_CASE("all members have the new key alone within seconds, and understand each other all the time") {
-    changing_cluster c{"12345"};
-    c.go_on(10s);
-    CHECK(c.change.at() == step::done);
+TEST_CASE("all members switch to the new key within seconds and can always decrypt each other's packets") {
+    rotating_cluster c{"12345"};
+    c.run_for(10s);
+    CHECK(c.rotation.at() == step::done);
     for (auto const& [name, n] : c.nodes) {
         CHECK(n.held == only_new);
-        CHECK(c.of(name) == outcome::followed);
+        CHECK(c.outcome_of(name) == outcome::followed);
     }
 }
 
-TEST_CASE("a member that does not answer holds up a step until patience is over") {
-    changing_cluster c{"123"};
-    c.go_on(1s);
+TEST_CASE("an unresponsive member delays one step until the timeout") {
+    rotating_cluster c{"123"};
+    c.run_for(1s);
     c.nodes['3'].answers = false;
-    c.go_on_to(step::opening);
-    c.go_on(59s);
-    CHECK(c.change.at() == step::opening);
+    c.run_until(step::opening);
+    c.run_for(59s);
+    CHECK(c.rotation.at() == step::opening);
     CHECK(c.awaits('3'));
     CHECK_FALSE(c.awaits('2'));
-    c.go_on(10s);
-    CHECK(c.change.at() == step::done); // the next steps do not wait for it again
-    CHECK(c.of('2') == outcome::followed);
-    CHECK(c.of('3') == outcome::unanswered);
+    c.run_for(10s);
+    CHECK(c.rotation.at() == step::done); // the next steps do not wait for it again
+    CHECK(c.outcome_of('2') == outcome::followed);
+    CHECK(c.outcome_of('3') == outcome::unanswered);
 }
 
-TEST_CASE("a member that is away gets the keys when it comes back in time") {
-    changing_cluster c{"123"};
+TEST_CASE("a member that is down gets the new key if it returns in time") {
+    rotating_cluster c{"123"};
     c.nodes['3'].alive = false;
-    c.go_on(50s);
-    CHECK(c.change.at() == step::opening);
+    c.run_for(50s);
+    CHECK(c.rotation.at() == step::opening);
     c.nodes['3'].alive = true;
-    c.go_on(10s);
-    CHECK(c.change.at() == step::done);
-    CHECK(c.of('3') == outcome::followed);
+    c.run_for(10s);
+    CHECK(c.rotation.at() == step::done);
+    CHECK(c.outcome_of('3') == outcome::followed);
 }
 
-TEST_CASE("a member that stays away is reported") {
-    changing_cluster c{"123"};
+TEST_CASE("a member that stays down is reported") {
+    rotating_cluster c{"123"};
     c.nodes['3'].alive = false;
-    c.go_on(5min);
-    CHECK(c.change.at() == step::done);
-    CHECK(c.of('3') == outcome::away);
+    c.run_for(5min);
+    CHECK(c.rotation.at() == step::done);
+    CHECK(c.outcome_of('3') == outcome::away);
     CHECK(c.nodes['3'].held == only_old);
 }
 
 TEST_CASE("a member that had left is waited for like a dead one, and reported if it stays away") {
     for (bool const returns : {true, false}) {
-        changing_cluster c{"123"};
+        rotating_cluster c{"123"};
         c.nodes['3'].alive = false;
         c.nodes['3'].left = true;
-        c.go_on(50s);
-        CHECK(c.change.at() == step::opening);
+        c.run_for(50s);
+        CHECK(c.rotation.at() == step::opening);
         CHECK(c.awaits('3'));
         c.nodes['3'].alive = returns;
-        c.go_on(5min);
-        CHECK(c.change.at() == step::done);
-        CHECK(c.of('3') == (returns ? outcome::followed : outcome::away));
+        c.run_for(5min);
+        CHECK(c.rotation.at() == step::done);
+        CHECK(c.outcome_of('3') == (returns ? outcome::followed : outcome::away));
     }
 }
 
-TEST_CASE("a member that leaves during the change is waited for, and reported") {
-    changing_cluster c{"123"};
-    c.go_on(1s);
+TEST_CASE("a member that leaves during the rotation is waited for and reported") {
+    rotating_cluster c{"123"};
+    c.run_for(1s);
     c.nodes['3'].alive = false;
     c.nodes['3'].left = true;
-    c.go_on(50s);
+    c.run_for(50s);
     CHECK(c.awaits('3'));
-    c.go_on(5min);
-    CHECK(c.of('3') == outcome::away);
+    c.run_for(5min);
+    CHECK(c.outcome_of('3') == outcome::away);
 }
 
-TEST_CASE("a member that was restarted is asked again before the next step") {
-    changing_cluster c{"123"};
+TEST_CASE("a restarted member is queried again before the next step") {
+    rotating_cluster c{"123"};
     c.nodes['2'].answers = c.nodes['3'].stores = false;
-    c.go_on_to(step::opening);
-    c.go_on(5s);
+    c.run_until(step::opening);
+    c.run_for(5s);
     REQUIRE(c.nodes['3'].held == old_first);
-    c.nodes['3'].held = only_old; // it has started with the keys of before
+    c.nodes['3'].held = only_old; // it restarted with its old keys
     ++c.nodes['3'].run;
     c.nodes['2'].answers = true;
-    c.go_on(20s);
-    CHECK(c.change.at() == step::done);
+    c.run_for(20s);
+    CHECK(c.rotation.at() == step::done);
     CHECK(c.nodes['3'].held == only_new);
-    CHECK(c.of('3') == outcome::not_stored);
+    CHECK(c.outcome_of('3') == outcome::not_stored);
 }
 
 TEST_CASE("a member that refuses is reported, and a cluster in which all refuse keeps its key") {
-    changing_cluster c{"123"};
+    rotating_cluster c{"123"};
     c.nodes['3'].refuses = key_status::not_an_operator;
-    c.go_on(5min);
-    CHECK(c.change.at() == step::done);
-    CHECK(c.of('3') == outcome::refused);
+    c.run_for(5min);
+    CHECK(c.rotation.at() == step::done);
+    CHECK(c.outcome_of('3') == outcome::refused);
 
-    changing_cluster all{"123"};
+    rotating_cluster all{"123"};
     all.nodes['2'].refuses = all.nodes['3'].refuses = key_status::not_an_operator;
-    all.go_on(5s);
-    CHECK(all.change.at() == step::nobody_follows);
+    all.run_for(5s);
+    CHECK(all.rotation.at() == step::nobody_follows);
     CHECK(all.nodes['1'].held == only_old);
 }
 
-TEST_CASE("a member with a third key stops the change before anything is altered") {
-    changing_cluster c{"123"};
+TEST_CASE("a member with a third key aborts the rotation before any key changes") {
+    rotating_cluster c{"123"};
     c.nodes['3'].held = {1, 9};
-    c.go_on(10s);
-    CHECK(c.change.at() == step::other_change);
-    CHECK(c.change.third_key().holder == number('3'));
-    CHECK(c.change.third_key().key == 9);
+    c.run_for(10s);
+    CHECK(c.rotation.at() == step::other_change);
+    CHECK(c.rotation.third_key().holder == id_of('3'));
+    CHECK(c.rotation.third_key().key == 9);
     CHECK(c.nodes['2'].held == only_old);
 }
 
-TEST_CASE("a change goes on from whatever an interrupted one has left") {
+TEST_CASE("a rotation resumes from any state that an interrupted one left") {
     for (key_ids const left : {old_first, new_first, only_new}) {
-        changing_cluster c{"1234"};
+        rotating_cluster c{"1234"};
         c.nodes['1'].held = c.nodes['2'].held = new_first;
         c.nodes['3'].held = left;
         c.nodes['4'].held = left == only_new ? new_first : old_first;
-        c.go_on(10s);
-        CHECK(c.change.at() == step::done);
+        c.run_for(10s);
+        CHECK(c.rotation.at() == step::done);
         for (auto const& [name, n] : c.nodes) CHECK(n.held == only_new);
     }
 }
 
-TEST_CASE("an operator that has the new key alone finds that all have followed") {
-    changing_cluster c{"123", 2};
+TEST_CASE("an operator that has only the new key can confirm a finished rotation") {
+    rotating_cluster c{"123", 2};
     for (auto& [name, n] : c.nodes) n.held = only_new;
-    c.go_on(10s);
-    CHECK(c.change.at() == step::done);
-    CHECK(c.of('3') == outcome::followed);
+    c.run_for(10s);
+    CHECK(c.rotation.at() == step::done);
+    CHECK(c.outcome_of('3') == outcome::followed);
 }
 
-TEST_CASE("a member that is not admitted any more plays no part") {
-    changing_cluster c{"123"};
+TEST_CASE("the rotation stops waiting for a member that is removed from the list") {
+    rotating_cluster c{"123"};
     c.nodes['3'].answers = false;
-    c.go_on(20s);
+    c.run_for(20s);
     REQUIRE(c.awaits('3'));
     c.nodes.erase('3');
-    c.go_on(10s);
-    CHECK(c.change.at() == step::done);
+    c.run_for(10s);
+    CHECK(c.rotation.at() == step::done);
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of node::node_core: when it looks for peers, which it contacts, what isolation changes, whom it learns of.
+// Tests of node::node_core: discovery scheduling, contacting candidates, startup and connectivity problems.
 #include <peerkit/node/node_core.hpp>
 
 #include <doctest/doctest.h>
@@ -41,12 +41,12 @@ candidate candidate_at(ip_endpoint const& where) {
     return c;
 }
 
-/// A node of its own, started.
+/// A started node whose peers are scripted.
 struct node_stage : basic_stage<logic> {
     explicit node_stage(gossip::tunables const& t = quiet(), node::discovery_schedule const& d = {})
         : node_stage{node_options(t, d)} {}
     explicit node_stage(logic::options const& o) : basic_stage<logic>{o} { REQUIRE(start()); }
-    void answer(std::vector<candidate> const& found) {
+    void discover(std::vector<candidate> const& found) {
         call([&](auto& n, auto now, auto& out) {
             n.on_candidates(found, now, out);
             return 0;
@@ -89,7 +89,7 @@ struct node_stage : basic_stage<logic> {
             packet.announce(p.record());
         });
     }
-    /// `p` calls and exchanges state: this node has joined.
+    /// Joins the cluster through an inbound state exchange from `p`.
     void join_with(puppet& p) {
         auto const id = accept(p.where);
         REQUIRE(id.has_value());
@@ -101,17 +101,17 @@ struct node_stage : basic_stage<logic> {
         }));
         REQUIRE((*this)->engine().joined());
     }
-    /// Endpoints greeted since `forget`.
-    [[nodiscard]] std::set<ip_endpoint> greeted() const {
+    /// Endpoints that were sent a UDP hello since `forget`.
+    [[nodiscard]] std::set<ip_endpoint> hello_targets() const {
         std::set<ip_endpoint> all;
         for (auto const& d : sent) {
             if (d.find(message_type::hello) != nullptr) all.insert(d.to);
         }
         return all;
     }
-    /// Endpoints dialled or greeted since `forget`.
-    [[nodiscard]] std::set<ip_endpoint> called() const {
-        std::set<ip_endpoint> all = greeted();
+    /// Endpoints contacted over TCP or UDP since `forget`.
+    [[nodiscard]] std::set<ip_endpoint> contacted() const {
+        std::set<ip_endpoint> all = hello_targets();
         for (dialled const& d : dials) all.insert(d.to);
         return all;
     }
@@ -119,7 +119,7 @@ struct node_stage : basic_stage<logic> {
 
 } // namespace
 
-TEST_CASE("discovery begins with the start and is told") {
+TEST_CASE("starting a node runs discovery and emits an event") {
     node_stage s;
     CHECK(s.discoveries == 1);
     REQUIRE(s.count(event_kind::discovery_started) == 1);
@@ -129,7 +129,7 @@ TEST_CASE("discovery begins with the start and is told") {
     CHECK(s->size() == 1);
 }
 
-TEST_CASE("a node that cannot start asks for nothing") {
+TEST_CASE("a node that fails to start schedules nothing") {
     auto o = node_options(quiet());
     o.tunables.fan_out = 0;
     basic_stage<logic> s{o};
@@ -140,7 +140,7 @@ TEST_CASE("a node that cannot start asks for nothing") {
     CHECK(s->next_deadline() == never);
 }
 
-TEST_CASE("while alone discovery is repeated with back-off, found or failed, for ever") {
+TEST_CASE("a node that is alone repeats discovery indefinitely with backoff, whether it succeeds or fails") {
     for (bool const fails : {false, true}) {
         node_stage s;
         std::vector<time_point> runs;
@@ -150,7 +150,7 @@ TEST_CASE("while alone discovery is repeated with back-off, found or failed, for
             if (fails)
                 s.fail_discovery();
             else
-                s.answer({});
+                s.discover({});
             while (s.discoveries == before) REQUIRE(s.advance(100ms));
         }
         duration expected = 1s;
@@ -165,49 +165,49 @@ TEST_CASE("while alone discovery is repeated with back-off, found or failed, for
     }
 }
 
-TEST_CASE("in company discovery goes on at its slow pace") {
+TEST_CASE("a node that has joined keeps running discovery at the long interval") {
     node_stage s;
     puppet& p = s.add(1);
     s.join_with(p);
-    s.answer({});
+    s.discover({});
     s.forget();
     time_point const start = s.now();
     for (int i = 0; i < 10; ++i) {
         std::size_t const before = s.discoveries;
         while (s.discoveries == before) REQUIRE(s.advance(1s));
-        s.answer({});
+        s.discover({});
     }
     CHECK(s.now() - start >= 10 * 48s);
     CHECK(s.now() - start <= 10 * 73s);
     CHECK(s.last(event_kind::discovery_started)->why == cause::scheduled);
 }
 
-TEST_CASE("no second run begins while one is under way") {
+TEST_CASE("discovery runs never overlap") {
     node_stage s;
     s.advance(1h);
     CHECK(s.discoveries == 1);
 }
 
-TEST_CASE("candidates found while alone are greeted at once, and a few are dialled as well") {
+TEST_CASE("a node that is alone sends every candidate a hello and joins a few over TCP") {
     node_stage s;
     std::vector<candidate> found;
     for (std::uint64_t i = 1; i <= 10; ++i) found.push_back(candidate_at(address_of(i)));
     s.forget();
-    s.answer(found);
-    CHECK(s.called().size() == 10);
+    s.discover(found);
+    CHECK(s.contacted().size() == 10);
     CHECK(s.dials.size() == 3);
-    CHECK(s.greeted().size() == 10); // datagrams may pass where streams are refused
+    CHECK(s.hello_targets().size() == 10); // UDP may get through where TCP is blocked
     CHECK(s.last(event_kind::discovery_found)->count == 10);
     CHECK(s->candidate_count() == 10);
-    // Again and again until somebody answers.
+    // The node retries until somebody responds.
     for (int i = 0; i < 5; ++i) {
         s.forget();
         s.advance(18s);
-        CHECK(s.called().size() == 10);
+        CHECK(s.contacted().size() == 10);
     }
 }
 
-TEST_CASE("this node itself and addresses that cannot be called are no candidates") {
+TEST_CASE("the node itself and unusable addresses are not candidates") {
     node_stage s;
     candidate self = candidate_at(node_stage::own_address());
     candidate by_id = candidate_at(address_of(5));
@@ -219,9 +219,9 @@ TEST_CASE("this node itself and addresses that cannot be called are no candidate
     candidate mixed = half;
     static_cast<void>(mixed.addresses.push_back(address_of(7)));
     s.forget();
-    s.answer({self, by_id, half, mixed});
+    s.discover({self, by_id, half, mixed});
     CHECK(s->candidate_count() == 1);
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(7)});
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(7)});
     CHECK(s.last(event_kind::discovery_found)->count == 1);
 }
 
@@ -231,37 +231,37 @@ TEST_CASE("the addresses of a candidate are tried in turn") {
     static_cast<void>(c.addresses.push_back(address_of(2)));
     static_cast<void>(c.addresses.push_back(address_of(3)));
     s.forget();
-    s.answer({c});
+    s.discover({c});
     s.advance(20s);
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(1), address_of(2), address_of(3)});
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(1), address_of(2), address_of(3)});
 }
 
-TEST_CASE("in company candidates that are no members are called a few at a time, members are not") {
+TEST_CASE("a node that has joined contacts non-member candidates a few at a time, and skips members") {
     node_stage s;
     puppet& p = s.add(1);
     s.join_with(p);
-    s.answer({}); // and with that the start is over
+    s.discover({}); // this completes startup
     s.advance(1min);
     REQUIRE(s.discoveries >= 2);
     std::vector<candidate> found{candidate_at(p.where)};
     for (std::uint64_t i = 2; i <= 21; ++i) found.push_back(candidate_at(address_of(i)));
     s.forget();
-    s.answer(found);
-    CHECK(s.called().size() == 3);
+    s.discover(found);
+    CHECK(s.contacted().size() == 3);
     CHECK(s.dials.empty());
     s.advance(5min);
-    CHECK(s.greeted().size() == 20);
-    CHECK(s.greeted().count(p.where) == 0);
+    CHECK(s.hello_targets().size() == 20);
+    CHECK(s.hello_targets().count(p.where) == 0);
     CHECK(s.sent_count(message_type::hello) <= 3 * 76);
 }
 
-TEST_CASE("a greeted node that answers is joined") {
+TEST_CASE("a node joins a candidate that responds to its hello") {
     node_stage s;
     puppet& p = s.add(1);
     s.join_with(p);
     puppet& q = s.add(2);
     s.forget();
-    s.answer({candidate_at(q.where)});
+    s.discover({candidate_at(q.where)});
     REQUIRE(s.sent_count(message_type::hello) == 1);
     std::uint64_t nonce = 0;
     for (auto const& d : s.sent_to(q)) {
@@ -272,21 +272,21 @@ TEST_CASE("a greeted node that answers is joined") {
     CHECK(s.dials[0].to == q.where);
 }
 
-TEST_CASE("a failed run keeps what was found before, a new answer takes its place, the host's own stay") {
+TEST_CASE("candidates survive a failed run and are replaced by a successful one, unless added manually") {
     node_stage s;
     s.contact(address_of(50));
-    s.answer({candidate_at(address_of(1)), candidate_at(address_of(2))});
+    s.discover({candidate_at(address_of(1)), candidate_at(address_of(2))});
     CHECK(s->candidate_count() == 3);
     s.fail_discovery();
     CHECK(s->candidate_count() == 3);
-    s.answer({candidate_at(address_of(3))});
+    s.discover({candidate_at(address_of(3))});
     CHECK(s->candidate_count() == 2);
     s.forget();
     s.advance(12s);
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(3), address_of(50)});
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(3), address_of(50)});
 }
 
-TEST_CASE("a candidate of the host is called at once, kept once, and never if it is this node") {
+TEST_CASE("a manual contact is dialled immediately and stored once, unless it is the node itself") {
     node_stage s;
     s.forget();
     s.contact(address_of(5));
@@ -299,10 +299,10 @@ TEST_CASE("a candidate of the host is called at once, kept once, and never if it
     CHECK(s.dials.empty());
     CHECK(s->candidate_count() == 1);
     s.advance(12s);
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(5)});
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(5)});
 }
 
-TEST_CASE("with no stream left a candidate of the host is greeted instead") {
+TEST_CASE("a manual contact gets a UDP hello when no TCP connection is available") {
     auto t = quiet();
     t.max_streams = 4;
     node_stage s{t};
@@ -310,16 +310,16 @@ TEST_CASE("with no stream left a candidate of the host is greeted instead") {
     s.forget();
     s.contact(address_of(5));
     CHECK(s.dials.empty());
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(5)});
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(5)});
 }
 
-TEST_CASE("candidates are capped, from strategies and from the host, and those dropped are counted") {
+TEST_CASE("the candidate limit covers discovered and manual contacts, and drops are counted") {
     node::discovery_schedule d;
     d.max_candidates = 5;
     node_stage s{quiet(), d};
     std::vector<candidate> found;
     for (std::uint64_t i = 1; i <= 50; ++i) found.push_back(candidate_at(address_of(i)));
-    s.answer(found);
+    s.discover(found);
     CHECK(s->candidate_count() == 5);
     CHECK(s->candidates_dropped() == 45);
     s.contact(address_of(200));
@@ -329,11 +329,11 @@ TEST_CASE("candidates are capped, from strategies and from the host, and those d
     CHECK(s.fault == "");
 }
 
-TEST_CASE("isolation brings discovery forward and calls the candidates at once") {
+TEST_CASE("becoming isolated triggers discovery and contacts the candidates immediately") {
     node_stage s;
     puppet& p = s.add(1);
     s.join_with(p);
-    s.answer({candidate_at(p.where), candidate_at(address_of(9))});
+    s.discover({candidate_at(p.where), candidate_at(address_of(9))});
     s.advance(10s);
     s.forget();
     s.deliver(p, [&](auto& packet) { packet.announce(p.record(2, true)); });
@@ -343,38 +343,38 @@ TEST_CASE("isolation brings discovery forward and calls the candidates at once")
     CHECK_FALSE(s->engine().joined());
     s.forget();
     s.advance(1ms);
-    CHECK(s.called() == std::set<ip_endpoint>{p.where, address_of(9)});
-    // And back to the slow pace with company.
+    CHECK(s.contacted() == std::set<ip_endpoint>{p.where, address_of(9)});
+    // After rejoining, discovery returns to its long interval.
     p.incarnation = 3;
     s.join_with(p);
-    s.answer({});
+    s.discover({});
     s.forget();
     s.advance(45s);
     CHECK(s.discoveries == 0);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a leaving node looks for nobody") {
+TEST_CASE("a leaving node neither runs discovery nor contacts candidates") {
     node_stage s;
     puppet& p = s.add(1);
     s.join_with(p);
-    s.answer({candidate_at(address_of(9))});
+    s.discover({candidate_at(address_of(9))});
     s.call([](auto& n, auto now, auto& out) {
         n.leave(now, out);
         return 0;
     });
     s.forget();
     s.contact(address_of(10));
-    s.answer({candidate_at(address_of(11))});
+    s.discover({candidate_at(address_of(11))});
     s.advance(1h);
-    CHECK(s.called().empty());
+    CHECK(s.contacted().empty());
     CHECK(s.discoveries == 0);
     CHECK(s.count(event_kind::self_left) == 1);
     CHECK_FALSE(s->running());
     CHECK(s->next_deadline() == never);
 }
 
-TEST_CASE("an update goes to the engine, with its errors") {
+TEST_CASE("an update is forwarded to the engine, and its errors are returned") {
     node_stage s;
     description d = description_of(node_stage::own_seed);
     d.version = "5";
@@ -388,7 +388,7 @@ TEST_CASE("an update goes to the engine, with its errors") {
     CHECK(s->incarnation() == 2);
 }
 
-TEST_CASE("numbers of the schedule that contradict each other keep a node from starting") {
+TEST_CASE("an invalid discovery schedule prevents the node from starting") {
     node::discovery_schedule d;
     d.contact_period = 0s;
     basic_stage<logic> s{node_options(quiet(), d)};
@@ -398,11 +398,11 @@ TEST_CASE("numbers of the schedule that contradict each other keep a node from s
     CHECK_FALSE(s->running());
 }
 
-TEST_CASE("no more joins are under way than the schedule allows; others follow as they fail") {
+TEST_CASE("concurrent joins are limited, and a failed join frees its slot") {
     node_stage s;
     std::vector<candidate> found;
     for (std::uint64_t i = 1; i <= 6; ++i) found.push_back(candidate_at(address_of(i)));
-    s.answer(found);
+    s.discover(found);
     REQUIRE(s.dials.size() == 3);
     s.advance(8s);
     CHECK(s.dials.size() == 3);
@@ -412,10 +412,10 @@ TEST_CASE("no more joins are under way than the schedule allows; others follow a
     CHECK(s.dials.size() == 5);
 }
 
-TEST_CASE("what became of the last call can be seen: nothing yet, refused and why, answered by whom") {
+TEST_CASE("a candidate shows whether its last attempt is pending, failed or answered") {
     node_stage s;
     puppet& p = s.add(1);
-    s.answer({candidate_at(p.where)});
+    s.discover({candidate_at(p.where)});
     REQUIRE(s.dials.size() == 1);
     REQUIRE(s.known(p.where) != nullptr);
     CHECK(s.known(p.where)->last.what == call_result::called);
@@ -435,10 +435,10 @@ TEST_CASE("what became of the last call can be seen: nothing yet, refused and wh
     CHECK(s.known(p.where)->unanswered == 0);
 }
 
-TEST_CASE("a join that succeeds is an answer") {
+TEST_CASE("a successful join marks the candidate as having responded") {
     node_stage s;
     puppet& p = s.add(1);
-    s.answer({candidate_at(p.where)});
+    s.discover({candidate_at(p.where)});
     REQUIRE(s.dials.size() == 1);
     s.opened(s.dials[0].id);
     REQUIRE(s.frames.size() == 1);
@@ -452,23 +452,23 @@ TEST_CASE("a join that succeeds is an answer") {
     REQUIRE(s.count(event_kind::joined) == 1);
     CHECK(s.known(p.where)->last.what == call_result::answered);
     CHECK(s.known(p.where)->last.by == p.key());
-    CHECK(s.count(event_kind::peer_found) == 0); // a strategy named it
+    CHECK(s.count(event_kind::peer_found) == 0); // discovery had already found it
 }
 
-TEST_CASE("a stranger's packet is no answer") {
+TEST_CASE("an unauthenticated packet does not count as a candidate's response") {
     node_stage s;
-    s.answer({candidate_at(address_of(5))});
+    s.discover({candidate_at(address_of(5))});
     s.deliver_raw(bytes(100, std::byte{1}), address_of(5));
     CHECK(s.known(address_of(5))->last.what == call_result::called);
 }
 
-TEST_CASE("a candidate that answered under another address than it announces is a member like others") {
+TEST_CASE("a candidate that responds from behind NAT counts as a member until the response expires") {
     node_stage s;
     puppet& p = s.add(1);
     puppet& q = s.add(2);
     s.join_with(p);
     ip_endpoint const mapped{ip_address::v4(192, 0, 2, 9), 4000};
-    s.answer({candidate_at(mapped)});
+    s.discover({candidate_at(mapped)});
     std::uint64_t nonce = 0;
     for (auto const& d : s.sent) {
         if (auto const* m = d.find(message_type::hello); m != nullptr && d.to == mapped) nonce = m->nonce;
@@ -484,12 +484,12 @@ TEST_CASE("a candidate that answered under another address than it announces is 
     CHECK(s.known(mapped)->last.by == q.key());
     s.forget();
     s.advance(80s);
-    CHECK(s.greeted().count(mapped) == 0);
-    s.advance(90s); // it may have moved, and another node may be there that no one else calls
-    CHECK(s.greeted().count(mapped) == 1);
+    CHECK(s.hello_targets().count(mapped) == 0);
+    s.advance(90s); // the member may have moved, and nobody else would contact a new node there
+    CHECK(s.hello_targets().count(mapped) == 1);
 }
 
-TEST_CASE("a peer that nobody had named becomes a candidate, and the host is told how it was found") {
+TEST_CASE("an unlisted peer becomes a candidate, and an event says how it was found") {
     node_stage s;
     puppet& p = s.add(1);
     s.announce(p);
@@ -502,25 +502,25 @@ TEST_CASE("a peer that nobody had named becomes a candidate, and the host is tol
     CHECK(s.known(p.where)->sources == node::provenance_set{provenance::inbound});
     CHECK(s.known(p.where)->display_name() == p.where.address.to_string());
 
-    puppet const told{77};
-    s.deliver(p, [&](auto& packet) { packet.announce(told.record()); });
+    puppet const gossiped{77};
+    s.deliver(p, [&](auto& packet) { packet.announce(gossiped.record()); });
     REQUIRE(s.count(event_kind::peer_found) == 2);
     CHECK(s.last(event_kind::peer_found)->why == cause::announced);
     CHECK(s.last(event_kind::peer_found)->by == p.key());
-    CHECK(s.known(told.where)->sources == node::provenance_set{provenance::gossip});
+    CHECK(s.known(gossiped.where)->sources == node::provenance_set{provenance::gossip});
     CHECK(s->candidate_count() == 2);
-    // Once for each.
+    // Each peer is reported only once.
     p.incarnation = 2;
     s.announce(p);
     CHECK(s.count(event_kind::peer_found) == 2);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a peer that a strategy or the host named is no news") {
+TEST_CASE("a discovered or manually added peer raises no peer_found event") {
     node_stage s;
     puppet& p = s.add(1);
     puppet& q = s.add(2);
-    s.answer({candidate_at(p.where)});
+    s.discover({candidate_at(p.where)});
     s.contact(q.where);
     s.announce(p);
     s.announce(q);
@@ -530,12 +530,12 @@ TEST_CASE("a peer that a strategy or the host named is no news") {
     CHECK(s.lookups.empty());
 }
 
-TEST_CASE("the name of a new peer is looked up in the background and told when it is found") {
+TEST_CASE("a new peer's host name is resolved in the background and reported") {
     node_stage s;
     puppet& p = s.add(1);
     s.announce(p);
     REQUIRE(s.lookups == std::vector{p.where.address});
-    SUBCASE("it has one") {
+    SUBCASE("the lookup succeeds") {
         s.host_name(p.where.address, "db1.example.org.");
         REQUIRE(s.count(event_kind::peer_named) == 1);
         CHECK(s.last(event_kind::peer_named)->subject == p.id());
@@ -544,25 +544,25 @@ TEST_CASE("the name of a new peer is looked up in the background and told when i
         s.host_name(p.where.address, "other.example.org"); // not asked for
         CHECK(s.known(p.where)->display_name() == "db1.example.org");
     }
-    SUBCASE("it has none, and is not asked for again") {
+    SUBCASE("an address without a name is not looked up again") {
         s.host_name(p.where.address, fail(discovery::discovery_error::unresolved));
         s.advance(1h);
         CHECK(s.lookups.size() == 1);
         CHECK(s.known(p.where)->display_name() == p.where.address.to_string());
     }
-    SUBCASE("the name service cannot tell, and is asked again") {
+    SUBCASE("a lookup that timed out is retried") {
         s.host_name(p.where.address, fail(discovery::discovery_error::timed_out));
         s.advance(9min);
         CHECK(s.lookups.size() == 1);
         s.advance(1min);
         CHECK(s.lookups.size() == 2);
     }
-    SUBCASE("the name is none") {
+    SUBCASE("an invalid host name is ignored") {
         s.host_name(p.where.address, "\x1b[31mred");
         CHECK(s.count(event_kind::peer_named) == 0);
         CHECK(s.known(p.where)->display_name() == p.where.address.to_string());
     }
-    SUBCASE("names come too late") {
+    SUBCASE("a late result is ignored") {
         s.advance(35s);
         s.host_name(p.where.address, "late.example.org");
         CHECK(s.count(event_kind::peer_named) == 0);
@@ -570,13 +570,13 @@ TEST_CASE("the name of a new peer is looked up in the background and told when i
     CHECK(s.fault == "");
 }
 
-TEST_CASE("many new peers at once are looked up one by one") {
+TEST_CASE("reverse lookups for a burst of new peers run one at a time") {
     node_stage s;
     puppet& p = s.add(1);
     s.announce(p);
     for (std::uint64_t i = 100; i < 400; ++i) {
-        puppet const told{i};
-        s.deliver(p, [&](auto& packet) { packet.announce(told.record()); });
+        puppet const gossiped{i};
+        s.deliver(p, [&](auto& packet) { packet.announce(gossiped.record()); });
     }
     CHECK(s->alive_count() == 302);
     CHECK(s.lookups.size() == 1);
@@ -590,7 +590,7 @@ TEST_CASE("many new peers at once are looked up one by one") {
     CHECK(s->check_invariants() == 0);
 }
 
-TEST_CASE("names are not looked up where the host does not want it") {
+TEST_CASE("reverse lookups can be disabled") {
     node::discovery_schedule d;
     d.find_names = false;
     node_stage s{quiet(), d};
@@ -599,7 +599,7 @@ TEST_CASE("names are not looked up where the host does not want it") {
     CHECK(s.lookups.empty());
 }
 
-TEST_CASE("a peer known through members only is called by the engine while it is held dead, and here once forgotten") {
+TEST_CASE("a dead peer known only through gossip is left to the engine until its tombstone expires") {
     auto t = quiet();
     t.tombstone_time = 100h;
     node_stage s{t};
@@ -607,7 +607,7 @@ TEST_CASE("a peer known through members only is called by the engine while it is
     puppet& q = s.add(2);
     puppet& r = s.add(3);
     s.join_with(p);
-    s.answer({});
+    s.discover({});
     s.announce(q);
     s.announce(r);
     s.accuse(p, message_type::dead, r, 1);
@@ -617,16 +617,16 @@ TEST_CASE("a peer known through members only is called by the engine while it is
     s.forget();
     s.advance(10min);
     for (auto const& d : s.sent_to(q)) {
-        // What the engine sends says that it is held dead, so that it can refute.
+        // The engine's packets tell the peer that it was declared dead, so that it can refute.
         CHECK(d.find(message_type::dead, q.key()) != nullptr);
     }
-    // A strategy that names it wants it called, whatever is held of it.
-    s.answer({candidate_at(q.where)});
+    // A peer that discovery lists is contacted even while it is considered dead.
+    s.discover({candidate_at(q.where)});
     s.forget();
     s.advance(3min);
-    CHECK(s.greeted().count(q.where) == 1);
-    // The other one is called here when its tombstone has expired.
-    CHECK(s.greeted().count(r.where) == 0);
+    CHECK(s.hello_targets().count(q.where) == 1);
+    // The other peer is contacted only after its tombstone has expired.
+    CHECK(s.hello_targets().count(r.where) == 0);
     s.advance(110h);
     REQUIRE(s.state_of(r) == std::nullopt);
     s.forget();
@@ -637,7 +637,7 @@ TEST_CASE("a peer known through members only is called by the engine while it is
     CHECK(calls <= 7);
 }
 
-TEST_CASE("who said goodbye and was known through members only is no candidate any more") {
+TEST_CASE("a peer known only through gossip stops being a candidate when it leaves") {
     node_stage s;
     puppet& p = s.add(1);
     puppet& q = s.add(2);
@@ -649,7 +649,7 @@ TEST_CASE("who said goodbye and was known through members only is no candidate a
     CHECK(s.known(q.where) == nullptr);
 }
 
-TEST_CASE("a peer that announces other addresses is a candidate there") {
+TEST_CASE("a candidate follows its peer's new addresses") {
     node_stage s;
     puppet& p = s.add(1);
     s.announce(p);
@@ -663,51 +663,51 @@ TEST_CASE("a peer that announces other addresses is a candidate there") {
     CHECK(s.count(event_kind::peer_found) == 1);
 }
 
-TEST_CASE("what else is this node, and what the host rules out, is no candidate") {
+TEST_CASE("the machine's own addresses and those that the dial rule forbids are not candidates") {
     auto o = node_options(quiet());
     o.own.addresses = {ip_address::v4(192, 168, 1, 7)};
     o.own.host_names = {"me.example.org"};
-    o.may_dial = [](ip_endpoint const& there, provenance) { return there.address != address_of(8).address; };
+    o.may_dial = [](ip_endpoint const& endpoint, provenance) { return endpoint.address != address_of(8).address; };
     node_stage s{o};
     candidate named = candidate_at(address_of(5));
     named.name = named.name.cut("me.example.org");
-    s.answer({candidate_at({ip_address::v4(192, 168, 1, 7), 9000}), named, candidate_at(address_of(8)),
-              candidate_at(address_of(9))});
+    s.discover({candidate_at({ip_address::v4(192, 168, 1, 7), 9000}), named, candidate_at(address_of(8)),
+                candidate_at(address_of(9))});
     CHECK(s->candidate_count() == 2);
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(5), address_of(9)}); // a name proves nothing
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(5), address_of(9)}); // a name proves nothing
     CHECK(s->candidates().dropped(drop_reason::own_address) == 1);
     CHECK(s->candidates().dropped(drop_reason::ruled_out) == 1);
     s.forget();
     s.contact(address_of(8));
-    CHECK(s.called().empty());
+    CHECK(s.contacted().empty());
 }
 
-TEST_CASE("an address that this node announces from now on is its own") {
+TEST_CASE("an address that the node starts to announce is not a candidate") {
     node_stage s;
     description d = description_of(node_stage::own_seed);
     d.addresses.push_back({address_of(60).address, 0, address_kind::global});
     REQUIRE(s.call([&](auto& n, auto now, auto& out) { return n.update(d, now, out); }).has_value());
-    s.answer({candidate_at(address_of(60))});
+    s.discover({candidate_at(address_of(60))});
     CHECK(s->candidate_count() == 0);
 }
 
-TEST_CASE("a hint brings discovery forward, once a second at most") {
+TEST_CASE("a hint triggers discovery, at most once per second") {
     node_stage s;
     puppet& p = s.add(1);
     s.join_with(p);
-    s.answer({});
+    s.discover({});
     s.advance(10s);
     s.forget();
     s.hint();
     CHECK(s.discoveries == 1);
-    s.hint(); // while it runs: once more
-    s.answer({});
+    s.hint(); // during a run, so it schedules another
+    s.discover({});
     CHECK(s.discoveries == 1);
     for (int i = 0; i < 100; ++i) {
         s.hint();
         std::size_t const before = s.discoveries;
         s.advance(100ms);
-        if (s.discoveries != before) s.answer({});
+        if (s.discoveries != before) s.discover({});
     }
     CHECK(s.discoveries <= 12);
     CHECK(s.discoveries >= 9);
@@ -716,46 +716,46 @@ TEST_CASE("a hint brings discovery forward, once a second at most") {
     CHECK(s.discoveries <= 1);
 }
 
-TEST_CASE("a short time to live brings the next run forward") {
+TEST_CASE("a short TTL brings the next discovery run forward") {
     node_stage s;
     puppet& p = s.add(1);
     s.join_with(p);
     candidate c = candidate_at(p.where);
     c.time_to_live = 10s;
-    s.answer({c});
+    s.discover({c});
     s.forget();
     s.advance(13s);
     CHECK(s.discoveries == 1);
 }
 
-TEST_CASE("candidates can be walked through") {
+TEST_CASE("for_each_candidate visits every candidate") {
     node_stage s;
-    s.answer({candidate_at(address_of(1)), candidate_at(address_of(2))});
+    s.discover({candidate_at(address_of(1)), candidate_at(address_of(2))});
     std::set<std::string> names;
     s->for_each_candidate([&](known_candidate const& c) { names.insert(c.display_name()); });
     CHECK(names == std::set<std::string>{"10.0.0.1", "10.0.0.2"});
 }
 
-TEST_CASE("a dead peer that strategies no longer name is left to the engine that remembers it") {
+TEST_CASE("a dead peer that discovery no longer lists is left to the engine") {
     node_stage s;
     puppet& p = s.add(1);
     puppet& q = s.add(2);
     s.join_with(p);
-    s.answer({candidate_at(q.where)});
+    s.discover({candidate_at(q.where)});
     s.announce(q);
     s.accuse(p, message_type::dead, q, 1);
     s.forget();
     s.advance(5min);
-    CHECK(s.greeted().count(q.where) == 1);
-    s.answer({});
+    CHECK(s.hello_targets().count(q.where) == 1);
+    s.discover({});
     REQUIRE(s.known(q.where) != nullptr);
     CHECK_FALSE(s.known(q.where)->sought());
     s.forget();
     s.advance(10min);
-    CHECK(s.greeted().count(q.where) == 0);
+    CHECK(s.hello_targets().count(q.where) == 0);
 }
 
-// ---- The start: see also start_order, fallback_order and recollection.
+// ---- Startup. See also the tests of start_order, fallback_order and recollection.
 
 namespace {
 
@@ -766,8 +766,8 @@ logic::options options_with(std::vector<node::remembered_peer> peers, bool has_s
     o.has_store = has_store;
     return o;
 }
-/// The events of the start so far, in order.
-std::vector<event_kind> start_events(node_stage const& s) {
+/// The startup events so far, in order.
+std::vector<event_kind> startup_events(node_stage const& s) {
     std::vector<event_kind> all;
     for (auto const& e : s.events) {
         if (e.kind == event_kind::discovery_started || e.kind == event_kind::discovery_found ||
@@ -776,7 +776,7 @@ std::vector<event_kind> start_events(node_stage const& s) {
     }
     return all;
 }
-void kept(node_stage& s) {
+void finish_persist(node_stage& s) {
     s.call([](auto& n, auto now, auto& out) {
         n.on_kept(now, out);
         return 0;
@@ -785,21 +785,21 @@ void kept(node_stage& s) {
 
 } // namespace
 
-TEST_CASE("a node asks discovery, recalls its peers, listens and then calls everybody it knows, in that order") {
+TEST_CASE("startup runs discovery, loads remembered peers, listens and then contacts every known peer") {
     puppet const old{1}, found{2};
     node_stage s{options_with({remembered(old)})};
     CHECK(s.discoveries == 1);
     CHECK(s.listens == 0);
     s.advance(500ms);
-    CHECK(s.called().empty());
+    CHECK(s.contacted().empty());
     CHECK_FALSE(s->listening());
-    s.answer({candidate_at(found.where)});
+    s.discover({candidate_at(found.where)});
     CHECK(s.listens == 1);
     CHECK(s->listening());
-    CHECK(s.called() == std::set<ip_endpoint>{old.where, found.where});
+    CHECK(s.contacted() == std::set<ip_endpoint>{old.where, found.where});
     CHECK(s->starting() == node::start_step::done);
-    CHECK(start_events(s) == std::vector{event_kind::discovery_started, event_kind::discovery_found,
-                                         event_kind::peers_recalled, event_kind::listening, event_kind::announced});
+    CHECK(startup_events(s) == std::vector{event_kind::discovery_started, event_kind::discovery_found,
+                                           event_kind::peers_recalled, event_kind::listening, event_kind::announced});
     CHECK(s.events.back().count == 2);
     known_candidate const* const entry = s.known(old.where);
     REQUIRE(entry != nullptr);
@@ -808,53 +808,53 @@ TEST_CASE("a node asks discovery, recalls its peers, listens and then calls ever
     CHECK(entry->name == "n1");
 }
 
-TEST_CASE("a discovery that fails, or says nothing for a second, leaves the node with what it remembers") {
+TEST_CASE("startup falls back on remembered peers if discovery fails or takes over a second") {
     puppet const old{1};
     bool fails = false;
     SUBCASE("fails") { fails = true; }
-    SUBCASE("says nothing") {}
+    SUBCASE("times out") {}
     node_stage s{options_with({remembered(old)})};
     if (fails)
         s.fail_discovery();
     else
         s.advance(1s);
     CHECK(s.listens == 1);
-    CHECK(s.called() == std::set<ip_endpoint>{old.where});
-    auto const told =
+    CHECK(s.contacted() == std::set<ip_endpoint>{old.where});
+    auto const listening =
         std::find_if(s.events.begin(), s.events.end(), [](auto const& e) { return e.kind == event_kind::listening; });
-    REQUIRE(told != s.events.end());
-    CHECK(told->what.has_value() == !fails);
-    if (!fails) CHECK(*told->what == discovery::discovery_error::timed_out);
+    REQUIRE(listening != s.events.end());
+    CHECK(listening->what.has_value() == !fails);
+    if (!fails) CHECK(*listening->what == discovery::discovery_error::timed_out);
 }
 
-TEST_CASE("with a store nothing is sent and nothing taken before the incarnation of this life is kept") {
+TEST_CASE("a node with a store neither sends nor listens until its incarnation is persisted") {
     puppet const old{1};
     node_stage s{options_with({remembered(old)}, true)};
     CHECK(s.persisted.size() == 1);
-    s.answer({candidate_at(address_of(2))});
+    s.discover({candidate_at(address_of(2))});
     s.contact(address_of(3));
     s.advance(2s);
-    CHECK(s.called().empty());
+    CHECK(s.contacted().empty());
     CHECK(s.sent.empty());
     CHECK(s.listens == 0);
-    kept(s);
+    finish_persist(s);
     CHECK(s.listens == 1);
-    CHECK(s.called() == std::set<ip_endpoint>{old.where, address_of(2), address_of(3)});
+    CHECK(s.contacted() == std::set<ip_endpoint>{old.where, address_of(2), address_of(3)});
 }
 
 TEST_CASE("a store that hangs delays the start by five seconds and no more") {
     node_stage s{options_with({}, true)};
-    s.answer({candidate_at(address_of(2))});
+    s.discover({candidate_at(address_of(2))});
     s.advance(node::start_order::store_patience - 1ms);
-    CHECK(s.called().empty());
+    CHECK(s.contacted().empty());
     s.advance(1ms);
     CHECK(s.listens == 1);
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(2)});
-    kept(s); // too late to matter
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(2)});
+    finish_persist(s); // too late to matter
     CHECK(s.listens == 1);
 }
 
-TEST_CASE("everybody remembered is told although the first of them has already let the node in") {
+TEST_CASE("startup contacts every remembered peer, even after the node has joined") {
     std::vector<puppet> old;
     std::vector<node::remembered_peer> peers;
     for (std::uint64_t i = 1; i <= 60; ++i) {
@@ -862,18 +862,18 @@ TEST_CASE("everybody remembered is told although the first of them has already l
         peers.push_back(remembered(old.back()));
     }
     node_stage s{options_with(peers)};
-    s.answer({});
-    CHECK(s->starting() == node::start_step::announcing); // more than may be called at once
+    s.discover({});
+    CHECK(s->starting() == node::start_step::announcing); // the rate limit defers some of them
     puppet& first = s.add(1);
     s.join_with(first);
     s.advance(3s);
     CHECK(s->starting() == node::start_step::done);
-    CHECK(s.called().size() >= 59);
+    CHECK(s.contacted().size() >= 59);
 }
 
-TEST_CASE("what is remembered of a peer ends with its own word: a new announcement, or a goodbye") {
+TEST_CASE("a peer's new announcement or graceful leave supersedes its remembered record") {
     node_stage s{options_with({remembered(puppet{1}), remembered(puppet{2})})};
-    s.answer({});
+    s.discover({});
     puppet& p = s.add_member(1, 7);
     known_candidate const* entry = (*s).candidates().find(p.id());
     REQUIRE(entry != nullptr);
@@ -881,58 +881,58 @@ TEST_CASE("what is remembered of a peer ends with its own word: a new announceme
     puppet& q = s.add_member(2, 7);
     s.deliver(q, [&](auto& packet) { packet.announce(q.record(8, true)); });
     CHECK((*s).candidates().find(q.id()) == nullptr);
-    // ... in this life: the next one begins with both.
+    // Both are still remembered for the next restart.
     CHECK(s->recollect(s.now(), 5'000).size() == 2);
 }
 
-TEST_CASE("a node that reaches no peer contacts the ports that were announced for gossip, and no others") {
+TEST_CASE("by default, a node that is alone contacts only announced gossip ports") {
     puppet old{1};
     old.self.api_port = 8080;
     old.self.services = {{"sql", 5432, ""}};
     node_stage s{options_with({remembered(old)})};
-    s.answer({});
+    s.discover({});
     s.advance(1h);
-    CHECK(s.called() == std::set<ip_endpoint>{old.where});
+    CHECK(s.contacted() == std::set<ip_endpoint>{old.where});
 }
 
-TEST_CASE("if asked to, a node looks for a silent peer at the ports of its services and beside its own") {
+TEST_CASE("with search_ports, a node tries a silent peer's service ports and neighbouring ports") {
     puppet old{1};
     old.self.api_port = 8080;
     logic::options o = options_with({remembered(old)});
     o.discovery.search_ports = true;
     node_stage s{o};
-    s.answer({});
+    s.discover({});
     s.advance(5min);
-    auto const called = s.called();
+    auto const called = s.contacted();
     for (std::uint16_t const port : std::initializer_list<std::uint16_t>{9000, 8080, 9001, 8999, 9002, 8998})
         CHECK(called.count({old.where.address, port}) == 1);
     CHECK(called.size() == 6);
 }
 
-TEST_CASE("a guess that the host rules out is not called") {
+TEST_CASE("the dial rule also applies to guessed ports") {
     puppet const old{1};
     logic::options o = options_with({remembered(old)});
     o.discovery.search_ports = true;
-    o.may_dial = [&](ip_endpoint const& there, provenance) { return there == old.where; };
+    o.may_dial = [&](ip_endpoint const& endpoint, provenance) { return endpoint == old.where; };
     node_stage s{o};
-    s.answer({});
+    s.discover({});
     s.advance(5min);
-    CHECK(s.called() == std::set<ip_endpoint>{old.where});
+    CHECK(s.contacted() == std::set<ip_endpoint>{old.where});
 }
 
-TEST_CASE("a damaged memory is left out, and so is this node itself") {
+TEST_CASE("corrupt remembered records and the node's own record are skipped") {
     node::remembered_peer broken = remembered(puppet{1});
     broken.record.resize(10);
     node::remembered_peer const self = remembered(puppet{node_stage::own_seed});
     node_stage s{options_with({broken, self, remembered(puppet{2})})};
-    s.answer({});
+    s.discover({});
     CHECK(s->candidate_count() == 1);
-    CHECK(s.called() == std::set<ip_endpoint>{address_of(2)});
+    CHECK(s.contacted() == std::set<ip_endpoint>{address_of(2)});
 }
 
 namespace {
 
-std::vector<node::trouble> troubles_of(node_stage& s) {
+std::vector<node::trouble> problems_of(node_stage& s) {
     std::vector<node::trouble> all;
     s->for_each_trouble(s.now(), [&](node::trouble const& t) { all.push_back(t); });
     return all;
@@ -940,97 +940,97 @@ std::vector<node::trouble> troubles_of(node_stage& s) {
 
 } // namespace
 
-TEST_CASE("a named peer that refuses this node's first frame is a lasting trouble until it is reached") {
+TEST_CASE("a listed peer that rejects the first frame is a persistent problem until it is reached") {
     node_stage s;
     puppet& p = s.add(1);
-    s.answer({candidate_at(p.where)});
+    s.discover({candidate_at(p.where)});
     REQUIRE(s.dials.size() == 1);
-    CHECK(troubles_of(s).empty());
+    CHECK(problems_of(s).empty());
     s.closed(s.dials[0].id, error{gossip::contact_error::closed_unanswered});
-    auto const found = troubles_of(s);
+    auto const found = problems_of(s);
     REQUIRE(found.size() == 1);
     CHECK(found[0].where == p.where);
     CHECK(found[0].why == gossip::contact_error::closed_unanswered);
     CHECK(found[0].lasting);
     CHECK(s->last_trouble() == s.now());
     s.answer_hello(p);
-    CHECK(troubles_of(s).empty());
+    CHECK(problems_of(s).empty());
 }
 
-TEST_CASE("a peer that does not run yet is a trouble that waiting mends") {
+TEST_CASE("a peer that has not started yet is a transient problem") {
     node_stage s;
-    s.answer({candidate_at(address_of(1))});
+    s.discover({candidate_at(address_of(1))});
     REQUIRE(s.dials.size() == 1);
     s.closed(s.dials[0].id, error{gossip_error::stream_refused});
-    REQUIRE(troubles_of(s).size() == 1);
-    CHECK_FALSE(troubles_of(s)[0].lasting);
+    REQUIRE(problems_of(s).size() == 1);
+    CHECK_FALSE(problems_of(s)[0].lasting);
     CHECK(s->last_trouble() == time_point{}); // not worth a warning yet
 }
 
 TEST_CASE("an unreachable peer stops being a problem once it is removed from the list") {
     node_stage s;
-    s.answer({candidate_at(address_of(1)), candidate_at(address_of(2))});
+    s.discover({candidate_at(address_of(1)), candidate_at(address_of(2))});
     REQUIRE(s.dials.size() == 2);
     s.closed(s.dials[0].id, error{gossip_error::stream_timed_out});
     s.closed(s.dials[1].id, error{gossip_error::stream_timed_out});
-    REQUIRE(troubles_of(s).size() == 2);
+    REQUIRE(problems_of(s).size() == 2);
     s.advance(1s);
-    s.answer({candidate_at(address_of(2))});
-    REQUIRE(troubles_of(s).size() == 1);
-    CHECK(troubles_of(s)[0].where == address_of(2));
+    s.discover({candidate_at(address_of(2))});
+    REQUIRE(problems_of(s).size() == 1);
+    CHECK(problems_of(s)[0].where == address_of(2));
 }
 
-TEST_CASE("a machine of a tailnet that belongs to another network is no trouble") {
+TEST_CASE("a tailnet machine on another network is not a problem") {
     node_stage s;
     candidate c = candidate_at(address_of(1));
     c.source = provenance::tailscale;
-    s.answer({c});
+    s.discover({c});
     REQUIRE(s.dials.size() == 1);
     s.closed(s.dials[0].id, error{gossip::contact_error::closed_unanswered});
-    CHECK(troubles_of(s).empty());
+    CHECK(problems_of(s).empty());
 }
 
-TEST_CASE("packets of a named peer tell whether its network key or its network name differs") {
+TEST_CASE("a listed peer's packets reveal that it closed the connection over a different network key") {
     node_stage s;
     puppet& p = s.add(1);
     p.keys.sealing = crypto::fake_sealing{8};
-    s.answer({candidate_at(p.where)});
+    s.discover({candidate_at(p.where)});
     REQUIRE(s.dials.size() == 1);
     s.deliver(p, [](auto& packet) { packet.ping(1, 1); });
     s.closed(s.dials[0].id, error{gossip::contact_error::closed_unanswered});
-    REQUIRE(troubles_of(s).size() == 1);
-    CHECK(troubles_of(s)[0].why == gossip::contact_error::other_network_key);
-    CHECK(troubles_of(s)[0].lasting);
+    REQUIRE(problems_of(s).size() == 1);
+    CHECK(problems_of(s)[0].why == gossip::contact_error::other_network_key);
+    CHECK(problems_of(s)[0].lasting);
     REQUIRE(s.known(p.where)->last.why);
     CHECK(*s.known(p.where)->last.why == gossip::contact_error::other_network_key);
 }
 
-TEST_CASE("packets of another network are no lasting trouble, whatever address they come from") {
+TEST_CASE("packets from another network never cause a persistent problem, even from a listed address") {
     node_stage s;
     puppet& p = s.add(1);
     p.keys.sealing = crypto::fake_sealing{8};
-    s.answer({candidate_at(p.where)});
+    s.discover({candidate_at(p.where)});
     s.deliver(p, [](auto& packet) { packet.ping(1, 1); });
-    REQUIRE(troubles_of(s).size() == 1);
-    CHECK(troubles_of(s)[0].why == gossip::contact_error::other_network_key);
-    CHECK_FALSE(troubles_of(s)[0].lasting);
+    REQUIRE(problems_of(s).size() == 1);
+    CHECK(problems_of(s)[0].why == gossip::contact_error::other_network_key);
+    CHECK_FALSE(problems_of(s)[0].lasting);
 }
 
-TEST_CASE("another network key is no trouble any more when a member comes up at that address") {
+TEST_CASE("a network key problem clears when a member comes up at that address") {
     node_stage s;
     puppet& p = s.add(1);
     auto const right = std::exchange(p.keys.sealing, crypto::fake_sealing{8});
     s.deliver(p, [](auto& packet) { packet.ping(1, 1); });
-    REQUIRE(troubles_of(s).size() == 1);
+    REQUIRE(problems_of(s).size() == 1);
     p.keys.sealing = right;
     s.announce(p);
-    CHECK(troubles_of(s).empty());
+    CHECK(problems_of(s).empty());
 }
 
-TEST_CASE("an address that led to the node itself is no trouble, and is tried again in case it moves") {
+TEST_CASE("an address that leads back to the node is not a problem, and is retried in case it moves") {
     node_stage s;
     ip_endpoint const alias{ip_address::v4(10, 77, 0, 1), 9000};
-    s.answer({candidate_at(alias)});
+    s.discover({candidate_at(alias)});
     REQUIRE(s.dials.size() == 1);
     s.opened(s.dials[0].id);
     REQUIRE(s.frames.size() == 1);
@@ -1041,31 +1041,31 @@ TEST_CASE("an address that led to the node itself is no trouble, and is tried ag
     s.frame(s.dials[0].id, s.frames[1].frame);
     REQUIRE(s.count(event_kind::join_failed) == 1);
     CHECK(*s.last(event_kind::join_failed)->what == gossip::contact_error::is_this_node);
-    CHECK(troubles_of(s).empty());
+    CHECK(problems_of(s).empty());
     CHECK(s->explain_discovery(s.now()).candidates.at(0).why == gossip::contact_error::is_this_node);
     s.forget();
     s.advance(2s);
-    CHECK(s.called() == std::set<ip_endpoint>{alias});
+    CHECK(s.contacted() == std::set<ip_endpoint>{alias});
 }
 
 TEST_CASE("a banned member is not contacted, even if a strategy names it, until it is unbanned") {
     node_stage s;
     puppet &p = s.add(1), &q = s.add(2), &r = s.add(3);
     s.join_with(p);
-    s.answer({candidate_at(q.where)});
+    s.discover({candidate_at(q.where)});
     s.announce(q);
     s.announce(r);
     REQUIRE(s->candidate_count() == 3);
-    for (puppet const* one : {&q, &r})
-        REQUIRE(s.call([&](auto& n, auto now, auto& out) { return n.ban(one->id(), now, out); }));
-    CHECK(s.known(r.where) == nullptr); // only members named it
+    for (puppet const* peer : {&q, &r})
+        REQUIRE(s.call([&](auto& n, auto now, auto& out) { return n.ban(peer->id(), now, out); }));
+    CHECK(s.known(r.where) == nullptr); // it was known only through gossip
     s.forget();
     s.advance(10min);
     CHECK(s.sent_to(q).empty());
     CHECK(s.sent_to(r).empty());
     REQUIRE(s.call([&](auto& n, auto now, auto& out) { return n.unban(q.id(), now, out); }));
     s.advance(1min);
-    CHECK(s.greeted().count(q.where) == 1);
+    CHECK(s.hello_targets().count(q.where) == 1);
 }
 
 TEST_CASE("a remembered peer that is not admitted is not contacted after a restart") {
@@ -1080,15 +1080,15 @@ TEST_CASE("a remembered peer that is not admitted is not contacted after a resta
         n.on_kept(now, out);
         return 0;
     });
-    s.answer({});
+    s.discover({});
     s.advance(1min);
-    auto const greeted = s.greeted(); // nearby ports as well
-    CHECK(greeted.contains(address_of(2)));
-    CHECK(std::none_of(greeted.begin(), greeted.end(),
-                       [](ip_endpoint const& there) { return there.address == address_of(1).address; }));
+    auto const hello_targets = s.hello_targets(); // nearby ports as well
+    CHECK(hello_targets.contains(address_of(2)));
+    CHECK(std::none_of(hello_targets.begin(), hello_targets.end(),
+                       [](ip_endpoint const& endpoint) { return endpoint.address == address_of(1).address; }));
 }
 
-TEST_CASE("a node that is started again still knows which identities were revoked") {
+TEST_CASE("revocations survive a restart") {
     puppet stolen{1};
     auto const revocation = crypto::sign_revocation(stolen.identity, stolen.keys.network);
     REQUIRE(revocation.has_value());
@@ -1098,7 +1098,7 @@ TEST_CASE("a node that is started again still knows which identities were revoke
     CHECK(s.state_of(stolen) == member_state::left);
 }
 
-TEST_CASE("two machines with one address are a trouble that names both, and a node that was replaced is none") {
+TEST_CASE("two machines sharing an address are reported by name, but a replaced node is not") {
     node_stage s;
     puppet& first = s.add_member(1);
     puppet& second = s.add(2);
@@ -1108,12 +1108,12 @@ TEST_CASE("two machines with one address are a trouble that names both, and a no
     SUBCASE("both are there") {}
     SUBCASE("replaced") { replaced = true; }
     for (int i = 0; i < 4; ++i) {
-        s.deliver_raw(second.call({}), second.where); // what it is answered reaches the first one
+        s.deliver_raw(second.call({}), second.where); // the reply goes to the first machine
         s.sleep(2s);
         if (!replaced) s.deliver(first, [&](auto& packet) { packet.ping(1, first.incarnation); });
         s.sleep(2s);
     }
-    auto const found = troubles_of(s);
+    auto const found = problems_of(s);
     REQUIRE(found.size() == (replaced ? 0 : 1));
     if (replaced) return;
     CHECK(found[0].where == first.where);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The host's rule about addresses, as candidates and members are measured by it.
+// Applies the host's dial rule to the addresses of both candidates and members.
 #ifndef PEERKIT_NODE_DETAIL_ADDRESS_RULE_HPP
 #define PEERKIT_NODE_DETAIL_ADDRESS_RULE_HPP
 
@@ -8,41 +8,54 @@
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/node/candidate_gate.hpp>
 
-#include <algorithm>
 #include <cstddef>
 #include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace node {
+namespace node::detail {
 
-/// One `dial_rule` for all addresses, wherever they come from. A member may be contacted where the rule allows an
-/// address that members tell of (`provenance::gossip`), and where it has allowed a candidate: a rule that admits listed
-/// addresses only also admits the members that are found there. Not thread safe.
+/// Wraps a `dial_rule`, whose verdict may depend on where an address came from. A member's address is allowed if the
+/// rule accepts it with `provenance::gossip`, or has accepted it for a candidate. A rule that admits only a static list
+/// therefore also admits the members found at those addresses. Not thread safe.
 class address_rule {
 public:
-    /// Addresses of candidates that are remembered. Further ones take the place of the oldest.
-    static constexpr std::size_t most = 1024;
+    /// How many allowed candidate addresses are remembered. A new one replaces the oldest.
+    static constexpr std::size_t capacity = 1024;
 
     explicit address_rule(dial_rule rule) : rule_{std::move(rule)} {}
 
-    [[nodiscard]] PEERKIT_DECL bool allows_candidate(ip_endpoint const& there, discovery::provenance from);
-    [[nodiscard]] PEERKIT_DECL bool allows_member(ip_endpoint const& there) const;
-    /// Whether a candidate's address was allowed since the last call that members' addresses may have been refused for.
-    [[nodiscard]] bool take_news() noexcept { return std::exchange(news_, false); }
+    [[nodiscard]] bool allows_candidate(ip_endpoint const& endpoint, discovery::provenance source) {
+        if (!rule_(endpoint, source)) return false;
+        if (source == discovery::provenance::gossip || was_allowed(endpoint)) return true;
+        if (allowed_.size() < capacity)
+            allowed_.push_back(endpoint);
+        else
+            allowed_[oldest_++ % capacity] = endpoint;
+        has_changed_ = true;
+        return true;
+    }
+    [[nodiscard]] bool allows_member(ip_endpoint const& endpoint) const {
+        return was_allowed(endpoint) || rule_(endpoint, discovery::provenance::gossip);
+    }
+    /// Whether an address has been allowed since the last call. If so, refused member addresses need rechecking.
+    [[nodiscard]] bool take_changed() noexcept { return std::exchange(has_changed_, false); }
 
 private:
+    [[nodiscard]] bool was_allowed(ip_endpoint const& endpoint) const noexcept {
+        for (ip_endpoint const& allowed : allowed_) {
+            if (allowed == endpoint) return true;
+        }
+        return false;
+    }
+
     dial_rule rule_;
     std::vector<ip_endpoint> allowed_;
-    std::size_t next_ = 0;
-    bool news_ = false;
+    std::size_t oldest_ = 0;
+    bool has_changed_ = false;
 };
 
-} // namespace node
+} // namespace node::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/address_rule.ipp>
-#endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Remembers how discovery runs went, and decides which notices are new.
+// Tracks the outcome of discovery runs, and deduplicates their log messages.
 #ifndef PEERKIT_NODE_DETAIL_DISCOVERY_LOG_HPP
 #define PEERKIT_NODE_DETAIL_DISCOVERY_LOG_HPP
 
@@ -30,29 +30,29 @@ public:
     PEERKIT_DECL void begin_run(time_point now);
     PEERKIT_DECL void end_run(discovery::any_strategy& strategy,
                               result<std::vector<discovery::candidate>> const& answer, time_point now);
-    /// Records a strategy's notice. Returns false if this run or the previous one has had the same notice.
+    /// Records a strategy's log message. Returns false if it has already appeared in this run or the previous one.
     [[nodiscard]] PEERKIT_DECL bool add(discovery::notice const& notice);
     /// Fills in the sources and warnings. A source that is running again keeps its previous outcome.
     PEERKIT_DECL void complete(discovery_report& report, discovery::any_strategy& strategy) const;
 
     /// Returns true, at most once per `quiet_time`, if the node has been alone long enough to call `new_findings`.
     [[nodiscard]] PEERKIT_DECL bool is_explanation_due(bool alone, time_point now);
-    /// Returns notices for the kinds of finding that have not been logged since the node became alone.
+    /// Returns log messages for the kinds of finding that have not been logged since the node became alone.
     [[nodiscard]] PEERKIT_DECL std::vector<discovery::notice> new_findings(discovery_report const& report);
 
 private:
     static constexpr std::size_t max_warnings = 16, max_remembered = 4096;
 
-    struct run {
+    struct run_messages {
         std::set<std::string> notices{};
         std::vector<std::string> warnings{};
     };
 
     [[nodiscard]] PEERKIT_DECL std::vector<source_report> sources_of(discovery::any_strategy& strategy) const;
 
-    discovery::attempt whole_{}; ///< the current or last run of the whole strategy
+    discovery::attempt overall_{}; ///< the current or last run of the whole strategy
     std::vector<source_report> sources_;
-    run current_, previous_;
+    run_messages current_, previous_;
     time_point explain_at_ = never;
     std::set<std::string> explained_;
 };

@@ -12,28 +12,29 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace node {
+namespace node::detail {
 
-/// Knows the networks of the machine that answers. Until it does, it takes every announced address as reachable.
+/// Split-horizon address selection, based on this machine's subnets. Until those are set, every announced address is
+/// assumed to be reachable.
 class dns_addresses {
 public:
-    /// @param own the subnets of this machine, without loopback and the bridges of containers
+    /// @param own this machine's subnets, excluding loopback and container bridges
     void set_subnets(std::vector<ip_prefix> own) { subnets_ = std::move(own); }
 
-    /// Returns the first of these that exists: an announced address in the client's subnet, the address at which this
-    /// node reaches the member, and an announced address in a network that this machine or the client is part of.
-    [[nodiscard]] PEERKIT_DECL ip_address of(dns_member const& member, ip_family family,
-                                             ip_address const& client) const noexcept;
+    /// Prefers an address in the client's subnet, then the address at which this node reaches the member, then one in
+    /// a network that this machine or the client belongs to. Returns an empty address if none qualifies.
+    [[nodiscard]] PEERKIT_DECL ip_address select(dns_member const& member, ip_family family,
+                                                 ip_address const& client) const noexcept;
 
 private:
-    [[nodiscard]] PEERKIT_DECL bool share_subnet(ip_address const& one, ip_address const& other) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool share_subnet(ip_address const& first, ip_address const& second) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool is_reachable(typed_address const& announced,
                                                  ip_address const& client) const noexcept;
 
     std::optional<std::vector<ip_prefix>> subnets_;
 };
 
-} // namespace node
+} // namespace node::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

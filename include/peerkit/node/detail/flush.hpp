@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Finds out whether other members have a node's entries and broadcasts, and sends them the entries that they lack.
+// Waits until other members have a node's entries and broadcasts, and pushes the entries that they lack.
 #ifndef PEERKIT_NODE_DETAIL_FLUSH_HPP
 #define PEERKIT_NODE_DETAIL_FLUSH_HPP
 
@@ -25,24 +25,24 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace node {
+namespace node::detail {
 
-/// Covers what the node has when this object is made. The host calls `step` now and then, sends the questions that it
-/// returns as requests with `wire::flush_topic`, and passes their results to `on_answer`.
+/// Collects acknowledgements for the entries and broadcasts that the node has at construction. The host calls `step`
+/// periodically, sends the returned requests on `wire::flush_topic`, and passes each result to `on_response`.
 ///
-/// Three members must confirm everything, or all if there are fewer; they pass it on to the others. The members behind
-/// this node in the order of ids are asked, and one more with each second, so that none can hold up the flush.
+/// The flush succeeds once `quorum` members (all live ones, if there are fewer) have confirmed everything; gossip does
+/// the rest. It asks this node's successors in id order, and adds one per second so that no member can stall it.
 class flush {
 public:
-    static constexpr std::size_t holders = 3;
-    static constexpr duration question_timeout = std::chrono::seconds{2};
+    static constexpr std::size_t quorum = 3;
+    static constexpr duration request_timeout = std::chrono::seconds{2};
 
     enum class state : std::uint8_t {
         waiting,
         confirmed,
-        alone, ///< there is no member that could confirm anything
+        alone, ///< no member could confirm anything
     };
-    struct question {
+    struct request {
         node_id to{};
         std::vector<std::byte> payload{};
     };
@@ -50,61 +50,62 @@ public:
     PEERKIT_DECL flush(gossip::engine_core const& engine, time_point now);
 
     /// As of the latest `step`.
-    [[nodiscard]] state current() const noexcept { return state_; }
-    /// How many entries, and how many broadcasts, the member that is furthest behind has not confirmed.
+    [[nodiscard]] state status() const noexcept { return state_; }
+    /// The numbers of entries and broadcasts that the slowest member of the quorum has yet to confirm.
     /// @{
-    [[nodiscard]] std::size_t entries_left() const noexcept { return entries_.size() - least_.entries; }
+    [[nodiscard]] std::size_t entries_left() const noexcept { return entries_.size() - quorum_progress_.entries; }
     [[nodiscard]] std::size_t broadcasts_left() const noexcept {
-        return broadcasts_.size() - least_.broadcasts + of_earlier_sessions_;
+        return broadcasts_.size() - quorum_progress_.broadcasts + stale_broadcasts_;
     }
     /// @}
 
-    /// Looks at the members again, and returns the questions to send now.
-    [[nodiscard]] PEERKIT_DECL std::vector<question> step(gossip::engine_core const& engine, time_point now);
+    /// Re-reads the member list, updates the status and returns the requests that are due.
+    [[nodiscard]] PEERKIT_DECL std::vector<request> step(gossip::engine_core const& engine, time_point now);
 
-    PEERKIT_DECL void on_answer(node_id const& from, result<std::vector<std::byte>> const& outcome, time_point now);
+    PEERKIT_DECL void on_response(node_id const& from, result<std::vector<std::byte>> const& outcome, time_point now);
 
 private:
-    static constexpr duration pause = std::chrono::milliseconds{100}; ///< after an answer without progress
-    static constexpr std::size_t most_question = std::size_t{32} << 10U;
+    static constexpr duration retry_delay = std::chrono::milliseconds{100}; ///< after a failure, or no progress
+    static constexpr std::size_t max_request_size = std::size_t{32} << 10U;
 
+    /// Counts from the front of `entries_` and `broadcasts_`.
     struct progress {
         std::size_t entries = 0;
         std::size_t broadcasts = 0;
 
         friend auto operator<=>(progress const&, progress const&) = default;
     };
-    struct asked_member {
-        progress reached{};
-        progress sent{};                     ///< with the latest question
-        time_point next = time_point::min(); ///< of the next question; `never` while one is under way
-        std::size_t room = 0;       ///< of a question with entries. The first has none: most members lack none.
-        bool second_pass = false;   ///< it has confirmed each entry once
-        bool knows_question = true; ///< false for a node of an earlier release
+    struct peer_state {
+        progress confirmed{};
+        progress sent{};                             ///< in the latest request
+        time_point next_request = time_point::min(); ///< `never` while a request is in flight
+        std::size_t size_limit = 0;                  ///< 0 until the first response, since most members need no entries
+        bool is_second_pass = false;                 ///< it has confirmed each entry once
+        bool supports_flush = true;                  ///< false for a node of an earlier release
     };
 
-    [[nodiscard]] progress all() const noexcept { return {entries_.size(), broadcasts_.size()}; }
+    [[nodiscard]] progress total() const noexcept { return {entries_.size(), broadcasts_.size()}; }
 
-    /// The members that may confirm something. Suspected ones come last, and do not count in `alive`.
-    [[nodiscard]] PEERKIT_DECL std::vector<node_id> members_in_turn(gossip::engine_core const& engine,
-                                                                    std::size_t& alive) const;
+    /// Returns the members to ask, in ring order. Suspects come last and are not counted in `alive`.
+    [[nodiscard]] PEERKIT_DECL std::vector<node_id> successors(gossip::engine_core const& engine,
+                                                               std::size_t& alive) const;
 
-    /// Members confirm only the version that they have, so the questions carry the latest one of each key.
-    PEERKIT_DECL void follow_changes(gossip::engine_core const& engine);
-    [[nodiscard]] PEERKIT_DECL std::vector<std::byte> make_question(asked_member& member, time_point now) const;
+    /// Replaces each entry with its latest version, because members confirm only the version that they hold.
+    PEERKIT_DECL void refresh_entries(gossip::engine_core const& engine);
+    [[nodiscard]] PEERKIT_DECL std::vector<std::byte> encode_request(peer_state& member, time_point now) const;
 
-    time_point began_;
-    wire::flush_question head_{.lowest_version = ~std::uint64_t{0}};
+    time_point started_;
+    wire::flush_question header_{.lowest_version = ~std::uint64_t{0}};
     std::vector<std::vector<std::byte>> entries_;
-    membership::plain_vector<std::pair<std::uint64_t, time_point>> broadcasts_; ///< sequence, and when it was sent
-    /// Broadcasts from before the node learnt that its clock is behind its earlier run. No member can confirm them.
-    std::size_t of_earlier_sessions_ = 0;
-    std::map<node_id, asked_member> asked_;
-    progress least_{};
+    membership::plain_vector<std::pair<std::uint64_t, time_point>> broadcasts_; ///< sequence number, send time
+    /// Broadcasts sent before the node learnt that its clock is behind its previous session. Nobody can confirm them.
+    std::size_t stale_broadcasts_ = 0;
+    std::map<node_id, peer_state> peers_;
+    progress quorum_progress_{};
     state state_ = state::waiting;
 };
 
-} // namespace node
+} // namespace node::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

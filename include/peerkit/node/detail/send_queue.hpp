@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Requests and reliable messages that wait until their node has room for them.
+// A fair queue of requests and reliable messages that are waiting for a request slot.
 #ifndef PEERKIT_NODE_DETAIL_SEND_QUEUE_HPP
 #define PEERKIT_NODE_DETAIL_SEND_QUEUE_HPP
 
@@ -15,13 +15,13 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace node {
+namespace node::detail {
 
-/// Sends to one member begin in their order. A member gets a place only while it has fewer than are free: one that
-/// does not answer holds half of the places at most, a second one a quarter, and the others go on.
+/// Fair queueing with one FIFO lane per destination. A lane may take a slot only while it holds fewer than remain free,
+/// so an unresponsive member ties up at most half of the slots, a second one a quarter, and other traffic continues.
 ///
 /// The receiver of a *nested* request makes requests of its own before it responds. If nested requests could take all
-/// of two nodes' places, the nodes would deadlock. They therefore queue separately, and leave some places free.
+/// of two nodes' slots, the nodes would deadlock. They therefore have their own lanes, which leave some slots free.
 template <typename Send>
 class send_queue {
 public:
@@ -29,57 +29,57 @@ public:
 
     struct destination {
         // NOLINTNEXTLINE(*-explicit-*)
-        destination(short_id to, std::size_t places_to_leave = 0) noexcept : member{to}, reserve{places_to_leave} {}
+        destination(short_id to, std::size_t reserved_slots = 0) noexcept : member{to}, reserve{reserved_slots} {}
 
         short_id member;
-        std::size_t reserve; ///< nonzero for nested requests
+        std::size_t reserve; ///< slots to leave free; nonzero for nested requests
 
         friend auto operator<=>(destination const&, destination const&) = default;
     };
 
-    explicit send_queue(std::size_t most_bytes) noexcept : most_bytes_{most_bytes} {}
+    explicit send_queue(std::size_t max_bytes) noexcept : max_bytes_{max_bytes} {}
 
     [[nodiscard]] bool empty() const noexcept { return waiting_.empty(); }
-    /// Whether a send of that size may wait as well.
-    [[nodiscard]] bool fits(std::size_t bytes) const noexcept { return bytes <= most_bytes_ - bytes_; }
-    /// Whether a send may begin without waiting, if the node has `free` places.
-    [[nodiscard]] bool may_begin(destination to, std::size_t free) const {
+    /// Whether a send of this size stays within the queue's byte limit.
+    [[nodiscard]] bool fits(std::size_t bytes) const noexcept { return bytes <= max_bytes_ - bytes_; }
+    /// Whether a send may bypass the queue. It never overtakes one in its own lane.
+    [[nodiscard]] bool may_begin(destination to, std::size_t free_slots) const {
         auto const found = lanes_.find(to);
-        if (found == lanes_.end()) return to.reserve < free;
-        return found->second.tickets.empty() && to.reserve + found->second.under_way < free;
+        if (found == lanes_.end()) return to.reserve < free_slots;
+        return found->second.tickets.empty() && to.reserve + found->second.in_flight < free_slots;
     }
 
-    /// Adds a send that `fits`.
+    /// Queues a send. Requires `fits(bytes)`.
     ticket push(destination to, std::size_t bytes, time_point deadline, Send send) {
-        ticket const made = ++last_;
-        waiting_.emplace(made, entry{std::move(send), to, bytes, deadline});
-        deadlines_.emplace(deadline, made);
+        ticket const id = ++last_ticket_;
+        waiting_.emplace(id, entry{std::move(send), to, bytes, deadline});
+        deadlines_.emplace(deadline, id);
         bytes_ += bytes;
-        change_lane(to, [made](lane& of) { of.tickets.insert(made); });
-        return made;
+        update_lane(to, [id](lane& target) { target.tickets.insert(id); });
+        return id;
     }
-    /// Removes a send that waits, and returns it.
-    Send take(ticket which) {
-        auto taken = waiting_.extract(which);
-        entry& e = taken.mapped();
-        deadlines_.erase({e.deadline, which});
-        bytes_ -= e.bytes;
-        change_lane(e.to, [which](lane& of) { of.tickets.erase(which); });
-        return std::move(e.send);
+    /// Removes and returns a queued send.
+    Send take(ticket id) {
+        auto extracted = waiting_.extract(id);
+        entry& queued = extracted.mapped();
+        deadlines_.erase({queued.deadline, id});
+        bytes_ -= queued.bytes;
+        update_lane(queued.to, [id](lane& target) { target.tickets.erase(id); });
+        return std::move(queued.send);
     }
-    [[nodiscard]] Send& at(ticket which) { return waiting_.at(which).send; }
-    /// Calls `f(Send const&)` for each send that waits.
+    [[nodiscard]] Send& at(ticket id) { return waiting_.at(id).send; }
+    /// Calls `f(Send const&)` for each queued send, oldest first.
     template <typename F>
     void for_each(F&& f) const {
-        for (auto const& [which, waiting] : waiting_) f(waiting.send);
+        for (auto const& [id, waiting] : waiting_) f(waiting.send);
     }
 
-    /// The send to begin next: the oldest for the member that has the fewest under way. None if no member gets a place.
-    [[nodiscard]] std::optional<ticket> next(std::size_t free) const {
-        if (turns_.empty() || turns_.begin()->first >= free) return std::nullopt;
-        return turns_.begin()->second;
+    /// Returns the oldest send of the least loaded lane, or nothing if no lane may take a slot.
+    [[nodiscard]] std::optional<ticket> next(std::size_t free_slots) const {
+        if (ready_.empty() || ready_.begin()->first >= free_slots) return std::nullopt;
+        return ready_.begin()->second;
     }
-    /// A send whose time is over; none if there is none.
+    /// Returns the send with the earliest deadline, if that has passed.
     [[nodiscard]] std::optional<ticket> expired(time_point now) const {
         if (next_deadline() > now) return std::nullopt;
         return deadlines_.begin()->second;
@@ -88,13 +88,13 @@ public:
         return deadlines_.empty() ? never : deadlines_.begin()->first;
     }
 
-    /// A send to that member has taken a place, or has given it back.
+    /// Records that a send has taken or released a slot, whether or not it was queued first.
     /// @{
     void on_begun(destination to) {
-        change_lane(to, [](lane& of) { ++of.under_way; });
+        update_lane(to, [](lane& target) { ++target.in_flight; });
     }
     void on_ended(destination to) {
-        change_lane(to, [](lane& of) { --of.under_way; });
+        update_lane(to, [](lane& target) { --target.in_flight; });
     }
     /// @}
 
@@ -105,33 +105,33 @@ private:
         std::size_t bytes;
         time_point deadline;
     };
-    /// The sends to one member.
     struct lane {
         std::set<ticket> tickets;
-        std::size_t under_way = 0;
+        std::size_t in_flight = 0;
     };
 
+    /// Applies `change` to a lane, keeps `ready_` in step, and drops the lane once it is idle.
     template <typename Change>
-    void change_lane(destination to, Change change) {
-        lane& of = lanes_[to];
-        if (!of.tickets.empty()) turns_.erase({to.reserve + of.under_way, *of.tickets.begin()});
-        change(of);
-        if (!of.tickets.empty())
-            turns_.emplace(to.reserve + of.under_way, *of.tickets.begin());
-        else if (of.under_way == 0)
+    void update_lane(destination to, Change change) {
+        lane& target = lanes_[to];
+        if (!target.tickets.empty()) ready_.erase({to.reserve + target.in_flight, *target.tickets.begin()});
+        change(target);
+        if (!target.tickets.empty())
+            ready_.emplace(to.reserve + target.in_flight, *target.tickets.begin());
+        else if (target.in_flight == 0)
             lanes_.erase(to);
     }
 
-    std::size_t most_bytes_;
+    std::size_t max_bytes_;
     std::size_t bytes_ = 0;
-    ticket last_ = 0;
+    ticket last_ticket_ = 0;
     std::map<ticket, entry> waiting_;
     std::map<destination, lane> lanes_;
-    std::set<std::pair<std::size_t, ticket>> turns_; ///< of each lane with tickets: its sends under way, its first
+    std::set<std::pair<std::size_t, ticket>> ready_; ///< (reserve + in flight, oldest ticket) per non-empty lane
     std::set<std::pair<time_point, ticket>> deadlines_;
 };
 
-} // namespace node
+} // namespace node::detail
 PEERKIT_END_NAMESPACE
 
 #endif

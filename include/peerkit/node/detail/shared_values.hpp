@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// One member's copy of a shared map: which value of a key wins, and which member keeps it in an entry.
+// One member's replica of a shared map: conflict resolution, and the adoption of values whose owner has gone.
 #ifndef PEERKIT_NODE_DETAIL_SHARED_VALUES_HPP
 #define PEERKIT_NODE_DETAIL_SHARED_VALUES_HPP
 
@@ -29,20 +29,21 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace node {
+namespace node::detail {
 
-/// The value of KEY is the entry NAME/KEY of some member, and each user of the map has the empty entry NAME.
+/// A last-writer-wins map on top of member entries. The value of KEY is stored in some member's entry NAME/KEY, and
+/// each participant advertises itself with the empty entry NAME. The later timestamp wins, then the higher node id.
 ///
-/// The live member with the highest id among those that have the winning value keeps it; all others erase their entry.
-/// A value that no live member has is an orphan. The users that have room get a turn at taking it over, in the order
-/// that `rendezvous` gives for the key. If it is still an orphan after all turns, it counts as unkept.
+/// Each value converges on one owner: of the live members that store it, the one with the highest id. The others erase
+/// their entries. A value without a live owner is an orphan. Participants with spare capacity take turns to adopt it,
+/// in rendezvous hashing order, and it is reported as *unkept* if every turn passes without an adoption.
 class shared_values {
 public:
-    /// Bytes of an entry before the value: the stamp, and whether there is a value.
-    static constexpr std::size_t head = 9;
-    static constexpr duration turn = std::chrono::seconds{5};
+    /// The bytes before the value in an entry: the timestamp, and a flag that is 0 for a tombstone.
+    static constexpr std::size_t header_size = 9;
+    static constexpr duration turn_length = std::chrono::seconds{5};
 
-    /// How much of a member's room for entries is taken.
+    /// How much of a member's entry quota is in use.
     struct usage {
         std::size_t entries = 0;
         std::size_t bytes = 0;
@@ -55,7 +56,7 @@ public:
             return entries < limits::own_entries && bytes + entry_size <= limits::own_entry_bytes;
         }
     };
-    /// The node, with the functions of `net::node_base`.
+    /// The part of `net::node_base` that the map needs.
     class host {
     public:
         [[nodiscard]] virtual node_id id() const = 0;
@@ -64,8 +65,8 @@ public:
         [[nodiscard]] virtual std::optional<std::vector<std::byte>> get(node_id const& owner,
                                                                         std::string_view entry) const = 0;
         /// Whether a member is alive or suspected.
-        [[nodiscard]] virtual bool lives(node_id const& member) const = 0;
-        /// The live members that have an entry.
+        [[nodiscard]] virtual bool is_live(node_id const& member) const = 0;
+        /// The live members that have this entry.
         [[nodiscard]] virtual std::vector<node_id> owners_of(std::string_view entry) const = 0;
         [[nodiscard]] virtual usage usage_of(node_id const& member) const = 0;
         /// Microseconds since 1970.
@@ -75,109 +76,110 @@ public:
         ~host() = default;
     };
 
-    /// Pass the entries that the node has already to `on_entry`.
+    /// The caller must then pass the node's existing entries to `on_entry`.
     shared_values(host& node, std::string_view name) : node_{node}, name_{name}, prefix_{name_ + '/'} {}
 
     [[nodiscard]] std::string const& prefix() const noexcept { return prefix_; }
 
-    /// Shows the others that this node can take over values. Before the node has started, that has to wait.
-    void take_part() {
-        if (!std::exchange(takes_part_, true)) takes_part_ = node_.put(name_, {}).has_value();
+    /// Advertises this node as a possible adopter. This fails until the node has started, so `on_event` retries it.
+    void join() {
+        if (!std::exchange(has_joined_, true)) has_joined_ = node_.put(name_, {}).has_value();
     }
     void leave() {
-        if (std::exchange(takes_part_, false)) node_.erase(name_);
+        if (std::exchange(has_joined_, false)) node_.erase(name_);
     }
 
     [[nodiscard]] result<void> set(std::string_view key, std::string_view value) {
-        return change(key, std::string{value});
+        return write_local(key, std::string{value});
     }
-    /// An erasure takes room, so that of a key without a value is written only if an older value arrives.
+    /// Tombstones use quota, so erasing an absent key writes one only if an older value arrives later.
     [[nodiscard]] result<void> erase(std::string_view key) {
-        if (get(key)) return change(key, std::nullopt);
-        if (early_erasures_.size() == most_early_erasures) early_erasures_.pop_front();
-        early_erasures_.emplace_back(key, next_stamp(key));
+        if (get(key)) return write_local(key, std::nullopt);
+        if (deferred_erasures_.size() == max_deferred_erasures) deferred_erasures_.pop_front();
+        deferred_erasures_.emplace_back(key, next_timestamp(key));
         return {};
     }
     [[nodiscard]] std::optional<std::string> get(std::string_view key) const {
-        auto const found = all_.find(key);
-        return found == all_.end() ? std::nullopt : found->second.value;
+        auto const found = values_.find(key);
+        return found == values_.end() ? std::nullopt : found->second.value;
     }
     [[nodiscard]] std::map<std::string, std::string> values() const {
-        std::map<std::string, std::string> copies;
-        for (auto const& [key, held] : all_) {
-            if (held.value) copies.emplace(key, *held.value);
+        std::map<std::string, std::string> snapshot;
+        for (auto const& [key, current] : values_) {
+            if (current.value) snapshot.emplace(key, *current.value);
         }
-        return copies;
+        return snapshot;
     }
 
-    /// The keys whose values have changed other than by `set` and `erase`. The host removes those that it reports.
+    /// The keys that have changed other than through `set` and `erase`. The host removes those that it reports.
     [[nodiscard]] std::set<std::string, std::less<>>& unseen() noexcept { return unseen_; }
-    /// The keys whose values or erasures no live member has in an entry, although all have had their turn.
+    /// The keys whose value or tombstone is still an orphan after every participant's turn.
     [[nodiscard]] std::vector<std::string> unkept() const {
         std::vector<std::string> keys;
-        for (auto const& [key, one] : orphans_) {
-            if (one.unkept) keys.push_back(key);
+        for (auto const& [key, state] : orphans_) {
+            if (state.unkept) keys.push_back(key);
         }
         return keys;
     }
 
-    void on_event(gossip::event const& e, time_point now) {
+    void on_event(gossip::event const& event, time_point now) {
         using enum gossip::event_kind;
-        take_part();
-        if (e.kind == entry_changed) grown_.insert(e.subject);
-        if (e.kind == entry_changed || e.kind == entry_erased) return on_entry(e.subject, e.key.view(), now);
-        if (e.kind <= member_removed) review_keys_of({e.subject}, now);
+        join();
+        if (event.kind == entry_changed) recent_writers_.insert(event.subject);
+        if (event.kind == entry_changed || event.kind == entry_erased)
+            return on_entry(event.subject, event.key.view(), now);
+        if (event.kind <= member_removed) reconcile_keys_of({event.subject}, now);
     }
-    /// The entry of a member has changed, or was erased.
+    /// Handles a changed or erased entry.
     void on_entry(node_id const& owner, std::string_view entry, time_point now) {
         if (!entry.starts_with(prefix_)) return;
         std::string const key{entry.substr(prefix_.size())};
         merge(owner, key);
-        // The entry of a live member with the same value, or with a newer one, may be on its way.
-        if (all_.contains(key)) review(key, now + turn);
+        // Delay adoption by one turn: a live member's entry with the same or a newer value may still be in flight.
+        if (values_.contains(key)) reconcile(key, now + turn_length);
     }
 
-    /// Whether `look_after_orphans` should be called, about once a second.
-    [[nodiscard]] bool may_have_orphans() const noexcept { return !orphans_.empty() || !grown_.empty(); }
-    /// Takes over the orphans for which this node has had its turn. Returns the keys that have become unkept.
-    [[nodiscard]] std::vector<std::string> look_after_orphans(time_point now) {
-        review_keys_of(std::exchange(grown_, {}), now + turn);
+    /// Whether the host should call `adopt_orphans`, about once per second.
+    [[nodiscard]] bool may_have_orphans() const noexcept { return !orphans_.empty() || !recent_writers_.empty(); }
+    /// Adopts the orphans for which this node's turn has come. Returns the keys that have just become unkept.
+    [[nodiscard]] std::vector<std::string> adopt_orphans(time_point now) {
+        reconcile_keys_of(std::exchange(recent_writers_, {}), now + turn_length);
         if (orphans_.empty()) return {};
-        drop_old_erasures();
+        purge_tombstones();
         std::vector<std::pair<node_id, usage>> users;
         for (node_id const& id : node_.owners_of(name_)) users.emplace_back(id, node_.usage_of(id));
         std::vector<std::string> unkept;
         for (auto next = orphans_.begin(); next != orphans_.end();) {
-            auto const at = next++; // `write` erases it
+            auto const at = next++; // `write` invalidates `at`
             std::string const key = at->first;
             if (now < at->second.since) continue;
-            auto const turns_over = static_cast<std::size_t>((now - at->second.since) / turn);
-            rendezvous const heirs = with_room_for(key, users);
-            auto const in_turn = heirs.of(key, turns_over + 1);
-            if (std::ranges::find(in_turn, node_.id()) != in_turn.end())
-                (void)write(key, all_.at(key)); // if this node is full by now, the next look knows it
-            else if (turns_over >= heirs.size() && !std::exchange(at->second.unkept, true))
+            auto const turns_elapsed = static_cast<std::size_t>((now - at->second.since) / turn_length);
+            rendezvous const adopters = eligible_adopters(key, users);
+            auto const eligible = adopters.of(key, turns_elapsed + 1);
+            if (std::ranges::find(eligible, node_.id()) != eligible.end())
+                (void)write(key, values_.at(key)); // fails if the quota has run out, which the next call sees
+            else if (turns_elapsed >= adopters.size() && !std::exchange(at->second.unkept, true))
                 unkept.push_back(key);
         }
         return unkept;
     }
 
 private:
-    /// Erased keys are kept so long, for members that have an older value and do not know of it.
-    static constexpr std::chrono::microseconds keeps_erased = std::chrono::hours{24};
-    static constexpr std::size_t most_early_erasures = 1024;
+    /// How long tombstones are kept, for members that missed the erasure and still have an older value.
+    static constexpr std::chrono::microseconds tombstone_ttl = std::chrono::hours{24};
+    static constexpr std::size_t max_deferred_erasures = 1024;
 
-    struct held_value {
-        std::uint64_t stamp = 0;            ///< when it was set, in microseconds since 1970
-        std::optional<std::string> value{}; ///< none: erased
-        std::set<node_id> holders{};        ///< all members that had it in an entry; the highest id breaks a tie
+    struct versioned_value {
+        std::uint64_t timestamp = 0;        ///< microseconds since 1970
+        std::optional<std::string> value{}; ///< empty for a tombstone
+        std::set<node_id> owners{};         ///< every member that has stored it; the highest id breaks ties
 
-        [[nodiscard]] bool is_copy_of(held_value const& other) const {
-            return stamp == other.stamp && value == other.value;
+        [[nodiscard]] bool is_copy_of(versioned_value const& other) const {
+            return timestamp == other.timestamp && value == other.value;
         }
-        [[nodiscard]] bool is_newer_than(held_value const& other) const {
-            return other.holders.empty() ||
-                   std::pair{stamp, *holders.rbegin()} > std::pair{other.stamp, *other.holders.rbegin()};
+        [[nodiscard]] bool is_newer_than(versioned_value const& other) const {
+            return other.owners.empty() ||
+                   std::pair{timestamp, *owners.rbegin()} > std::pair{other.timestamp, *other.owners.rbegin()};
         }
     };
     struct orphan {
@@ -185,119 +187,120 @@ private:
         bool unkept = false;
     };
 
-    /// Later than the value that is being replaced, whatever the clock of its machine said.
-    [[nodiscard]] std::uint64_t next_stamp(std::string_view key) const {
-        auto const found = all_.find(key);
-        return std::max(node_.wall_clock(), found == all_.end() ? 0 : found->second.stamp + 1);
+    /// Returns a timestamp that beats the current value, even if its writer's clock was ahead of this node's.
+    [[nodiscard]] std::uint64_t next_timestamp(std::string_view key) const {
+        auto const found = values_.find(key);
+        return std::max(node_.wall_clock(), found == values_.end() ? 0 : found->second.timestamp + 1);
     }
-    /// The key was erased so long ago that no member can have an older value.
-    [[nodiscard]] bool is_over(held_value const& held) const {
-        return !held.value && held.stamp + static_cast<std::uint64_t>(keeps_erased.count()) < node_.wall_clock();
+    /// Whether this is a tombstone older than `tombstone_ttl`.
+    [[nodiscard]] bool is_expired(versioned_value const& current) const {
+        return !current.value &&
+               current.timestamp + static_cast<std::uint64_t>(tombstone_ttl.count()) < node_.wall_clock();
     }
 
-    [[nodiscard]] result<void> change(std::string_view key, std::optional<std::string> value) {
-        std::string const own_key{key};
-        held_value const made{next_stamp(key), std::move(value)};
-        auto done = write(own_key, made);
-        if (!done && done.error() == gossip::gossip_error::too_many_entries) {
-            drop_old_erasures();
-            done = write(own_key, made);
+    [[nodiscard]] result<void> write_local(std::string_view key, std::optional<std::string> value) {
+        std::string const owned_key{key};
+        versioned_value const version{next_timestamp(key), std::move(value)};
+        auto written = write(owned_key, version);
+        if (!written && written.error() == gossip::gossip_error::too_many_entries) {
+            purge_tombstones();
+            written = write(owned_key, version);
         }
-        if (!done) return done;
-        unseen_.erase(own_key);
-        std::erase_if(early_erasures_, [&](auto const& one) { return one.first == key; });
+        if (!written) return written;
+        unseen_.erase(owned_key);
+        std::erase_if(deferred_erasures_, [&](auto const& erasure) { return erasure.first == key; });
         return {};
     }
-    [[nodiscard]] result<void> write(std::string const& key, held_value made) {
-        std::vector<std::byte> bytes(head);
-        store_big(bytes.data(), made.stamp);
-        bytes.back() = std::byte{made.value.has_value()};
-        if (made.value) bytes.insert(bytes.end(), as_bytes(*made.value).begin(), as_bytes(*made.value).end());
-        if (auto const done = node_.put(prefix_ + key, bytes); !done) return done;
-        made.holders.insert(node_.id());
-        all_.insert_or_assign(key, std::move(made));
+    [[nodiscard]] result<void> write(std::string const& key, versioned_value version) {
+        std::vector<std::byte> bytes(header_size);
+        store_big(bytes.data(), version.timestamp);
+        bytes.back() = std::byte{version.value.has_value()};
+        if (version.value) bytes.insert(bytes.end(), as_bytes(*version.value).begin(), as_bytes(*version.value).end());
+        if (auto const written = node_.put(prefix_ + key, bytes); !written) return written;
+        version.owners.insert(node_.id());
+        values_.insert_or_assign(key, std::move(version));
         orphans_.erase(key);
         return {};
     }
-    [[nodiscard]] std::optional<held_value> read(node_id const& owner, std::string const& key) const {
+    [[nodiscard]] std::optional<versioned_value> read(node_id const& owner, std::string const& key) const {
         auto const bytes = node_.get(owner, prefix_ + key);
-        if (!bytes || bytes->size() < head) return std::nullopt;
-        held_value found{load_big<std::uint64_t>(bytes->data()), std::nullopt, {owner}};
-        if (bytes->at(head - 1) != std::byte{}) found.value = as_text(byte_view{*bytes}.subspan(head));
+        if (!bytes || bytes->size() < header_size) return std::nullopt;
+        versioned_value found{load_big<std::uint64_t>(bytes->data()), std::nullopt, {owner}};
+        if (bytes->at(header_size - 1) != std::byte{}) found.value = as_text(byte_view{*bytes}.subspan(header_size));
         return found;
     }
 
-    /// Takes the value in the entry of a member, if it wins.
+    /// Merges a member's entry into the replica: the last-writer-wins rule.
     void merge(node_id const& owner, std::string const& key) {
         auto found = read(owner, key);
         if (!found) return;
-        held_value& held = all_[key];
-        if (found->is_copy_of(held)) return void(held.holders.insert(owner));
-        if (!found->is_newer_than(held)) return;
-        auto const before = held.value;
-        if (!found->value || !erases_late(key, found->stamp)) held = std::move(*found);
-        if (held.value != before) unseen_.insert(key);
+        versioned_value& current = values_[key];
+        if (found->is_copy_of(current)) return void(current.owners.insert(owner));
+        if (!found->is_newer_than(current)) return;
+        auto const before = current.value;
+        if (!found->value || !apply_deferred_erasure(key, found->timestamp)) current = std::move(*found);
+        if (current.value != before) unseen_.insert(key);
     }
-    /// Writes an erasure that this node has made after the value was set, but before it arrived.
-    [[nodiscard]] bool erases_late(std::string const& key, std::uint64_t value_stamp) {
-        std::uint64_t stamp = 0;
-        for (auto const& [erased, when] : early_erasures_) stamp = erased == key ? when : stamp;
-        return stamp > value_stamp && write(key, {stamp, std::nullopt});
+    /// Writes the tombstone for a deferred erasure that is newer than an arriving value. Returns true if it did.
+    [[nodiscard]] bool apply_deferred_erasure(std::string const& key, std::uint64_t value_timestamp) {
+        std::uint64_t timestamp = 0;
+        for (auto const& [erased, when] : deferred_erasures_) timestamp = erased == key ? when : timestamp;
+        return timestamp > value_timestamp && write(key, {timestamp, std::nullopt});
     }
 
-    /// Erases this node's entry for a key unless this node is to keep it, and notes whether the value is an orphan.
-    void review(std::string const& key, time_point orphan_since) {
-        merge(node_.id(), key); // an entry of an earlier run may have come back
-        held_value const& held = all_.at(key);
-        auto const keeper = std::find_if(held.holders.rbegin(), held.holders.rend(), [&](node_id const& id) {
-            auto const copy = node_.lives(id) ? read(id, key) : std::nullopt;
-            return copy && copy->is_copy_of(held);
+    /// Erases this node's entry for a key unless this node is the owner, and updates the key's orphan status.
+    void reconcile(std::string const& key, time_point orphan_since) {
+        merge(node_.id(), key); // an entry from before a restart may have come back
+        versioned_value const& current = values_.at(key);
+        auto const owner = std::find_if(current.owners.rbegin(), current.owners.rend(), [&](node_id const& id) {
+            auto const copy = node_.is_live(id) ? read(id, key) : std::nullopt;
+            return copy && copy->is_copy_of(current);
         });
-        bool const is_kept = keeper != held.holders.rend();
-        if ((!is_kept || *keeper != node_.id()) && read(node_.id(), key)) node_.erase(prefix_ + key);
-        if (is_kept || is_over(held))
+        bool const has_owner = owner != current.owners.rend();
+        if ((!has_owner || *owner != node_.id()) && read(node_.id(), key)) node_.erase(prefix_ + key);
+        if (has_owner || is_expired(current))
             orphans_.erase(key);
         else
             orphans_.try_emplace(key, orphan{orphan_since});
     }
-    void review_keys_of(std::set<node_id> const& members, time_point orphan_since) {
-        auto const is_one_of_them = [&](node_id const& id) { return members.contains(id); };
-        for (auto const& [key, held] : all_) {
-            if (std::ranges::any_of(held.holders, is_one_of_them)) review(key, orphan_since);
+    void reconcile_keys_of(std::set<node_id> const& members, time_point orphan_since) {
+        auto const is_affected = [&](node_id const& id) { return members.contains(id); };
+        for (auto const& [key, current] : values_) {
+            if (std::ranges::any_of(current.owners, is_affected)) reconcile(key, orphan_since);
         }
     }
-    [[nodiscard]] rendezvous with_room_for(std::string const& key,
-                                           std::vector<std::pair<node_id, usage>> const& users) const {
-        auto const& value = all_.at(key).value;
-        std::size_t const size = wire::entry_view::size_of(prefix_ + key, head + (value ? value->size() : 0));
+    [[nodiscard]] rendezvous eligible_adopters(std::string const& key,
+                                               std::vector<std::pair<node_id, usage>> const& users) const {
+        auto const& value = values_.at(key).value;
+        std::size_t const size = wire::entry_view::size_of(prefix_ + key, header_size + (value ? value->size() : 0));
         rendezvous found;
         for (auto const& [id, used] : users) {
             if (used.fits(size)) found.add(id);
         }
         return found;
     }
-    void drop_old_erasures() {
-        std::erase_if(all_, [&](auto const& one) {
-            if (!is_over(one.second)) return false;
-            if (read(node_.id(), one.first)) node_.erase(prefix_ + one.first);
-            orphans_.erase(one.first);
+    void purge_tombstones() {
+        std::erase_if(values_, [&](auto const& item) {
+            if (!is_expired(item.second)) return false;
+            if (read(node_.id(), item.first)) node_.erase(prefix_ + item.first);
+            orphans_.erase(item.first);
             return true;
         });
     }
 
     host& node_;
     std::string name_, prefix_;
-    bool takes_part_ = false;
-    std::map<std::string, held_value, std::less<>> all_;
+    bool has_joined_ = false;
+    std::map<std::string, versioned_value, std::less<>> values_;
     std::map<std::string, orphan> orphans_;
-    /// Members with new entries since the last look. Together with those of an earlier run they may have had too many,
-    /// and then their oldest ones are gone without an event.
-    std::set<node_id> grown_;
+    /// Members that have written entries since the last `adopt_orphans`. Counting entries from before a restart, they
+    /// may have exceeded the limit, in which case their oldest entries were evicted without an event.
+    std::set<node_id> recent_writers_;
     std::set<std::string, std::less<>> unseen_;
-    std::deque<std::pair<std::string, std::uint64_t>> early_erasures_; ///< key and stamp, the oldest first
+    std::deque<std::pair<std::string, std::uint64_t>> deferred_erasures_; ///< key and timestamp, oldest first
 };
 
-} // namespace node
+} // namespace node::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -14,13 +14,13 @@ PEERKIT_BEGIN_NAMESPACE
 namespace node::detail {
 
 PEERKIT_DECL void discovery_log::begin_run(time_point now) {
-    whole_ = {};
-    whole_.begins(now);
+    overall_ = {};
+    overall_.begins(now);
 }
 
 PEERKIT_DECL void discovery_log::end_run(discovery::any_strategy& strategy,
                                          result<std::vector<discovery::candidate>> const& answer, time_point now) {
-    whole_.ends(answer, now);
+    overall_.ends(answer, now);
     sources_ = sources_of(strategy);
     previous_ = std::exchange(current_, {});
 }
@@ -29,8 +29,8 @@ PEERKIT_DECL bool discovery_log::add(discovery::notice const& notice) {
     std::string const line = to_string(notice);
     if (current_.notices.contains(line)) return false;
     if (current_.notices.size() < max_remembered) current_.notices.insert(line);
-    bool const warns = notice.level == discovery::notice::severity::warning && notice.what.domain() == "discovery";
-    if (warns && current_.warnings.size() < max_warnings) {
+    bool const is_warning = notice.level == discovery::notice::severity::warning && notice.what.domain() == "discovery";
+    if (is_warning && current_.warnings.size() < max_warnings) {
         current_.warnings.push_back(
             notice.whole || notice.text.empty() ? line : notice.text + ": " + std::string{notice.what.sentence()});
     }
@@ -39,7 +39,7 @@ PEERKIT_DECL bool discovery_log::add(discovery::notice const& notice) {
 
 PEERKIT_DECL std::vector<source_report> discovery_log::sources_of(discovery::any_strategy& strategy) const {
     std::vector<discovery::attempt> attempts;
-    discovery::detail::append_sources(discovery::strategy_ref{&strategy}, whole_, attempts);
+    discovery::detail::append_sources(discovery::strategy_ref{&strategy}, overall_, attempts);
     std::vector<source_report> sources;
     for (discovery::attempt const& attempt : attempts) {
         if (attempt.strategy != "none")
@@ -53,7 +53,7 @@ PEERKIT_DECL void discovery_log::complete(discovery_report& report, discovery::a
     report.sources = sources_of(strategy);
     for (std::size_t i = 0; i < std::min(report.sources.size(), sources_.size()); ++i) {
         source_report& source = report.sources[i];
-        bool const is_pending = whole_.state == running && source.state <= running;
+        bool const is_pending = overall_.state == running && source.state <= running;
         if (is_pending && source.name == sources_[i].name && sources_[i].state > running) source = sources_[i];
     }
     report.warnings = previous_.warnings;
@@ -78,7 +78,7 @@ PEERKIT_DECL bool discovery_log::is_explanation_due(bool alone, time_point now) 
 PEERKIT_DECL std::vector<discovery::notice> discovery_log::new_findings(discovery_report const& report) {
     using enum discovery::notice::severity;
     std::vector<discovery::notice> notices;
-    if (report.sources.empty() && report.candidates.empty()) return notices; // it is meant to wait
+    if (report.sources.empty() && report.candidates.empty()) return notices; // a seed waits to be contacted
     std::set<std::string> const before = explained_;
     for (discovery_finding const& finding : report.findings()) {
         // Counts and addresses vary from run to run without the cause changing, so they are not part of the key.

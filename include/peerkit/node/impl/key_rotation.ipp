@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of node/key_rotation.hpp.
+// Implementation of node/key_rotation.hpp.
 #ifndef PEERKIT_NODE_IMPL_KEY_ROTATION_IPP
 #define PEERKIT_NODE_IMPL_KEY_ROTATION_IPP
 
@@ -8,42 +8,44 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace node {
 
-PEERKIT_DECL key_rotation::key_rotation(options const& chosen, time_point now)
-    : options_{chosen}, since_{now}, last_new_{now} {}
+PEERKIT_DECL key_rotation::key_rotation(options const& config, time_point now)
+    : options_{config}, step_started_{now}, last_member_added_{now} {}
 
-PEERKIT_DECL void key_rotation::see(std::span<member const> all, time_point now) {
-    for (auto& [id, r] : rows_) r.listed = false;
-    for (member const& m : all) {
-        auto const [at, is_new] = rows_.try_emplace(m.id);
-        row& r = at->second;
-        if (is_new) last_new_ = now;
-        // A member that did not store its keys has others when it comes back.
-        bool const forgets = r.run != m.run || (!m.alive && r.has && !r.has->stored);
-        if (forgets) r.has.reset();
-        if (r.run != m.run || (m.alive && !r.alive)) r.next_try = now;
-        r.run = m.run;
-        r.alive = m.alive;
-        r.listed = true;
+PEERKIT_DECL void key_rotation::see(std::span<member const> members, time_point now) {
+    for (auto& [id, status] : members_) status.is_listed = false;
+    for (member const& current : members) {
+        auto const [position, is_new] = members_.try_emplace(current.id);
+        member_status& status = position->second;
+        if (is_new) last_member_added_ = now;
+        // A member that could not store its keys comes back with its old ones.
+        bool const may_have_lost_keys =
+            status.run != current.run || (!current.alive && status.keys && !status.keys->stored);
+        if (may_have_lost_keys) status.keys.reset();
+        if (status.run != current.run || (current.alive && !status.alive)) status.retry_at = now;
+        status.run = current.run;
+        status.alive = current.alive;
+        status.is_listed = true;
     }
-    std::erase_if(rows_, [](auto const& one) { return !one.second.listed; });
+    std::erase_if(members_, [](auto const& item) { return !item.second.is_listed; });
 }
 
 PEERKIT_DECL void key_rotation::on_answer(node_id const& from, result<wire::key_answer> const& answer, time_point now) {
-    auto const found = rows_.find(from);
-    if (found == rows_.end()) return;
-    row& r = found->second;
-    r.asked = false;
-    r.next_try = now + std::chrono::seconds{1};
+    auto const found = members_.find(from);
+    if (found == members_.end()) return;
+    member_status& status = found->second;
+    status.is_in_flight = false;
+    status.retry_at = now + std::chrono::seconds{1};
     if (!answer) return;
     using enum wire::key_status;
-    wire::key_status const said = answer->status;
-    r.refused = said != done && said != changed_since && said != unreadable && said != busy;
-    if (r.refused && said != nothing_in_common) {
-        r.has.reset();
+    wire::key_status const code = answer->status;
+    status.refused = code != done && code != changed_since && code != unreadable && code != busy;
+    if (status.refused && code != nothing_in_common) {
+        status.keys.reset();
         return;
     }
-    r.has = *answer;
-    if (said == done || said == changed_since) r.next_try = now;
+    status.keys = *answer;
+    if (code == done || code == changed_since) status.retry_at = now;
+    // A third key means that another rotation is in progress. Abort while no member has been told to switch.
     if (step_ > step::opening) return;
     for (std::uint32_t const key : {answer->held.seals, answer->held.opens}) {
         if (key == options_.old_key || key == options_.new_key) continue;
@@ -53,29 +55,29 @@ PEERKIT_DECL void key_rotation::on_answer(node_id const& from, result<wire::key_
 }
 
 PEERKIT_DECL void key_rotation::next(time_point now, std::vector<request>& out) {
-    go_on(now);
+    advance(now);
     if (ended()) return;
-    std::size_t under_way = 0;
-    for (auto const& [id, r] : rows_) under_way += r.asked ? 1 : 0;
-    for (auto& [id, r] : rows_) {
-        if (under_way == most_asked) return;
-        if (!r.alive || r.asked || r.next_try > now) continue;
-        if (r.has && has_reached(r.has->held, step_)) continue;
-        request made{id, {}, {}, std::nullopt};
-        if (r.has) {
-            made.held = r.has->held;
-            made.address = r.has->address;
-            made.wanted = wanted_of(made.held);
+    std::size_t in_flight = 0;
+    for (auto const& [id, status] : members_) in_flight += status.is_in_flight ? 1 : 0;
+    for (auto& [id, status] : members_) {
+        if (in_flight == max_in_flight) return;
+        if (!status.alive || status.is_in_flight || status.retry_at > now) continue;
+        if (status.keys && has_reached(status.keys->held, step_)) continue;
+        request outgoing{id, {}, {}, std::nullopt};
+        if (status.keys) {
+            outgoing.held = status.keys->held;
+            outgoing.address = status.keys->address;
+            outgoing.wanted = next_keys(outgoing.held);
         }
-        out.push_back(made);
-        r.asked = true;
-        ++under_way;
+        out.push_back(outgoing);
+        status.is_in_flight = true;
+        ++in_flight;
     }
 }
 
-PEERKIT_DECL bool key_rotation::has_reached(wire::key_ids held, step which) const noexcept {
+PEERKIT_DECL bool key_rotation::has_reached(wire::key_ids held, step target) const noexcept {
     bool const has_new = held.has(options_.new_key);
-    switch (which) {
+    switch (target) {
     case step::asking: return true;
     case step::opening: return has_new && held.has(options_.old_key);
     case step::sealing: return held.seals == options_.new_key;
@@ -83,55 +85,56 @@ PEERKIT_DECL bool key_rotation::has_reached(wire::key_ids held, step which) cons
     }
 }
 
-/// The keys that a member with `held` is to have next. It never loses the key that it seals with at once.
-PEERKIT_DECL wire::key_ids key_rotation::wanted_of(wire::key_ids held) const noexcept {
+/// Returns the keys that a member should hold next. Its current encryption key is never removed in a single change.
+PEERKIT_DECL wire::key_ids key_rotation::next_keys(wire::key_ids held) const noexcept {
     std::uint32_t const old_key = options_.old_key, new_key = options_.new_key;
     if (step_ == step::opening && held.seals != new_key) return {old_key, new_key};
     if (step_ == step::removing && held.has(new_key)) return {new_key, new_key};
     return {new_key, old_key};
 }
 
-PEERKIT_DECL bool key_rotation::holds_up(row const& r) const noexcept {
-    if (r.left_behind || ended()) return false;
-    if (step_ == step::asking) return r.alive && !r.has && !r.refused;
-    return !r.has || !has_reached(r.has->held, step_);
+PEERKIT_DECL bool key_rotation::is_awaited(member_status const& status) const noexcept {
+    if (status.is_skipped || ended()) return false;
+    if (step_ == step::asking) return status.alive && !status.keys && !status.refused;
+    return !status.keys || !has_reached(status.keys->held, step_);
 }
 
-PEERKIT_DECL key_rotation::outcome key_rotation::outcome_of(row const& r) const noexcept {
-    if (r.has && has_reached(r.has->held, step::removing))
-        return r.has->stored ? outcome::followed : outcome::not_stored;
-    if (!r.alive) return outcome::away;
-    return r.refused ? outcome::refused : outcome::unanswered;
+PEERKIT_DECL key_rotation::outcome key_rotation::outcome_of(member_status const& status) const noexcept {
+    if (status.keys && has_reached(status.keys->held, step::removing))
+        return status.keys->stored ? outcome::followed : outcome::not_stored;
+    if (!status.alive) return outcome::away;
+    return status.refused ? outcome::refused : outcome::unanswered;
 }
 
-/// Whether there are other members, and none of them has got as far as the present step.
-PEERKIT_DECL bool key_rotation::is_alone() const noexcept {
-    for (auto const& [id, r] : rows_) {
-        if (id != options_.self && r.has && has_reached(r.has->held, step_)) return false;
+/// Whether there are other members, but none of them has completed the current step.
+PEERKIT_DECL bool key_rotation::has_no_followers() const noexcept {
+    for (auto const& [id, status] : members_) {
+        if (id != options_.self && status.keys && has_reached(status.keys->held, step_)) return false;
     }
-    return rows_.size() > 1;
+    return members_.size() > 1;
 }
 
-PEERKIT_DECL void key_rotation::go_on(time_point now) {
+PEERKIT_DECL void key_rotation::advance(time_point now) {
     if (ended()) return;
-    bool waits = false;
-    for (auto const& [id, r] : rows_) waits = waits || holds_up(r);
-    duration const patience = step_ == step::asking ? time_to_ask : options_.patience;
-    if (waits && now - since_ < patience) return;
-    if (step_ == step::asking && now - last_new_ < settling) return;
-    if (step_ <= step::opening && is_alone()) {
+    bool is_waiting = false;
+    for (auto const& [id, status] : members_) is_waiting = is_waiting || is_awaited(status);
+    duration const timeout = step_ == step::asking ? query_timeout : options_.patience;
+    if (is_waiting && now - step_started_ < timeout) return;
+    if (step_ == step::asking && now - last_member_added_ < settle_time) return;
+    // Switching keys alone would cut this node off from the cluster.
+    if (step_ <= step::opening && has_no_followers()) {
         step_ = step::nobody_follows;
         return;
     }
     if (step_ != step::asking) {
-        for (auto& [id, r] : rows_) r.left_behind = r.left_behind || holds_up(r);
+        for (auto& [id, status] : members_) status.is_skipped = status.is_skipped || is_awaited(status);
     }
     step_ = static_cast<step>(static_cast<std::uint8_t>(step_) + 1);
-    since_ = now;
+    step_started_ = now;
 }
 
-PEERKIT_DECL std::string_view to_string(key_rotation::outcome what) noexcept {
-    switch (what) {
+PEERKIT_DECL std::string_view to_string(key_rotation::outcome value) noexcept {
+    switch (value) {
     case key_rotation::outcome::followed: return "followed";
     case key_rotation::outcome::not_stored: return "not stored";
     case key_rotation::outcome::refused: return "refused";

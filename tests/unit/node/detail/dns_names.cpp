@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the forms of names that users of Consul have.
+// Tests of Consul-style DNS names.
 #include <peerkit/node/detail/dns_names.hpp>
 
 #include <doctest/doctest.h>
@@ -26,9 +26,9 @@ std::string members_named(std::string_view name) {
         {.about = {.name = "a", .roles = {"primary"}, .labels = {{"zone", "east"}}, .services = {{"web", 80}}}},
         {.about = {.name = "b", .roles = {"v1.2"}, .labels = {{"zone", "west"}}, .services = {{"web", 80}}}},
     };
-    node::dns_selection const found = node::dns_names{members, "zone"}.select(labels_of(name));
+    node::detail::dns_selection const found = node::detail::dns_names{members, "zone"}.select(labels_of(name));
     std::string names = found.exists ? "" : "-";
-    for (node::dns_instance const& one : found.instances) names += one.member->about.name;
+    for (node::detail::dns_instance const& instance : found.instances) names += instance.member->about.name;
     return names;
 }
 
@@ -48,7 +48,7 @@ TEST_CASE("a zone in a DNS name may be written as a datacenter") {
     CHECK(members_named("web.service.north.dc") == "-");
 }
 
-TEST_CASE("each parent of a DNS name exists, so that a resolver that asks for it first goes on") {
+TEST_CASE("every parent of a DNS name exists, so that QNAME minimisation works") {
     for (std::string_view const name :
          {"dc", "west.dc", "service.west.dc", "_primary.service", "_primary", "2.web.service"}) {
         CAPTURE(name);
@@ -56,8 +56,8 @@ TEST_CASE("each parent of a DNS name exists, so that a resolver that asks for it
     }
 }
 
-TEST_CASE("a reverse DNS name is read only if it has a whole address") {
-    auto const address = [](std::string_view name) { return node::dns_names::reversed(labels_of(name)); };
+TEST_CASE("a reverse DNS name is parsed only if it holds a complete address") {
+    auto const address = [](std::string_view name) { return node::detail::dns_names::parse_reverse(labels_of(name)); };
     CHECK(address("7.2.0.192.IN-ADDR.arpa") == ip_address::v4(192, 0, 2, 7));
     CHECK(address("7.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa") ==
           ip_address::parse("2001:db8::7").value());

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the wait until other members have a node's entries and broadcasts.
+// Tests of waiting for other members to confirm a node's entries and broadcasts.
 #include <peerkit/node/detail/flush.hpp>
 
 #include <doctest/doctest.h>
@@ -14,7 +14,7 @@
 
 using namespace peerkit;
 using namespace std::chrono_literals;
-using flush_state = node::flush::state;
+using flush_state = node::detail::flush::state;
 
 namespace {
 
@@ -24,13 +24,13 @@ struct flushing_cluster : tests::cluster {
         join_all();
         REQUIRE(run_until([this] { return all_see_all(); }, 1min));
         run_for(5s);
-        delivers = [this](std::size_t to, gossip::delivery const& what, byte_view payload) {
-            if (what.kind == gossip::delivery_kind::broadcast) ++broadcasts;
-            if (what.kind == gossip::delivery_kind::request) ++requests;
+        delivers = [this](std::size_t to, gossip::delivery const& delivery, byte_view payload) {
+            if (delivery.kind == gossip::delivery_kind::broadcast) ++broadcasts;
+            if (delivery.kind == gossip::delivery_kind::request) ++requests;
             if (to != 0 || !flush) return;
             result<std::vector<std::byte>> outcome = std::vector<std::byte>{payload.begin(), payload.end()};
-            if (what.why) outcome = fail(*what.why);
-            flush->on_answer(what.from, outcome, now());
+            if (delivery.why) outcome = fail(*delivery.why);
+            flush->on_response(delivery.from, outcome, now());
         };
     }
 
@@ -40,19 +40,19 @@ struct flushing_cluster : tests::cluster {
     }
     flush_state flush_for(duration time) {
         flush.emplace((*this)[0], now());
-        return go_on_for(time);
+        return resume_for(time);
     }
-    flush_state go_on_for(duration time) {
-        for (time_point const end = now() + time; now() < end && flush->current() == flush_state::waiting;) {
+    flush_state resume_for(duration time) {
+        for (time_point const end = now() + time; now() < end && flush->status() == flush_state::waiting;) {
             call(0, [this](auto& engine, time_point at, gossip::outbox& out) {
-                for (auto const& asked : flush->step(engine, at))
-                    REQUIRE(engine.request(asked.to, wire::flush_topic, asked.payload, 2s, at, out));
+                for (auto const& sent : flush->step(engine, at))
+                    REQUIRE(engine.request(sent.to, wire::flush_topic, sent.payload, 2s, at, out));
             });
-            if (flush->current() == flush_state::waiting) run_for(5ms);
+            if (flush->status() == flush_state::waiting) run_for(5ms);
         }
-        return flush->current();
+        return flush->status();
     }
-    /// How many other nodes have exactly so many entries of node 0.
+    /// Counts the other nodes that hold exactly `count` of node 0's entries.
     [[nodiscard]] std::size_t nodes_with_entries(std::size_t count) {
         std::size_t nodes = 0;
         for (std::size_t i = 1; i < size(); ++i) {
@@ -63,18 +63,18 @@ struct flushing_cluster : tests::cluster {
         return nodes;
     }
 
-    std::optional<peerkit::node::flush> flush;
-    std::size_t broadcasts = 0, requests = 0; ///< that hosts have got
+    std::optional<peerkit::node::detail::flush> flush;
+    std::size_t broadcasts = 0, requests = 0; ///< delivered to applications
 };
 
 } // namespace
 
 TEST_CASE("a flush of a node without entries and broadcasts asks no member") {
     flushing_cluster c{2};
-    CHECK(node::flush{c[0], c.now()}.current() == flush_state::confirmed);
+    CHECK(node::detail::flush{c[0], c.now()}.status() == flush_state::confirmed);
 }
 
-TEST_CASE("a flush brings a full map to three members faster than gossip does") {
+TEST_CASE("a flush delivers a full set of entries to three members faster than gossip does") {
     flushing_cluster c{8};
     c.put(65, limits::entry_value);
     CHECK(c.flush_for(100ms) == flush_state::confirmed);
@@ -91,7 +91,7 @@ TEST_CASE("a flush covers erasures") {
     CHECK(c.nodes_with_entries(150) == 1);
 }
 
-TEST_CASE("a flush waits for a member that takes changes of entries slowly") {
+TEST_CASE("a flush waits for a member that rate-limits entry updates") {
     flushing_cluster c{2};
     for (std::size_t size = 1; size <= 2; ++size) {
         c.put(200, size);
@@ -100,16 +100,16 @@ TEST_CASE("a flush waits for a member that takes changes of entries slowly") {
     c[1].for_each_entry(c[0].id(), [](wire::entry_view const& e) { CHECK(e.value().size() == 2); });
 }
 
-TEST_CASE("a flush ends although an entry is replaced meanwhile") {
+TEST_CASE("a flush completes even if an entry is replaced meanwhile") {
     flushing_cluster c{2};
     c.put(1, 1);
     c.flush.emplace(c[0], c.now());
     c.put(1, 2);
     c.run_for(1s); // the member never gets the first version
-    CHECK(c.go_on_for(1s) == flush_state::confirmed);
+    CHECK(c.resume_for(1s) == flush_state::confirmed);
 }
 
-TEST_CASE("a flush brings entries to a member that accepts no connection") {
+TEST_CASE("a flush delivers entries to a member that accepts no TCP connections") {
     flushing_cluster c{2};
     c.blocks_stream = [](std::size_t, std::size_t) { return true; };
     c.put(200, 100);
@@ -117,7 +117,7 @@ TEST_CASE("a flush brings entries to a member that accepts no connection") {
     CHECK(c.nodes_with_entries(200) == 1);
 }
 
-TEST_CASE("a flush ends when the members have all broadcasts") {
+TEST_CASE("a flush completes once the members have every broadcast") {
     flushing_cluster c{3};
     for (std::size_t i = 0; i < 100; ++i)
         REQUIRE(c[0].broadcast("news", std::vector<std::byte>(i < 5 ? 20'000 : 500), c.now()));
@@ -125,7 +125,7 @@ TEST_CASE("a flush ends when the members have all broadcasts") {
     CHECK(c.broadcasts == 200);
 }
 
-TEST_CASE("a flush does not wait for broadcasts that are older than a member's run") {
+TEST_CASE("a flush does not wait for broadcasts sent before a member restarted") {
     flushing_cluster c{2};
     c.crash(1);
     c.blocks_stream = [](std::size_t, std::size_t) { return true; }; // so the large broadcast never arrives
@@ -136,7 +136,7 @@ TEST_CASE("a flush does not wait for broadcasts that are older than a member's r
     CHECK(c.flush_for(5s) == flush_state::confirmed);
 }
 
-TEST_CASE("members that do not answer delay a flush, but do not make it fail") {
+TEST_CASE("unresponsive members delay a flush but do not make it fail") {
     flushing_cluster c{8};
     for (std::size_t i = 1; i <= 4; ++i) c.crash(i);
     c.put(10, 10);
@@ -144,7 +144,7 @@ TEST_CASE("members that do not answer delay a flush, but do not make it fail") {
     CHECK(c.nodes_with_entries(10) == 3);
 }
 
-TEST_CASE("a node that is cut off learns how much no member has confirmed") {
+TEST_CASE("an isolated node reports how many entries and broadcasts are unconfirmed") {
     flushing_cluster c{3};
     c.drops = c.blocks_stream = [](std::size_t from, std::size_t to) { return from == 0 || to == 0; };
     c.put(7, 10);
@@ -157,11 +157,13 @@ TEST_CASE("a node that is cut off learns how much no member has confirmed") {
 TEST_CASE("a member of an earlier release is asked once, and confirms nothing") {
     flushing_cluster c{2};
     c.put(1, 10);
-    node::flush waits{c[0], c.now()};
-    auto const asked = waits.step(c[0], c.now());
-    REQUIRE(asked.size() == 1);
-    SUBCASE("without a handler") { waits.on_answer(asked[0].to, fail(gossip::gossip_error::request_refused), c.now()); }
-    SUBCASE("with a handler for all topics") { waits.on_answer(asked[0].to, asked[0].payload, c.now()); }
-    CHECK(waits.step(c[0], c.now() + 1s).empty());
-    CHECK(waits.current() == flush_state::alone);
+    node::detail::flush pending{c[0], c.now()};
+    auto const sent = pending.step(c[0], c.now());
+    REQUIRE(sent.size() == 1);
+    SUBCASE("without a handler") {
+        pending.on_response(sent[0].to, fail(gossip::gossip_error::request_refused), c.now());
+    }
+    SUBCASE("with a handler for all topics") { pending.on_response(sent[0].to, sent[0].payload, c.now()); }
+    CHECK(pending.step(c[0], c.now() + 1s).empty());
+    CHECK(pending.status() == flush_state::alone);
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the order in which waiting sends begin, and of the limits of the queue.
+// Tests of the order in which queued sends start, and of the queue's limits.
 #include <peerkit/node/detail/send_queue.hpp>
 
 #include <doctest/doctest.h>
@@ -13,9 +13,9 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// A node with eight places. Each send is a letter, which also names its receiver.
+/// A node with eight request slots. Each send is a letter, which also names its receiver.
 struct sender {
-    node::send_queue<char> queue{100};
+    node::detail::send_queue<char> queue{100};
     std::size_t free = 8;
 
     [[nodiscard]] static short_id member(char letter) { return short_id{static_cast<std::uint64_t>(letter)}; }
@@ -38,7 +38,7 @@ struct sender {
 
 } // namespace
 
-TEST_CASE("members that do not answer leave places for the sends to others") {
+TEST_CASE("unresponsive members leave slots for sends to other members") {
     sender s;
     s.add("aaaaaaaaaa");
     CHECK(s.begin_all() == "aaaa");
@@ -50,13 +50,13 @@ TEST_CASE("members that do not answer leave places for the sends to others") {
     CHECK(s.begin_all() == "c");
 }
 
-TEST_CASE("the member with the fewest sends under way gets the next place") {
+TEST_CASE("the member with the fewest sends in flight gets the next slot") {
     sender s;
     s.add("aaabbc");
     CHECK(s.begin_all() == "abcaba");
 }
 
-TEST_CASE("a new send does not pass those that wait for the same member") {
+TEST_CASE("a new send does not overtake those queued for the same member") {
     sender s;
     CHECK(s.queue.may_begin(sender::member('a'), 8));
     CHECK_FALSE(s.queue.may_begin(sender::member('a'), 0));
@@ -65,8 +65,8 @@ TEST_CASE("a new send does not pass those that wait for the same member") {
     CHECK(s.queue.may_begin(sender::member('b'), 8));
 }
 
-TEST_CASE("sends expire by their deadlines, and give their bytes back") {
-    node::send_queue<char> queue{100};
+TEST_CASE("sends expire in deadline order and release their bytes") {
+    node::detail::send_queue<char> queue{100};
     time_point const start{100s};
     queue.push(short_id{1}, 60, start + 2s, 'a');
     queue.push(short_id{1}, 30, start + 1s, 'b');
@@ -82,7 +82,7 @@ TEST_CASE("sends expire by their deadlines, and give their bytes back") {
 TEST_CASE("nested requests leave their reserve free, and do not hold up other sends to the same member") {
     sender s;
     for (std::uint64_t member = 1; member <= 10; ++member) {
-        node::send_queue<char>::destination const nested{short_id{member}, 2};
+        node::detail::send_queue<char>::destination const nested{short_id{member}, 2};
         for (; s.queue.may_begin(nested, s.free); --s.free) s.queue.on_begun(nested);
         s.queue.push(nested, 1, never, 'n');
     }

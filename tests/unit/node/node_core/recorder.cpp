@@ -21,17 +21,17 @@ namespace {
 
 using logic = node::node_logic<gossip::policies<crypto::fake_identity, crypto::fake_sealing, seeded_rng>>;
 
-logic make(gossip::flight_recorder* recorder) {
-    logic::options o;
-    o.self.name = "me";
-    o.self.addresses = {{ip_address::v4(10, 0, 0, 1), 0, address_kind::local}};
-    o.incarnation = 5;
-    o.recorder = recorder;
-    return {crypto::fake_identity{1}, crypto::fake_sealing{5}, seeded_rng{1}, o};
+logic make_node(gossip::flight_recorder* recorder) {
+    logic::options options;
+    options.self.name = "me";
+    options.self.addresses = {{ip_address::v4(10, 0, 0, 1), 0, address_kind::local}};
+    options.incarnation = 5;
+    options.recorder = recorder;
+    return {crypto::fake_identity{1}, crypto::fake_sealing{5}, seeded_rng{1}, options};
 }
 
 /// Returns the actions of a node that is alone for one minute.
-std::vector<std::byte> minute(logic& n) {
+std::vector<std::byte> run_one_minute(logic& n) {
     gossip::outbox out;
     byte_sink all;
     time_point now{1s};
@@ -55,13 +55,13 @@ std::vector<std::byte> minute(logic& n) {
 } // namespace
 
 TEST_CASE("a node with a recorder sends the same bytes as one without") {
-    logic other = make(nullptr);
+    logic other = make_node(nullptr);
     CHECK(other.recorder() == nullptr);
-    auto const expected = minute(other);
+    auto const expected = run_one_minute(other);
     gossip::flight_recorder recorder{std::size_t{1} << 20U};
-    logic recorded = make(&recorder);
+    logic recorded = make_node(&recorder);
     CHECK(recorded.recorder() == &recorder);
-    CHECK(minute(recorded) == expected);
+    CHECK(run_one_minute(recorded) == expected);
     CHECK(recorder.complete());
     CHECK(recorder.inputs() > 10);
     CHECK(recorded.check_invariants() == 0);
@@ -69,7 +69,7 @@ TEST_CASE("a node with a recorder sends the same bytes as one without") {
 
 TEST_CASE("a second start is refused and does not change the recording") {
     gossip::flight_recorder recorder{10000};
-    logic n = make(&recorder);
+    logic n = make_node(&recorder);
     gossip::outbox out;
     REQUIRE(n.start(time_point{1s}, out));
     auto const before = recorder.dump();
@@ -77,22 +77,22 @@ TEST_CASE("a second start is refused and does not change the recording") {
     CHECK(recorder.dump() == before);
 }
 
-TEST_CASE("a node that is made with a recorder begins a new recording") {
+TEST_CASE("constructing a node resets its recorder") {
     gossip::flight_recorder recorder{10000};
     gossip::outbox out;
-    logic first = make(&recorder);
+    logic first = make_node(&recorder);
     REQUIRE(first.start(time_point{1s}, out));
     first.on_tick(time_point{2s}, out);
     CHECK(recorder.inputs() == 1);
-    logic second = make(&recorder);
+    logic second = make_node(&recorder);
     CHECK(recorder.inputs() == 0);
     CHECK_FALSE(recorder.started());
 }
 
-TEST_CASE("a signature that a node makes before its start is no part of the recording") {
+TEST_CASE("a signature made before the node starts is not recorded") {
     auto const recorded = [](bool sign_before) {
         gossip::flight_recorder recorder{10000};
-        logic n = make(&recorder);
+        logic n = make_node(&recorder);
         if (sign_before) REQUIRE(n.engine().sign_challenge(as_bytes("at least 16 bytes"), as_bytes("door 7")));
         gossip::outbox out;
         REQUIRE(n.start(time_point{1s}, out));

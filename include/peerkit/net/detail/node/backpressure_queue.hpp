@@ -95,8 +95,8 @@ private:
         time_point deadline;
     };
 
-    peerkit::node::send_queue<send> queue_;
-    std::unordered_map<gossip::request_id, peerkit::node::send_queue<send>::destination> under_way_;
+    peerkit::node::detail::send_queue<send> queue_;
+    std::unordered_map<gossip::request_id, peerkit::node::detail::send_queue<send>::destination> under_way_;
 };
 
 } // namespace net::detail

@@ -57,7 +57,7 @@ public:
     }
 
 private:
-    using state = peerkit::node::flush::state;
+    using state = peerkit::node::detail::flush::state;
 
     /// Further callers of `leave` wait for the first one.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> deliver_once(std::shared_ptr<node_runtime> on);
@@ -66,7 +66,7 @@ private:
     [[nodiscard]] PEERKIT_DECL std::size_t backlog_left() const;
 
     [[nodiscard]] PEERKIT_DECL asio::awaitable<void> wait(duration timeout, bool leaves);
-    PEERKIT_DECL void ask(peerkit::node::flush::question question);
+    PEERKIT_DECL void ask(peerkit::node::detail::flush::request question);
 
     /// How many items of each kind are not confirmed.
     [[nodiscard]] PEERKIT_DECL std::vector<std::pair<std::size_t, char const*>> unconfirmed(
@@ -74,7 +74,7 @@ private:
     PEERKIT_DECL void report_what_is_left() const;
 
     std::shared_ptr<node_runtime> on_;
-    peerkit::node::flush spread_;
+    peerkit::node::detail::flush spread_;
     std::vector<std::shared_ptr<pending_operation>> sends_, questions_;
     std::vector<backlog_count> backlogs_;
 };

@@ -70,17 +70,17 @@ PEERKIT_DECL asio::awaitable<void> flush_operation::wait(duration timeout, bool 
         while (!sends_.empty() && sends_.back()->finished()) sends_.pop_back();
         std::erase_if(questions_, [](auto const& one) { return one->finished(); });
         for (auto& question : spread_.step(on_->logic().engine(), on_->now())) ask(std::move(question));
-        bool const spread = spread_.current() == state::confirmed || (leaves && spread_.current() == state::alone);
+        bool const spread = spread_.status() == state::confirmed || (leaves && spread_.status() == state::alone);
         if ((spread && sends_.empty() && backlog_left() == 0) || on_->now() >= end) break;
         co_await pause_for(on_->executor(), on_->stopping(), std::chrono::milliseconds{5});
     }
 }
 
-PEERKIT_DECL void flush_operation::ask(peerkit::node::flush::question question) {
-    auto const take = [this](member_answer const& got) { spread_.on_answer(got.from, got.answer, on_->now()); };
+PEERKIT_DECL void flush_operation::ask(peerkit::node::detail::flush::request question) {
+    auto const take = [this](member_answer const& got) { spread_.on_response(got.from, got.answer, on_->now()); };
     questions_.push_back(std::make_shared<callback_operation>(question.to, take));
     on_->requests().begin_own({question.to, std::string{wire::flush_topic}, std::move(question.payload),
-                               peerkit::node::flush::question_timeout},
+                               peerkit::node::detail::flush::request_timeout},
                               questions_.back());
 }
 
