@@ -63,9 +63,9 @@ class AccessLists(ThreeNodes):
         self.until(lambda: self.sees({0, 1}, {0, 1}, {2}), "node 2 is alone")
 
         self.replace("allow", "n2")
-        self.until(lambda: 'allow:1: "n2": write the 64' in self.nodes[0].log.read_text(), "the wrong line is named")
+        self.until(lambda: 'allow:1: "n2": write one node id' in self.nodes[0].log.read_text(), "the line is named")
         (self.where / "allow").unlink()
-        gone = "allow: No such file or directory; the list of before stays in use"
+        gone = "allow: No such file or directory; keeping the previous list"
         self.until(lambda: gone in self.nodes[0].log.read_text(), "the missing file is named")
         self.assertTrue(self.sees({0, 1}, {0, 1}, {2}))
 
@@ -88,7 +88,7 @@ class AccessLists(ThreeNodes):
         ended = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
         self.assertEqual(ended.returncode, 2)
         self.assertIn("--allow-file: ", ended.stderr)
-        self.assertIn("write the ids of the nodes that may be members", ended.stderr)
+        self.assertIn("the allow list is empty, so no node could join", ended.stderr)
 
 
 if __name__ == "__main__":

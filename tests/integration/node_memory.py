@@ -134,7 +134,7 @@ class Memory(Case):
             if file.exists():
                 file.write_bytes(file.read_bytes().replace(b"settings", b"sottings"))
         again = self.start("a")
-        until(lambda: any("damaged is not used" in line for line in again.log), "it is told", again)
+        until(lambda: any("ignoring the damaged part" in line for line in again.log), "it is told", again)
         self.assertTrue(list((self.scratch / "a").glob("*.quarantined-1")))
         until(lambda: again.health()["memory"]["saves"] >= 1, "it is written anew", again)
 
@@ -151,7 +151,8 @@ class Memory(Case):
             directory.chmod(0o500)
             self.addCleanup(directory.chmod, 0o700)
         again = self.start("a")
-        until(lambda: any("without memory" in line or "nothing new is kept" in line for line in again.log), "told", again)
+        warnings = ("runs without saved state", "cannot save the node's state")
+        until(lambda: any(text in line for text in warnings for line in again.log), "told", again)
         health = again.health()
         self.assertEqual(health["status"], "ok")
         self.assertIn("store: ", health["memory"]["trouble"])

@@ -215,7 +215,7 @@ TEST_CASE("a node that has no path to a live member says so, and what to do") {
     for (auto const& call : c.apps.history().calls) CHECK(call.failed_with(gossip_error::no_path));
     CHECK(c.path(1, 2).kind == path_kind::none);
     CHECK(c.path(1, 0).kind == path_kind::direct);
-    CHECK(explanation_of(c, 1, 2).find("this node has no path to it. Make a member") != std::string::npos);
+    CHECK(explanation_of(c, 1, 2).find("this node has no path to it. Enable relaying") != std::string::npos);
     auto const troubles = c[1].troubles();
     CHECK(std::any_of(troubles.begin(), troubles.end(),
                       [](auto const& t) { return t.why == contact_error::no_relay && t.nodes == "n2"; }));

@@ -53,8 +53,8 @@ struct domain_of<gossip::contact_error> : detail::domain_functions<gossip::conta
         {{}, "unknown contact error"},
         {other_network_key, "uses another network key"},
         {other_network_name, "uses another network name"},
-        {other_is_open, "has no network key, and this node has one"},
-        {other_is_closed, "has a network key, and this node has none"},
+        {other_is_open, "has no network key, but this node has one"},
+        {other_is_closed, "has a network key, but this node has none"},
         {closed_unanswered, "closes the connection without an answer: it uses another network key or name, does not "
                             "admit this node, or is not a peerkit node"},
         {refused, "refuses the connection"},

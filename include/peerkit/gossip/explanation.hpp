@@ -97,8 +97,8 @@ namespace detail {
 /// @code{.txt}
 /// db2 (29acbae141bccaf0) has been suspect for 3.2 s, incarnation 1700000000000017
 ///   accused by 2 of 3: db1 (03a1...), db7 (9c44...); 4.1 s left to refute
-///   last heard 6.0 s ago; round trip 1.2 ms, varying by 0.3 ms
-///   reached at 10.0.0.2:9000 (heard there); then 192.0.2.2:9000
+///   last heard 6.0 s ago; round trip 1.2 ms, jitter 0.3 ms
+///   reached at 10.0.0.2:9000 (verified); then 192.0.2.2:9000
 ///   5 min ago: up, announced, by db1 (03a1...)
 /// @endcode
 [[nodiscard]] PEERKIT_DECL std::string to_text(explanation const& e);

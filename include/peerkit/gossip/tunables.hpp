@@ -216,17 +216,18 @@ struct tunables {
         return bad("1 <= broadcasts_per_second <= 10^6");
     if (t.message_verifies_per_second == 0 || t.message_verifies_per_second > 100'000'000)
         return bad("1 <= message_verifies_per_second <= 10^8");
-    if (t.max_origins == 0 || t.max_served_requests < 4) return bad("message caps leave room to work");
+    if (t.max_origins == 0 || t.max_served_requests < 4) return bad("max_origins >= 1, max_served_requests >= 4");
     if (t.exchange_least <= duration::zero() || t.exchange_least > t.exchange_period)
         return bad("0 < exchange_least <= exchange_period");
     if (t.tombstone_time < t.exchange_period * 4) return bad("tombstone_time >= 4 * exchange_period");
     if (t.tombstone_time < t.gossip_to_dead) return bad("tombstone_time >= gossip_to_dead");
     if (t.stream_timeout < t.probe_period) return bad("stream_timeout >= probe_period");
     if (t.max_members < 2 || t.max_members > (std::size_t{1} << 24U)) return bad("2 <= max_members <= 2^24");
-    if (t.max_streams < 4 || t.max_suspicions < 1 || t.max_relays < 1) return bad("caps leave room to work");
+    if (t.max_streams < 4 || t.max_suspicions < 1 || t.max_relays < 1)
+        return bad("max_streams >= 4, max_suspicions >= 1, max_relays >= 1");
     if (t.max_suspicions >= 65535) return bad("max_suspicions < 65535");
     if (t.packets_per_source == 0 || t.looks_per_second == 0 || t.verifies_per_second == 0 || t.comparison_packets == 0)
-        return bad("budgets are positive");
+        return bad("rate limits are positive");
     if (t.entry_verifies_per_second == 0 || t.entry_verifies_per_second > 10'000'000)
         return bad("1 <= entry_verifies_per_second <= 10^7");
     if (t.entry_changes_per_second == 0 || t.entry_changes_per_second > 1'000'000)

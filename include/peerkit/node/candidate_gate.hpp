@@ -45,11 +45,11 @@ inline constexpr std::size_t drop_reason_count = static_cast<std::size_t>(drop_r
     case drop_reason::own_id: return "has the identity of this node";
     case drop_reason::own_address: return "is an address of this node";
     case drop_reason::own_name: return "has a name of this machine";
-    case drop_reason::unusable: return "cannot be called";
-    case drop_reason::not_remote: return "is local to the machine that was asked";
-    case drop_reason::ruled_out: return "is ruled out by the host";
-    case drop_reason::no_room: return "no room";
-    case drop_reason::evicted: return "gave way to another";
+    case drop_reason::unusable: return "cannot be dialled";
+    case drop_reason::not_remote: return "is a loopback or link-local address from a remote source";
+    case drop_reason::ruled_out: return "is blocked by the dial rule";
+    case drop_reason::no_room: return "too many candidates";
+    case drop_reason::evicted: return "was evicted by another candidate";
     }
     return "unknown";
 }

@@ -52,9 +52,9 @@ TEST_CASE("spans of time are written in the unit that suits them") {
 TEST_CASE("an explanation says everything it knows") {
     CHECK(to_text(sample()) == "db2 (abababababababab) has been suspect for 3.2 s, incarnation 17\n"
                                "  accused by 2 of 3: db1 (0000000000000001), 0000000000000002; 4.1 s left to refute\n"
-                               "  is being asked at this moment\n"
-                               "  last heard 6.0 s ago; round trip 1.2 ms, varying by 300 us\n"
-                               "  reached at 10.0.0.2:9000 (heard there); then 192.0.2.2:9000\n"
+                               "  a probe is in flight\n"
+                               "  last heard 6.0 s ago; round trip 1.2 ms, jitter 300 us\n"
+                               "  reached at 10.0.0.2:9000 (verified); then 192.0.2.2:9000\n"
                                "  5 min ago: up, announced, by db1 (0000000000000001)\n"
                                "  3.2 s ago: suspected\n");
 }
@@ -62,8 +62,8 @@ TEST_CASE("an explanation says everything it knows") {
 TEST_CASE("an explanation is silent about what is not known") {
     explanation e;
     e.name = "x";
-    CHECK(to_text(e) == "x (0000000000000000) has been alive for 0 us, incarnation 0, known by hearsay only\n"
-                        "  never heard itself\n");
+    CHECK(to_text(e) == "x (0000000000000000) has been alive for 0 us, incarnation 0, known only from other members\n"
+                        "  never heard from directly\n");
     e.is_self = true;
     CHECK(to_text(e) == "x (0000000000000000) has been alive for 0 us, incarnation 0, this node itself\n");
 }

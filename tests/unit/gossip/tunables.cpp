@@ -97,8 +97,8 @@ TEST_CASE("every relation between the tunables is checked on both of its sides")
     char const* const verifies = "1 <= message_verifies_per_second <= 10^8";
     CHECK(refuses(verifies, [](tunables& t) { t.message_verifies_per_second = 0; }));
     CHECK(refuses(verifies, [](tunables& t) { t.message_verifies_per_second = 100'000'001; }));
-    CHECK(refuses("message caps leave room to work", [](tunables& t) { t.max_origins = 0; }));
-    CHECK(refuses("message caps leave room to work", [](tunables& t) { t.max_served_requests = 3; }));
+    CHECK(refuses("max_origins >= 1, max_served_requests >= 4", [](tunables& t) { t.max_origins = 0; }));
+    CHECK(refuses("max_origins >= 1, max_served_requests >= 4", [](tunables& t) { t.max_served_requests = 3; }));
     CHECK(accepts([](tunables& t) { t.max_served_requests = 4; }));
 
     CHECK(refuses("repair periods >= probe_period", [](tunables& t) { t.exchange_period = t.probe_period - 1ns; }));
@@ -120,18 +120,18 @@ TEST_CASE("every relation between the tunables is checked on both of its sides")
     CHECK(refuses("2 <= max_members <= 2^24", [](tunables& t) { t.max_members = (1U << 24U) + 1; }));
     CHECK(accepts([](tunables& t) { t.max_members = 2; }));
     CHECK(accepts([](tunables& t) { t.max_members = 1U << 24U; }));
-    CHECK(refuses("caps leave room to work", [](tunables& t) { t.max_streams = 3; }));
-    CHECK(refuses("caps leave room to work", [](tunables& t) { t.max_suspicions = 0; }));
-    CHECK(refuses("caps leave room to work", [](tunables& t) { t.max_relays = 0; }));
+    CHECK(refuses("max_streams >= 4, max_suspicions >= 1, max_relays >= 1", [](tunables& t) { t.max_streams = 3; }));
+    CHECK(refuses("max_streams >= 4, max_suspicions >= 1, max_relays >= 1", [](tunables& t) { t.max_suspicions = 0; }));
+    CHECK(refuses("max_streams >= 4, max_suspicions >= 1, max_relays >= 1", [](tunables& t) { t.max_relays = 0; }));
     CHECK(accepts([](tunables& t) {
         t.max_streams = 4;
         t.max_suspicions = t.max_relays = 1;
     }));
     CHECK(refuses("max_suspicions < 65535", [](tunables& t) { t.max_suspicions = 65535; }));
     CHECK(accepts([](tunables& t) { t.max_suspicions = 65534; }));
-    CHECK(refuses("budgets are positive", [](tunables& t) { t.packets_per_source = 0; }));
-    CHECK(refuses("budgets are positive", [](tunables& t) { t.looks_per_second = 0; }));
-    CHECK(refuses("budgets are positive", [](tunables& t) { t.verifies_per_second = 0; }));
+    CHECK(refuses("rate limits are positive", [](tunables& t) { t.packets_per_source = 0; }));
+    CHECK(refuses("rate limits are positive", [](tunables& t) { t.looks_per_second = 0; }));
+    CHECK(refuses("rate limits are positive", [](tunables& t) { t.verifies_per_second = 0; }));
     char const* const entry_verifies = "1 <= entry_verifies_per_second <= 10^7";
     CHECK(refuses(entry_verifies, [](tunables& t) { t.entry_verifies_per_second = 0; }));
     CHECK(refuses(entry_verifies, [](tunables& t) { t.entry_verifies_per_second = 10'000'001; }));

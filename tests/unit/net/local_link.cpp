@@ -107,6 +107,6 @@ TEST_CASE("a link that cannot publish is told to the host and stops nothing") {
         if (n.what == discovery::discovery_error::unavailable) told.push_back(n.text);
     });
     REQUIRE(a.start());
-    CHECK(told == std::vector<std::string>{"publishing on the local link"});
+    CHECK(told == std::vector<std::string>{"cannot advertise this node over mDNS"});
     CHECK(a.running());
 }

@@ -316,7 +316,7 @@ TEST_CASE("instances with host names are found by looking the names up, and a na
     CHECK(names(life.run_once(how)) == words{"p1", "p2", "p3"});
     CHECK(life.last.answer->at(2).addresses.front().to_string() == "10.0.0.7:9002");
     REQUIRE(life.last.told(discovery_error::unresolved));
-    CHECK(texts(life.last).back() == "consul: http://127.0.0.1:8500: left out: host name h4.example.test");
+    CHECK(texts(life.last).back() == "consul: http://127.0.0.1:8500: skipped: host name h4.example.test");
     life.names["h4.example.test"] = {peerkit::ip_address::v4(10, 0, 0, 4)};
     life.now += 60s;
     CHECK(names(life.run_once(how)) == words{"p1", "p2", "p3", "p4"});

@@ -16,7 +16,7 @@ PEERKIT_DECL engine_core::engine_core(options chosen, node_id const& id, policy_
 PEERKIT_DECL engine_core::~engine_core() = default;
 
 PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
-    if (life_ != life::fresh) return fail(gossip_error::not_running, 0, "started before");
+    if (life_ != life::fresh) return fail(gossip_error::not_running, 0, "already started");
     enter(now, &out);
     if (auto ok = check(numbers()); !ok) return ok;
     if (auto ok = check(options_.relay_limits); !ok) return ok;

@@ -51,8 +51,9 @@ PEERKIT_DECL std::string path_line(explanation const& e) {
     else if (path.kind == path_kind::direct)
         text += "reached directly at " + path.where.to_string();
     else
-        text += has_failed ? "this node has no path to it" : "no path was tried yet";
-    if (path.needs_relay || (has_failed && !path.hidden)) text += ". Make a member that all others reach a relay";
+        text += has_failed ? "this node has no path to it" : "no path has been tried yet";
+    if (path.needs_relay || (has_failed && !path.hidden))
+        text += ". Enable relaying on a member that all others can reach";
     return text + '\n';
 }
 
@@ -72,7 +73,7 @@ PEERKIT_DECL std::string to_text(explanation const& e) {
         text += "has been " + std::string{membership::to_string(e.state)} + " for " + age;
     if (!e.revoked) text += ", incarnation " + std::to_string(e.incarnation);
     if (e.is_self) text += ", this node itself";
-    if (!e.reported && !e.is_self) text += ", known by hearsay only";
+    if (!e.reported && !e.is_self) text += ", known only from other members";
     text += '\n';
     if (!e.accusers.empty()) {
         text +=
@@ -82,11 +83,11 @@ PEERKIT_DECL std::string to_text(explanation const& e) {
         if (e.left_to_refute) text += "; " + short_duration(*e.left_to_refute) + " left to refute";
         text += '\n';
     }
-    if (e.probed_now) text += "  is being asked at this moment\n";
+    if (e.probed_now) text += "  a probe is in flight\n";
     if (!e.is_self) {
-        text += e.last_heard ? "  last heard " + short_duration(*e.last_heard) + " ago" : "  never heard itself";
+        text += e.last_heard ? "  last heard " + short_duration(*e.last_heard) + " ago" : "  never heard from directly";
         if (e.round_trip) {
-            text += "; round trip " + short_duration(e.round_trip->smoothed) + ", varying by " +
+            text += "; round trip " + short_duration(e.round_trip->smoothed) + ", jitter " +
                     short_duration(e.round_trip->variation);
         }
         text += '\n';
@@ -98,12 +99,12 @@ PEERKIT_DECL std::string to_text(explanation const& e) {
                     : path.empty() ? "  reached at "
                                    : "  its addresses: ")
             .append(e.ways[i].where.to_string());
-        if (e.ways[i].proven) text += " (heard there)";
+        if (e.ways[i].proven) text += " (verified)";
     }
     if (!e.ways.empty()) text += '\n';
     for (std::size_t i = 0; i < e.ruled_out.size(); ++i)
         text.append(i == 0 ? "  not contacted at " : ", ").append(e.ruled_out[i].to_string());
-    if (!e.ruled_out.empty()) text += ": ruled out by this node's host\n";
+    if (!e.ruled_out.empty()) text += ": blocked by this node's dial rule\n";
     if (e.ways.empty() && !e.ruled_out.empty()) text += "  this node cannot reach it; others may\n";
     for (explanation::change const& one : e.changes) {
         text += "  " + short_duration(one.ago) + " ago: " + std::string{to_string(one.kind)};

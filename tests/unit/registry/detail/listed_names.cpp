@@ -61,7 +61,7 @@ TEST_CASE("names without an address are named, a few of them, and the reason is 
     CHECK(names.resume(asked.requests()[4].id, discovery::resolved{{ip_address::v4(0, 0, 0, 0)}, {}}));
     listed const whole = names.take();
     CHECK(whole.found.empty());
-    CHECK(whole.missing == "left out: host name a, host name b, host name c, 2 more host names");
+    CHECK(whole.missing == "skipped: host name a, host name b, host name c, 2 more host names");
     CHECK(whole.why_missing == discovery::discovery_error::unresolved);
 }
 

@@ -54,7 +54,8 @@ public:
     template <typename Free, typename Begin, typename Begun>
     bool go_on(time_point now, Free free, Begin begin, Begun begun) {
         while (auto const late = queue_.expired(now))
-            queue_.take(*late).by->finish({fail(gossip::gossip_error::too_many_requests, 0, "no room in time")});
+            queue_.take(*late).by->finish(
+                {fail(gossip::gossip_error::too_many_requests, 0, "timed out in the send queue")});
         bool any = false;
         while (auto const next = queue_.next(free())) {
             send& first = queue_.at(*next);

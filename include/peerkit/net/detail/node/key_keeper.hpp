@@ -46,7 +46,7 @@ namespace detail {
     return {first, keys.other ? keys.other->id() : first};
 }
 
-/// "net.key: this node seals with key 0a1b2c3d and opens with 4e5f6071 as well"
+/// "net.key: this node encrypts with key 0a1b2c3d and also accepts 4e5f6071"
 [[nodiscard]] PEERKIT_DECL discovery::notice now_has(std::string cause, wire::key_ids keys);
 
 /// The thread that writes a key file shares this with the coroutine that waits for it, which may end first.

@@ -66,7 +66,7 @@ public:
         emit_seldom(failed_handlers_, {net_error::handler_failed, 0, "handler"}, std::move(handler), why);
     }
     void on_detached_send_failed(std::string const& topic, error const& why) {
-        emit_seldom(failed_sends_, {net_error::send_failed}, "a detached message with the topic \"" + topic + '"',
+        emit_seldom(failed_sends_, {net_error::send_failed}, "a detached message on topic \"" + topic + '"',
                     why.message());
     }
 

@@ -22,8 +22,7 @@ PEERKIT_DECL bool access_files::follow(discovery::notice_handler const& tell) {
     for (node_id_file* const file : {&allowed_, &banned_}) {
         if (file->path().empty() || !file->follow()) continue;
         if (auto const& why = file->trouble())
-            tell({discovery::notice::severity::warning, *why, file->fault() + "; the list of before stays in use",
-                  true});
+            tell({discovery::notice::severity::warning, *why, file->fault() + "; keeping the previous list", true});
         else
             changed = true;
     }
@@ -43,8 +42,8 @@ PEERKIT_DECL void access_files::update(gossip::access_lists& lists) {
 
 PEERKIT_DECL discovery::notice refuses_itself(node_id const& self) {
     return {discovery::notice::severity::warning, gossip::gossip_error::not_admitted,
-            "the lists of this node do not admit the node itself, " + self.to_string() +
-                ": members that have the same lists ignore it",
+            "this node's access lists do not admit its own id, " + self.to_string() +
+                "; members with the same lists will ignore it",
             true};
 }
 

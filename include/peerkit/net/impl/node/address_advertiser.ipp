@@ -79,7 +79,8 @@ PEERKIT_DECL void address_advertiser::warn_of_link_problem(ip_address const& pee
     std::string text = "the link-local address " + peer.to_string() + " may be unreachable: ";
     text += has_address ? "several interfaces have an address in 169.254.0.0/16, and the system uses only one; enable "
                           "IPv6 on that link, or give it a subnet of its own"
-                        : std::string{"this node listens on no "} + (peer.family() == ip_family::v4 ? "IPv4" : "IPv6") +
+                        : std::string{"this node is not listening on an "} +
+                              (peer.family() == ip_family::v4 ? "IPv4" : "IPv6") +
                               " link-local address; add one to the interface that leads to the peer, and do not bind "
                               "the node to another address";
     notices_.emit({discovery::notice::severity::warning, net_error::no_address, std::move(text), true});
@@ -113,7 +114,8 @@ PEERKIT_DECL void address_advertiser::announce() {
     if (set_by_application) return;
     changed.addresses = options_.advertised;
     if (auto const done = context_.logic().update(std::move(changed), context_.now(), context_.outbox()); !done)
-        notices_.emit({discovery::notice::severity::warning, done.error(), "addresses after a change of interfaces"});
+        notices_.emit({discovery::notice::severity::warning, done.error(),
+                       "cannot announce the new addresses after an interface change"});
     context_.carry_out();
 }
 

@@ -56,7 +56,7 @@ PEERKIT_DECL void discovery_runner::on_announcement_changed() {
     driver_->announcement_changed();
     if (!local_link_) return;
     if (auto const done = local_link_->publish(context_.logic().id(), context_.logic().engine().self()); !done)
-        notices_.emit({discovery::notice::severity::warning, done.error(), "publishing on the local link"});
+        notices_.emit({discovery::notice::severity::warning, done.error(), "cannot advertise this node over mDNS"});
 }
 
 PEERKIT_DECL std::shared_ptr<gate> discovery_runner::say_farewell() {
@@ -124,10 +124,9 @@ PEERKIT_DECL void discovery_runner::warn_of_dropped(std::uint64_t dropped, std::
     if (dropped == 0 || dropped_before) return;
     notices_.emit({discovery::notice::severity::warning,
                    {discovery::discovery_error::left_out, dropped, "candidates"},
-                   "discovery found " + std::to_string(found) + " machines and " + std::to_string(dropped) +
-                       " have no room: a node keeps " +
-                       std::to_string(context_.logic().candidates().bounds().candidates) +
-                       " (max_candidates); narrow the search",
+                   "discovery found " + std::to_string(found) + " machines and dropped " + std::to_string(dropped) +
+                       "; the limit is " + std::to_string(context_.logic().candidates().bounds().candidates) +
+                       " (max_candidates), so narrow the search or raise it",
                    true});
 }
 

@@ -88,7 +88,7 @@ PEERKIT_DECL void event_dispatcher::call_entry_handlers(gossip::event const& eve
     if (held) value.assign(held->value().begin(), held->value().end());
     entry_change const change{event.subject, event.key.view(), value, event.version, erased};
     entries_.for_each_handler(change.key, context_.stopping().get(), [&](entry_handler const& handler) {
-        notices_.contain([&] { return "the handler of the entry \"" + std::string{change.key} + '"'; },
+        notices_.contain([&] { return "the handler for entry \"" + std::string{change.key} + '"'; },
                          [&] { handler(change); });
     });
 }

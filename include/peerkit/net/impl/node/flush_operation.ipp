@@ -106,7 +106,7 @@ PEERKIT_DECL void flush_operation::report_what_is_left() const {
     if (total == 0 || is_last) return;
     on_->notices().emit({discovery::notice::severity::warning,
                          {net_error::not_delivered, total},
-                         "the node leaves, but members have not confirmed all that it has accepted (" + text + ')',
+                         "leaving the cluster with unacknowledged data, which may be lost (" + text + ')',
                          true});
 }
 

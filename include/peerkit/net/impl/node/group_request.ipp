@@ -56,7 +56,7 @@ PEERKIT_DECL void group_request::on_answer(member_answer got) {
     if (over_.is_open() || on_->stopped()) return over_.open();
     std::erase_if(under_way_, [](auto const& one) { return one->finished(); });
     bool wants_more = false;
-    auto const name = [this] { return "the function for answers with the topic \"" + what_.topic + '"'; };
+    auto const name = [this] { return "the response handler for topic \"" + what_.topic + '"'; };
     at_exit const ends{[&] { // also if the handler of notices throws
         if (!wants_more) over_.open();
     }};

@@ -117,7 +117,8 @@ PEERKIT_DECL message_handler inbox::relay(asio::any_io_executor node, message_ha
     return [self = shared_from_this(), node = std::move(node),
             shared = std::make_shared<message_handler>(std::move(handler))](std::shared_ptr<handler_host> const& on,
                                                                             gossip::incoming const& m) {
-        if (!self->admits(m.what)) return on->handler_failed(m.what, "too many messages wait for the program");
+        if (!self->admits(m.what))
+            return on->handler_failed(m.what, "too many messages are waiting for the application");
         on->handler_deferred(m.what);
         self->push([shared, host = std::make_shared<distant_host>(node, on), copy = message::copy_of(m),
                     deadline = on->deadline_of(m.what), ticket = access_ticket{*on}] {

@@ -16,8 +16,8 @@ PEERKIT_DECL discovery::notice now_has(std::string cause, wire::key_ids keys) {
         store_big(bytes.data(), id);
         return to_hex(bytes);
     };
-    cause += ": this node seals with key " + hex(keys.seals);
-    cause += keys.opens == keys.seals ? " alone" : " and opens with " + hex(keys.opens) + " as well";
+    cause += ": this node encrypts with key " + hex(keys.seals);
+    cause += keys.opens == keys.seals ? " and accepts no other" : " and also accepts " + hex(keys.opens);
     return {discovery::notice::severity::info, net_error::keys_changed, std::move(cause), true};
 }
 
@@ -37,7 +37,7 @@ PEERKIT_DECL void key_keeper::follow(teller const& tell) {
     if (now == read_ || std::exchange(seen_, now) != now) return;
     if (auto const done = read(tell); !done)
         tell({discovery::notice::severity::warning, done.error(),
-              crypto::explain_key_file(file_, done.error()) + "; the network keys of before stay in use", true});
+              crypto::explain_key_file(file_, done.error()) + "; keeping the previous network keys", true});
 }
 
 PEERKIT_DECL asio::awaitable<std::vector<std::byte>> key_keeper::answer(asio::any_io_executor executor,
@@ -104,7 +104,7 @@ PEERKIT_DECL asio::awaitable<wire::key_status> key_keeper::change(asio::any_io_e
         if (work->trouble)
             tell({discovery::notice::severity::warning, *work->trouble,
                   crypto::explain_key_file(file_, *work->trouble) +
-                      "; this node has new network keys until it stops, and could not store them",
+                      "; the new network keys could not be saved and will be lost when this node stops",
                   true});
     }
     wire::key_ids const before = held();
@@ -112,8 +112,8 @@ PEERKIT_DECL asio::awaitable<wire::key_status> key_keeper::change(asio::any_io_e
     if (before != held()) tell(detail::now_has("a key operator has changed the network keys", held()));
     if (!has_file() && before != held() && wanted.seals == wanted.opens) // the last step
         tell({discovery::notice::severity::warning, net_error::keys_changed,
-              "this node has the new network key in memory only, because it has no key file that it could write: "
-              "give it the new key before it starts again",
+              "this node has the new network key in memory only, because it has no writable key file; configure the "
+              "new key before restarting it",
               true});
     co_return verdict;
 }

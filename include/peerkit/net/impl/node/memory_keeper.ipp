@@ -42,10 +42,10 @@ PEERKIT_DECL void memory_keeper::begin(state_maker make, notice_teller tell, std
     make_ = std::move(make);
     tell_ = std::move(tell);
     kept_ = std::move(kept);
-    if (status_.trouble) warn(*status_.trouble, "the store; this node runs without memory");
-    if (damage_) warn(*damage_, "a stored state; what is damaged is not used");
+    if (status_.trouble) warn(*status_.trouble, "cannot use the store, so this node runs without saved state");
+    if (damage_) warn(*damage_, "ignoring the damaged part of the saved state");
     if (std::size_t const count = status_.left_out; count != 0)
-        warn({store::store_error::bad_field, count, "peers"}, std::to_string(count) + " stored peers were left out");
+        warn({store::store_error::bad_field, count, "peers"}, std::to_string(count) + " saved peers were skipped");
 }
 
 PEERKIT_DECL void memory_keeper::announced(std::uint64_t incarnation) {
@@ -149,7 +149,7 @@ PEERKIT_DECL void memory_keeper::written(result<void> kept, std::uint64_t covers
         status_.trouble = kept.error();
         dirty_ = true;
         wait_ = std::min(std::max(wait_, gap) * 2, most_gap);
-        if (news) warn(kept.error(), "the store; nothing new is kept");
+        if (news) warn(kept.error(), "cannot save the node's state");
     }
     if (auto const first = std::exchange(kept_, nullptr)) first();
     if (stop_->stopped()) return; // by a handler

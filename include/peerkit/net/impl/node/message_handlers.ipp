@@ -64,7 +64,7 @@ PEERKIT_DECL void message_handlers::handler_failed(gossip::delivery const& what,
             (void)logic.report_failure(what.awaited(), now, out);
         });
     }
-    notices_.on_handler_failed("the handler of messages with the topic \"" + std::string{what.topic.view()} + '"', why);
+    notices_.on_handler_failed("the message handler for topic \"" + std::string{what.topic.view()} + '"', why);
 }
 
 } // namespace net::detail

@@ -263,7 +263,7 @@ PEERKIT_NODE_DECL changes_handler
 node_base::queue_changes(detail::coroutine_handler<std::span<gossip::member_change const>> handler) {
     if (!handler) return {};
     auto const queue = std::make_shared<detail::handler_queue>(
-        detail::queue_options(ref(), "the handler of member changes", detail::on_handler_exception::stop_node));
+        detail::queue_options(ref(), "the member change handler", detail::on_handler_exception::stop_node));
     return [handler = std::move(handler), queue](std::span<gossip::member_change const> batch) {
         auto view = [copy = std::vector(batch.begin(), batch.end())] { return std::span{copy}; };
         queue->push(detail::deferred_call(handler, std::move(view)),
@@ -285,7 +285,7 @@ PEERKIT_NODE_DECL entry_handler node_base::queue_entries(std::string_view prefix
                                                          detail::coroutine_handler<entry_change> handler) {
     if (!handler) return {};
     auto const queue = std::make_shared<detail::handler_queue>(detail::queue_options(
-        ref(), "the handler of entries with the prefix " + in_quotes(prefix), detail::on_handler_exception::notify));
+        ref(), "the entry handler for prefix " + in_quotes(prefix), detail::on_handler_exception::notify));
     return [handler = std::move(handler), queue](entry_change const& change) {
         auto view = [change, key = std::string{change.key}, value = std::string{change.text()}] {
             return entry_change{change.owner, key, peerkit::as_bytes(value), change.version, change.erased};

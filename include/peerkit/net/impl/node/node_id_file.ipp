@@ -29,7 +29,7 @@ PEERKIT_DECL result<void> node_id_file::read() {
     if (!ids) return failed(ids.error(), explain_node_ids(path_, *read, ids.error()));
     if (ids->empty() && use_ == use::allowed)
         return failed(error{core_error::empty, 0, "allowed nodes"},
-                      path_ + ": write the ids of the nodes that may be members; without any, no node could be one");
+                      path_ + ": the allow list is empty, so no node could join; add the ids of the allowed nodes");
     ids_ = std::move(*ids);
     trouble_.reset();
     fault_.clear();

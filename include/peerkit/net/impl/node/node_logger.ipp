@@ -54,7 +54,7 @@ PEERKIT_DECL void node_logger::emit_seldom(failure_count& failures, error kind, 
     failures.next_notice = now + std::chrono::seconds{10};
     subject += " failed";
     if (std::uint64_t const more = std::exchange(failures.unreported, 0) - 1; more != 0)
-        subject += ", and " + std::to_string(more) + " times before it since the last such line";
+        subject += " (and " + std::to_string(more) + " more times since the last report)";
     emit({discovery::notice::severity::warning, kind, subject.append(": ").append(why), true});
 }
 

@@ -60,7 +60,7 @@ TEST_CASE("a wrong line changes nothing, and is reported once") {
     CHECK_FALSE(follow(files, told));
     CHECK_FALSE(follow(files, told));
     REQUIRE(told.size() == 1);
-    CHECK(told[0].ends_with("on each line; the list of before stays in use"));
+    CHECK(told[0].ends_with("per line; keeping the previous list"));
 }
 
 TEST_CASE("without names there are no files, and a missing one is an error at the start") {

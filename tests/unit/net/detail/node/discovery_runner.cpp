@@ -249,8 +249,9 @@ TEST_CASE("found machines that a node has no room for are told of once") {
     REQUIRE(a.start());
     CHECK(eventually(loop, [&] { return a.sockets().discovery_runs > 2; }));
     REQUIRE(told.size() == 1);
-    CHECK(told[0] ==
-          "discovery found 5 machines and 2 have no room: a node keeps 3 (max_candidates); narrow the search");
+    CHECK(
+        told[0] ==
+        "discovery found 5 machines and dropped 2; the limit is 3 (max_candidates), so narrow the search or raise it");
     a.stop();
     CHECK(runs_out(loop, 10s));
 }

@@ -81,14 +81,14 @@ TEST_CASE("a node takes the keys that its file has now, and keeps its keys while
     CHECK(d.ring.key_id() == new_key().id());
     CHECK(d.ring.knows(old_key().id()));
     REQUIRE(d.told.size() == 1);
-    CHECK(d.told[0].find("psk: this node seals with key ") != std::string::npos);
+    CHECK(d.told[0].find("psk: this node encrypts with key ") != std::string::npos);
 
     key_file(scratch, new_text + "\n");
     d.follow();
     d.follow();
     CHECK(d.ring.key_count() == 2);
     REQUIRE(d.told.size() == 2);
-    CHECK(d.told[1].ends_with("found 63 characters; the network keys of before stay in use"));
+    CHECK(d.told[1].ends_with("found 63 characters; keeping the previous network keys"));
     key_file(scratch, new_text + "b\n");
     d.follow();
     CHECK(d.ring.key_count() == 1);
@@ -147,7 +147,7 @@ TEST_CASE("a node without a key file, or with one that is gone, says that it has
     CHECK_FALSE(answer.stored);
     CHECK(gone.ring.knows(to.id()));
     REQUIRE_FALSE(gone.told.empty());
-    CHECK(gone.told[0].find("could not store them") != std::string::npos);
+    CHECK(gone.told[0].find("could not be saved") != std::string::npos);
 }
 
 TEST_CASE(

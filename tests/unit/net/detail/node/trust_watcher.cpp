@@ -29,7 +29,7 @@ TEST_CASE("a node follows its files of allowed and banned nodes, and says what i
     a.on_notice([&](peerkit::discovery::notice const& n) { told.push_back(to_string(n)); });
     for (node* n : {&a, &b, &c}) REQUIRE(n->start());
     REQUIRE(told.size() == 1);
-    CHECK(told[0].find("do not admit the node itself, " + a.id().to_string()) != std::string::npos);
+    CHECK(told[0].find("do not admit its own id, " + a.id().to_string()) != std::string::npos);
     REQUIRE(eventually(loop, [&] { return b.alive_count() == 3 && a.alive_count() > 1; }));
     CHECK(names(a) == names_list{"a", "b"});
 
