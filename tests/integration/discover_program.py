@@ -205,8 +205,8 @@ class Sources(unittest.TestCase):
             bad = program.next()
             self.assertEqual(addresses(bad), ["192.0.2.1:9000", "192.0.2.2:9100"])
             texts = [told["text"] for told in bad["providers"][0]["notices"]]
-            self.assertRegex(texts[0], r'peers.txt:2: "192\.0\.2\.4 zone=a zone=b": this label is there twice$')
-            self.assertIn("the last good list stays", texts[1])
+            self.assertRegex(texts[0], r'peers.txt:2: "192\.0\.2\.4 zone=a zone=b": this label appears twice$')
+            self.assertIn("keeping the last good list", texts[1])
             path.unlink()
             self.assertEqual(len(addresses(program.next())), 2)
             write("192.0.2.5\n")
@@ -309,7 +309,7 @@ class BadInput(unittest.TestCase):
             ("static peers=a,b:99999", '"b:99999"', 17),
             ("first_of(mdns, ftp)", 'strategy: "ftp": write one of none, first_of', 15),
             ("dns_pattern pattern=node.example.org", "name pattern is not valid, at offset 24 (pattern)", 24),
-            ("dns_pattern pattern=n*.example.org first=9 last=1", "greater than the last one, at offset 48 (last)", 48),
+            ("dns_pattern pattern=n*.example.org first=9 last=1", "greater than its end, at offset 48 (last)", 48),
             ("tailscale tries=many", 'tries: "many": write', 16),
             ("static peers=\"a", "the quote is not closed: write", 13),
             ("first_of(none", "the parenthesis is not closed: write ')'", 8),

@@ -392,13 +392,13 @@ class Api(Case):
         self.assertEqual((why["name"], why["state"], why["accusers"]), ("solo", "alive", []))
         self.assertIn("this node itself", why["text"])
         for words, code, part in (
-            ("filter=zone%3D%22a", 400, "write conditions such as"),
+            ("filter=zone%3D%22a", 400, "write comma-separated conditions such as"),
             ("nearest=0", 400, 'nearest: "0": write a number'),
             ("explain=12", 400, 'explain: "12": write a node id'),
             ("passing=maybe", 400, 'passing: "maybe": write yes or no'),
             ("role=a&role=b", 400, "give it once"),
             ("explain=" + "7" * 64, 404, "not known"),
-            ("colour=red", 400, "no parameter 'colour'"),
+            ("colour=red", 400, "unknown parameter 'colour'"),
         ):
             with self.assertRaises(urllib.error.HTTPError) as refused:
                 ask(words)

@@ -196,7 +196,7 @@ class Misbehaviour(Api):
                 daemon = self.serve(head(status) + b'{"Error":"it is broken"}')
                 (self.scratch / "good.json").write_bytes(self.GOOD)
                 node = self.asks(daemon, "--tailscale-command", self.command(f"cat {self.scratch}/good.json"))
-                self.logs(node, "the server answered with an error", status[:3], "it is broken")
+                self.logs(node, "the server returned an error", status[:3], "it is broken")
                 self.found(node, 1)
 
     def test_whatever_a_server_does_wrong_is_told_and_not_fatal(self):

@@ -288,13 +288,13 @@ struct domain_of<core_error> : detail::domain_functions<core_error> {
         {bad_address, "the text is not an IPv4 or IPv6 address"},
         {bad_port, "the port is not a number from 1 to 65535"},
         {bad_host_name, "the text is neither an address nor a host name"},
-        {unclosed_bracket, "an IPv6 address was opened with '[' and not closed"},
+        {unclosed_bracket, "an IPv6 address is missing its closing ']'"},
         {bad_hex, "the text does not have the expected number of hexadecimal digits"},
         {duplicate_key, "the same key appears twice"},
         {not_sorted, "the entries are not in ascending order"},
         {out_of_range, "the number is too small or too large"},
         {not_found, "there is no entry with this name"},
-        {unclosed_quote, "a value was opened with '\"' and not closed"},
+        {unclosed_quote, "a quoted value is missing its closing quote"},
         {bad_base64, "the text is not Base64 with padding"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("core");

@@ -21,7 +21,7 @@ PEERKIT_BEGIN_NAMESPACE
 
 /// Describes the filters that `label_filter::parse` accepts, for messages.
 inline constexpr char const* label_filter_words =
-    "write conditions such as zone=a|b,!gpu with a comma between two, and quotes around a value with other signs";
+    "write comma-separated conditions such as zone=a|b,!gpu, and quote values that contain special characters";
 
 /// Conditions for labels, separated by commas, such as `zone=a|b,!draining`. A node matches if all of them are true; an
 /// empty filter matches every node.

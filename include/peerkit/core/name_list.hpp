@@ -16,7 +16,7 @@
 PEERKIT_BEGIN_NAMESPACE
 
 /// Describes the lists that `parse_name_list` accepts, for messages.
-inline constexpr char const* name_list_words = "one name, several with commas between them, or a pattern such as db*";
+inline constexpr char const* name_list_words = "a name, a comma-separated list of names, or a pattern such as db*";
 
 /// Returns whether a list has a name. It consists of names and patterns with commas between them. In a pattern, `*`
 /// stands for any characters, and `?` for one.

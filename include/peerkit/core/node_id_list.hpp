@@ -70,7 +70,7 @@ inline constexpr std::size_t max_node_ids = 65536;
 /// @param why the error
 [[nodiscard]] inline std::string explain_node_ids(std::string_view file, std::string_view text, error const& why) {
     if (why == core_error::too_long)
-        return std::string{file} + ": write at most " + std::to_string(max_node_ids) + " node ids into one list";
+        return std::string{file} + ": a list can hold at most " + std::to_string(max_node_ids) + " node ids";
     std::size_t const offset = std::min<std::size_t>(why.position(), text.size());
     std::size_t line = 1;
     for (std::size_t i = 0; i < offset; ++i) {
@@ -79,10 +79,10 @@ inline constexpr std::size_t max_node_ids = 65536;
     std::size_t at = offset;
     std::string_view const word = detail::next_word(text, at);
     std::string const where = std::string{file} + ":" + std::to_string(line);
-    if (why == core_error::out_of_range) return explain(where, word, "this is the id of no node");
+    if (why == core_error::out_of_range) return explain(where, word, "a node id cannot be all zeros");
     return explain(where, word,
                    word.size() == 16 ? "this is the short form of a node id: write all 64 digits"
-                                     : "write the 64 hexadecimal digits of one node id on each line");
+                                     : "write one node id (64 hexadecimal digits) per line");
 }
 
 PEERKIT_END_NAMESPACE

@@ -81,12 +81,12 @@ private:
             if (!usable(now)) return this->end(std::move(*ended), std::move(out));
             ++times_;
             out.notices().push_back(
-                {notice::severity::warning, answer.error(), told("failed, the last good answer stays")});
+                {notice::severity::warning, answer.error(), told("failed; keeping the last good result")});
             answer = kept_;
         } else if (doubtful(answer->size(), now)) {
             doubted_ = true;
             out.notices().push_back({notice::severity::warning, error{discovery_error::fewer_found, answer->size()},
-                                     told("found fewer, the last good answer stays for now")});
+                                     told("found fewer peers; keeping the last good result for now")});
             answer->insert(answer->end(), kept_.begin(), kept_.end());
             static_cast<void>(merge_duplicates(*answer));
         } else {

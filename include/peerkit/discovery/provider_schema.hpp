@@ -92,7 +92,7 @@ namespace detail {
 
 } // namespace detail
 
-/// Returns what to write instead of a refused value: "write 5s; a time has its unit: ms, s, m or h".
+/// Returns what to write instead of a refused value: "write 5s; a duration needs a unit: ms, s, m or h".
 [[nodiscard]] PEERKIT_DECL std::string option_advice(provider_key const& key, std::string_view value);
 
 /// Returns the option with this name, or null. Finds `provider_modifiers`, too.

@@ -116,7 +116,7 @@ public:
     /// @code
     /// auto peers = providers.make("mdns timeout=5", {});
     /// if (!peers) log(providers.explain("mdns timeout=5", peers.error()));
-    /// // timeout: "5": write 5s; a time has its unit: ms, s, m or h
+    /// // timeout: "5": write 5s; a duration needs a unit: ms, s, m or h
     /// //   mdns timeout=5
     /// //                ^
     /// @endcode

@@ -41,24 +41,24 @@ TEST_CASE("what has no right form is named") {
     for (written const& w : {
              written{"", "it is empty: write host:port, an IPv4 address, or [IPv6 address]:port"},
              written{" \t", "it is empty: write host:port, an IPv4 address, or [IPv6 address]:port"},
-             written{"db1 ", "leave out the blanks around it"},
+             written{"db1 ", "remove the surrounding whitespace"},
              written{"\"db1\"", "write it without quotes"},
              written{"db1 db2", "it is more than one word: write host:port"},
-             written{"fe80::1%eth0", "an address with a zone cannot be used: write another address of that host"},
-             written{"10.0.0.0/24", "it is a network: write each address of it"},
+             written{"fe80::1%eth0", "IPv6 zone ids are not supported: use another address of that host"},
+             written{"10.0.0.0/24", "it is a subnet: list its addresses individually"},
              written{"db1/9100", "'/' cannot be in a host name: write host:port"},
-             written{"10.0.0.*", "a pattern is not an endpoint: write each host"},
-             written{"10.0.0.1-10.0.0.9", "it is a range: write each address of it"},
+             written{"10.0.0.*", "wildcards are not supported: list the hosts individually"},
+             written{"10.0.0.1-10.0.0.9", "it is a range: list its addresses individually"},
              written{"[192.0.2.7]:9100", "brackets are for IPv6 addresses only"},
              written{"[2001:db8::g]", "there is no IPv6 address between the brackets"},
              written{"[::1]9000", "write [IPv6 address]:port"},
              written{"::1]:9000", "write [IPv6 address]:port"},
-             written{"a::b::c", "it is not an IPv6 address; one with a port is written [IPv6 address]:port"},
-             written{"9100", "a port needs a host in front: write host:port"},
-             written{"300.1.1.1", "an IPv4 address is four numbers from 0 to 255, without zeros in front"},
-             written{"010.0.0.1", "an IPv4 address is four numbers from 0 to 255, without zeros in front"},
-             written{"db1:http", "'http' is not a port: write a number from 1 to 65535 behind the ':'"},
-             written{"db1:0", "'0' is not a port: write a number from 1 to 65535 behind the ':'"},
+             written{"a::b::c", "it is not an IPv6 address; to add a port, write [IPv6 address]:port"},
+             written{"9100", "the host is missing: write host:port"},
+             written{"300.1.1.1", "an IPv4 address is four numbers from 0 to 255, without leading zeros"},
+             written{"010.0.0.1", "an IPv4 address is four numbers from 0 to 255, without leading zeros"},
+             written{"db1:http", "'http' is not a port: write a number from 1 to 65535 after the ':'"},
+             written{"db1:0", "'0' is not a port: write a number from 1 to 65535 after the ':'"},
              written{"db!1", "'!' cannot be in a host name"},
              written{"db\x01", "U+0001 cannot be in a host name"},
              written{"db..org", "write host:port, an IPv4 address, or [IPv6 address]:port"},
@@ -75,7 +75,7 @@ TEST_CASE("letters of other alphabets, invisible characters and other encodings 
     CHECK(endpoint_hint("b\xc3\xbcro1.example.org") ==
           "'\xc3\xbc' (U+00FC) cannot be in a host name: write the name's ASCII form, which begins with xn--");
     CHECK(endpoint_hint("b\xfcro1.example.org") == "the text is not UTF-8");
-    CHECK(endpoint_hint("db1\xe2\x80\x8b") == "there is an invisible character in it, U+200B: leave it out");
+    CHECK(endpoint_hint("db1\xe2\x80\x8b") == "it contains an invisible character, U+200B; remove it");
     CHECK(endpoint_hint("\xe2\x80\x9c"
                         "db1\xe2\x80\x9d") == "'\xe2\x80\x9c' (U+201C) is not a plain hyphen or quote: type it again");
 }

@@ -47,11 +47,11 @@ TEST_CASE("a wrong line is refused with its offset, and the sentence names line,
         return explain_node_ids("allow.txt", text, ids.error());
     };
     CHECK(sentence("# x\r\n" + first + "\n  db1 # old\n", 72) ==
-          "allow.txt:3: \"db1\": write the 64 hexadecimal digits of one node id on each line");
+          "allow.txt:3: \"db1\": write one node id (64 hexadecimal digits) per line");
     CHECK(sentence(first.substr(0, 16), 0) ==
           "allow.txt:1: \"aaaaaaaaaaaaaaaa\": this is the short form of a node id: write all 64 digits");
-    CHECK(sentence(first + " " + second, 0).find("on each line") != std::string::npos);
-    CHECK(sentence("\n" + std::string(64, '0'), 1).ends_with("this is the id of no node"));
+    CHECK(sentence(first + " " + second, 0).find("per line") != std::string::npos);
+    CHECK(sentence("\n" + std::string(64, '0'), 1).ends_with("a node id cannot be all zeros"));
 }
 
 TEST_CASE("a list has a limit") {
@@ -61,7 +61,7 @@ TEST_CASE("a list has a limit") {
     auto const more = parse_node_ids(text + first);
     REQUIRE_FALSE(more);
     CHECK(more.error() == core_error::too_long);
-    CHECK(explain_node_ids("a", text, more.error()) == "a: write at most 65536 node ids into one list");
+    CHECK(explain_node_ids("a", text, more.error()) == "a: a list can hold at most 65536 node ids");
 }
 
 TEST_CASE("what is printed is read back, in the same order") {

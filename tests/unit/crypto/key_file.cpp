@@ -211,7 +211,7 @@ TEST_CASE("a refused file is explained with its owner, its mode and what is acce
           "\"none.key\": there is no such file");
     write(dir / "psk", std::string(44, 'Q'), 0600);
     CHECK(crypto::explain_key_file(dir / "psk", crypto::load_network_key(dir / "psk").error())
-              .ends_with("64 hexadecimal digits, as `openssl rand -hex 32` prints them; found 44 characters"));
+              .ends_with("64 hexadecimal digits, as printed by `openssl rand -hex 32`; found 44 characters"));
 }
 
 TEST_CASE("what is not a file is refused without waiting for it") {

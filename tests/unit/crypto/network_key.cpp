@@ -73,9 +73,9 @@ TEST_CASE("a text that is no network key is explained by its length, and not sho
     auto const told = [](std::string const& text) {
         return crypto::network_key_advice(network_key::parse(text).error());
     };
-    std::string const form = "a network key is 64 hexadecimal digits, as `openssl rand -hex 32` prints them; ";
+    std::string const form = "a network key is 64 hexadecimal digits, as printed by `openssl rand -hex 32`; ";
     CHECK(told("obLD1OX2BxgpOktcbX6PkBEiM0RVZneImaq7zN3u/wA=") == form + "found 44 characters");
-    CHECK(told("g" + good.substr(1)) == form + "character 1 is none");
+    CHECK(told("g" + good.substr(1)) == form + "character 1 is not a hexadecimal digit");
     CHECK(told("peerkit identity 1\nsecret " + good) == form + "this is another kind of key file");
     CHECK(told("peerkit network key 10\n" + good) == form + "this is another kind of key file");
 }

@@ -158,7 +158,7 @@ TEST_CASE("all strategies say farewell at the same time, and the first failure i
     auto const left = run_farewell(source, silence);
     CHECK(left.took == 3s);
     CHECK(left.answer.error() == discovery_error::timed_out);
-    CHECK(texts(left) == std::vector<std::string>{"b could not take back its registration"});
+    CHECK(texts(left) == std::vector<std::string>{"b could not deregister this node"});
     CHECK(source.get<0>().farewells + source.get<1>().farewells + source.get<2>().farewells == 3);
     CHECK(run(source, silence).answer); // a node may go on
     all_of friendly{c, c};

@@ -142,7 +142,7 @@ TEST_CASE("farewells, partial answers and disable_waiting reach the strategy ins
 TEST_CASE("the error of create names the strategy and the option") {
     namespace registry = peerkit::registry;
     CHECK(dns_pattern::create({.prefix = "node"}).error().message() ==
-          "discovery: the strategy needs an option that is missing (dns_pattern.domain)");
+          "discovery: a required option of the strategy is missing (dns_pattern.domain)");
     CHECK(blamed(dns_pattern::create({.prefix = "a b", .domain = "example.org"})) == "dns_pattern.prefix");
     CHECK(blamed(dns_pattern::create({.pattern = "node.example.org"})) == "dns_pattern.pattern: star");
     CHECK(blamed(dns_pattern::create({.pattern = "n*.org", .numbers = {.step = 0}})) == "dns_pattern.numbers: step");

@@ -146,8 +146,7 @@ TEST_CASE("a name keeps its addresses while the server fails or is silent") {
             CHECK(report.answer->front().time_to_live == 0s);
             REQUIRE(report.notices.size() == 1);
             CHECK(report.notices[0].what == why);
-            CHECK(report.notices[0].text ==
-                  "dns_name: 1 of 1 (" + service + "); the addresses of an earlier run stay for 1");
+            CHECK(report.notices[0].text == "dns_name: 1 of 1 (" + service + "); using cached addresses for 1");
         }
     }
 }

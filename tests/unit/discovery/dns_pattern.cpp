@@ -239,8 +239,7 @@ TEST_CASE("a name keeps its last good answer while the server fails or is silent
               texts{"tw_node01 192.0.2.1:9000", "tw_node02 192.0.2.22:9000", "tw_node07 [2001:db8::7]:9000"});
         CHECK(report.told(discovery_error::server_failed));
         CHECK(report.told(discovery_error::timed_out));
-        CHECK(report.notices[0].text ==
-              "tw_node*.example.org: 1 of 99 (tw_node01); the addresses of an earlier run stay for 1");
+        CHECK(report.notices[0].text == "tw_node*.example.org: 1 of 99 (tw_node01); using cached addresses for 1");
         CHECK(report.answer->front().time_to_live == 0s);
         CHECK(strategy.statistics().names.remembered == 2);
     }

@@ -271,7 +271,7 @@ TEST_CASE("without an answer the records of an earlier run stay, and their hosts
             CHECK(report.answer->front().time_to_live == 60s);
             REQUIRE(report.notices.size() == 1);
             CHECK(report.notices[0].what == why);
-            CHECK(report.notices[0].text == service + ".; the records of an earlier run stay");
+            CHECK(report.notices[0].text == service + ".; using the cached records");
         }
     }
 }

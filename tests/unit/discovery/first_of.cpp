@@ -258,7 +258,7 @@ TEST_CASE("all strategies say farewell at the same time, and the first failure i
     auto const left = peerkit_test::run_farewell(source, peerkit_test::silence);
     CHECK(left.took == std::chrono::seconds{3});
     CHECK(left.answer.error() == discovery_error::timed_out);
-    CHECK(peerkit_test::texts(left) == std::vector<std::string>{"b could not take back its registration"});
+    CHECK(peerkit_test::texts(left) == std::vector<std::string>{"b could not deregister this node"});
     CHECK(source.get<0>().farewells + source.get<1>().farewells + source.get<2>().farewells == 3);
     CHECK(peerkit_test::run(source, peerkit_test::silence).answer); // a node may go on
     first_of friendly{c, c};

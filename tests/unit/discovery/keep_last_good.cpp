@@ -49,7 +49,7 @@ TEST_CASE("a failed run answers with what the last good one found, says so and w
         REQUIRE(report.notices.size() == 1);
         CHECK(report.notices[0].what == discovery_error::server_failed);
         CHECK(report.notices[0].what.position() == 2);
-        CHECK(report.notices[0].text == "a failed, the last good answer stays: 2 candidates");
+        CHECK(report.notices[0].text == "a failed; keeping the last good result: 2 candidates");
         CHECK(report.watches.size() == 1);
         CHECK(source.times_kept() == static_cast<std::size_t>(again));
     }

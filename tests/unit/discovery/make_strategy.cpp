@@ -259,10 +259,11 @@ TEST_CASE("a refused text is explained with the value and what to write in its p
         CHECK(all.ends_with("^"));
         return all.substr(0, all.find('\n'));
     };
-    CHECK(told("static peers=192.0.2.7 timeout=5") == "timeout: \"5\": write 5s; a time has its unit: ms, s, m or h");
-    CHECK(told("none timeout=0") == "timeout: \"0\": write a time from 1ms to 87600h, with its unit: ms, s, m or h");
+    CHECK(told("static peers=192.0.2.7 timeout=5") ==
+          "timeout: \"5\": write 5s; a duration needs a unit: ms, s, m or h");
+    CHECK(told("none timeout=0") == "timeout: \"0\": write a duration from 1ms to 87600h, with a unit: ms, s, m or h");
     CHECK(told("first_of(none timeout=0s, none)") ==
-          "timeout: \"0s\": write a time from 1ms to 87600h, with its unit: ms, s, m or h");
+          "timeout: \"0s\": write a duration from 1ms to 87600h, with a unit: ms, s, m or h");
     CHECK(told("dns_name names=a absolute=maybe") ==
           "absolute: \"maybe\": write yes or no (also true, false, on, off, 1, 0)");
     CHECK(told("dns_name names=a family=ipv4") == "family: \"ipv4\": write one of both, v4, v6");
@@ -274,7 +275,7 @@ TEST_CASE("a refused text is explained with the value and what to write in its p
         told("Static peers=a").starts_with("strategy: \"Static\": write one of none, first_of, all_of, static, file"));
     CHECK(told("static peer=a").starts_with("static: \"peer\": write one of peers, port, resolve_timeout, filter"));
     CHECK(told("first_of(none, file)") == "file needs path= (path to the file)");
-    CHECK(told("static peers='a b'") == "write values with blanks in double quotes, not in single ones");
+    CHECK(told("static peers='a b'") == "put values with spaces in double quotes, not single quotes");
 }
 
 TEST_CASE("a text that is no strategy is answered with what to write, and a mark below the first wrong character") {
@@ -284,7 +285,7 @@ TEST_CASE("a text that is no strategy is answered with what to write, and a mark
         char const* sentence;
     };
     for (expectation const& one : {
-             expectation{"first_of(mdns, none", 8, "the parenthesis is not closed: write ')' behind the last strategy"},
+             expectation{"first_of(mdns, none", 8, "the parenthesis is not closed: write ')' after the last strategy"},
              {"first_of mdns", 9, "write several strategies in parentheses: first_of(mdns, ...)"},
              {"mdns, none", 4, "write several strategies in parentheses: first_of(A, B)"},
              {"all_of(static peers=a,b)", 21,
@@ -292,15 +293,15 @@ TEST_CASE("a text that is no strategy is answered with what to write, and a mark
              {"all_of(static peers=a,b.example:7, mdns)", 21,
               "a comma separates strategies here; put a value with commas in double quotes"},
              {"mdns listen 5s", 5, "\"listen\": write key=value"},
-             {"all_of()", 7, "write strategies into the parentheses, as in first_of(mdns, static peers=db1)"},
-             {"all_of(mdns,)", 12, "a strategy is missing behind the comma: write one, or leave out the comma"},
+             {"all_of()", 7, "list strategies inside the parentheses, as in first_of(mdns, static peers=db1)"},
+             {"all_of(mdns,)", 12, "a strategy is missing after the comma: add one, or remove the comma"},
              {"all_of", 0, "all_of needs strategies in parentheses, as in all_of(mdns, none)"},
-             {"(mdns, none)", 0, "write first_of or all_of in front of the parenthesis"},
-             {"mdns)", 4, "no '(' belongs to this ')': leave it out"},
-             {"mdns(none)", 4, "mdns takes no strategies: write first_of or all_of in front of the parenthesis"},
+             {"(mdns, none)", 0, "write first_of or all_of before the parenthesis"},
+             {"mdns)", 4, "this ')' has no matching '(': remove it"},
+             {"mdns(none)", 4, "mdns takes no strategies: write first_of or all_of before the parenthesis"},
              {"static peers=\"a, b", 13, "the quote is not closed: write '\"' at the end of the value"},
              {"static peers=a\"b\"", 14, "write the whole value in double quotes, with \\\" for a quote in it"},
-             {"mdns listen=1s listen=2s", 15, "listen= is there twice: leave one out"},
+             {"mdns listen=1s listen=2s", 15, "listen= appears twice: remove one"},
          }) {
         CAPTURE(one.text);
         auto const made = make_strategy(one.text, {});

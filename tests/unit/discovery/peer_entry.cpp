@@ -15,5 +15,5 @@ TEST_CASE("an entry is printed with its labels, in quotes where they are needed"
 TEST_CASE("a refused entry without advice of its own gets that of its error") {
     auto const why = peerkit::endpoint::parse("db1:x").error();
     CHECK(to_string(discovery::refused_entry{0, 0, "db1:x", why, 3}) ==
-          "line 3: \"db1:x\": 'x' is not a port: write a number from 1 to 65535 behind the ':'");
+          "line 3: \"db1:x\": 'x' is not a port: write a number from 1 to 65535 after the ':'");
 }

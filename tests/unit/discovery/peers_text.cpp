@@ -146,8 +146,8 @@ TEST_CASE("a bad label refuses its entry and says where") {
     auto const long_value = refusal("db k=" + std::string(128, 'v'));
     CHECK(long_value.why == core_error::too_long);
     CHECK(long_value.why.position() == 128);
-    CHECK(long_value.advice == "the value of a label has at most 127 bytes");
-    CHECK(value.advice == "a control character cannot be in a label");
+    CHECK(long_value.advice == "a label value is limited to 127 bytes");
+    CHECK(value.advice == "a label cannot contain control characters");
     CHECK(peers("db k=" + std::string(127, 'v')).refused.empty());
 
     std::string many = "db";
@@ -267,7 +267,7 @@ TEST_CASE("a semicolon between labels separates them and is in no value") {
     CHECK(told("db1 zone=a\xc2\xa0") == texts{"db1:9000 zone=a"});
     CHECK(told("db1 zone=\"a;b\"") == texts{"db1:9000 zone=\"a;b\""});
     CHECK(told("db1 zone=a;role=db") ==
-          texts{"! db1 zone=a;role=db: write key=\"value\" in double quotes, and a blank between labels"});
+          texts{"! db1 zone=a;role=db: write key=\"value\" with double quotes, and separate labels with spaces"});
 }
 
 TEST_CASE("a label 'port' with a number is the port of an entry without one") {
@@ -286,8 +286,8 @@ TEST_CASE("a number behind a peer is refused together with it, and the right for
               texts{"db1:9000", "db2:9000", "! " + entry + ": write host:port, as in 192.0.2.7:9100"});
     }
     CHECK(told("2001:db8::7 9100") == texts{"! 2001:db8::7 9100: write host:port, as in [2001:db8::7]:9100"});
-    CHECK(told("db1:9000 9100") == texts{"db1:9000", "! 9100: a port needs a host in front: write host:port"});
-    CHECK(told("db1\n9100") == texts{"db1:9000", "! 9100: a port needs a host in front: write host:port"});
+    CHECK(told("db1:9000 9100") == texts{"db1:9000", "! 9100: the host is missing: write host:port"});
+    CHECK(told("db1\n9100") == texts{"db1:9000", "! 9100: the host is missing: write host:port"});
     CHECK(told("db1 99999") == texts{"! db1 99999: write host:port, with a port from 1 to 65535"});
 }
 
@@ -321,7 +321,7 @@ TEST_CASE("text that is not UTF-8 is refused in labels and hosts, and no matter 
 }
 
 TEST_CASE("quotes that do not match refuse the line") {
-    CHECK(told("\"db1, db2\ndb3") == texts{"db3:9000", "! \"db1, db2: the quotes do not match: write it without them"});
+    CHECK(told("\"db1, db2\ndb3") == texts{"db3:9000", "! \"db1, db2: the quotes do not match: remove them"});
     CHECK(peers("\"db1 note=\"x y\"\"").refused.size() == 1);
     CHECK(peers("db1 note='rack'").refused.size() == 1);
     CHECK(told("\"db1 # \"\n\"db2\"") == texts{"db1:9000", "db2:9000"});

@@ -105,8 +105,8 @@ TEST_CASE("syntax errors say where and what was expected") {
              {"   ", {core_error::empty, 3, "strategy"}},
              {"(a)", {core_error::bad_character, 0, "strategy"}},
              {"a=b", {discovery_error::missing_option, 0, "provider"}},
-             {"static peers", {core_error::bad_character, 12, "'=' behind the option"}},
-             {"static 192.0.2.1", {core_error::bad_character, 10, "'=' behind the option"}},
+             {"static peers", {core_error::bad_character, 12, "'=' after the option"}},
+             {"static 192.0.2.1", {core_error::bad_character, 10, "'=' after the option"}},
              {"static =x", {core_error::bad_character, 7, "option"}},
              {"static, mdns", {core_error::bad_character, 6, "option"}},
              {"a)", {core_error::bad_character, 1, "end of the strategy"}},
@@ -175,7 +175,7 @@ TEST_CASE("depth, number and length have bounds") {
 
 TEST_CASE("an error is shown with its place in the text") {
     CHECK(discovery::point_at("a x", refused("a x")) ==
-          "core: a character is not allowed here, at offset 3 ('=' behind the option)\n  a x\n     ^");
+          "core: a character is not allowed here, at offset 3 ('=' after the option)\n  a x\n     ^");
     CHECK(discovery::point_at("", refused("")) == "core: the text is empty (strategy)");
     // Line ends do not break it, letters of several bytes are one column, and long texts are cut on both sides.
     CHECK(discovery::point_at("a\nb=\"\xc3\xa4\"c", refused("a\nb=\"\xc3\xa4\"c")) ==

@@ -241,7 +241,7 @@ TEST_CASE("errors have a place in the text and a name, and nothing is made") {
     check(refused("first_of"), {discovery_error::missing_option, 0, "strategies in parentheses"});
     check(refused("first_of(none, later)"), {discovery_error::unsupported, 15, "later: not yet"});
     check(refused("first_of(none, letters path=bad)"), {discovery_error::bad_option, 30, "path"});
-    check(refused("none x"), {core_error::bad_character, 6, "'=' behind the option"});
+    check(refused("none x"), {core_error::bad_character, 6, "'=' after the option"});
     std::vector<strategy_context> seen;
     CHECK_FALSE(table(&seen).make("all_of(letters path=a, ftp)", {}));
     CHECK(seen.empty());

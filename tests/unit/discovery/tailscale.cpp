@@ -365,7 +365,7 @@ TEST_CASE("malformed peers are told and the others found") {
     REQUIRE(last.notices().size() == 2);
     CHECK(last.notices()[0].level == notice::severity::warning);
     CHECK(last.notices()[0].what == discovery_error::wrong_type);
-    CHECK(last.notices()[0].text == "peers left out: 1");
+    CHECK(last.notices()[0].text == "malformed peers skipped: 1");
 }
 
 TEST_CASE("an empty tailnet is an answer") {

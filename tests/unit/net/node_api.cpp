@@ -114,7 +114,7 @@ TEST_CASE("members are chosen with lists, patterns and spaces as people write th
         CHECK(has(s.ask("GET /members?" + query), R"({"members":[{"name":"a",)"));
     }
     CHECK(has(s.ask("GET /members?filter=zone+a"), " 400 "));
-    CHECK(has(s.ask("GET /members?rack=3"), "there are filter, name, role"));
+    CHECK(has(s.ask("GET /members?rack=3"), "this request takes filter, name, role"));
 }
 
 TEST_CASE("metrics are sent in the format that the client prefers, and not in one that it refuses") {

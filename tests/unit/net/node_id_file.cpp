@@ -48,7 +48,7 @@ TEST_CASE("while a file is gone or has a wrong line the last good list stays, an
     auto const follows = [&] { return !file.follow() && file.follow() && !file.follow(); };
     scratch.write("allow", two + "\ndb1\n");
     CHECK(follows());
-    CHECK(file.fault() == path + ":2: \"db1\": write the 64 hexadecimal digits of one node id on each line");
+    CHECK(file.fault() == path + ":2: \"db1\": write one node id (64 hexadecimal digits) per line");
     std::filesystem::remove(path);
     CHECK(follows());
     CHECK(file.fault() == path + ": No such file or directory");

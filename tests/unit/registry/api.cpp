@@ -335,7 +335,7 @@ TEST_CASE("a parameter that is wrong or unknown is refused by name") {
     CHECK(refused("/health?verbose=1") == "query");
     CHECK(d.said.error->message.find("takes none") != std::string::npos);
     CHECK(refused("/api/nodes?roll=db") == "query");
-    CHECK(d.said.error->message.find("there are domain, role, label") != std::string::npos);
+    CHECK(d.said.error->message.find("this request takes domain, role, label") != std::string::npos);
     CHECK(refused("/api/nodes?role=" + std::string(32, 'r')) == "role");
     CHECK(refused("/api/changes?epoch=0000000000000001") == "since");
     CHECK(refused("/api/changes?since=1") == "epoch");

@@ -61,7 +61,7 @@ PEERKIT_DECL std::string doubt_about_port(std::string_view text) {
 [[nodiscard]] inline std::string hint_for_letter(std::string_view text, std::size_t at) {
     utf8_character const c = utf8_at(text, at);
     if (!c.valid) return "the text is not UTF-8";
-    if (is_unseen(c.code)) return "there is an invisible character in it, " + code_name(c.code) + ": leave it out";
+    if (is_unseen(c.code)) return "it contains an invisible character, " + code_name(c.code) + "; remove it";
     std::string const shown = "'" + std::string{text.substr(at, c.size)} + "' (" + code_name(c.code) + ")";
     if (c.code >= 0x2010 && c.code <= 0x201f) return shown + " is not a plain hyphen or quote: type it again";
     return shown + " cannot be in a host name: write the name's ASCII form, which begins with xn--";
@@ -74,7 +74,7 @@ PEERKIT_DECL std::string endpoint_hint(std::string_view text) {
     std::size_t const begin = std::min(text.find_first_not_of(blanks), text.size());
     if (begin == text.size()) return std::string{"it is empty: "} + detail::endpoint_forms;
     std::string_view const word = text.substr(begin, text.find_last_not_of(blanks) + 1 - begin);
-    if (word.size() != text.size()) return "leave out the blanks around it";
+    if (word.size() != text.size()) return "remove the surrounding whitespace";
     if (word.size() > 2 * limits::host_name) return "it is longer than any host name";
     auto const has = [word](std::string_view what) { return word.find(what) != std::string_view::npos; };
 
@@ -95,12 +95,12 @@ PEERKIT_DECL std::string endpoint_hint(std::string_view text) {
         if (detail::is_number(rest) && !detail::as_in(right).empty()) return detail::as_in(right);
         return "it is more than one word: write host:port";
     }
-    if (has("%")) return "an address with a zone cannot be used: write another address of that host";
+    if (has("%")) return "IPv6 zone ids are not supported: use another address of that host";
     if (has("/")) {
-        if (ip_address::parse(word.substr(0, word.find('/')))) return "it is a network: write each address of it";
+        if (ip_address::parse(word.substr(0, word.find('/')))) return "it is a subnet: list its addresses individually";
         return "'/' cannot be in a host name: write host:port";
     }
-    if (has("*") || has("?")) return "a pattern is not an endpoint: write each host";
+    if (has("*") || has("?")) return "wildcards are not supported: list the hosts individually";
     if (word.front() == '[') return detail::hint_for_brackets(word);
     if (has("]")) return "write [IPv6 address]:port";
 
@@ -108,18 +108,18 @@ PEERKIT_DECL std::string endpoint_hint(std::string_view text) {
     if (colon != std::string_view::npos && word.find(':', colon + 1) != std::string_view::npos) {
         std::string const right = detail::with_brackets(word);
         if (!right.empty() && endpoint::parse(right)) return "write " + right;
-        return "it is not an IPv6 address; one with a port is written [IPv6 address]:port";
+        return "it is not an IPv6 address; to add a port, write [IPv6 address]:port";
     }
     std::string_view const host = word.substr(0, colon);
     if (colon != std::string_view::npos && endpoint::parse(host)) {
         return "'" + std::string{word.substr(colon + 1)} +
-               "' is not a port: write a number from 1 to 65535 behind the ':'";
+               "' is not a port: write a number from 1 to 65535 after the ':'";
     }
-    if (detail::is_number(host)) return "a port needs a host in front: write host:port";
+    if (detail::is_number(host)) return "the host is missing: write host:port";
     if (host.find_first_not_of("0123456789.") == std::string_view::npos)
-        return "an IPv4 address is four numbers from 0 to 255, without zeros in front";
+        return "an IPv4 address is four numbers from 0 to 255, without leading zeros";
     if (host.find_first_not_of("0123456789.-") == std::string_view::npos)
-        return "it is a range: write each address of it";
+        return "it is a range: list its addresses individually";
     for (char const c : host) {
         if (detail::is_in_label(c) || c == '.') continue;
         auto const code = static_cast<unsigned char>(c);

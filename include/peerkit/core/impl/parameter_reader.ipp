@@ -65,7 +65,7 @@ PEERKIT_DECL std::optional<std::uint64_t> parameter_reader::number(char const* n
     auto const [stopped, code] = std::from_chars(value->data(), end, read);
     if (code == std::errc{} && stopped == end && read >= least && read <= most) return read;
     refuse(name, "write a number from " + std::to_string(least) +
-                     (most == UINT64_MAX ? " on" : " to " + std::to_string(most)));
+                     (most == UINT64_MAX ? " upwards" : " to " + std::to_string(most)));
     return std::nullopt;
 }
 
@@ -95,9 +95,9 @@ PEERKIT_DECL std::optional<parameter_fault> parameter_reader::finish() {
         if (std::find(known_.begin(), known_.end(), name) != known_.end()) continue;
         std::string why = in_quotes(name);
         why.front() = why.back() = '\'';
-        why.insert(0, "there is no parameter ");
+        why.insert(0, "unknown parameter ");
         for (std::size_t i = 0; i < known_.size(); ++i)
-            (why += i == 0 ? "; there are " : i + 1 == known_.size() ? " and " : ", ") += known_[i];
+            (why += i == 0 ? "; this request takes " : i + 1 == known_.size() ? " and " : ", ") += known_[i];
         if (known_.empty()) why += "; this request takes none";
         return parameter_fault{"", std::move(why)};
     }

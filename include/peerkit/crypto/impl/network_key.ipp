@@ -9,11 +9,11 @@ PEERKIT_BEGIN_NAMESPACE
 namespace crypto {
 
 PEERKIT_DECL std::string network_key_advice(error const& why) {
-    std::string const form = "a network key is 64 hexadecimal digits, as `openssl rand -hex 32` prints them";
+    std::string const form = "a network key is 64 hexadecimal digits, as printed by `openssl rand -hex 32`";
     if (why == crypto_error::bad_key_length) return form + "; found " + std::to_string(why.position()) + " characters";
     if (why == crypto_error::bad_key_text)
-        return form + "; character " + std::to_string(why.position() + 1) + " is none";
-    if (why == crypto_error::key_ring_full) return "a node takes two network keys at most";
+        return form + "; character " + std::to_string(why.position() + 1) + " is not a hexadecimal digit";
+    if (why == crypto_error::key_ring_full) return "a node can have at most two network keys";
     if (why == crypto_error::key_file_malformed) return form + "; this is another kind of key file";
     return std::string{why.sentence()};
 }

@@ -101,7 +101,7 @@ PEERKIT_DECL void dns_service::keep_records(error why) {
     why_ = why;
     // The records it gave last are as good as before; how long they are is not known any more.
     for (service_record& r : records_) r.time_to_live = duration::zero();
-    tell(notice::severity::warning, why, records_.empty() ? "" : "; the records of an earlier run stay");
+    tell(notice::severity::warning, why, records_.empty() ? "" : "; using the cached records");
 }
 
 PEERKIT_DECL void dns_service::take_records(std::vector<service_record>& got) {

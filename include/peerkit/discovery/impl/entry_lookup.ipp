@@ -53,7 +53,7 @@ PEERKIT_DECL step entry_lookup::resume(ticket which, outcome got) {
     known_host const& host = lookups_.hosts()[which];
     if (host.end == lookup_end::found) return go_on();
     std::string text = entries_[which].there.to_string();
-    if (host.remembered()) text.append(", using the addresses of an earlier run");
+    if (host.remembered()) text.append(", using its cached addresses");
     return go_on().with(notice{notice::severity::warning, host.why, std::move(text)});
 }
 
@@ -90,7 +90,8 @@ PEERKIT_DECL step entry_lookup::go_on() {
         if (host.end != lookup_end::cut_off) continue;
         notices.push_back(
             {notice::severity::warning, *why,
-             entries_[i].there.to_string() + ": the name is still being looked up; the other peers do not wait", true});
+             entries_[i].there.to_string() + ": the name is still being resolved; continuing with the other peers",
+             true});
     }
     step last = !has_peer && why ? step::failed(*why) : step::found(std::move(found));
     last.watches() = lookups_.late();

@@ -38,7 +38,7 @@ PEERKIT_DECL step entry_source::read(std::string_view text, std::string_view abo
         told.push_back({notice::severity::warning, first, std::string{about} + what_counts, true});
     };
     if (whole_ || (has_list_ && list->entries.empty())) {
-        end_with(": the last good list stays in use");
+        end_with(": keeping the last good list");
         return lookup_.begin(now, std::move(told));
     }
     if (list->entries.empty()) return step::failed(first).with(std::move(told));
@@ -57,7 +57,7 @@ PEERKIT_DECL step entry_source::keep(error why, std::string about, time_point no
 
 PEERKIT_DECL step entry_source::keep(notice why, time_point now) {
     if (!has_list_) return step::failed(why.what).with(std::move(why));
-    why.text += ": the last list stays";
+    why.text += ": keeping the last list";
     return lookup_.begin(now, {std::move(why)});
 }
 

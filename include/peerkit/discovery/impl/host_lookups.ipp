@@ -201,8 +201,7 @@ PEERKIT_DECL void host_lookups::report(std::vector<notice>& notices, lookup_end 
     if (!varies) {
         text.append(": ").append(std::to_string(size)).append(" of ").append(std::to_string(asked));
         text.append(" (").append(names).append(size > most_shown ? ", ...)" : ")");
-        if (remembered != 0)
-            text.append("; the addresses of an earlier run stay for ").append(std::to_string(remembered));
+        if (remembered != 0) text.append("; using cached addresses for ").append(std::to_string(remembered));
     }
     auto const level = end == lookup_end::hole ? notice::severity::info : notice::severity::warning;
     notices.push_back({level, *why, std::move(text)});
@@ -210,7 +209,7 @@ PEERKIT_DECL void host_lookups::report(std::vector<notice>& notices, lookup_end 
 
 PEERKIT_DECL error run_timed_out(duration allowed) noexcept {
     auto const ms = std::chrono::duration_cast<std::chrono::milliseconds>(allowed).count();
-    return {discovery_error::timed_out, static_cast<std::uint64_t>(ms), "whole run"};
+    return {discovery_error::timed_out, static_cast<std::uint64_t>(ms), "all lookups"};
 }
 
 PEERKIT_DECL seeded_rng rng_of_run(std::uint64_t seed, own_identity const& self, time_point now) noexcept {

@@ -79,8 +79,9 @@ PEERKIT_DECL step kubernetes::take_setting(ticket which, outcome const& got) {
         if (variable == nullptr) return step::failed(why_not(got));
         settings_[which] = variable->text.value_or("");
         if (which == server_host && settings_[which].empty()) {
-            return failure({discovery_error::missing_option, 0, "server"},
-                           "KUBERNETES_SERVICE_HOST is not set, so this is no pod; name the API server with `server`");
+            return failure(
+                {discovery_error::missing_option, 0, "server"},
+                "KUBERNETES_SERVICE_HOST is not set, so this is not a pod; set `server` to the API server's URL");
         }
     } else {
         auto const* const file = std::get_if<file_text>(&got);
@@ -112,7 +113,7 @@ PEERKIT_DECL step kubernetes::take_page(outcome const& got, time_point now) {
     auto const* const reply = std::get_if<http_reply>(&got);
     if (reply == nullptr) {
         bool const has_no_client = why_not(got) == discovery_error::unsupported;
-        return failure(why_not(got), has_no_client ? "the node needs `config.http`, with https" : server());
+        return failure(why_not(got), has_no_client ? "set `config.http` to a client that supports HTTPS" : server());
     }
     if (reply->status != 200) return take_refusal(*reply, now);
     auto const continuation = slices_.read_page(reply->body);
@@ -134,7 +135,7 @@ PEERKIT_DECL step kubernetes::take_refusal(http_reply const& reply, time_point n
     if (delay > duration::zero() && (reply.status == too_many_requests || reply.status >= server_error)) {
         retry_at_ = saturating_add(now, delay);
         retry_status_ = reply.status;
-        about += "; waiting as long as its Retry-After header asks";
+        about += "; backing off as its Retry-After header requests";
         return failure({discovery_error::http_refused, reply.status}, about).watching(wait_until{retry_at_});
     }
     if (reply.status == unauthorized)
@@ -176,7 +177,7 @@ PEERKIT_DECL step kubernetes::finish() {
     }
     if (slices_.left_out != 0) {
         warn({discovery_error::left_out, slices_.left_out}, std::to_string(slices_.left_out) + " endpoints of " +
-                                                                service + " are left out: they have no IP address, " +
+                                                                service + " were skipped: they have no IP address, " +
                                                                 "or there are more than " +
                                                                 std::to_string(endpoint_slices::most_pods));
     }

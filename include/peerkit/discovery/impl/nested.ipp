@@ -130,7 +130,7 @@ PEERKIT_DECL void any_nested_runs::note_farewell(std::span<strategy_ref> strateg
     if (!failed_) failed_ = ended->answer.error();
     if (strategies.size() > 1) {
         out.notices().push_back({notice::severity::warning, ended->answer.error(),
-                                 std::string{strategies[run].name()} + " could not take back its registration"});
+                                 std::string{strategies[run].name()} + " could not deregister this node"});
     }
 }
 

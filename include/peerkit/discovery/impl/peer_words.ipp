@@ -14,20 +14,20 @@ PEERKIT_DECL std::string peer_advice(std::string_view word, error const& why) {
     std::string_view const field = why.field();
     bool const is_long = why == core_error::too_long;
     auto const most = [](char const* what, std::size_t limit) {
-        return std::string{what} + " has at most " + std::to_string(limit) + " bytes";
+        return std::string{what} + " is limited to " + std::to_string(limit) + " bytes";
     };
     if (field == "label key") {
-        if (is_long) return most("the key of a label", limits::label_key);
-        if (why == core_error::duplicate_key) return "this label is there twice";
-        return "a label is written key=value, its key in letters, digits, '-', '_', '.', '/' and ':'";
+        if (is_long) return most("a label key", limits::label_key);
+        if (why == core_error::duplicate_key) return "this label appears twice";
+        return "write a label as key=value; the key may contain letters, digits, '-', '_', '.', '/' and ':'";
     }
-    if (field == "label value" && is_long) return most("the value of a label", limits::label_value);
-    if (field == "label value") return "a control character cannot be in a label";
-    if (field == "quotes") return "write key=\"value\" in double quotes, and a blank between labels";
+    if (field == "label value" && is_long) return most("a label value", limits::label_value);
+    if (field == "label value") return "a label cannot contain control characters";
+    if (field == "quotes") return "write key=\"value\" with double quotes, and separate labels with spaces";
     if (field == "UTF-8") return "the text is not UTF-8: save it as UTF-8";
-    if (field == "labels") return "a peer has at most " + std::to_string(limits::labels) + " labels";
+    if (field == "labels") return "a peer can have at most " + std::to_string(limits::labels) + " labels";
     if (field == "entry") return most("an entry", max_peer_entry);
-    if (field == "not a unicast address") return "no peer can have this address: write that of the host";
+    if (field == "not a unicast address") return "this is not a unicast address: use the host's own address";
     return advice_for(word, why);
 }
 
@@ -88,7 +88,7 @@ PEERKIT_DECL void peer_words::open_quote() {
     close();
     open(at_);
     at_ = text_.size();
-    refuse({core_error::bad_character, 0, "quote"}, "the quotes do not match: write it without them");
+    refuse({core_error::bad_character, 0, "quote"}, "the quotes do not match: remove them");
     end_ = at_;
 }
 
@@ -104,7 +104,7 @@ PEERKIT_DECL void peer_words::read_word() {
     auto const there = read_place(word, default_port_);
     bool const is_heading = word.front() == '[' && word.find(':') == std::string_view::npos;
     if (!there)
-        return refuse(there.error(), is_heading ? "write a host without brackets, and a heading behind a '#'" : "",
+        return refuse(there.error(), is_heading ? "write a host without brackets, or start a heading with '#'" : "",
                       word);
     entry_.there = *there;
     if (has_port(word)) return;
@@ -129,7 +129,7 @@ PEERKIT_DECL void peer_words::read_label(std::size_t begin, std::string_view wor
     if (!open_) {
         open(begin);
         refuse({core_error::empty, 0, "peer in front of the label"},
-               "a label stands behind its peer, without a comma between: host:port key=value");
+               "a label goes after its peer, with no comma in between: host:port key=value");
     }
     ++at_;
     std::string value;

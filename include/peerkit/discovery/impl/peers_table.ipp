@@ -53,7 +53,7 @@ PEERKIT_DECL void peer_row::read(std::vector<std::string> values, std::uint16_t 
                                  peers_found& into) const {
     if (values.size() > names_.size()) {
         return into.refuse(at, {core_error::too_long, values.size(), "cells"},
-                           "there are more cells than the first line has names");
+                           "the row has more cells than the header");
     }
     values.resize(names_.size());
     auto const filled = std::find_if(hosts_.begin(), hosts_.end(), [&](std::size_t i) { return !values[i].empty(); });
@@ -72,7 +72,7 @@ PEERKIT_DECL void peer_row::read(std::vector<std::string> values, std::uint16_t 
         bool const is_another = number && there->port() != 0 && there->port() != *number;
         if (!number || *number == 0 || is_another) {
             return into.refuse(at, {core_error::bad_port, 0, "port"},
-                               is_another ? "there are two ports" : "the port has to be a number from 1 to 65535");
+                               is_another ? "there are two ports" : "the port must be a number from 1 to 65535");
         }
         there = endpoint::parse(host, *number);
     }
@@ -86,7 +86,7 @@ PEERKIT_DECL void peer_row::read(std::vector<std::string> values, std::uint16_t 
         if (ok) continue;
         std::string advice = peer_advice({}, ok.error());
         if (ok.error() != core_error::too_long) return into.refuse(at, of_row(ok.error()), std::move(advice));
-        if (left_out.empty()) left_out = "read without \"" + names_[i] + "\": " + advice;
+        if (left_out.empty()) left_out = "ignoring column \"" + names_[i] + "\": " + advice;
     }
     if (!left_out.empty()) into.doubt(at, {core_error::too_long, 0, "labels"}, std::move(left_out));
     into.add(std::move(made));
@@ -205,8 +205,7 @@ PEERKIT_DECL result<parsed_peers> read_table(std::string_view text, peers_text_o
                                (row.text().starts_with(';') && (columns.separator != ';' || !columns.row.fits(cells)));
         if (is_names || is_remark || row.is_blank() || (is_title && row.text().starts_with("sep="))) continue;
         if (is_title) {
-            found.refuse(place, {core_error::bad_character, 0, "title"},
-                         "leave out what stands above the names of the columns");
+            found.refuse(place, {core_error::bad_character, 0, "title"}, "remove the text above the header row");
         } else {
             std::size_t const before = found.entries().size();
             columns.row.read(std::move(cells), options.default_port, place, found);

@@ -400,7 +400,7 @@ private:
         if (has_capital(one.name)) return; // "Our peers:"
         std::string_view const text = text_.substr(at_, line_end() - at_);
         found_.refuse({at_, line_, text}, {core_error::bad_port, one.name.size(), "port"},
-                      "write the port behind the ':', or a '#' in front of a heading");
+                      "write the port after the ':', or start a heading with '#'");
     }
 
     // ---- Mappings ------------------------------------------------------------------------------------------------
@@ -446,7 +446,7 @@ private:
         std::string const advice =
             peerkit::detail::is_number(port) ? peerkit::detail::as_in(one.names.front() + ":" + port) : std::string{};
         found_.refuse(one.place, {core_error::empty, 0, "host"},
-                      advice.empty() ? "a peer needs its host: write host: and its name or address" : advice);
+                      advice.empty() ? "the peer has no host: add \"host:\" with its name or address" : advice);
     }
 
     // ---- Lists of peers with the same labels ---------------------------------------------------------------------
@@ -475,7 +475,7 @@ private:
             if (!ok && ok.error() != core_error::duplicate_key) wrong = ok.error();
         }
         if (wrong)
-            found_.doubt_last(one.place, wrong->at(0, "labels"), "this label is left out: " + peer_advice({}, *wrong));
+            found_.doubt_last(one.place, wrong->at(0, "labels"), "this label is ignored: " + peer_advice({}, *wrong));
     }
 
     // ---- Brackets and braces, over as many lines as they take -----------------------------------------------------

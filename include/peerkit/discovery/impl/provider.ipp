@@ -81,7 +81,7 @@ private:
         one.offset = at_;
         one.key = read_name();
         if (one.key.empty()) return fail(core_error::bad_character, at_, "option");
-        if (!next_is('=')) return fail(core_error::bad_character, at_, "'=' behind the option");
+        if (!next_is('=')) return fail(core_error::bad_character, at_, "'=' after the option");
         ++at_;
         if (auto const done = read_value(one, in_list); !done) return done;
         if (one.key == "provider") {

@@ -82,9 +82,9 @@ PEERKIT_DECL bool fits(provider_key const& key, std::string_view value) {
 PEERKIT_DECL std::string option_advice(provider_key const& key, std::string_view value) {
     auto const from_to = [](std::string const& least, std::string const& most) { return least + " to " + most; };
     switch (key.kind) {
-    case option_kind::text: return "write something behind the '='";
-    case option_kind::list: return "write words with commas between";
-    case option_kind::words: return "write words with blanks between; a word that holds blanks is in double quotes";
+    case option_kind::text: return "write a value after the '='";
+    case option_kind::list: return "write a comma-separated list";
+    case option_kind::words: return "write space-separated words, with double quotes around any that contain spaces";
     case option_kind::port: return "write a port from 1 to 65535";
     case option_kind::number:
         if (key.max == std::numeric_limits<std::uint64_t>::max())
@@ -93,10 +93,10 @@ PEERKIT_DECL std::string option_advice(provider_key const& key, std::string_view
     case option_kind::time:
         if (auto const seconds = detail::read_time(std::string{value} + "s");
             seconds && *seconds >= key.min && *seconds <= key.max)
-            return "write " + detail::print_time(*seconds) + "; a time has its unit: ms, s, m or h";
-        return "write a time from " +
+            return "write " + detail::print_time(*seconds) + "; a duration needs a unit: ms, s, m or h";
+        return "write a duration from " +
                from_to(detail::print_time(key.min), detail::print_time(std::min(key.max, longest_option_time_ms))) +
-               ", with its unit: ms, s, m or h";
+               ", with a unit: ms, s, m or h";
     case option_kind::flag: return std::string{"write "} + flag_words;
     case option_kind::choice: {
         std::string words = key.choices;

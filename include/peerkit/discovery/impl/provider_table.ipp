@@ -102,15 +102,15 @@ PEERKIT_DECL std::string provider_table::advise_syntax(std::string_view text, er
     std::string_view const expected = why.field();
     char const there = at < text.size() ? text[at] : '\0';
     std::string_view const before = text.substr(0, text.find_last_not_of(" \t\r\n", at == 0 ? 0 : at - 1) + 1);
-    if (why == core_error::unclosed_bracket) return "the parenthesis is not closed: write ')' behind the last strategy";
+    if (why == core_error::unclosed_bracket) return "the parenthesis is not closed: write ')' after the last strategy";
     if (expected == "quote that is not closed") return "the quote is not closed: write '\"' at the end of the value";
-    if (expected == "end of the strategy") return "no '(' belongs to this ')': leave it out";
+    if (expected == "end of the strategy") return "this ')' has no matching '(': remove it";
     if (expected == "value") return "write the whole value in double quotes, with \\\" for a quote in it";
     if (before.find("='") != std::string_view::npos)
-        return "write values with blanks in double quotes, not in single ones";
+        return "put values with spaces in double quotes, not single quotes";
     if (expected == "option" && there == ',') return "write several strategies in parentheses: first_of(A, B)";
-    if (expected == "option") return "write key=value; a value with parentheses is in double quotes";
-    if (expected == "'=' behind the option") {
+    if (expected == "option") return "write key=value; put a value with parentheses in double quotes";
+    if (expected == "'=' after the option") {
         std::size_t const begin = before.find_last_of(" \t\r\n(),") + 1;
         std::string const word{text.substr(begin, at - begin)};
         at = begin;
@@ -118,9 +118,9 @@ PEERKIT_DECL std::string provider_table::advise_syntax(std::string_view text, er
         return "write several strategies in parentheses: first_of(" + word + ", ...)";
     }
     if (expected != "strategy" || why == discovery_error::too_deep) return {};
-    if (there == '(') return "write first_of or all_of in front of the parenthesis";
-    if (before.ends_with(',')) return "a strategy is missing behind the comma: write one, or leave out the comma";
-    if (before.ends_with('(')) return "write strategies into the parentheses, as in first_of(mdns, static peers=db1)";
+    if (there == '(') return "write first_of or all_of before the parenthesis";
+    if (before.ends_with(',')) return "a strategy is missing after the comma: add one, or remove the comma";
+    if (before.ends_with('(')) return "list strategies inside the parentheses, as in first_of(mdns, static peers=db1)";
     return "write the name of a strategy: one of " + names();
 }
 
@@ -142,9 +142,9 @@ PEERKIT_DECL std::string provider_table::advise(provider_text const& strategy, e
         return key == nullptr ? std::string{} : strategy.name + " needs " + key->name + "= (" + key->help + ")";
     }
     if (why.field() == "parenthesis" && at == strategy.offset + strategy.name.size())
-        return strategy.name + " takes no strategies: write first_of or all_of in front of the parenthesis";
+        return strategy.name + " takes no strategies: write first_of or all_of before the parenthesis";
     for (provider_option const& one : strategy.options) {
-        if (why == core_error::duplicate_key && one.offset == at) return one.key + "= is there twice: leave one out";
+        if (why == core_error::duplicate_key && one.offset == at) return one.key + "= appears twice: remove one";
         if (why == discovery_error::unknown_option && one.offset == at)
             return peerkit::explain(strategy.name, one.key, "write one of " + keys_of(schema));
         if (at < one.value_offset || at > one.value_offset + one.value.size()) continue;

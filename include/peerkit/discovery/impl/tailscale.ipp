@@ -198,7 +198,7 @@ PEERKIT_DECL void tailscale::tell_about_peers(std::size_t own) {
     }
     if (status_.first_malformed) {
         told_.push_back({notice::severity::warning, *status_.first_malformed,
-                         "peers left out: " + std::to_string(status_.dropped_for(peer_drop::malformed))});
+                         "malformed peers skipped: " + std::to_string(status_.dropped_for(peer_drop::malformed))});
     }
     auto dropped = status_.dropped;
     dropped[static_cast<std::size_t>(peer_drop::self)] += static_cast<std::uint32_t>(own);

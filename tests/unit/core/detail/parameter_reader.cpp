@@ -55,10 +55,12 @@ TEST_CASE("a value that cannot be read is refused with its name, the value and t
     CHECK_FALSE(fault("n=0", number).empty());
     CHECK_FALSE(fault("n=", number).empty());
     CHECK(has(fault("on=perhaps", [](parameter_reader& from) { (void)from.flag("on"); }), "write yes or no"));
-    CHECK(has(fault("role=a%3Db", [](parameter_reader& from) { (void)from.names("role", 63); }), "write one name"));
-    CHECK(has(fault("role=", [](parameter_reader& from) { (void)from.names("role", 63); }), "write one name"));
-    CHECK(has(fault("f=zone%3Da,,rack", [](parameter_reader& from) { (void)from.labels("f"); }), "with a comma"));
-    CHECK(has(fault("f=zone%3D%22a", [](parameter_reader& from) { (void)from.labels("f"); }), "and not closed; write"));
+    CHECK(has(fault("role=a%3Db", [](parameter_reader& from) { (void)from.names("role", 63); }), "write a name"));
+    CHECK(has(fault("role=", [](parameter_reader& from) { (void)from.names("role", 63); }), "write a name"));
+    CHECK(has(fault("f=zone%3Da,,rack", [](parameter_reader& from) { (void)from.labels("f"); }),
+              "comma-separated conditions"));
+    CHECK(has(fault("f=zone%3D%22a", [](parameter_reader& from) { (void)from.labels("f"); }),
+              "its closing quote; write"));
     CHECK(has(fault("id=db1", [](parameter_reader& from) { (void)from.id("id"); }), "64 hexadecimal digits"));
     CHECK(has(fault("h=ff", [](parameter_reader& from) { (void)from.hex_number("h"); }), "16 hexadecimal digits"));
 }
@@ -69,7 +71,7 @@ TEST_CASE("a parameter that nothing has asked for is refused with those that the
         (void)from.text("b");
         (void)from.text("c");
     };
-    CHECK(fault("a=1&d=2", read) == "there is no parameter 'd'; there are a, b and c");
-    CHECK(fault("d=2", [](parameter_reader&) {}) == "there is no parameter 'd'; this request takes none");
+    CHECK(fault("a=1&d=2", read) == "unknown parameter 'd'; this request takes a, b and c");
+    CHECK(fault("d=2", [](parameter_reader&) {}) == "unknown parameter 'd'; this request takes none");
     CHECK(fault("", read).empty());
 }

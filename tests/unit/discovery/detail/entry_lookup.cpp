@@ -109,7 +109,7 @@ TEST_CASE("a name that resolved before keeps its addresses when the resolver fai
     CHECK(later.answer()->front().time_to_live == 0s);
     REQUIRE(later.notices().size() == 1);
     CHECK(later.notices()[0].what == discovery_error::timed_out);
-    CHECK(later.notices()[0].text == "a.example:9000, using the addresses of an earlier run");
+    CHECK(later.notices()[0].text == "a.example:9000, using its cached addresses");
 }
 
 TEST_CASE("a name that changes is followed") {

@@ -59,8 +59,8 @@ TEST_CASE(
     CHECK(last.notices()[0].what.position() == 1);
     CHECK(last.notices()[0].what.field() == "port");
     CHECK(told_by(last) ==
-          texts{"f:2: \"b:99999\": '99999' is not a port: write a number from 1 to 65535 behind the ':'",
-                "f: the last good list stays in use"});
+          texts{"f:2: \"b:99999\": '99999' is not a port: write a number from 1 to 65535 after the ':'",
+                "f: keeping the last good list"});
     CHECK(to_string(last.notices()[0]) == last.notices()[0].text);
     CHECK(found_by(s.read("192.0.2.3", "f", {})) == texts{"192.0.2.3"});
 }
@@ -102,7 +102,7 @@ TEST_CASE("without a text the last list stays; without a list the run fails") {
     static_cast<void>(s.read("192.0.2.1", "f", {}));
     step const kept = s.keep(discovery_error::unavailable, "f", {});
     CHECK(found_by(kept) == texts{"192.0.2.1"});
-    CHECK(told_by(kept) == texts{"f: the last list stays"});
+    CHECK(told_by(kept) == texts{"f: keeping the last list"});
 }
 
 TEST_CASE("a text that is no list at all is like no text") {

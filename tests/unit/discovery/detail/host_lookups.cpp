@@ -213,7 +213,7 @@ TEST_CASE("lookups are counted, and each kind of failure has one notice") {
     auto const& notices = last.notices();
     REQUIRE(notices.size() == 5);
     CHECK(notices[0].text == "before");
-    CHECK(notices[1].text == "x*.org: 4 of 8 (b1, b2, b3, ...); the addresses of an earlier run stay for 4");
+    CHECK(notices[1].text == "x*.org: 4 of 8 (b1, b2, b3, ...); using cached addresses for 4");
     CHECK(notices[1].what == discovery_error::server_failed);
     CHECK(notices[1].level == notice::severity::warning);
     CHECK(notices[2].text == "x*.org: 1 of 8 (c1)");
@@ -221,7 +221,7 @@ TEST_CASE("lookups are counted, and each kind of failure has one notice") {
     CHECK(notices[3].text == "x*.org: 1 of 8 (d1)");
     CHECK(notices[3].what == discovery_error::timed_out);
     CHECK(notices[3].what.position() == 5000);
-    CHECK(notices[3].what.field() == "whole run");
+    CHECK(notices[3].what.field() == "all lookups");
     CHECK(notices[4].text == "x*.org: 1 of 8 (e1)");
     CHECK(notices[4].level == notice::severity::info);
 }
@@ -236,9 +236,8 @@ TEST_CASE("gaps in numbered names are reported only if they had addresses") {
         REQUIRE(last.notices().size() == 1);
         CHECK(last.notices()[0].level == notice::severity::info);
         CHECK(last.notices()[0].what == discovery_error::unresolved);
-        CHECK(last.notices()[0].text ==
-              (numbered ? "s: 1 of 2 (gone); the addresses of an earlier run stay for 1"
-                        : "s: 2 of 2 (never.org, gone.org); the addresses of an earlier run stay for 1"));
+        CHECK(last.notices()[0].text == (numbered ? "s: 1 of 2 (gone); using cached addresses for 1"
+                                                  : "s: 2 of 2 (never.org, gone.org); using cached addresses for 1"));
     }
 }
 

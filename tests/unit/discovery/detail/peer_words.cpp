@@ -11,10 +11,11 @@ namespace discovery = peerkit::discovery;
 TEST_CASE("what is said of a label names its limit") {
     using peerkit::core_error;
     CHECK(discovery::detail::peer_advice("", {core_error::too_long, 40, "label key"}) ==
-          "the key of a label has at most 31 bytes");
+          "a label key is limited to 31 bytes");
     CHECK(discovery::detail::peer_advice("", {core_error::too_long, 200, "label value"}) ==
-          "the value of a label has at most 127 bytes");
-    CHECK(discovery::detail::peer_advice("", {core_error::too_long, 17, "labels"}) == "a peer has at most 16 labels");
+          "a label value is limited to 127 bytes");
+    CHECK(discovery::detail::peer_advice("", {core_error::too_long, 17, "labels"}) ==
+          "a peer can have at most 16 labels");
 }
 
 TEST_CASE("only the part of the text that is asked for is read, with its line and offset") {

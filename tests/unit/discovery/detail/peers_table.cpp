@@ -48,28 +48,28 @@ TEST_CASE("a title above the names is refused, the line with which Excel names i
     CHECK(told("sep=;\r\nhost;port\r\ndb1;9100\r\n") == texts{"db1:9100"});
     CHECK(told("# site A\nhost,port\ndb1,9100\n") == texts{"db1:9100"});
     CHECK(told("Our peers,\n\nhost,port\ndb1,9100\n") ==
-          texts{"db1:9100", "line 1: \"Our peers,\": leave out what stands above the names of the columns"});
+          texts{"db1:9100", "line 1: \"Our peers,\": remove the text above the header row"});
     CHECK(told("host,port,zone\n").empty());
 }
 
 TEST_CASE("a bad row is refused with its line and hides no other") {
     CHECK(told("host,port\ndb1,http\ndb2,9100\ndb3,1,2\nudp://db4:1,\ndb5:7,8\n0.0.0.0,1\n") ==
-          texts{"db2:9100", "line 2: \"db1,http\": the port has to be a number from 1 to 65535",
-                "line 4: \"db3,1,2\": there are more cells than the first line has names",
+          texts{"db2:9100", "line 2: \"db1,http\": the port must be a number from 1 to 65535",
+                "line 4: \"db3,1,2\": the row has more cells than the header",
                 "line 5: \"udp://db4:1,\": write host:port, as in db4:1", "line 6: \"db5:7,8\": there are two ports",
-                "line 7: \"0.0.0.0,1\": no peer can have this address: write that of the host"});
+                "line 7: \"0.0.0.0,1\": this is not a unicast address: use the host's own address"});
 }
 
 TEST_CASE("the port 0 is refused in a column, and as a label") {
     CHECK(parse_peers("db1 port=0").value().entries.empty());
-    CHECK(told("host,port\ndb1,0") == texts{"line 2: \"db1,0\": the port has to be a number from 1 to 65535"});
+    CHECK(told("host,port\ndb1,0") == texts{"line 2: \"db1,0\": the port must be a number from 1 to 65535"});
 }
 
 TEST_CASE("a table needs no column for the port") {
     CHECK(told("host,zone\n192.0.2.7,a\n192.0.2.8:9100,b\n") ==
           texts{"192.0.2.7:9000 zone=a", "192.0.2.8:9100 zone=b"});
     CHECK(told("Our machines;\n\nServer;Zone\ndb1;a\n") ==
-          texts{"db1:9000 Zone=a", "line 1: \"Our machines;\": leave out what stands above the names of the columns"});
+          texts{"db1:9000 Zone=a", "line 1: \"Our machines;\": remove the text above the header row"});
     CHECK(told("HOSTNAME   ZONE\ndb1        a\n") == texts{"db1:9000 ZONE=a"});
     CHECK(told("server,web\ndb1,db2\n").size() == 4); // these may be hosts
 }
@@ -83,7 +83,7 @@ TEST_CASE("headings are found however they are written, and a host by its name w
 
 TEST_CASE("a cell in quotes may have line ends, and a quote inside of a cell is a letter") {
     CHECK(told("host,port,note\r\ndb1,9100,\"rack 3\r\nleft\"\r\ndb2,x,\r\n") ==
-          texts{"db1:9100 note=\"rack 3 left\"", "line 4: \"db2,x,\": the port has to be a number from 1 to 65535"});
+          texts{"db1:9100 note=\"rack 3 left\"", "line 4: \"db2,x,\": the port must be a number from 1 to 65535"});
     CHECK(told("host,disk\ndb1,5\" disk\ndb2,\"left\ndb3,x\n") ==
           texts{"db1:9000 disk=\"5\\\" disk\"", "db2:9000 disk=\"\\\"left\"", "db3:9000 disk=x"});
 }
@@ -108,11 +108,11 @@ TEST_CASE("columns that cannot be labels are left out, and a peer that has too m
     REQUIRE(list->entries.size() == 1);
     CHECK(list->entries[0].labels.size() == peerkit::limits::labels);
     REQUIRE(list->doubtful.size() == 1);
-    CHECK(list->doubtful[0].advice == "read without \"c16\": a peer has at most 16 labels");
+    CHECK(list->doubtful[0].advice == "ignoring column \"c16\": a peer can have at most 16 labels");
 }
 
 TEST_CASE("a label that nodes cannot announce refuses its row") {
-    CHECK(told("host,port,zone,zone\ndb1,1,a,b") == texts{"line 2: \"db1,1,a,b\": this label is there twice"});
+    CHECK(told("host,port,zone,zone\ndb1,1,a,b") == texts{"line 2: \"db1,1,a,b\": this label appears twice"});
     CHECK(told("host,port,zone\ndb1,1,B\xfcro") ==
           texts{"line 2: \"db1,1,B\\xFCro\": the text is not UTF-8: save it as UTF-8"});
 }

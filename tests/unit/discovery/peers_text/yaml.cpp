@@ -66,13 +66,13 @@ TEST_CASE("a mapping is a peer with its host, port and labels") {
 
 TEST_CASE("what is no peer is named with its line and the right form, and headings are no hosts") {
     CHECK(told("- host: db1\n- zone: a\n") ==
-          texts{"db1:9000", "line 2: \"zone: a\": a peer needs its host: write host: and its name or address"});
+          texts{"db1:9000", "line 2: \"zone: a\": the peer has no host: add \"host:\" with its name or address"});
     CHECK(told("- tags: [x]\n").size() == 1);
     CHECK(told("db1: 9100\n") == texts{"line 1: \"db1: 9100\": write host:port, as in db1:9100"});
     CHECK(told("db1:\ndb2\n") ==
-          texts{"db2:9000", "line 1: \"db1:\": write the port behind the ':', or a '#' in front of a heading"});
+          texts{"db2:9000", "line 1: \"db1:\": write the port after the ':', or start a heading with '#'"});
     CHECK(told("[databases]\ndb1\n") ==
-          texts{"db1:9000", "line 1: \"[databases]\": write a host without brackets, and a heading behind a '#'"});
+          texts{"db1:9000", "line 1: \"[databases]\": write a host without brackets, or start a heading with '#'"});
     CHECK(told("Our peers:\ndb1\n") == texts{"db1:9000"});
     CHECK(told("IP Address\n192.0.2.7\n") == texts{"192.0.2.7:9000"});
     CHECK(told("[db1]") == texts{"db1:9000"});
