@@ -105,7 +105,7 @@ class Memory(Case):
             "run", "--bind", "127.0.0.1", "--port", "0", "--api-port", "0", "--network-key-file", self.key,
             "--state-dir", self.scratch / "a",
         )
-        self.assertRefused(second, 1, "--state-dir", "another process uses the directory", str(first.process.pid))
+        self.assertRefused(second, 1, "--state-dir", "directory is in use by another process", str(first.process.pid))
         self.assertEqual(first.health()["status"], "ok")
         first.process.kill()
         first.ended()

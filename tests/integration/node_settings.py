@@ -303,7 +303,7 @@ class Check(Case):
                 for network, fits in (("lab", True), ("other", False)):
                     checked = self.run_program(NODE, "--open-network", "--check", "--network", network, *words)
                     self.assertEqual(checked.returncode == 0, fits, checked.stderr)
-                    self.assertEqual("belong to another" in checked.stderr, not fits)
+                    self.assertEqual("belongs to another" in checked.stderr, not fits)
                 self.assertEqual(before, {file.name: file.read_bytes() for file in state.iterdir()})
                 self.assertFalse(self.starts("--network", "other", *words))
 

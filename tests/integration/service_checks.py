@@ -126,7 +126,7 @@ class ServiceChecks(NodeCase):
             ("sql", "write NAME=CHECK"),
             ("sql=udp:127.0.0.1:1", "a check is tcp:HOST:PORT"),
             ("sql=tcp:127.0.0.1", "names no port; write HOST:PORT"),
-            ("sql=https://", "takes a URL such as http://127.0.0.1:8080/health"),
+            ("sql=https://", "needs a URL such as http://127.0.0.1:8080/health"),
             ("sql=https://127.0.0.1/ insecure", "write only ca_file=FILE"),
             ("sql=ttl:", "as in ttl:30s"),
             ("sql=command:/no/such/program", "'/no/such/program' cannot be run: No such file or directory"),

@@ -249,7 +249,7 @@ TEST_CASE("every seeded bug is found, and named") {
     for (canary const& c : {
              canary{bug::answers_strangers, "was answered"},
              canary{bug::keeps_strangers_address, "where it knows no node"},
-             canary{bug::tells_twice, "a member died that was not up"},
+             canary{bug::tells_twice, "a death was reported for a member that was not up"},
              canary{bug::forgets_events, "a view shows a death and the events do not"},
              canary{bug::shows_old_state, "a member that left is back with the same incarnation"},
              canary{bug::invents_incarnations, "which was never signed"},
@@ -259,11 +259,11 @@ TEST_CASE("every seeded bug is found, and named") {
              canary{bug::never_moves_its_timer, "its deadline does not move"},
              canary{bug::sends_giant_datagrams, "sent a datagram of 1201 bytes"},
              canary{bug::leaks_streams, " streams"},
-             canary{bug::delivers_twice, "delivered a broadcast twice in one life"},
+             canary{bug::delivers_twice, "delivered a broadcast twice in one session"},
              canary{bug::checks_without_end, "P28 bounded signature checks: checked "},
-             canary{bug::stops_looking, "P42 discovery goes on: has not looked for others for "},
+             canary{bug::stops_looking, "P42 discovery goes on: has not run discovery for "},
              canary{bug::sends_large, "P26 bounded bytes: sent "},
-             canary{bug::chatters, "nothing happens, yet"},
+             canary{bug::chatters, "the cluster is idle, yet"},
          }) {
         std::string const found = find(c.which);
         INFO("expected: " << c.complaint << "\nfound:\n" << found);

@@ -122,7 +122,7 @@ enum class answer_kind : std::uint8_t {
     ruled_out = 13,   ///< it does not
 };
 
-/// Returns the kind in words, such as "an opened frame".
+/// Returns the kind in words, such as "a decrypted frame".
 [[nodiscard]] constexpr std::string_view to_string(answer_kind kind) noexcept {
     switch (kind) {
     case answer_kind::key_id: return "a key id";
@@ -130,14 +130,14 @@ enum class answer_kind : std::uint8_t {
     case answer_kind::signature: return "a signature";
     case answer_kind::key_unknown: return "an unknown key";
     case answer_kind::key_known: return "a known key";
-    case answer_kind::forged: return "a broken seal";
-    case answer_kind::opened: return "an opened frame";
+    case answer_kind::forged: return "a decryption failure";
+    case answer_kind::opened: return "a decrypted frame";
     case answer_kind::admitted: return "an admission";
     case answer_kind::not_admitted: return "a refused admission";
     case answer_kind::accepted: return "an accepted announcement";
     case answer_kind::refused: return "a refused announcement";
-    case answer_kind::callable: return "a place that may be called";
-    case answer_kind::ruled_out: return "a place that may not be called";
+    case answer_kind::callable: return "an address that may be dialled";
+    case answer_kind::ruled_out: return "an address that may not be dialled";
     }
     return "unknown";
 }

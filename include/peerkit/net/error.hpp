@@ -78,7 +78,7 @@ struct domain_of<net::net_error> : detail::domain_functions<net::net_error> {
     static constexpr detail::error_row<net::net_error> rows[]{
         {{}, "unknown net error"},
         {bind_failed, "the node cannot listen at this address", system_code},
-        {port_in_use, "another program holds the port", port},
+        {port_in_use, "the port is in use by another program", port},
         {listen_failed, "cannot listen on the socket", system_code},
         {no_free_port, "no port is free for both UDP and TCP", attempts},
         {no_address, "no interface has an address that other nodes could reach"},
@@ -107,7 +107,7 @@ struct domain_of<net::net_error> : detail::domain_functions<net::net_error> {
         {http_bad_request, "the first line is not an HTTP request line"},
         {cancelled, "the operation was cancelled"},
         {keys_changed, "the node's network keys have changed"},
-        {bad_check_url, "a check takes a URL such as http://127.0.0.1:8080/health"},
+        {bad_check_url, "a health check needs a URL such as http://127.0.0.1:8080/health"},
         {bad_check_options, "health check durations must be from 10 ms to 1 day, and counts from 1 to 1000", internal},
         {handler_failed, "a message handler failed"},
         {send_failed, "a detached message could not be delivered"},

@@ -166,7 +166,7 @@ public:
         auto const coroutine = detail::to_coroutine_handler<moved_keys>(std::move(handler));
         if (!coroutine) return on_moved(nullptr);
         auto const queue = std::make_shared<detail::handler_queue>(detail::queue_options(
-            members_->node, "the handler of moved keys", detail::on_handler_exception::stop_node));
+            members_->node, "the handler for moved keys", detail::on_handler_exception::stop_node));
         on_moved([coroutine, queue, pending = std::make_shared<std::optional<moved_keys>>()](moved_keys const& change) {
             auto const take = [pending] { return *std::exchange(*pending, std::nullopt); };
             if (!*pending) queue->push(detail::deferred_call(coroutine, take), 0);

@@ -138,7 +138,7 @@ public:
             detail::to_coroutine_handler<std::string_view, std::optional<std::string>>(std::move(callback));
         if (!coroutine) return on_change(nullptr);
         auto const queue = std::make_shared<detail::handler_queue>(
-            detail::queue_options(replica_->host_node(), "the handler of the keys \"" + replica_->values.prefix() + '"',
+            detail::queue_options(replica_->host_node(), "the handler for prefix \"" + replica_->values.prefix() + '"',
                                   detail::on_handler_exception::notify));
         // The replica owns the queue, so it exists whenever a call starts.
         on_change(
@@ -195,7 +195,7 @@ private:
         void report() {
             while (callback && !stop_->stopped() && !values.unseen().empty()) {
                 std::string const key = std::move(values.unseen().extract(values.unseen().begin()).value());
-                node_->contain("the handler of the key \"" + values.prefix() + key + '"',
+                node_->contain("the handler for key \"" + values.prefix() + key + '"',
                                [call = callback, &key, value = values.get(key)] { call(key, value); });
             }
         }
@@ -216,7 +216,7 @@ private:
             if (!is_watching_) return false;
             auto const unkept = values.adopt_orphans(now());
             if (unkept.empty()) return true;
-            std::string text = "no member has room for these values, whose writer has gone; erase entries, or add a "
+            std::string text = "no member has space for these values, whose writer is gone; erase entries, or add a "
                                "member that uses the map:";
             for (std::string const& key : unkept) text.append(" ").append(values.prefix()).append(key);
             node_->notify(

@@ -94,7 +94,7 @@ private:
         auto proxy = state.part.lock();
         if (!handler || !proxy) return;
         auto const value = proxy->call([&](shared_map& map) { return map.get(key); });
-        auto const on_exception = proxy->exception_reporter("the handler of the key \"" + name + '/' + key + '"');
+        auto const on_exception = proxy->exception_reporter("the handler for key \"" + name + '/' + key + '"');
         proxy.reset(); // the handler may destroy the map
         try {
             (*handler)(key, value);

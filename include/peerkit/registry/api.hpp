@@ -100,8 +100,7 @@ public:
         auto const target = request_target::parse(request.target);
         if (!target) return refuse_query({"target", explain("the query", request.target, target.error())}, at);
         auto const route = find_route(target->bare_path());
-        if (!route)
-            return refuse_here(error{registry_error::not_found, 0, "path"}, at, "there is no such path; " + paths());
+        if (!route) return refuse_here(error{registry_error::not_found, 0, "path"}, at, "unknown path; " + paths());
         route_ = *route;
         bool const reads = api_routes[*route].method == "GET";
         if (request.method != api_routes[*route].method && !(reads && request.method == "HEAD")) {
@@ -153,7 +152,7 @@ private:
     }
     [[nodiscard]] static std::string paths() {
         std::string all;
-        for (api_route const& one : api_routes) (all += all.empty() ? "there are " : ", ") += one.path;
+        for (api_route const& one : api_routes) (all += all.empty() ? "the paths are " : ", ") += one.path;
         return all;
     }
     /// A replica names itself and shows the token. A token alone does not make a replica: a proxy may have added it.

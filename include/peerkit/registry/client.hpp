@@ -243,7 +243,7 @@ private:
         std::string const moved_to = reply->status / 100 == 3 ? first_words(reply->header("location")) : "";
         client_answer meant = protocol_.answer(task, std::move(*reply), who(which));
         if (auto* const no = std::get_if<refused>(&meant); no != nullptr && !moved_to.empty())
-            return refused{no->why, "it redirects to " + moved_to + "; name that server instead", {}, true};
+            return refused{no->why, "it redirects to " + moved_to + "; use that server instead", {}, true};
         bool const lists = std::holds_alternative<listed>(meant) || std::holds_alternative<unchanged>(meant);
         bool const asks = std::holds_alternative<challenged>(meant);
         bool fits = true;
@@ -267,7 +267,7 @@ private:
     }
     void answered(server_address const& which) {
         if (std::string text = search_.text_of(which); text != in_use_) {
-            if (!in_use_.empty() && !why_.text.empty()) tell(why_.what, why_.text + "; uses " + which.url());
+            if (!in_use_.empty() && !why_.text.empty()) tell(why_.what, why_.text + "; switching to " + which.url());
             in_use_ = std::move(text);
         }
         search_.servers().worked(which);
@@ -360,7 +360,7 @@ private:
             tell(discovery::discovery_error::stale_answer, round_[at_].url());
         }
         if (auto const doubt = nodes_.take(std::move(all.found), own_ ? own_->id : node_id{}, now))
-            tell(*doubt, round_[at_].url() + ": more than half of the list is gone; it is asked for again");
+            tell(*doubt, round_[at_].url() + ": more than half of the nodes have disappeared; fetching the list again");
     }
     /// The announcement names the registry before the node registers there, so that it registers only once.
     [[nodiscard]] step listing_done(step out, time_point now) {
@@ -423,7 +423,7 @@ private:
                 enrollment_.begins(own_->incarnation);
                 return send(now);
             }
-            return writing_failed({discovery::discovery_error::unsupported, "no answer to the challenge", {}, false},
+            return writing_failed({discovery::discovery_error::unsupported, "cannot answer the challenge", {}, false},
                                   now);
         }
         client_answer meant = meaning(written_, std::move(got), round_[at_]);

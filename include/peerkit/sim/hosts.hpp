@@ -395,7 +395,7 @@ private:
             auto const& [who, life, which] = q.first;
             if (world_.life(who) != life || !world_.up(who) || world_.leaving(who)) return true;
             if (world_.paused(who) || world_.elapsed() < q.second + std::chrono::seconds{30}) return false;
-            complain(property::requests_end, "node " + std::to_string(who) + " never heard what became of a request");
+            complain(property::requests_end, "node " + std::to_string(who) + " never learnt the outcome of a request");
             return true;
         });
     }
@@ -418,7 +418,7 @@ private:
         case message:
             // Two nodes with one key may both get the request.
             if (!carried_out_.insert(serial).second && !copied_.contains(world_.id_of(to).short_id()))
-                complain(property::requests_end, "node " + std::to_string(to) + " was asked the same thing twice");
+                complain(property::requests_end, "node " + std::to_string(to) + " handled the same request twice");
             if (d.kind == request) {
                 world_.after({}, [this, to, which = d.request, serial] {
                     world_.call(to, [&](node_type& n, time_point now, gossip::outbox& out) {

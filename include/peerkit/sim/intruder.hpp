@@ -47,7 +47,7 @@ enum class noise_kind : std::uint8_t { random, random_body, truncated, altered, 
 [[nodiscard]] constexpr std::string_view to_string(noise_kind kind) noexcept {
     switch (kind) {
     case noise_kind::random: return "random bytes";
-    case noise_kind::random_body: return "random bytes behind a genuine head";
+    case noise_kind::random_body: return "random bytes after a valid header";
     case noise_kind::truncated: return "a truncated packet";
     case noise_kind::altered: return "a packet with flipped bits";
     case noise_kind::padded: return "a packet with bytes added";

@@ -159,17 +159,18 @@ public:
         };
         switch (kind) {
         case member_up:
-            if (up) return told_wrong("a member came up that was up");
+            if (up) return told_wrong("member_up was reported for a member that was already up");
             if (e.shown && e.last.state == membership::member_state::left && incarnation <= e.last.incarnation) {
                 return {property::no_resurrection, "a member that left came back with the incarnation it left with"};
             }
             e.told = phase::alive;
             return {};
-        case member_updated: return told_wrong_unless(up, "a member was updated that was not up");
-        case member_suspected: return from_up_to(phase::suspect, "a member was suspected that was not up");
-        case member_refuted: return from_up_to(phase::alive, "a member refuted that was not up");
-        case member_dead: return from_up_to(phase::dead, "a member died that was not up");
-        case member_left: return from_up_to(phase::left, "a member left that was not up");
+        case member_updated: return told_wrong_unless(up, "an update was reported for a member that was not up");
+        case member_suspected:
+            return from_up_to(phase::suspect, "a suspicion was reported for a member that was not up");
+        case member_refuted: return from_up_to(phase::alive, "a refutation was reported for a member that was not up");
+        case member_dead: return from_up_to(phase::dead, "a death was reported for a member that was not up");
+        case member_left: return from_up_to(phase::left, "a leave was reported for a member that was not up");
         case member_removed: e = entry{}; return {};
         default: return {};
         }

@@ -280,7 +280,8 @@ template <typename World>
         look();
         if (all) return;
         auto const [broken, why] = wrong_view(world);
-        fail(broken, "not all see all " + trace::seconds(p.patience) + " s after " + since + ": " + why);
+        fail(broken,
+             "the member lists have not converged " + trace::seconds(p.patience) + " s after " + since + ": " + why);
     };
     auto const same_everywhere = [&] {
         if (!world.run_until([&] { return hosts.difference().empty(); }, p.patience, std::chrono::seconds{1}))
@@ -327,8 +328,8 @@ template <typename World>
         world.run_for(p.rest);
         world.check_all();
         look();
-        if (doubts() != before) fail(property::accuracy, "a node was suspected or declared dead although all is well");
-        if (!world.all_see_all()) fail(property::convergence, "all saw all, and then did not");
+        if (doubts() != before) fail(property::accuracy, "a node was suspected or declared dead without any fault");
+        if (!world.all_see_all()) fail(property::convergence, "the member lists converged and then diverged");
     }
     // Again, without any other fault.
     if (found.fine() && p.has(incident_kind::lie)) {
@@ -339,7 +340,7 @@ template <typename World>
         look();
         if (deaths() != before)
             fail(property::liars_bring_down_nobody, "a dishonest member had a running node declared dead");
-        see_all("a liar has gone");
+        see_all("a dishonest member stopped");
     }
     if (found.fine() && p.has(incident_kind::clone)) {
         node_index const who = somebody(world, p.seed);
@@ -348,9 +349,9 @@ template <typename World>
         world.run_for(std::chrono::minutes{1});
         if (!world.run_until([&] { return hosts.agree_about(world.id_of(who)); }, std::chrono::seconds{50}))
             fail(property::one_holder,
-                 "not all see the same one of two nodes with the key of node " + std::to_string(who));
+                 "members disagree about which of two clones has the key of node " + std::to_string(who));
         (void)world.run_until([&] { return world.running() == running; }, std::chrono::minutes{2});
-        see_all("a clone has gone");
+        see_all("a clone stopped");
         same_everywhere();
     }
     if (found.fine() && world.running() > 1) {
@@ -360,7 +361,8 @@ template <typename World>
         bool const known =
             world.run_until([&] { return world.gone(victim); }, p.patience, std::chrono::milliseconds{100}).has_value();
         look();
-        if (!known) fail(property::completeness, "not all found out that node " + std::to_string(victim) + " is gone");
+        if (!known)
+            fail(property::completeness, "not every member detected that node " + std::to_string(victim) + " is gone");
     }
     if (!found.fine()) found.report = world.report();
     found.trace_hash = world.trace_hash();

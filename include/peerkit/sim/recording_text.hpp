@@ -153,9 +153,9 @@ namespace detail {
             forged = forged || a.kind == gossip::answer_kind::forged;
         }
         if (byte_view const plain = input.opened(); !plain.empty()) return text + packet_text(plain);
-        if (!known) return text + "sealed with an unknown key";
-        if (forged) return text + "the seal does not open";
-        return text + (stream ? "of no use" : "refused before its seal was looked at");
+        if (!known) return text + "encrypted with an unknown key";
+        if (forged) return text + "decryption failed";
+        return text + (stream ? "unusable" : "rejected before decryption");
     };
     switch (input.kind) {
     case datagram: text.append(" from " + in.get<ip_endpoint>().to_string()); return frame(false);
@@ -237,7 +237,7 @@ namespace detail {
     case gossip::action_kind::close_stream: return "close stream " + stream;
     case gossip::action_kind::run_discovery: return "run discovery";
     case gossip::action_kind::resolve_address: return "look up the name of " + a.to.address.to_string();
-    case gossip::action_kind::persist: return "keep the own record";
+    case gossip::action_kind::persist: return "persist this node's record";
     case gossip::action_kind::listen: return "listen";
     case gossip::action_kind::notify: {
         gossip::event const& e = *a.what;

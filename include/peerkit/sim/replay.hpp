@@ -64,7 +64,7 @@ struct replay_difference {
             return text.append(asked->recorded ? gossip::to_string(*asked->recorded) : "no more answers");
         }
         case what::unasked: return "the recording has answers that the node does not ask for";
-        case what::outputs: return "what the node does now is not what it did then";
+        case what::outputs: return "the node's outputs differ from the recorded ones";
         }
         return "unknown";
     }

@@ -33,7 +33,7 @@ namespace store {
 /// @code
 /// store::file_store place{"/var/lib/example"};
 /// auto found = place.load();
-/// if (!found) return fail(found.error()); // "store: another process uses the directory: ..."
+/// if (!found) return fail(found.error()); // "store: the directory is in use by ..."
 /// found->state.settings["greeting"] = "hello";
 /// if (auto const done = place.save(found->state); !done) return fail(done.error());
 /// @endcode

@@ -100,7 +100,7 @@ public:
     /// Says who has access to this key file, who may have it, and which command corrects the owner or the rights.
     [[nodiscard]] std::string advice_for_key_file(std::string const& path, bool wrong_owner) const {
         std::string const user = std::to_string(::geteuid());
-        return "it belongs to " + describe_access(about_) + "; a key file has to belong to root or to user " + user +
+        return "it belongs to " + describe_access(about_) + "; a key file must belong to root or to user " + user +
                ", and only they and groups of this process may have access: " +
                (wrong_owner ? "chown " + user : "chmod 600") + " " + in_quotes(path);
     }

@@ -206,7 +206,7 @@ TEST_CASE("a refused file is explained with its owner, its mode and what is acce
     std::string const text = crypto::explain_key_file(dir / "psk", crypto::load_network_key(dir / "psk").error());
     std::string const me = std::to_string(::geteuid());
     CHECK(text.starts_with("\"" + (dir / "psk") + "\": it belongs to user " + me + ", group "));
-    CHECK(text.find("mode 0644; a key file has to belong to root or to user " + me) != std::string::npos);
+    CHECK(text.find("mode 0644; a key file must belong to root or to user " + me) != std::string::npos);
     CHECK(crypto::explain_key_file("none.key", crypto::load_network_key("none.key").error()) ==
           "\"none.key\": there is no such file");
     write(dir / "psk", std::string(44, 'Q'), 0600);

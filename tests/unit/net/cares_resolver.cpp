@@ -293,7 +293,7 @@ TEST_CASE("a failure of a name server has its reason") {
     world ask_for;
     CHECK(ask_for("fail.pk.test").error().field().starts_with("SERVFAIL; "));
     CHECK(ask_for("refuse.pk.test").error().field().starts_with("REFUSED; "));
-    CHECK(ask_for("nopart.pk.test").error().field().starts_with("the answer is truncated; "));
+    CHECK(ask_for("nopart.pk.test").error().field().starts_with("the response is truncated; "));
 }
 
 TEST_CASE("replies with a wrong id or to another question are passed over") {

@@ -25,7 +25,7 @@ TEST_CASE("every net error has a sentence of its own") {
     }
     CHECK(error{static_cast<net_error>(last + 1)}.sentence() == "unknown net error");
     CHECK(error{net_error::port_in_use, 9000, "udp"}.message() ==
-          "net: another program holds the port: port 9000 (udp)");
+          "net: the port is in use by another program: port 9000 (udp)");
 }
 
 TEST_CASE("a refused connection is told in words, and compares with std::errc") {

@@ -418,7 +418,7 @@ TEST_CASE("Whatever a server does instead of answering, the request ends as an e
     constexpr std::string_view ok = "HTTP/1.1 200 OK\r\n";
     for (misbehaviour const& one : {
              misbehaviour{"", discovery_error::unavailable,
-                          "the server has closed the connection; if it speaks TLS, write https://"},
+                          "the server closed the connection; if it speaks TLS, write https://"},
              misbehaviour{"\x15\x03\x03", discovery_error::bad_reply, "the server speaks TLS; write https://"},
              misbehaviour{"SSH-2.0-OpenSSH_9.2\r\n", discovery_error::bad_reply, "http head"},
              misbehaviour{"HTTP/1.1 200 OK\r\nContent-Le", discovery_error::bad_reply, "http head"},
@@ -809,7 +809,7 @@ TEST_CASE("the error for a client certificate says whether it is missing, refuse
     asked.key_file = scratch.file("node.key");
     CHECK(f.fails(asked) == discovery_error::certificate_refused);
     asked.key_file = scratch.file("other.key");
-    CHECK(f.fails(asked).field() == "key_file: it is not the key of cert_file");
+    CHECK(f.fails(asked).field() == "key_file: the key does not match cert_file");
 }
 
 TEST_CASE("the error for https at a port of plain HTTP says so") {

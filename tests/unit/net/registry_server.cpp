@@ -245,8 +245,8 @@ TEST_CASE("while nothing can be stored, writes are refused, lists are read, and 
     CHECK(f.answer(server, "/api/register", f.registration(server, "n3")).status == 200);
     CHECK(f.answer(server, "/api/snapshot").status == 200);
     REQUIRE(f.notices.size() == 2);
-    CHECK(has(f.notices[0], "storage fails"));
-    CHECK(has(f.notices[1], "works again"));
+    CHECK(has(f.notices[0], "storage has failed"));
+    CHECK(has(f.notices[1], "has recovered"));
 }
 
 TEST_CASE("while nothing can be stored, heartbeats are taken, and who cannot be heard is not called offline") {
@@ -375,7 +375,7 @@ TEST_CASE("a replica follows its root, hands on writes, keeps them while the roo
     CHECK(eventually(f.loop, [&] { return replica.logic().table().size() == 1; }));
     CHECK(has(f.answer(replica, "/api/nodes").body, "\"n3\""));
     bool told = false;
-    for (auto const& text : f.notices) told = told || has(text, "the root answers");
+    for (auto const& text : f.notices) told = told || has(text, "the root is reachable again");
     CHECK(told);
 }
 

@@ -294,7 +294,7 @@ TEST_CASE("instances that somebody registered by hand count with their address, 
     CHECK(list.names[0].node.name.view() == "c");
     CHECK(list.names[0].host == "host");
     CHECK(list.names[0].port == 9001);
-    CHECK(list.missing == "left out, as their address or port is of no use: d, e, g and 2 more");
+    CHECK(list.missing == "skipped instances with an unusable address or port: d, e, g and 2 more");
 }
 
 // Consul allows a host name as the address of a node and of a service.

@@ -477,12 +477,12 @@ TEST_CASE("the reason of an error reaches the user, in whichever form etcd write
     for (row const& r : std::vector<row>{
              {list, 400,
               "CommonName of client sending a request against gateway will be ignored and not used as expected\n",
-              "etcd with authentication refuses client certificates that have a CommonName; use one without, and the "
-              "options user and password",
+              "etcd with authentication refuses client certificates that have a CommonName; use one without it, and "
+              "set user and password",
               not_permitted, false},
              {enroll, 404, "404 page not found\n",
-              "404 page not found; no etcd, or its JSON gateway is off: in etcd's configuration file set "
-              "enable-grpc-gateway: true",
+              "404 page not found; not etcd, or its JSON gateway is off: set enable-grpc-gateway: true in etcd's "
+              "configuration file",
               http_refused, true},
              {list, 421, "\netcd received your request, but the Host header was unrecognized.\n\nTo fix this, ...",
               "etcd received your request, but the Host header was unrecognized.; start etcd with --host-whitelist, or "
@@ -490,7 +490,7 @@ TEST_CASE("the reason of an error reaches the user, in whichever form etcd write
               http_refused, false},
              {list, 400,
               R"({"error":"etcdserver: user name is empty","message":"etcdserver: user name is empty","code":3})",
-              "etcdserver: user name is empty; etcd wants the options user and password", not_permitted, false},
+              "etcdserver: user name is empty; etcd requires the options user and password", not_permitted, false},
              {list, 400,
               R"({"error":"etcdserver: authentication failed, invalid user ID or password","message":"x","code":3})",
               "etcdserver: authentication failed, invalid user ID or password", not_permitted, false},

@@ -123,7 +123,7 @@ TEST_CASE("an incarnation nobody signed, a goodbye nobody said, an event about o
     CHECK(b.last() == "reported a member that never existed");
     b.audit.on_event(0, e, 1);
     b.audit.on_event(0, e, 1);
-    CHECK(b.last() == "a member came up that was up (node 1)");
+    CHECK(b.last() == "member_up was reported for a member that was already up (node 1)");
     b.audit.scan(0);
     CHECK(b.last() == "a member vanished from the view without an event (node 1)");
 }
@@ -190,7 +190,7 @@ TEST_CASE("a node's own incarnation does not go back, and what it announced it h
     CHECK(b.audit.count() == 1);
     r.last_incarnation = 8;
     b.audit.on_end(1);
-    CHECK(b.last() == "announced incarnation 8 and had asked to keep 7");
+    CHECK(b.last() == "announced incarnation 8 but had only persisted 7");
 }
 
 TEST_CASE("left alone for long enough, all see all, nobody counts the gone, and nobody declares the living dead") {

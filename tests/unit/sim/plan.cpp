@@ -73,7 +73,7 @@ TEST_CASE("a world that does not come together again fails for that, with a repo
     auto const v = live(p);
     CHECK_FALSE(v.fine());
     CHECK(v.broken == sim::property::convergence);
-    CHECK(v.what.find("not all see all") == 0);
+    CHECK(v.what.find("the member lists have not converged") == 0);
     CHECK(v.report.find("seed 1") != std::string::npos);
 }
 

@@ -77,15 +77,13 @@ TEST_CASE("of a frame is told what opened, or why nothing did") {
     forged.u8(5), forged.u8(6);
     CHECK(text_of(input_kind::datagram, from, opened).find("datagram from 10.0.0.1:9000, 100 bytes: ping, dead") == 0);
     CHECK(text_of(input_kind::datagram, from, unknown) ==
-          "datagram from 10.0.0.1:9000, 100 bytes: sealed with an unknown key");
-    CHECK(text_of(input_kind::datagram, from, forged) ==
-          "datagram from 10.0.0.1:9000, 100 bytes: the seal does not open");
-    CHECK(text_of(input_kind::datagram, from) ==
-          "datagram from 10.0.0.1:9000, 100 bytes: refused before its seal was looked at");
+          "datagram from 10.0.0.1:9000, 100 bytes: encrypted with an unknown key");
+    CHECK(text_of(input_kind::datagram, from, forged) == "datagram from 10.0.0.1:9000, 100 bytes: decryption failed");
+    CHECK(text_of(input_kind::datagram, from) == "datagram from 10.0.0.1:9000, 100 bytes: rejected before decryption");
     CHECK(text_of(input_kind::stream_frame, [](node::value_writer to) {
               to.put(gossip::stream_id{3});
               frame(to);
-          }) == "stream frame 3, 100 bytes: of no use");
+          }) == "stream frame 3, 100 bytes: unusable");
 }
 
 TEST_CASE("every other input is a line, too") {

@@ -411,7 +411,7 @@ TEST_CASE("a recording that is not what happened is found out at the input where
     auto const other = difference_in(forged(dump, digest, dump));
     REQUIRE(other);
     CHECK(other->index == 0);
-    CHECK(other->to_string() == "what the node does now is not what it did then");
+    CHECK(other->to_string() == "the node's outputs differ from the recorded ones");
 }
 
 TEST_CASE("a replay stops at an input that cannot be handed in, and at answers nobody asks for") {

@@ -24,5 +24,5 @@ TEST_CASE("every store error has a sentence of its own") {
     CHECK(error{static_cast<store_error>(0)}.sentence() == "unknown store error");
     CHECK(error{static_cast<store_error>(last + 1)}.sentence() == "unknown store error");
     CHECK(error{store_error::in_use, 4711, "lock"}.message() ==
-          "store: another process uses the directory: process 4711 (lock)");
+          "store: the directory is in use by another process: process 4711 (lock)");
 }

@@ -162,7 +162,7 @@ PEERKIT_DECL client_answer consul::take_list(discovery::http_reply const& reply,
         if (!whole) return false;
         ++rows;
         if (!one.add_to(all) && ++unusable <= most_told) {
-            all.missing.append(all.missing.empty() ? "left out, as their address or port is of no use: " : ", ");
+            all.missing.append(all.missing.empty() ? "skipped instances with an unusable address or port: " : ", ");
             all.missing += first_words(one.id.substr(0, longest_told));
         }
         return true;
@@ -177,8 +177,8 @@ PEERKIT_DECL client_answer consul::take_list(discovery::http_reply const& reply,
         all.why_missing = discovery_error::not_permitted;
     } else if (rows == 0 && who.token.empty() && reply.header("x-consul-default-acl-policy") == "deny") {
         // Consul does not tell strangers that it hides something from them.
-        all.missing = "lists no instances for requests without a token; to see those of " + options_.service +
-                      " a token needs node:read and service:read";
+        all.missing = "lists no instances without a token; to list " + options_.service +
+                      ", use a token with node:read and service:read";
         all.why_missing = discovery_error::not_permitted;
     }
     // None, or 0, counts as 1: with 0 a query does not wait.

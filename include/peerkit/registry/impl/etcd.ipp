@@ -152,12 +152,12 @@ PEERKIT_DECL client_answer etcd::refusal(client_task task, discovery::http_reply
     // etcd gives no advice for errors that a user can fix.
     std::string_view advice;
     if (!json && reply.status == 404) {
-        advice = "no etcd, or its JSON gateway is off: in etcd's configuration file set enable-grpc-gateway: true";
+        advice = "not etcd, or its JSON gateway is off: set enable-grpc-gateway: true in etcd's configuration file";
     } else if (says("CommonName of client")) {
         no.said = "etcd with authentication refuses client certificates that have a CommonName";
-        advice = "use one without, and the options user and password";
+        advice = "use one without it, and set user and password";
     } else if (says("user name is empty")) {
-        advice = "etcd wants the options user and password";
+        advice = "etcd requires the options user and password";
     } else if (says("Host header was unrecognized")) {
         advice = "start etcd with --host-whitelist, or use TLS";
     }

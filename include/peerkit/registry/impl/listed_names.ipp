@@ -20,7 +20,7 @@ PEERKIT_DECL discovery::step listed_names::begin(listed list, discovery::ticket 
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (i != 0 && names[i].host == names[i - 1].host) continue;
         if (hosts.size() == most) {
-            leave_out(std::to_string(names.size() - i) + " nodes, as at most " + std::to_string(most) +
+            leave_out(std::to_string(names.size() - i) + " nodes, because at most " + std::to_string(most) +
                       " host names are looked up");
             names.resize(i);
             break;
@@ -53,7 +53,7 @@ PEERKIT_DECL listed listed_names::take() {
 }
 
 PEERKIT_DECL void listed_names::leave_out(std::string const& what) {
-    list_.missing.append(list_.missing.empty() ? "left out: " : ", ").append(what);
+    list_.missing.append(list_.missing.empty() ? "skipped: " : ", ").append(what);
 }
 
 } // namespace registry

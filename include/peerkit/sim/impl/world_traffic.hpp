@@ -116,7 +116,7 @@ void world<Node>::deliver_datagram(occurrence const& what) {
     trace_line const line{elapsed(), trace_kind::datagram, p.from, p.to, p.size, hash_bytes(bytes)};
     if (p.corrupted && audit_.enabled()) {
         note(line);
-        deliver_unauthentic(p.to, p.source, bytes, "a packet damaged on its way", false);
+        deliver_unauthentic(p.to, p.source, bytes, "a packet damaged in transit", false);
     } else {
         audit_.know_node(p.to, p.from);
         enter(

@@ -118,7 +118,7 @@ public:
         return !access_.outsider_with(access_.changing, mine).empty();
     }
     [[nodiscard]] std::string advice_for_key_file(std::string const& path, bool wrong_owner) const {
-        std::string const rule = "; a key file has to belong to this user, the system or the administrators, and only "
+        std::string const rule = "; a key file must belong to this user, the system or the administrators, and only "
                                  "they may have access: ";
         if (wrong_owner)
             return "it belongs to " + detail::text_of(access_.owner) + rule + "takeown /f \"" + printable(path) + "\"";

@@ -109,7 +109,7 @@ TEST_CASE("an error comes back with its challenge") {
     REQUIRE(read.done);
     REQUIRE(read.said.error);
     CHECK(read.said.error->code == "challenge");
-    CHECK(read.said.error->message == "sign the challenge with the key of the node, and send the request again");
+    CHECK(read.said.error->message == "sign the challenge with the node's key and retry the request");
     CHECK(read.said.error->field == "proof");
     CHECK(read.said.challenge == challenge);
 }

@@ -77,8 +77,8 @@ TEST_CASE("a challenge comes with the error that asks for it, and a stale replic
     std::array<std::byte, 2> const challenge{std::byte{0xca}, std::byte{0xfe}};
     registry::state_mark const mark{1, 2, true, 75, true};
     CHECK(error_json(peerkit::error{registry_error::challenge}, mark, challenge) ==
-          R"({"error":{"code":"challenge","message":"sign the challenge with the key of the node, )"
-          R"(and send the request again"},)"
+          R"({"error":{"code":"challenge","message":"sign the challenge with the node's key )"
+          R"(and retry the request"},)"
           R"("challenge":"cafe","epoch":"0000000000000001","version":2,"stale":true,"behind_s":75,)"
           R"("self_preservation":true})");
 }

@@ -77,7 +77,7 @@ TEST_CASE("a list with very many host names has the first looked up, and says ho
     }
     listed const whole = names.take();
     CHECK(whole.found.size() == listed_names::most);
-    CHECK(whole.missing == "left out: 36 nodes, as at most 64 host names are looked up");
+    CHECK(whole.missing == "skipped: 36 nodes, because at most 64 host names are looked up");
 }
 
 } // namespace

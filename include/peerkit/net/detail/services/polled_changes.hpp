@@ -43,7 +43,7 @@ public:
 
     polled_changes(std::shared_ptr<remote> const& of, handler on_change, std::string_view prefix)
         : map_{of}, handler_{std::move(on_change)},
-          on_exception_{of->exception_reporter("the watcher of the prefix " + in_quotes(prefix))} {}
+          on_exception_{of->exception_reporter("the watcher for prefix " + in_quotes(prefix))} {}
 
 private:
     /// On the node's thread. Returns true for the first change since the last report.

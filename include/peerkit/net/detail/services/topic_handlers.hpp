@@ -45,7 +45,7 @@ struct topic_handlers {
 
 /// Returns how notices name the handler of a prefix.
 [[nodiscard]] inline std::string handler_name(std::string_view prefix) {
-    return "the handler of the prefix " + in_quotes(prefix);
+    return "the handler for prefix " + in_quotes(prefix);
 }
 
 } // namespace net::detail

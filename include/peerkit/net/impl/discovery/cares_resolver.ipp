@@ -178,11 +178,11 @@ struct cares_resolver::engine : std::enable_shared_from_this<engine> {
         case ARES_ENOMEM: return {unavailable, ENOMEM, "lookup"};
         case ARES_ECONNREFUSED:
             return {server_failed, code, "no name server listens there; check its address and port"};
-        case ARES_ESERVFAIL: return {server_failed, code, "SERVFAIL; read the log of the name server"};
+        case ARES_ESERVFAIL: return {server_failed, code, "SERVFAIL; check the name server's log"};
         case ARES_EREFUSED:
             return {server_failed, code, "REFUSED; ask a name server that serves this machine and domain"};
         case cares_group::needs_tcp:
-            return {server_failed, 0, "the answer is truncated; let TCP reach the port of the name server"};
+            return {server_failed, 0, "the response is truncated; allow TCP connections to the name server"};
         default: return {server_failed, code, ::ares_strerror(status)};
         }
     }

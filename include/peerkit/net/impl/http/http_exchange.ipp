@@ -154,7 +154,7 @@ PEERKIT_DECL error http_exchange::failure(std::size_t max_bytes) const noexcept 
     bool const of_system = broken.category() == asio::error::get_system_category();
     std::uint64_t const code = of_system ? system_code(broken) : 0;
     if (is_tls) return {bad_reply, 0, "the server speaks TLS; write https://"};
-    if (!answered) return {unavailable, code, "the server has closed the connection; if it speaks TLS, write https://"};
+    if (!answered) return {unavailable, code, "the server closed the connection; if it speaks TLS, write https://"};
     if (broken) return {unavailable, code, "receive"};
     error const why = read ? error{bad_reply} : read.error();
     if (why == net_error::http_body_too_large) return {too_large, max_bytes, "http body"};

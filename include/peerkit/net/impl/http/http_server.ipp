@@ -168,7 +168,7 @@ public:
         bool const idle = state_ == state::reading && !parser_.started();
         if (!idle && state_ != state::draining) ++server_->counted.timed_out;
         if (state_ == state::reading && !idle) {
-            write(server_->options.refusal(408, "the request did not come in time"), false);
+            write(server_->options.refusal(408, "the request did not arrive in time"), false);
         } else {
             close();
         }
@@ -280,7 +280,7 @@ private:
     void write(http_response what, bool more) {
         std::size_t const cap = server_->options.answer_bytes, used = server_->answer_bytes;
         if (used >= cap || what.body.size() > cap - used) // refusals are written beyond the cap
-            what = server_->options.refusal(503, "too many answers are being written");
+            what = server_->options.refusal(503, "too many responses are in progress");
         state_ = state::writing;
         head_ = head_of(what, what.body.size(), more);
         body_ = std::move(what.body);

@@ -47,17 +47,17 @@ using tls_context = std::shared_ptr<asio::ssl::context>;
 /// Returns why OpenSSL does not accept the certificate of a server, and what to do.
 [[nodiscard]] inline char const* why_untrusted(long verdict) noexcept {
     switch (verdict) {
-    case X509_V_ERR_CERT_HAS_EXPIRED: return "certificate has expired; renew it, or correct the clock of this machine";
-    case X509_V_ERR_CERT_NOT_YET_VALID: return "certificate is not yet valid; correct the clock of this machine";
-    case X509_V_ERR_HOSTNAME_MISMATCH: return "hostname mismatch; write a name that the certificate has";
-    case X509_V_ERR_IP_ADDRESS_MISMATCH: return "IP address mismatch; write a name that the certificate has";
-    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT: return "self-signed certificate; to trust it, name it as ca_file";
+    case X509_V_ERR_CERT_HAS_EXPIRED: return "certificate has expired; renew it, or correct this machine's clock";
+    case X509_V_ERR_CERT_NOT_YET_VALID: return "certificate is not yet valid; correct this machine's clock";
+    case X509_V_ERR_HOSTNAME_MISMATCH: return "hostname mismatch; use a name listed in the certificate";
+    case X509_V_ERR_IP_ADDRESS_MISMATCH: return "IP address mismatch; use a name listed in the certificate";
+    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT: return "self-signed certificate; to trust it, set ca_file to it";
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-        return "self-signed certificate in certificate chain; to trust that authority, name it as ca_file";
+        return "self-signed certificate in certificate chain; to trust that CA, set ca_file to its certificate";
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-        return "unable to get local issuer certificate; name the authority that has signed it as ca_file";
+        return "unable to get local issuer certificate; set ca_file to the issuing CA's certificate";
     default: return ::X509_verify_cert_error_string(verdict);
     }
 }
@@ -83,13 +83,13 @@ inline void trust_system(asio::ssl::context& context) {
     asio::error_code ec;
     context.use_certificate_chain_file(files.certificate, ec);
     if (tls_reason_code(ec) == SSL_R_EE_KEY_TOO_SMALL)
-        return fail(discovery_error::bad_option, 0, "cert_file: its key is too small; make one of 2,048 bits or more");
+        return fail(discovery_error::bad_option, 0, "cert_file: its key is too small; use at least 2,048 bits");
     if (ec) return fail(discovery_error::bad_option, 0, "cert_file");
     context.use_private_key_file(files.key, asio::ssl::context::pem, ec);
     if (ec && tls_reason_code(ec) != X509_R_KEY_VALUES_MISMATCH)
         return fail(discovery_error::bad_option, 0, "key_file: it needs a private key in PEM, without a password");
     if (ec || ::SSL_CTX_check_private_key(context.native_handle()) != 1)
-        return fail(discovery_error::bad_option, 0, "key_file: it is not the key of cert_file");
+        return fail(discovery_error::bad_option, 0, "key_file: the key does not match cert_file");
     return {};
 }
 
@@ -167,15 +167,15 @@ struct tls_stream : asio::ssl::stream<asio::ip::tcp::socket&> {
         // With TLS 1.3, the server refuses a certificate after the handshake, and its alert may get lost.
         if (wants_certificate_) {
             bool const has_one = ::SSL_get_certificate(native_handle()) != nullptr;
-            char const* const words = reason != 0 ? detail::tls_reason(ec) : "the server has closed the connection";
+            char const* const words = reason != 0 ? detail::tls_reason(ec) : "the server closed the connection";
             return {has_one ? certificate_refused : certificate_missing, 0, words};
         }
         if (reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_PACKET_LENGTH_TOO_LONG)
             return {not_tls, 0, detail::tls_reason(ec)};
         if (reason != 0) return {tls_failed, 0, detail::tls_reason(ec)};
-        if (::SSL_is_init_finished(native_handle()) != 1) return {not_tls, 0, "the server has closed the connection"};
+        if (::SSL_is_init_finished(native_handle()) != 1) return {not_tls, 0, "the server closed the connection"};
         bool const of_system = ec.category() == asio::error::get_system_category();
-        return {unavailable, of_system ? system_code(ec) : 0, "the server has closed the connection without an answer"};
+        return {unavailable, of_system ? system_code(ec) : 0, "the server closed the connection without a response"};
     }
 
     /// Returns the error for a failure of TLS after the answer has begun.
@@ -183,7 +183,7 @@ struct tls_stream : asio::ssl::stream<asio::ip::tcp::socket&> {
         using enum discovery::discovery_error;
         if (detail::tls_reason_code(ec) != 0) return {tls_failed, 0, detail::tls_reason(ec)};
         return {unavailable, 0,
-                "the answer may be cut off; the server has to send its length, or close_notify at its end"};
+                "the response may be truncated; the server must send its length or end it with close_notify"};
     }
 
 private:

@@ -126,9 +126,9 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
         auto what = api->handle(asked, moment_now, out);
         if (!misnamed && logic->counters().refusals(error_code::wrong_registry) != 0) {
             misnamed = true;
-            warn(error{error_code::wrong_registry}, "a node that called " + to.called().to_string() +
-                                                        " by another name was refused; see --public-name, "
-                                                        "registry_options::names");
+            warn(error{error_code::wrong_registry},
+                 "refused a node that contacted " + to.called().to_string() +
+                     " by an unknown name; add the name with --public-name (registry_options::names)");
         }
         if (auto* const response = std::get_if<registry::api_response>(&what)) {
             answers.emplace_back(std::move(to), std::move(*response));
@@ -268,7 +268,7 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
     void on_stored(std::uint64_t number, result<void> const& ok) {
         moment_now = read_clocks();
         if (!ok) {
-            if (!std::exchange(failing, true)) warn(ok.error(), "the storage fails, writes are refused");
+            if (!std::exchange(failing, true)) warn(ok.error(), "storage has failed, so writes are refused");
             held_bytes = 0;
             for (held_answer& one : std::exchange(held, {})) {
                 send(std::move(one.to), refuse(error_code::not_durable, retry_seconds, "storage"));
@@ -276,7 +276,7 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
             return;
         }
         stored = number;
-        if (std::exchange(failing, false)) inform(error{error_code::not_durable}, "the storage works again");
+        if (std::exchange(failing, false)) inform(error{error_code::not_durable}, "storage has recovered");
         while (!held.empty() && held.front().number <= stored) {
             held_answer one = std::move(held.front());
             held.pop_front();
@@ -315,7 +315,7 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
         if (!done) self->root_failed(done.error());
         self->tell_left_out();
         if (was_stale && !self->logic->condition(self->moment_now.now).stale) {
-            self->inform(error{error_code::root_unavailable}, "the root answers: " + self->config.root);
+            self->inform(error{error_code::root_unavailable}, "the root is reachable again: " + self->config.root);
             self->root_told = {};
         }
         self->settle();
@@ -335,14 +335,15 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
         std::string text = why.message();
         if (text == root_told) return;
         root_told = text;
-        warn(why, "the root " + config.root + " cannot be followed");
+        warn(why, "cannot replicate from the root " + config.root);
     }
 
     /// Damage that the registry goes on without, each time there is more of it.
     void tell_left_out() {
         std::uint64_t const all = logic->counters().left_out;
         if (all == std::exchange(left_out, all)) return;
-        warn(error{error_code::bad_record, all, "record"}, "what is damaged or wrongly signed was left out");
+        warn(error{error_code::bad_record, all, "record"},
+             "skipped records that are damaged or have an invalid signature");
     }
 
     // ---- Small things ----------------------------------------------------------------------------------------------

@@ -35,7 +35,7 @@ inline std::string reason_text(error const& why) {
     if (why == discovery_error::timed_out) return "no answer in time";
     if (why == net_error::no_report) return "no report in time";
     if (why == discovery_error::untrusted_server && why.field().starts_with("IP address mismatch"))
-        return "IP address mismatch; set server_name to a name that the certificate has";
+        return "IP address mismatch; set server_name to a name listed in the certificate";
     if (why == discovery_error::bad_option) return "the check cannot use its " + std::string{why.field()};
     if (std::error_code const of_system = why.system_code()) return of_system.message();
     bool const field_says_more = why == discovery_error::untrusted_server || why == discovery_error::unavailable;
@@ -153,8 +153,7 @@ PEERKIT_DECL health_checks::health_checks(node_base& of, any_resolver names)
 }
 
 PEERKIT_DECL detail::handler_queue::options health_checks::queue_options() const {
-    return detail::queue_options(shared_->node, "the handler of health changes",
-                                 detail::on_handler_exception::stop_node);
+    return detail::queue_options(shared_->node, "the health change handler", detail::on_handler_exception::stop_node);
 }
 
 PEERKIT_DECL void health_checks::on_change(handler tell) {

@@ -61,7 +61,7 @@ PEERKIT_DECL result<subscription> partitioned_map::watch(std::string_view prefix
 PEERKIT_DECL result<subscription> partitioned_map::watch_queued(std::string_view prefix,
                                                                 detail::coroutine_handler<map_change> handler) {
     auto const id = std::make_shared<std::uint64_t>();
-    auto const queue = state_->link->make_queue("the watcher of the prefix " + in_quotes(prefix));
+    auto const queue = state_->link->make_queue("the watcher for prefix " + in_quotes(prefix));
     // The watcher stays paused until every queued call has finished, which bounds the queue.
     auto enqueue = [weak = std::weak_ptr{state_}, id, queue, handler = std::move(handler)](map_change const& change) {
         auto const paused = std::make_shared<subscription>(pause_watcher(weak, *id));
@@ -88,7 +88,7 @@ PEERKIT_DECL result<subscription> partitioned_map::add_watcher(std::string_view 
             try {
                 if (auto const callback = weak.lock()) (*callback)(change);
             } catch (...) {
-                link.report_exception("the handler of the key " + in_quotes(change.key));
+                link.report_exception("the handler for key " + in_quotes(change.key));
             }
         });
     };

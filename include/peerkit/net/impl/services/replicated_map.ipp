@@ -58,7 +58,7 @@ private:
                 try {
                     (*handler)(change);
                 } catch (...) {
-                    link->report_exception("the handler of the key " + in_quotes(key));
+                    link->report_exception("the handler for key " + in_quotes(key));
                 }
             }
         }
@@ -145,7 +145,7 @@ PEERKIT_DECL subscription replicated_map::watch(std::string_view prefix, change_
 PEERKIT_DECL subscription replicated_map::watch_queued(std::string_view prefix,
                                                        detail::coroutine_handler<map_change> handler) {
     constexpr std::size_t key_overhead = 96; // as `max_bytes` counts it
-    auto const queue = state_->link->make_queue("the watcher of the prefix " + in_quotes(prefix), state_->max_bytes);
+    auto const queue = state_->link->make_queue("the watcher for prefix " + in_quotes(prefix), state_->max_bytes);
     // The state owns the queue, so it exists whenever a call starts.
     return watch(prefix, [self = state_.get(), queue, handler = std::move(handler)](map_change const& change) {
         bool const is_counter = change.count.has_value();
