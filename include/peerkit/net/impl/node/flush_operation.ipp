@@ -94,16 +94,14 @@ PEERKIT_DECL std::vector<std::pair<std::size_t, char const*>> flush_operation::u
 }
 
 PEERKIT_DECL void flush_operation::report_what_is_left() const {
-    using enum membership::member_state;
-    auto const& engine = on_->logic().engine();
-    bool const is_last = engine.alive_count() == 1 && engine.count(left) != 0 && engine.count(dead) == 0;
+    if (on_->logic().engine().alive_count() == 1) return; // nobody could have acknowledged anything
     std::string text;
     std::size_t total = 0;
     for (auto const& [count, kind] : unconfirmed(0)) {
         if (count != 0) text.append(total == 0 ? "" : ", ").append(kind).append(": " + std::to_string(count));
         total += count;
     }
-    if (total == 0 || is_last) return;
+    if (total == 0) return;
     on_->notices().emit({discovery::notice::severity::warning,
                          {net_error::not_delivered, total},
                          "leaving the cluster with unacknowledged data, which may be lost (" + text + ')',

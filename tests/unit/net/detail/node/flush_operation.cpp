@@ -103,7 +103,7 @@ TEST_CASE("a node that leaves says what it could not deliver") {
     s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
     s.leave();
     REQUIRE(s.notices.size() == 1);
-    CHECK(s.notices[0].ends_with("(messages: 1)"));
+    CHECK(s.notices[0] == "leaving the cluster with unacknowledged data, which may be lost (messages: 1)");
 }
 
 TEST_CASE("the last member leaves without a notice") {
@@ -111,6 +111,29 @@ TEST_CASE("the last member leaves without a notice") {
     REQUIRE(s.sender.put("key", "value"));
     s.member.leave(asio::detached);
     REQUIRE(eventually(s.loop, [&] { return s.sender.alive_count() == 1; }));
+    s.leave();
+    CHECK(s.notices.empty());
+}
+
+TEST_CASE("a node that never had a peer leaves without a notice") {
+    asio::io_context loop;
+    node alone = make(loop.get_executor(), quick("alone"));
+    int notices = 0;
+    alone.on_notice([&](peerkit::discovery::notice const& n) {
+        if (n.what == net_error::not_delivered) ++notices;
+    });
+    REQUIRE(alone.start());
+    REQUIRE(alone.put("key", "value"));
+    alone.leave(asio::detached);
+    REQUIRE(eventually(loop, [&] { return !alone.running(); }));
+    CHECK(notices == 0);
+}
+
+TEST_CASE("a node whose only peer is dead leaves without a notice") {
+    sender_and_member s;
+    s.member.stop();
+    REQUIRE(eventually(s.loop, [&] { return s.sender.alive_count() == 1; }));
+    REQUIRE(s.sender.put("key", "value"));
     s.leave();
     CHECK(s.notices.empty());
 }
