@@ -303,7 +303,8 @@ class Alerts(PrometheusCase):
         for number in range(200):
             self.assertEqual(put(nodes[0], f"k{number}", b"v"), 200)
         nodes[3].kill()
-        self.assertIn("fewer than 2 replicas", self.follow(self.fires("PeerkitMapUnderReplicated", "map", "m"), nodes[0]))
+        status = self.follow(self.fires("PeerkitMapUnderReplicated", "map", "m"), nodes[0])
+        self.assertIn("on this node with fewer than 2 replicas", status)
         nodes[2].kill()
         self.assertIn("unavailable partitions", self.follow(self.fires("PeerkitMapUnavailable", "map", "m"), nodes[0]))
         run(PROGRAM, "accept-loss", "m", "--api", f"127.0.0.1:{nodes[0].api}")

@@ -62,6 +62,8 @@ public:
     /// The number of live members including this node, or 0 until it has joined or concluded that it is alone.
     [[nodiscard]] virtual std::size_t cluster_size() const = 0;
     [[nodiscard]] virtual std::optional<member> find(node_id const& id) const = 0;
+    /// A member in log messages: "n3 (be953a8f23974c00)", or the short id if the name is unknown.
+    [[nodiscard]] virtual std::string display_name(node_id const& id) const { return to_string(id.short_id()); }
     /// The gossiped entries whose keys start with `prefix`, from `owner` or else from all members.
     [[nodiscard]] virtual std::vector<entry> entries(std::string_view prefix, std::optional<node_id> owner) const = 0;
     [[nodiscard]] virtual result<void> put(std::string_view key, byte_view value) = 0;

@@ -47,7 +47,7 @@ private:
 
     [[nodiscard]] PEERKIT_DECL map_problem loss(std::uint64_t partitions) const;
     /// "node A" or "nodes A, B"
-    [[nodiscard]] PEERKIT_DECL static std::string names_of(std::vector<node_id> const& nodes);
+    [[nodiscard]] PEERKIT_DECL std::string names_of(std::vector<node_id> const& nodes) const;
     PEERKIT_DECL void add_option_mismatch(std::vector<map_problem>& problems) const;
 
     group const& group_;

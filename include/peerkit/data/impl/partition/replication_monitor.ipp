@@ -47,10 +47,11 @@ PEERKIT_DECL std::vector<map_problem> replication_monitor::problems() const {
         all.push_back({{data_error::too_few_owners, placement_.owner_count()},
                        map + " has too few nodes for its write quorum: it needs " +
                            std::to_string(placement_.write_quorum()) + " and has " +
-                           std::to_string(placement_.owner_count()) + "; start more"});
+                           std::to_string(placement_.owner_count()) + "; start more nodes"});
     } else if (now.under_replicated != 0) {
         all.push_back({{data_error::under_replicated, now.under_replicated},
-                       map + " has " + std::to_string(now.under_replicated) + " partitions with fewer than " +
+                       map + " has " + std::to_string(now.under_replicated) +
+                           " partitions on this node with fewer than " +
                            std::to_string(placement_.replication_factor()) + " replicas; " +
                            (now.absent.empty() ? "start more nodes" : "start or forget " + names_of(now.absent))});
     }
@@ -77,9 +78,10 @@ PEERKIT_DECL map_problem replication_monitor::loss(std::uint64_t partitions) con
                 " partitions on this node and continues without them; their keys come back if a replica returns"};
 }
 
-PEERKIT_DECL std::string replication_monitor::names_of(std::vector<node_id> const& nodes) {
+PEERKIT_DECL std::string replication_monitor::names_of(std::vector<node_id> const& nodes) const {
     std::string text = nodes.size() == 1 ? "node" : "nodes";
-    for (node_id const& id : nodes) text.append(id == nodes.front() ? " " : ", ").append(to_string(id.short_id()));
+    for (node_id const& id : nodes)
+        text.append(id == nodes.front() ? " " : ", ").append(group_.node().display_name(id));
     return text;
 }
 

@@ -133,7 +133,7 @@ PEERKIT_DECL void survey_client::log_if_stalled(time_point now) {
     auto const silent = std::ranges::find_if(peers_, [](auto const& peer) { return peer.second.answered == 0; });
     group_.node().notify(data_error::owners_changing,
                          "some keys of " + group_.node().topic() + " are unavailable: node " +
-                             to_string(silent->first.short_id()) +
+                             group_.node().display_name(silent->first) +
                              " is not responding or sees a different set of replicas; check its connectivity");
 }
 

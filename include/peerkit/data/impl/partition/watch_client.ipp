@@ -169,7 +169,8 @@ PEERKIT_DECL void watch_client::on_page(session_key const& key, session_state& s
     auto const page = group::parse<msg::key_page>(body, watcher.prefix, first);
     if (!page) {
         if (is_permanent(page.error()) || page.error() == data_error::too_many_watchers)
-            log_rate_limited(page.error(), "cannot receive changes from node " + to_string(key.primary.short_id()));
+            log_rate_limited(page.error(),
+                             "cannot receive changes from node " + group_.node().display_name(key.primary));
         session.id = 0; // a lost response may have carried changes
                         // A handoff can take minutes, and every session waits for it.
         return schedule(key, session, now + retry_backoff(session.failures++, max_background_backoff));

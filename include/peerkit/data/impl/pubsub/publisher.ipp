@@ -319,7 +319,7 @@ PEERKIT_DECL void publisher::on_idle(cursor& sub, time_point now) {
         next_warning_ = now + retention;
         group_.node().notify(
             gossip::gossip_error::stream_timed_out,
-            "subscriber " + to_string(sub.member.short_id()) + " of " + group_.node().topic() +
+            "subscriber " + group_.node().display_name(sub.member) + " of " + group_.node().topic() +
                 " responds, but no batch has reached it for 30 s; check that TCP works between the nodes");
     }
 }

@@ -28,10 +28,11 @@ PEERKIT_DECL std::vector<map_problem> map_problems::current() const {
     }
     if (auto const member = member_with_other_kind()) {
         bool const is_replicated = store_.partitions() == 1;
-        problems.push_back({data_error::options_differ,
-                            subject() + " is " + (is_replicated ? "replicated" : "partitioned") + " here but " +
-                                (is_replicated ? "partitioned" : "replicated") + " on node " +
-                                to_string(member->short_id()) + ", so they share no data; use one kind everywhere"});
+        problems.push_back(
+            {data_error::options_differ, subject() + " is " + (is_replicated ? "replicated" : "partitioned") +
+                                             " here but " + (is_replicated ? "partitioned" : "replicated") +
+                                             " on node " + group_.node().display_name(*member) +
+                                             ", so they share no data; use one kind everywhere"});
     }
     return problems;
 }

@@ -102,6 +102,7 @@ public:
     [[nodiscard]] PEERKIT_DECL data::detail::digest hash(byte_view content) const override;
     [[nodiscard]] PEERKIT_DECL std::size_t cluster_size() const override;
     [[nodiscard]] PEERKIT_DECL std::optional<member> find(node_id const& id) const override;
+    [[nodiscard]] PEERKIT_DECL std::string display_name(node_id const& id) const override;
     [[nodiscard]] PEERKIT_DECL std::vector<entry> entries(std::string_view prefix,
                                                           std::optional<node_id> owner) const override;
     [[nodiscard]] PEERKIT_DECL result<void> put(std::string_view key, byte_view value) override;

@@ -134,6 +134,11 @@ PEERKIT_DECL std::optional<data_link::member> data_link::find(node_id const& id)
     return member{found->state, node_->run_of(id), found->endpoint};
 }
 
+PEERKIT_DECL std::string data_link::display_name(node_id const& id) const {
+    auto const found = node_ && node_->check_running() ? node_->find(id) : std::nullopt;
+    return found ? found->name + " (" + host::display_name(id) + ')' : host::display_name(id);
+}
+
 PEERKIT_DECL std::vector<data_link::entry> data_link::entries(std::string_view prefix,
                                                               std::optional<node_id> owner) const {
     std::vector<entry> found;

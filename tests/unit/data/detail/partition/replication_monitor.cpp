@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <string>
@@ -58,6 +59,22 @@ TEST_CASE("too few nodes are a trouble until enough have joined") {
     c.spawn();
     c.run_for(5s);
     CHECK(c[0].troubles().empty());
+}
+
+TEST_CASE("the count of under-replicated partitions is described as this node's") {
+    partitioned_cluster c{2, {.copies = 3}};
+    c.run_for(5s);
+    CHECK(std::ranges::any_of(c[0].troubles(), [](auto const& problem) {
+        return problem.message().ends_with(" partitions on this node with fewer than 3 replicas; start more nodes");
+    }));
+}
+
+TEST_CASE("a map's problem refers to another node by name and id") {
+    partitioned_cluster const c{
+        3, [](node_index i) { return peerkit::data::partition_options{.copies = i == 0 ? 3U : 2U}; }};
+    std::string const other = " on node " + c[0].self().name + " (" + to_string(c[0].id().short_id()) + ");";
+    CHECK(std::ranges::any_of(c[1].troubles(),
+                              [&](auto const& problem) { return problem.message().find(other) != std::string::npos; }));
 }
 
 TEST_CASE("different replication factors are a trouble on both sides") {
