@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// How long a member takes to answer.
+// A member's round-trip time (RTT).
 #ifndef PEERKIT_MEMBERSHIP_ROUND_TRIP_HPP
 #define PEERKIT_MEMBERSHIP_ROUND_TRIP_HPP
 
@@ -9,7 +9,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// The time from a ping to its answer, as measured by this node.
+/// The RTT from a ping to its ack, estimated by this node in the same way as TCP's.
 ///
 /// @par Example
 /// @code
@@ -17,10 +17,10 @@ namespace membership {
 /// duration const longest = trip.timeout(); // 40ms
 /// @endcode
 struct round_trip {
-    duration smoothed{};  ///< average in which recent answers count more
-    duration variation{}; ///< average difference from `smoothed`
+    duration smoothed{};  ///< exponentially weighted moving average (SRTT)
+    duration variation{}; ///< mean deviation from `smoothed` (RTTVAR)
 
-    /// Returns the time after which an answer is unlikely to arrive (RFC 6298).
+    /// Returns the retransmission timeout of RFC 6298, after which an ack is unlikely to arrive.
     [[nodiscard]] constexpr duration timeout() const noexcept { return smoothed + 4 * variation; }
     [[nodiscard]] friend constexpr bool operator==(round_trip const&, round_trip const&) noexcept = default;
 };

@@ -96,7 +96,6 @@
 #include <peerkit/gossip/impl/watch_list.ipp>
 #include <peerkit/gossip/impl/witnesses.ipp>
 #include <peerkit/membership/impl/address_book.ipp>
-#include <peerkit/membership/impl/entry_eviction.ipp>
 #include <peerkit/membership/impl/entry_store.ipp>
 #include <peerkit/membership/impl/eviction.ipp>
 #include <peerkit/membership/impl/forgotten.ipp>

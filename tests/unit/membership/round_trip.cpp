@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the time that a member takes to answer.
+// Tests of the RTT estimate.
 #include <peerkit/membership/round_trip.hpp>
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Finds values, such as row numbers, by a hash; several values may have the same hash.
+// A hash multimap from precomputed hashes to values, such as row numbers.
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_HASH_INDEX_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_HASH_INDEX_HPP
 
@@ -13,81 +13,81 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// Open addressing over pairs of hash and value. The caller compares what it finds, and hashes with a secret key where
-/// others choose the values. Constant time; allocates only when it grows.
+/// Open addressing with linear probing, at a load factor of at most 3/4. It stores no keys: the caller compares the
+/// values that it finds, and must use a keyed hash if peers choose them. Allocates only when it grows.
 template <typename Value>
 class hash_index {
 public:
     [[nodiscard]] std::size_t size() const noexcept { return size_; }
 
-    /// Takes the memory that the next `insert` needs, which then cannot fail.
+    /// Reserves space so that the next `insert` cannot fail.
     void reserve_one() {
-        if ((size_ + 1) * 4 > cells_.size() * 3) grow();
+        if ((size_ + 1) * 4 > buckets_.size() * 3) grow();
     }
     /// A failed allocation changes nothing.
     void insert(std::uint64_t hash, Value value) {
         reserve_one();
-        place({hash, std::move(value), true});
+        emplace({hash, std::move(value), true});
         ++size_;
     }
-    /// Removes one value that is equal to `that`. False if there is none under this hash.
+    /// Removes one value equal to `target`. Returns false if there is none under this hash.
     template <typename Other>
-    bool erase(std::uint64_t hash, Other const& that) noexcept {
-        if (cells_.empty()) return false;
+    bool erase(std::uint64_t hash, Other const& target) noexcept {
+        if (buckets_.empty()) return false;
         std::size_t hole = home(hash);
         for (;; hole = next(hole)) {
-            if (!cells_[hole].used) return false;
-            if (cells_[hole].hash == hash && cells_[hole].value == that) break;
+            if (!buckets_[hole].used) return false;
+            if (buckets_[hole].hash == hash && buckets_[hole].value == target) break;
         }
-        // Backward shift: no tombstones, so lookups stay short for ever.
-        for (std::size_t i = next(hole); cells_[i].used; i = next(i)) {
-            std::size_t const wanted = home(cells_[i].hash);
-            if (((i - wanted) & mask()) >= ((i - hole) & mask())) {
-                cells_[hole] = std::move(cells_[i]);
+        // Backward-shift deletion needs no tombstones, so lookups do not slow down over time.
+        for (std::size_t i = next(hole); buckets_[i].used; i = next(i)) {
+            std::size_t const ideal = home(buckets_[i].hash);
+            if (((i - ideal) & mask()) >= ((i - hole) & mask())) {
+                buckets_[hole] = std::move(buckets_[i]);
                 hole = i;
             }
         }
-        cells_[hole] = {};
+        buckets_[hole] = {};
         --size_;
         return true;
     }
-    /// Calls `f(value)` for the values under this hash until it returns true; false if it never does. `f` does not
-    /// change the index.
+    /// Calls `f(value)` for each value under this hash until it returns true, and returns whether it did. `f` must not
+    /// modify the index.
     template <typename F>
     bool find(std::uint64_t hash, F&& f) const {
-        if (cells_.empty()) return false;
-        for (std::size_t i = home(hash); cells_[i].used; i = next(i)) {
-            if (cells_[i].hash == hash && f(cells_[i].value)) return true;
+        if (buckets_.empty()) return false;
+        for (std::size_t i = home(hash); buckets_[i].used; i = next(i)) {
+            if (buckets_[i].hash == hash && f(buckets_[i].value)) return true;
         }
         return false;
     }
 
 private:
-    struct cell {
+    struct bucket {
         std::uint64_t hash = 0;
         Value value{};
         bool used = false;
     };
 
-    [[nodiscard]] std::size_t mask() const noexcept { return cells_.size() - 1; }
+    [[nodiscard]] std::size_t mask() const noexcept { return buckets_.size() - 1; }
     [[nodiscard]] std::size_t home(std::uint64_t hash) const noexcept {
         return static_cast<std::size_t>(hash >> 32U) & mask();
     }
     [[nodiscard]] std::size_t next(std::size_t i) const noexcept { return (i + 1) & mask(); }
-    void place(cell made) noexcept {
-        std::size_t i = home(made.hash);
-        while (cells_[i].used) i = next(i);
-        cells_[i] = std::move(made);
+    void emplace(bucket item) noexcept {
+        std::size_t i = home(item.hash);
+        while (buckets_[i].used) i = next(i);
+        buckets_[i] = std::move(item);
     }
     void grow() {
-        std::vector<cell> before(cells_.empty() ? 16 : cells_.size() * 2);
-        cells_.swap(before);
-        for (cell& c : before) {
-            if (c.used) place(std::move(c));
+        std::vector<bucket> old_buckets(buckets_.empty() ? 16 : buckets_.size() * 2);
+        buckets_.swap(old_buckets);
+        for (bucket& item : old_buckets) {
+            if (item.used) emplace(std::move(item));
         }
     }
 
-    std::vector<cell> cells_;
+    std::vector<bucket> buckets_;
     std::size_t size_ = 0;
 };
 

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The address from which each member last sent a packet.
+// Caches the announced address that each member last sent from.
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_KNOWN_SOURCES_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_KNOWN_SOURCES_HPP
 
@@ -19,35 +19,34 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// Where each member's datagrams come from, so that its record need not be read for each of them: most pings come from
-/// the same endpoint with the same incarnation as the one before. Four bytes a member: a keyed hash of both, and the
-/// index of that address in the record.
+/// Saves parsing a member's record for every datagram, since most pings have the same source and incarnation as the
+/// previous one. Each slot takes four bytes: a keyed hash of both, and the index of that address in the record.
 class known_sources {
 public:
-    /// @param hash_key a number that does not leave the node
+    /// @param hash_key a secret, so that peers cannot craft collisions
     explicit constexpr known_sources(std::uint64_t hash_key) noexcept : key_{word_hash::mixed(hash_key) | 1U} {}
 
-    /// The index of the announced address that `source` is, if that was noted and nothing else since.
+    /// Returns the index of `source` among the member's announced addresses, or nothing on a cache miss.
     [[nodiscard]] std::optional<std::uint8_t> find(slot at, ip_endpoint const& source,
                                                    std::uint64_t incarnation) const noexcept {
-        std::uint32_t const held = marks_[at];
-        if (((held ^ mark(source, incarnation)) & ~index_mask) != 0) return std::nullopt;
-        return static_cast<std::uint8_t>(held & index_mask);
+        std::uint32_t const cached = entries_[at];
+        if (((cached ^ fingerprint(source, incarnation)) & ~index_mask) != 0) return std::nullopt;
+        return static_cast<std::uint8_t>(cached & index_mask);
     }
     void note(slot at, ip_endpoint const& source, std::uint64_t incarnation, std::uint8_t index) {
-        marks_.set(at, (mark(source, incarnation) & ~index_mask) | (index & index_mask));
+        entries_.set(at, (fingerprint(source, incarnation) & ~index_mask) | (index & index_mask));
     }
-    /// Loads ahead of a call for that slot.
-    void expect(slot at) const noexcept { marks_.expect(at); }
-    /// The slot is another member's from now on, or the member has another record.
-    void forget(slot at) noexcept { marks_.clear(at); }
+    /// Prefetches a slot's entry.
+    void expect(slot at) const noexcept { entries_.expect(at); }
+    /// Invalidates an entry. Call it when the slot is reused or the member's record changes.
+    void forget(slot at) noexcept { entries_.clear(at); }
 
 private:
     static constexpr std::uint32_t index_mask = limits::addresses - 1;
     static_assert(limits::addresses == 8);
 
-    /// Never 0 above the index, which stands for nothing noted.
-    [[nodiscard]] std::uint32_t mark(ip_endpoint const& source, std::uint64_t incarnation) const noexcept {
+    /// Always sets one bit above the index, so that it cannot match an empty entry.
+    [[nodiscard]] std::uint32_t fingerprint(ip_endpoint const& source, std::uint64_t incarnation) const noexcept {
         std::uint64_t word = (key_ ^ incarnation) * 0x9e3779b97f4a7c15ULL;
         auto const absorb = [&](std::uint32_t part) { word = ((word >> 32U) ^ word ^ part) * key_; };
         absorb(source.port);
@@ -57,7 +56,7 @@ private:
     }
 
     std::uint64_t key_;
-    slot_column<std::uint32_t> marks_;
+    slot_column<std::uint32_t> entries_;
 };
 
 } // namespace membership

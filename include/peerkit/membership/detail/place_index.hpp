@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Finds members by their address.
+// Looks up members by endpoint.
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_PLACE_INDEX_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_PLACE_INDEX_HPP
 
@@ -20,37 +20,38 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// Whether `taker` announces every endpoint that `held` announces. False if `held` announces none.
-[[nodiscard]] inline bool covers(wire::record_view const& taker, wire::record_view const& held) noexcept {
-    for (typed_address const& a : held.addresses()) {
-        if (!taker.index_of({a.address, a.port != 0 ? a.port : held.gossip_port()})) return false;
+/// Whether `newcomer` announces every endpoint that `existing` does. False if `existing` announces none.
+[[nodiscard]] inline bool covers(wire::record_view const& newcomer, wire::record_view const& existing) noexcept {
+    for (typed_address const& announced : existing.addresses()) {
+        if (!newcomer.index_of({announced.address, announced.port != 0 ? announced.port : existing.gossip_port()}))
+            return false;
     }
-    return held.address_count() != 0;
+    return existing.address_count() != 0;
 }
 
-/// Finds rows by the first endpoint that they announce, and so the member whose addresses another node has now: a
-/// container that was replaced, or an address that was assigned to another machine. Not thread safe.
+/// Indexes members by their first announced endpoint, to detect address reuse: a replaced container, or an IP address
+/// reassigned to another machine. Lookups return only live (alive or suspect) members. Not thread safe.
 class place_index {
 public:
-    /// Notes the endpoint of a record that is new in its row. True if it is another one than before.
+    /// Indexes a row's new record. Returns true if the row was not indexed yet or its endpoint's hash has changed.
     bool note(slot at, wire::record_view const& record) { return index_.note(at, hash(record.first_endpoint())); }
     void clear(slot at) noexcept { index_.clear(at); }
 
-    /// Calls `f(slot, endpoint)` for the other members, alive or suspect, whose first endpoint a member announces too.
+    /// Calls `f(slot, endpoint)` for each other member whose first endpoint `subject` also announces.
     template <typename F>
-    void for_each_at_same(member_table const& table, slot one, F&& f) const {
-        wire::record_view const record = table[one].record();
-        for (typed_address const& a : record.addresses()) {
-            ip_endpoint const where{a.address, a.port != 0 ? a.port : record.gossip_port()};
+    void for_each_at_same(member_table const& table, slot subject, F&& f) const {
+        wire::record_view const record = table[subject].record();
+        for (typed_address const& announced : record.addresses()) {
+            ip_endpoint const where{announced.address, announced.port != 0 ? announced.port : record.gossip_port()};
             for (slot at = index_.first(hash(where)); at != no_slot; at = index_.next(at)) {
                 member const& row = table[at];
-                if (at != one && row.used && row.state <= member_state::suspect &&
+                if (at != subject && row.used && row.state <= member_state::suspect &&
                     row.record().first_endpoint() == where)
                     f(at, where);
             }
         }
     }
-    /// Another member than `except`, alive or suspect, whose first endpoint that is; `no_slot` if there is none.
+    /// Returns a member other than `except` whose first endpoint is `where`, or `no_slot`.
     [[nodiscard]] slot other_at(member_table const& table, ip_endpoint const& where, short_id except) const noexcept {
         slot at = index_.first(hash(where));
         for (; at != no_slot; at = index_.next(at)) {
@@ -61,13 +62,13 @@ public:
         }
         return at;
     }
-    /// The member, alive or suspect, all of whose endpoints `taker` announces too. `no_slot` if there is none, and if
-    /// there are several: an endpoint that many members announce, such as that of a container bridge, identifies none.
-    [[nodiscard]] slot displaced_by(member_table const& table, slot taker) const noexcept {
+    /// Returns the member whose endpoints `newcomer` has all taken over. Returns `no_slot` if there is none or there are
+    /// several: an endpoint that many members announce, such as a container bridge's, identifies none of them.
+    [[nodiscard]] slot displaced_by(member_table const& table, slot newcomer) const noexcept {
         slot found = no_slot;
         std::size_t count = 0;
-        for_each_at_same(table, taker, [&](slot at, ip_endpoint const&) {
-            if (at == found || !covers(table[taker].record(), table[at].record())) return;
+        for_each_at_same(table, newcomer, [&](slot at, ip_endpoint const&) {
+            if (at == found || !covers(table[newcomer].record(), table[at].record())) return;
             found = at;
             ++count;
         });

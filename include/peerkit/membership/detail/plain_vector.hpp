@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A growing array that costs little to compile.
+// A minimal vector that is cheap to compile.
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_PLAIN_VECTOR_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_PLAIN_VECTOR_HPP
 
@@ -14,9 +14,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// The part of `std::vector` that the private lists of the engine need. Each `std::vector` of one more type makes the
-/// compiler generate about a hundred functions, and this class about ten. It grows by doubling, and a failed allocation
-/// changes nothing. Like `std::vector`, it checks indexes if `_GLIBCXX_ASSERTIONS` is defined.
+/// The subset of `std::vector` that the engine's private lists need. Each instantiation generates about ten functions
+/// instead of about a hundred. It grows by doubling, and a failed allocation changes nothing. Like `std::vector`, it
+/// checks indexes if `_GLIBCXX_ASSERTIONS` is defined.
 template <typename T>
 class plain_vector {
 public:
@@ -52,11 +52,11 @@ public:
     [[nodiscard]] T const& operator[](std::size_t i) const noexcept { return values_[checked(i)]; }
     [[nodiscard]] T& back() noexcept { return (*this)[size_ - 1]; }
 
-    /// The first value for which `fits(value)` is true; null if there is none.
-    template <typename Fits>
-    [[nodiscard]] T* find_if(Fits fits) const {
+    /// Returns the first matching element, or null.
+    template <typename Predicate>
+    [[nodiscard]] T* find_if(Predicate matches) const {
         for (std::size_t i = 0; i < size_; ++i) {
-            if (fits(values_[i])) return values_ + i;
+            if (matches(values_[i])) return values_ + i;
         }
         return nullptr;
     }
@@ -75,42 +75,42 @@ public:
     }
     T& emplace_back() {
         std::size_t const at = size_;
-        T* const made = ::new (next_place()) T();
+        T* const element = ::new (reserve_back()) T();
         size_ = at + 1;
-        return *made;
+        return *element;
     }
     void push_back(T value) {
-        ::new (next_place()) T(std::move(value));
+        ::new (reserve_back()) T(std::move(value));
         ++size_;
     }
-    /// Appends copies of `value` until there are `count` values, and takes no more memory than that.
+    /// Appends copies of `value` until the size is `count`, without reserving spare capacity.
     void fill_up(std::size_t count, T const& value) {
         reserve(count);
         for (; size_ < count; ++size_) ::new (values_ + size_) T(value);
     }
-    /// Inserts in front of the value with index `at`.
+    /// Inserts before index `at`.
     T& insert(std::size_t at, T value) {
         push_back(value);
         for (std::size_t i = size_ - 1; i > at; --i) values_[i] = std::move(values_[i - 1]);
         return (*this)[at] = std::move(value);
     }
 
-    void clear() noexcept { keep(0); }
-    void pop_back() noexcept { keep(checked(size_ - 1)); }
-    /// Removes `count` values from `first` on. The others keep their order.
+    void clear() noexcept { truncate(0); }
+    void pop_back() noexcept { truncate(checked(size_ - 1)); }
+    /// Removes `count` elements starting at `first`, preserving the order of the rest.
     void erase(T* first, std::size_t count = 1) noexcept {
         if (count == 0) return;
         for (; first + count != end(); ++first) *first = std::move(first[count]);
-        keep(size_ - count);
+        truncate(size_ - count);
     }
-    /// Calls `goes(value)` once for each value, in order, and removes those for which it is true.
-    template <typename Goes>
-    void erase_if(Goes goes) {
+    /// Removes the matching elements. The predicate is called exactly once per element, in order.
+    template <typename Predicate>
+    void erase_if(Predicate should_erase) {
         std::size_t kept = 0;
         for (std::size_t i = 0; i < size_; ++i) {
-            if (!goes(values_[i])) values_[kept++] = values_[i];
+            if (!should_erase(values_[i])) values_[kept++] = values_[i];
         }
-        keep(kept);
+        truncate(kept);
     }
 
 private:
@@ -120,11 +120,11 @@ private:
 #endif
         return i;
     }
-    void keep(std::size_t count) noexcept {
+    void truncate(std::size_t count) noexcept {
         for (std::size_t i = count; i < size_; ++i) values_[i].~T();
         size_ = count;
     }
-    [[nodiscard]] void* next_place() {
+    [[nodiscard]] void* reserve_back() {
         if (size_ == capacity_) reserve(size_ == 0 ? 1 : 2 * size_);
         return values_ + size_;
     }

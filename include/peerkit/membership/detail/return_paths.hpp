@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The addresses of members that answer only where their packets come from.
+// The observed source addresses of members behind NAT.
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_RETURN_PATHS_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_RETURN_PATHS_HPP
 
@@ -15,39 +15,38 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// Endpoints from which members were heard although they do not announce them: those of members behind address
-/// translation. Each is one more to try. Once the member has answered there several times in a row, and not at an
-/// address it announces, everything is sent there (`member::elsewhere`), until it answers at an announced one. Capped;
-/// not thread safe.
+/// Remembers the endpoint that a member sends from if it does not announce it, which usually means a NAT mapping. At
+/// first this return path is only an extra address to probe. After `required_acks` consecutive acks there, all traffic
+/// switches to it (`member::elsewhere`), until the member responds at an announced address again. Not thread safe.
 class return_paths {
 public:
-    /// Members that are kept. Further ones take the place of those that are reached at an announced address as well.
-    static constexpr std::size_t most = 256;
-    /// Answers in a row.
-    static constexpr std::uint8_t needed = 3;
+    /// When the table is full, a new path replaces one that is not in use, or is dropped if all are.
+    static constexpr std::size_t capacity = 256;
+    static constexpr std::uint8_t required_acks = 3;
 
     [[nodiscard]] bool empty() const noexcept { return paths_.empty(); }
-    /// None if that member is heard at its own addresses only.
+    /// Returns a member's return path, or an empty endpoint if it has none that the dial rule allows.
     [[nodiscard]] PEERKIT_DECL ip_endpoint find(slot at) const noexcept;
-    /// An authenticated datagram of a member came from an endpoint it does not announce. What is sent to a member that
-    /// moved goes to its announced address again until it has answered at the new endpoint.
-    /// `rule` is asked about endpoints that are new; those it does not allow are never used.
+    /// Records an authenticated datagram from an endpoint that the member does not announce. If the endpoint has
+    /// changed, traffic reverts to the announced address until the next ack from the new one. `rule` is consulted once
+    /// per new endpoint.
     PEERKIT_DECL void heard(member_table& table, slot at, ip_endpoint const& where, contact_rule const& rule = {});
-    /// A member answered what was sent to `where`. True, once, if it turns out to be reached at no announced address.
+    /// Records an ack for a ping sent to `where`. Returns true the first time that traffic switches to the return path.
     [[nodiscard]] PEERKIT_DECL bool answered(member_table& table, slot at, ip_endpoint const& where) noexcept;
-    /// Adds the endpoint of a member to those it announces: as the first where it is in use and no other is looked for,
-    /// else as the last.
-    PEERKIT_DECL void add_to(address_book::endpoints& ways, member const& row, slot at, bool look) const noexcept;
-    /// The slot is another member's from now on, or the member announces other addresses.
+    /// Adds the return path to the endpoints to probe: first if it is in use and `retry_better` is false, otherwise
+    /// last. If the list is full, its last endpoint is dropped.
+    PEERKIT_DECL void add_to(address_book::endpoints& endpoints, member const& row, slot at,
+                             bool retry_better) const noexcept;
+    /// Drops a member's return path. Call it when the slot is reused or the member announces different addresses.
     PEERKIT_DECL void forget(member& row, slot at) noexcept;
 
 private:
     struct path {
         ip_endpoint where{};
         slot at = no_slot;
-        std::uint8_t answers = 0; ///< in a row
-        bool told = false;
-        bool barred = false; ///< the host does not let this node send there
+        std::uint8_t consecutive_acks = 0;
+        bool is_reported = false;
+        bool is_forbidden = false; ///< rejected by the dial rule
     };
 
     plain_vector<path> paths_;

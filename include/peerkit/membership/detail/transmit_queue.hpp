@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Which rows of a table have news to send: each is sent a limited number of times, those sent least often first.
+// SWIM's piggyback queue: which updates to gossip next, and when to stop.
 #ifndef PEERKIT_MEMBERSHIP_DETAIL_TRANSMIT_QUEUE_HPP
 #define PEERKIT_MEMBERSHIP_DETAIL_TRANSMIT_QUEUE_HPP
 
@@ -14,19 +14,21 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
-/// Transmissions are counted up to this. Higher limits count as this one. `member::transmits` has seven bits.
+/// The cap on any retransmission limit. It must fit the seven bits of `member::transmits`.
 inline constexpr unsigned max_transmits = 96;
 
-/// The queue has row numbers, not messages: what is sent is what the row holds at that moment. So newer news replaces
-/// older, and a row is queued once at most. The links are in the rows: adding and removing take constant time and
-/// allocate nothing.
+/// Sends each update a limited number of times, least-transmitted first, like memberlist's `TransmitLimitedQueue`.
 ///
-/// Each function gets the table. `rows[at]` has `queue_next`, `queue_previous`, `transmits` and `queued`, which only
-/// the queue changes.
+/// It queues row numbers rather than messages, and the caller encodes a row's state when it is sent. A newer update
+/// therefore supersedes an older one, and no row is queued twice. There is one intrusive list per transmission count,
+/// so adding and removing take constant time and never allocate.
 ///
-/// @tparam MostPerPacket rows that one `fill` writes at most
-/// @tparam Patience rows that do not fit until `fill` gives up
-template <std::size_t MostPerPacket, unsigned Patience>
+/// The caller passes the table to each function. Its rows need the fields `queue_next`, `queue_previous`, `transmits`
+/// and `queued`, which only the queue may change.
+///
+/// @tparam MaxPerPacket the maximum number of rows that one `fill` writes
+/// @tparam MaxMisses    `fill` gives up once this many rows have not fitted
+template <std::size_t MaxPerPacket, unsigned MaxMisses>
 class transmit_queue {
 public:
     using row_number = std::uint32_t;
@@ -34,12 +36,12 @@ public:
 
     [[nodiscard]] std::size_t size() const noexcept { return size_; }
     [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
-    /// True while some news was never sent.
+    /// Whether any update has not been sent at all yet.
     [[nodiscard]] bool has_fresh() const noexcept { return heads_[0] != none; }
-    /// Loads ahead of these three.
+    /// Prefetches the queue's size.
     void expect() const noexcept { prefetch(&size_); }
 
-    /// Queues news of a row, or starts its count again.
+    /// Queues a row, or resets its transmission count if it is already queued.
     template <typename Rows>
     void push(Rows& rows, row_number at) noexcept {
         remove(rows, at);
@@ -68,21 +70,21 @@ public:
         if (++rows[at].transmits < std::min(limit, max_transmits)) link(rows, at);
     }
 
-    /// Offers rows to `write(row_number) -> bool`, which returns false if the news does not fit: those sent least often
-    /// first, and of these the newest. A row that was written counts one transmission, and leaves the queue at `limit`.
+    /// Fills one packet. Offers rows to `write(row_number) -> bool`, which returns false if the update does not fit:
+    /// least-transmitted first, and newest first among equals. A row leaves the queue once written `limit` times.
     template <typename Rows, typename Write>
     void fill(Rows& rows, unsigned limit, Write&& write) {
         limit = std::min(limit, max_transmits);
-        // A smaller cluster needs fewer copies: what was sent often enough by now is not news any more.
+        // The limit falls when the cluster shrinks. Drop the updates that have already reached the new one.
         for (unsigned level = limit; level < last_limit_; ++level) {
             while (heads_[level] != none) remove(rows, heads_[level]);
         }
         last_limit_ = limit;
-        std::array<row_number, MostPerPacket> sent;
+        std::array<row_number, MaxPerPacket> sent;
         std::size_t count = 0;
         unsigned misses = 0;
-        for (unsigned level = 0; level < limit && count < sent.size() && misses < Patience; ++level) {
-            for (row_number at = heads_[level]; at != none && count < sent.size() && misses < Patience;) {
+        for (unsigned level = 0; level < limit && count < sent.size() && misses < MaxMisses; ++level) {
+            for (row_number at = heads_[level]; at != none && count < sent.size() && misses < MaxMisses;) {
                 row_number const next = rows[at].queue_next;
                 if (write(at)) {
                     remove(rows, at);
@@ -93,13 +95,13 @@ public:
                 at = next;
             }
         }
-        // Only now, so that no row is offered twice for one packet.
+        // Requeue only now, so that no row is offered twice for one packet. Going backwards preserves their order.
         for (std::size_t i = count; i-- > 0;) {
             if (++rows[sent[i]].transmits < limit) link(rows, sent[i]);
         }
     }
 
-    /// 0, or: 21 a link is broken, 22 the size is wrong, 23 a row is in the wrong list.
+    /// Returns 0, or 21 for a broken link, 22 for a wrong size, or 23 for a row in the wrong list.
     template <typename Rows>
     [[nodiscard]] int check_invariants(Rows const& rows) const noexcept {
         std::size_t counted = 0;
@@ -126,13 +128,13 @@ private:
         row.queued = true;
         ++size_;
     }
-    [[nodiscard]] static constexpr std::array<row_number, max_transmits + 1> no_heads() noexcept {
+    [[nodiscard]] static constexpr std::array<row_number, max_transmits + 1> empty_heads() noexcept {
         std::array<row_number, max_transmits + 1> heads{};
         heads.fill(none);
         return heads;
     }
 
-    std::array<row_number, max_transmits + 1> heads_ = no_heads(); ///< by number of transmissions
+    std::array<row_number, max_transmits + 1> heads_ = empty_heads(); ///< by transmission count
     std::size_t size_ = 0;
     unsigned last_limit_ = 0;
 };

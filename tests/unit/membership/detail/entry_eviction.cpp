@@ -24,14 +24,14 @@ namespace {
 struct full_store {
     full_store() { self = add(100, 0, true); }
 
-    slot add(std::uint64_t seed, std::size_t value, bool known, member_state state = member_state::alive,
+    slot add(std::uint64_t seed, std::size_t value, bool is_verified, member_state state = member_state::alive,
              std::int64_t since = 0) {
         puppet const p{seed};
         bytes const record = p.record(1);
         slot const at =
             table.insert(wire::record_view::trusted(record), state, time_point{std::chrono::seconds{since}});
         REQUIRE(at != no_slot);
-        table[at].answered = known ? 1 : 0;
+        table[at].answered = is_verified ? 1 : 0;
         if (value == 0) return at;
         std::string const text(value, 'x');
         bytes entry(wire::entry_view::size_of("k", value));
@@ -51,40 +51,39 @@ struct full_store {
 
 } // namespace
 
-TEST_CASE("entries of a known member are never dropped for those of an unknown one") {
+TEST_CASE("a verified member's entries are never evicted for an unverified one") {
     full_store s;
     s.add(1, 800, true);
     s.add(2, 800, true, member_state::dead);
     CHECK(s.victim(s.add(3, 0, false)) == no_slot);
 }
 
-TEST_CASE("entries of dead members are dropped first, then those of unknown members, then those of the member with the "
-          "most") {
+TEST_CASE("eviction prefers dead members, then unverified ones, then the largest") {
     full_store s;
-    slot const comer = s.add(1, 0, true);
-    slot const much = s.add(2, 800, true);
+    slot const writer = s.add(1, 0, true);
+    slot const largest = s.add(2, 800, true);
     s.add(3, 500, true);
-    CHECK(s.victim(comer) == much);
-    slot const unknown = s.add(4, 300, false);
+    CHECK(s.victim(writer) == largest);
+    slot const unverified = s.add(4, 300, false);
     s.add(5, 200, false);
-    CHECK(s.victim(comer) == unknown);
+    CHECK(s.victim(writer) == unverified);
     s.add(6, 300, true, member_state::dead, 20);
-    slot const longest = s.add(7, 300, false, member_state::left, 10);
-    CHECK(s.victim(comer) == longest);
+    slot const longest_dead = s.add(7, 300, false, member_state::left, 10);
+    CHECK(s.victim(writer) == longest_dead);
 }
 
-TEST_CASE("no live member loses entries to one that would then have more") {
+TEST_CASE("a live member is not evicted for a writer that would then hold more") {
     full_store s;
-    slot const one = s.add(1, 300, true);
-    slot const other = s.add(2, 500, true);
-    CHECK(s.victim(one, 100) == other);
-    CHECK(s.victim(one, 300) == no_slot);
-    CHECK(s.victim(other, 100) == no_slot);
+    slot const smaller = s.add(1, 300, true);
+    slot const larger = s.add(2, 500, true);
+    CHECK(s.victim(smaller, 100) == larger);
+    CHECK(s.victim(smaller, 300) == no_slot);
+    CHECK(s.victim(larger, 100) == no_slot);
 }
 
-TEST_CASE("this node's own entries and members without any are passed over") {
+TEST_CASE("eviction skips this node and members without entries") {
     full_store s;
-    slot const comer = s.add(1, 0, true);
+    slot const writer = s.add(1, 0, true);
     s.add(2, 0, false, member_state::dead);
-    CHECK(s.victim(comer) == no_slot);
+    CHECK(s.victim(writer) == no_slot);
 }

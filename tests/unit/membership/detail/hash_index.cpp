@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of membership::hash_index against std::multimap, with hashes that collide in every way.
+// Tests of hash_index against a reference model, with heavily colliding hashes.
 #include <peerkit/membership/detail/hash_index.hpp>
 
 #include <peerkit/core/rng.hpp>
@@ -28,29 +28,29 @@ std::set<row> rows_under(row_index const& index, std::uint64_t hash) {
 
 } // namespace
 
-TEST_CASE("an empty index finds nothing and gives nothing back") {
+TEST_CASE("an empty hash index finds and erases nothing") {
     row_index index;
     CHECK(index.size() == 0);
     CHECK(rows_under(index, 7).empty());
     CHECK_FALSE(index.erase(7, row{0}));
 }
 
-TEST_CASE("finding stops when it is told to") {
+TEST_CASE("a search stops when the callback returns true") {
     row_index index;
     index.insert(7, 1);
     index.insert(7, 2);
-    int asked = 0;
-    CHECK(index.find(7, [&](row) { return ++asked == 1; }));
-    CHECK(asked == 1);
+    int calls = 0;
+    CHECK(index.find(7, [&](row) { return ++calls == 1; }));
+    CHECK(calls == 1);
     CHECK_FALSE(index.find(8, [](row) { return true; }));
 }
 
-TEST_CASE("the index says what a set of pairs says, whatever is put in and taken out") {
+TEST_CASE("a hash index matches a reference set under random inserts and erases") {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         peerkit::seeded_rng rng{seed};
         row_index index;
         std::set<std::pair<std::uint64_t, row>> model;
-        // Few hashes, neighbouring cells: long runs that wrap around.
+        // Few hashes in adjacent buckets give long probe sequences that wrap around.
         std::vector<std::uint64_t> hashes;
         for (std::uint64_t i = 0; i < 24; ++i)
             hashes.push_back((peerkit::uniform(rng, std::uint64_t{16}) + 56) << 32U | i);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of membership::place_index: whose addresses another member has now.
+// Tests of detecting that one member has taken over another's addresses.
 #include <peerkit/membership/detail/place_index.hpp>
 
 #include <doctest/doctest.h>
@@ -18,7 +18,7 @@ using namespace peerkit::membership;
 namespace {
 
 struct fixture {
-    /// A member that announces these addresses with port 9000.
+    /// Adds a member that announces these addresses.
     slot add(std::uint64_t seed, std::initializer_list<std::string_view> addresses, std::uint16_t port = 9000) {
         tests::puppet p{seed};
         p.self.gossip_port = port;
@@ -28,13 +28,13 @@ struct fixture {
         records.push_back(p.record());
         auto const record = wire::record_view::trusted(records.back());
         slot const at = table.insert(record, member_state::alive, time_point{});
-        CHECK(places.note(at, record));
-        CHECK_FALSE(places.note(at, record));
+        CHECK(index.note(at, record));
+        CHECK_FALSE(index.note(at, record));
         return at;
     }
 
     member_table table{3000, 1};
-    place_index places;
+    place_index index;
     std::vector<tests::bytes> records;
 };
 
@@ -44,20 +44,20 @@ TEST_CASE("a member is displaced by another one that announces all of its endpoi
     fixture f;
     slot const old = f.add(1, {"10.0.0.1"});
     slot const other = f.add(2, {"10.0.0.2"});
-    CHECK(f.places.displaced_by(f.table, other) == no_slot);
-    slot const taker = f.add(3, {"192.168.1.1", "10.0.0.1"});
-    CHECK(f.places.displaced_by(f.table, taker) == old);
-    CHECK(f.places.displaced_by(f.table, old) == no_slot); // it does not announce 192.168.1.1
+    CHECK(f.index.displaced_by(f.table, other) == no_slot);
+    slot const successor = f.add(3, {"192.168.1.1", "10.0.0.1"});
+    CHECK(f.index.displaced_by(f.table, successor) == old);
+    CHECK(f.index.displaced_by(f.table, old) == no_slot); // it does not announce 192.168.1.1
     f.table.set_state(old, member_state::dead, time_point{});
-    CHECK(f.places.displaced_by(f.table, taker) == no_slot);
+    CHECK(f.index.displaced_by(f.table, successor) == no_slot);
 }
 
 TEST_CASE("a member with an address of its own, or another port, is not displaced") {
     fixture f;
     (void)f.add(1, {"10.0.2.15", "192.168.33.11"});
     (void)f.add(2, {"10.0.2.15"}, 9001);
-    slot const comer = f.add(3, {"10.0.2.15", "192.168.33.12"});
-    CHECK(f.places.displaced_by(f.table, comer) == no_slot);
+    slot const newcomer = f.add(3, {"10.0.2.15", "192.168.33.12"});
+    CHECK(f.index.displaced_by(f.table, newcomer) == no_slot);
 }
 
 TEST_CASE("an endpoint that several members announce displaces none of them") {
@@ -65,20 +65,20 @@ TEST_CASE("an endpoint that several members announce displaces none of them") {
     (void)f.add(1, {"172.17.0.2"});
     slot const second = f.add(2, {"172.17.0.2"});
     slot const third = f.add(3, {"172.17.0.2"});
-    CHECK(f.places.displaced_by(f.table, third) == no_slot);
-    f.places.clear(second);
+    CHECK(f.index.displaced_by(f.table, third) == no_slot);
+    f.index.clear(second);
     f.table.erase(second);
-    CHECK(f.places.displaced_by(f.table, third) != no_slot);
+    CHECK(f.index.displaced_by(f.table, third) != no_slot);
 }
 
-TEST_CASE("a member without an address is displaced by nobody") {
+TEST_CASE("a member without an address is never displaced") {
     fixture f;
     (void)f.add(1, {});
-    slot const comer = f.add(2, {"10.0.0.1"});
-    CHECK(f.places.displaced_by(f.table, comer) == no_slot);
+    slot const newcomer = f.add(2, {"10.0.0.1"});
+    CHECK(f.index.displaced_by(f.table, newcomer) == no_slot);
 }
 
-TEST_CASE("members are found among thousands, also after others moved and left") {
+TEST_CASE("members are found among thousands, even after many were removed") {
     fixture f;
     std::vector<slot> at;
     auto const address_of = [](std::size_t i) {
@@ -86,12 +86,12 @@ TEST_CASE("members are found among thousands, also after others moved and left")
     };
     for (std::size_t i = 0; i < 2000; ++i) at.push_back(f.add(i + 1, {address_of(i)}));
     for (std::size_t i = 0; i < 2000; i += 3) {
-        f.places.clear(at[i]);
+        f.index.clear(at[i]);
         f.table.erase(at[i]);
     }
     for (std::size_t i = 0; i < 2000; i += 97) {
         CAPTURE(i);
-        slot const comer = f.add(5000 + i, {address_of(i)});
-        CHECK(f.places.displaced_by(f.table, comer) == (i % 3 == 0 ? no_slot : at[i]));
+        slot const newcomer = f.add(5000 + i, {address_of(i)});
+        CHECK(f.index.displaced_by(f.table, newcomer) == (i % 3 == 0 ? no_slot : at[i]));
     }
 }

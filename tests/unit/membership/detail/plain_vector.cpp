@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the growing array: it does what std::vector does.
+// Tests that plain_vector behaves like std::vector.
 #include <peerkit/membership/detail/plain_vector.hpp>
 
 #include <doctest/doctest.h>
@@ -13,23 +13,23 @@
 
 using peerkit::membership::plain_vector;
 
-TEST_CASE("a plain vector has the values of a std::vector after the same changes") {
+TEST_CASE("a plain vector matches a std::vector under random operations") {
     std::mt19937 random{7};
     plain_vector<unsigned> list;
     std::vector<unsigned> model;
     for (unsigned value = 0; value < 3000; ++value) {
         std::size_t const at = random() % (model.size() + 1);
-        auto const place = model.begin() + static_cast<std::ptrdiff_t>(at);
-        auto const goes = [&](unsigned held) { return held % 97 == value % 97; };
+        auto const position = model.begin() + static_cast<std::ptrdiff_t>(at);
+        auto const should_erase = [&](unsigned element) { return element % 97 == value % 97; };
         switch (random() % 6) {
         case 0:
-            list.erase_if(goes);
-            std::erase_if(model, goes);
+            list.erase_if(should_erase);
+            std::erase_if(model, should_erase);
             break;
         case 1: {
             std::size_t const count = std::min<std::size_t>(value % 3, model.size() - at);
             list.erase(list.begin() + at, count);
-            model.erase(place, place + static_cast<std::ptrdiff_t>(count));
+            model.erase(position, position + static_cast<std::ptrdiff_t>(count));
             break;
         }
         case 2:
@@ -37,13 +37,13 @@ TEST_CASE("a plain vector has the values of a std::vector after the same changes
             model.push_back(value);
             break;
         case 3: CHECK(list.emplace_back() == model.emplace_back()); break;
-        default: CHECK(list.insert(at, value) == *model.insert(place, value));
+        default: CHECK(list.insert(at, value) == *model.insert(position, value));
         }
         REQUIRE(std::equal(list.begin(), list.end(), model.begin(), model.end()));
     }
 }
 
-TEST_CASE("a plain vector finds the first value that fits") {
+TEST_CASE("a plain vector finds the first matching value") {
     plain_vector<int> list;
     auto const even = [](int value) { return value % 2 == 0; };
     CHECK(list.find_if(even) == nullptr);
@@ -58,7 +58,7 @@ TEST_CASE("a plain vector can append one of its own values while it grows") {
     CHECK(std::count(list.begin(), list.end(), 5) == 9);
 }
 
-TEST_CASE("a copy of a plain vector has its own values, and a move takes them along") {
+TEST_CASE("copying a plain vector duplicates its values, and moving it transfers them") {
     plain_vector<int> list;
     list.push_back(1);
     plain_vector<int> copy;
@@ -95,7 +95,7 @@ TEST_CASE("a plain vector keeps its memory when values are removed") {
     CHECK(list.capacity() == 10);
 }
 
-TEST_CASE("filling up a plain vector keeps its values, and takes no memory to spare") {
+TEST_CASE("filling up a plain vector keeps its values and reserves no spare capacity") {
     plain_vector<int> list;
     list.push_back(1);
     list.fill_up(3, 7);

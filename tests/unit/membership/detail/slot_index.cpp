@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of membership::slot_index, most of them against a plain search.
+// Tests of slot_index, mostly against a linear search.
 #include <peerkit/membership/detail/slot_index.hpp>
 
 #include <doctest/doctest.h>
@@ -32,7 +32,7 @@ TEST_CASE("an empty index finds nothing and has nothing to clear") {
     CHECK(index.first(1) == no_slot);
 }
 
-TEST_CASE("noting the same hash again changes nothing") {
+TEST_CASE("setting the same hash again changes nothing") {
     slot_index index;
     CHECK(index.note(3, 9));
     CHECK_FALSE(index.note(3, 9));
@@ -41,11 +41,11 @@ TEST_CASE("noting the same hash again changes nothing") {
     CHECK(found(index, 9).empty());
 }
 
-TEST_CASE("every slot with a hash is found, whatever was noted and cleared before") {
+TEST_CASE("every slot with a hash is found after random updates and removals") {
     seeded_rng rng{5};
     slot_index index;
     std::vector<std::uint32_t> expected(3000), hashes(40);
-    // Some fall into one chain, and some slots share one. They differ in their first bits, in others or in both.
+    // Some hashes share a bucket, and some slots share a hash. Hashes differ in their filter bits, other bits or both.
     for (std::uint32_t i = 0; i < hashes.size(); ++i) hashes[i] = 1 + i / 2 * 1600 + (i * 5 % 8 << 29U);
     for (int i = 0; i < 20'000; ++i) {
         auto const at = static_cast<slot>(uniform(rng, std::uint64_t{expected.size()}));

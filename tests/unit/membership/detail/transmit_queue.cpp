@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of membership::transmit_queue with the rows of a member table: limits, order, packing, and its own check.
+// Tests of transmit_queue over a member table: retransmission limits, order, packing and invariants.
 #include <peerkit/membership/detail/transmit_queue.hpp>
 
 #include <doctest/doctest.h>
@@ -26,11 +26,11 @@ struct queued {
         queue.push(table, at);
         return at;
     }
-    /// What one packet with room for `room` rows takes.
-    std::vector<slot> fill(unsigned limit, std::size_t room = 1000) {
+    /// Returns the rows that go into one packet that holds `capacity` of them.
+    std::vector<slot> fill(unsigned limit, std::size_t capacity = 1000) {
         std::vector<slot> taken;
         queue.fill(table, limit, [&](slot at) {
-            if (taken.size() == room) return false;
+            if (taken.size() == capacity) return false;
             taken.push_back(at);
             return true;
         });
@@ -41,7 +41,7 @@ struct queued {
 
 } // namespace
 
-TEST_CASE("news is sent as often as the limit says and then forgotten") {
+TEST_CASE("an update is sent up to the limit and then dropped") {
     for (unsigned limit : {1U, 3U, 6U, max_transmits}) {
         queued q;
         slot const at = q.add(1);
@@ -58,7 +58,7 @@ TEST_CASE("a limit of zero sends nothing") {
     CHECK(q.fill(0).empty());
 }
 
-TEST_CASE("behaviour 32: newer news of a member takes the place of the older and is told anew") {
+TEST_CASE("behaviour 32: a newer update about a member replaces the queued one and resets its count") {
     queued q;
     slot const at = q.add(1);
     REQUIRE(q.fill(3).size() == 1);
@@ -69,7 +69,7 @@ TEST_CASE("behaviour 32: newer news of a member takes the place of the older and
     CHECK(q.queue.empty());
 }
 
-TEST_CASE("behaviour 33: what was told least goes first, and of those what is newest") {
+TEST_CASE("behaviour 33: the least-transmitted update goes first, and the newest among equals") {
     queued q;
     slot const a = q.add(1), b = q.add(2);
     REQUIRE(q.fill(9, 1) == std::vector<slot>{b});
@@ -88,7 +88,7 @@ TEST_CASE("no row is offered twice for one packet") {
     for (auto const& [at, n] : times) CHECK(n == 1);
 }
 
-TEST_CASE("behaviour 33: news that does not fit waits uncounted while smaller news goes") {
+TEST_CASE("behaviour 33: an update that does not fit stays queued and uncounted while smaller ones are sent") {
     queued q;
     slot const large = q.add(1), small = q.add(2);
     q.queue.push(q.table, large); // in front
@@ -117,7 +117,7 @@ TEST_CASE("the work for one packet is bounded however much is queued") {
     CHECK(q.queue.size() == 500);
 }
 
-TEST_CASE("when the limit sinks, what was told that often already is forgotten") {
+TEST_CASE("lowering the limit drops the updates that have already reached it") {
     queued q;
     slot const old = q.add(1);
     for (int i = 0; i < 6; ++i) REQUIRE(q.fill(8).size() == 1);
@@ -130,15 +130,15 @@ TEST_CASE("when the limit sinks, what was told that often already is forgotten")
     CHECK(q.queue.empty());
 }
 
-TEST_CASE("any row can be taken out, at the head, in the middle and at the end") {
-    for (std::size_t gone = 0; gone < 4; ++gone) {
+TEST_CASE("a row can be removed from the head, middle or tail of the queue") {
+    for (std::size_t removed = 0; removed < 4; ++removed) {
         queued q;
         std::vector<slot> rows;
         for (std::uint64_t i = 1; i <= 4; ++i) rows.push_back(q.add(i));
-        q.queue.remove(q.table, rows[gone]);
+        q.queue.remove(q.table, rows[removed]);
         CHECK(q.queue.size() == 3);
         REQUIRE(q.queue.check_invariants(q.table) == 0);
-        q.queue.remove(q.table, rows[gone]); // a second time changes nothing
+        q.queue.remove(q.table, rows[removed]); // a second time changes nothing
         CHECK(q.queue.size() == 3);
         CHECK(q.fill(1).size() == 3);
         CHECK(q.queue.empty());
@@ -146,7 +146,7 @@ TEST_CASE("any row can be taken out, at the head, in the middle and at the end")
     }
 }
 
-TEST_CASE("the queue's own check notices broken links, sizes and lists") {
+TEST_CASE("the invariant check detects broken links, wrong sizes and misplaced rows") {
     queued q;
     slot const a = q.add(1), b = q.add(2);
     REQUIRE(q.queue.check_invariants(q.table) == 0);
