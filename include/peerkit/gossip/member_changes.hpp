@@ -85,7 +85,7 @@ private:
     };
 
     options options_;
-    membership::plain_vector<entry> entries_; ///< by id
+    membership::detail::plain_vector<entry> entries_; ///< by id
     time_point first_{};
     time_point last_{};
 };

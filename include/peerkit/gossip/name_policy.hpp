@@ -51,7 +51,7 @@ public:
                                                      membership::slot except) const noexcept;
 
 private:
-    membership::slot_index index_;
+    membership::detail::slot_index index_;
 };
 
 } // namespace detail

@@ -131,9 +131,9 @@ private:
     void commit(action_kind kind, ip_endpoint const& to, stream_id stream, std::size_t size);
     [[gnu::noinline]] PEERKIT_DECL void grow(std::size_t needed);
 
-    membership::plain_vector<entry> entries_;
-    membership::plain_vector<event> events_;
-    membership::plain_vector<delivery> deliveries_;
+    membership::detail::plain_vector<entry> entries_;
+    membership::detail::plain_vector<event> events_;
+    membership::detail::plain_vector<delivery> deliveries_;
     std::unique_ptr<std::byte[]> arena_;
     std::size_t capacity_ = 0;
     std::size_t used_ = 0;

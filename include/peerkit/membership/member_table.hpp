@@ -323,8 +323,8 @@ private:
     std::uint64_t hash_key_;
     std::array<std::uint32_t, 16> likeness_keys_{};
     shared_records* shared_;
-    plain_vector<std::unique_ptr<block>> blocks_;
-    plain_vector<std::uint32_t> index_; ///< a slot, and above `slot_mask` as many bits of the key's hash
+    detail::plain_vector<std::unique_ptr<block>> blocks_;
+    detail::plain_vector<std::uint32_t> index_; ///< a slot, and above `slot_mask` as many bits of the key's hash
     std::array<std::size_t, 4> counts_{};
     std::size_t size_ = 0;
     std::size_t several_ = 0;

@@ -92,7 +92,7 @@ private:
         return word;
     }
 
-    hash_index<record> records_;
+    detail::hash_index<record> records_;
 };
 
 } // namespace membership

@@ -177,7 +177,7 @@ private:
     PEERKIT_DECL void refresh() noexcept;
 
     std::size_t max_;
-    plain_vector<suspicion> running_;
+    detail::plain_vector<suspicion> running_;
     time_point next_ = never;
 };
 

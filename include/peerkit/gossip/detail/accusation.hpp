@@ -103,7 +103,7 @@ public:
     PEERKIT_DECL void clear() noexcept;
 
 private:
-    membership::plain_vector<accusation> running_;
+    membership::detail::plain_vector<accusation> running_;
 };
 
 } // namespace gossip

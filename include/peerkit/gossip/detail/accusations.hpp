@@ -98,10 +98,10 @@ private:
     };
 
     accusation_list list_;
-    membership::plain_vector<first_look> first_looks_; ///< at most one for each suspicion
-    time_point next_ = never;                          ///< when an accusation is due
-    token_bucket looks_;                               ///< last pings
-    std::uint64_t look_secret_ = 0;                    ///< drawn with the first of them
+    membership::detail::plain_vector<first_look> first_looks_; ///< at most one for each suspicion
+    time_point next_ = never;                                  ///< when an accusation is due
+    token_bucket looks_;                                       ///< last pings
+    std::uint64_t look_secret_ = 0;                            ///< drawn with the first of them
 };
 
 } // namespace gossip

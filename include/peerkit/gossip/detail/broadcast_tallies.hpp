@@ -57,7 +57,7 @@ private:
     std::uint64_t session_ = 0;
     std::uint64_t before_session_ = 0; ///< sequences go on when a run changes its session
     std::uint64_t last_ = 0;
-    membership::plain_vector<receiver> receivers_; ///< by row; rows beyond its end have the defaults
+    membership::detail::plain_vector<receiver> receivers_; ///< by row; rows beyond its end have the defaults
 };
 
 } // namespace gossip

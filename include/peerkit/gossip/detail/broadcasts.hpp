@@ -204,8 +204,8 @@ private:
     std::uint64_t order_version_ = 0; ///< of the members, when `next_in_order_` was found
     wire::broadcast_range offered_{}; ///< the last one of the latest offer
 
-    membership::plain_vector<fetch_job> fetching_;
-    membership::plain_vector<missing> missing_; ///< at most `most_missing`
+    membership::detail::plain_vector<fetch_job> fetching_;
+    membership::detail::plain_vector<missing> missing_; ///< at most `most_missing`
     std::size_t missing_at_ = 0;
     std::array<reported_old, 32> reported_old_{};
     std::size_t reported_old_at_ = 0;

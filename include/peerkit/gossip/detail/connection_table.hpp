@@ -27,8 +27,8 @@ class connection_table : detail::part_names {
 public:
     connection_table() { streams_.reserve(32); }
 
-    [[nodiscard]] membership::plain_vector<stream_state>& all() noexcept { return streams_; }
-    [[nodiscard]] membership::plain_vector<stream_state> const& all() const noexcept { return streams_; }
+    [[nodiscard]] membership::detail::plain_vector<stream_state>& all() noexcept { return streams_; }
+    [[nodiscard]] membership::detail::plain_vector<stream_state> const& all() const noexcept { return streams_; }
     [[nodiscard]] PEERKIT_DECL stream_state* find(stream_id id) noexcept;
     /// The newest working shared connection with a member, preferring a direct one to a relayed one; or null.
     [[nodiscard]] PEERKIT_DECL stream_state* shared_with(short_id partner) noexcept;
@@ -78,7 +78,7 @@ private:
         return static_cast<std::size_t>(std::ranges::count_if(streams_, &stream_state::is_persistent));
     }
 
-    membership::plain_vector<stream_state> streams_;
+    membership::detail::plain_vector<stream_state> streams_;
     std::uint32_t last_id_ = 0;
     time_point next_ = never;
 };

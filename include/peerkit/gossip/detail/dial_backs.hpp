@@ -59,7 +59,7 @@ private:
         short_id member_key{};
         time_point until{};
     };
-    using notes = membership::plain_vector<note>;
+    using notes = membership::detail::plain_vector<note>;
 
     PEERKIT_DECL static void add(notes& to, note const& one, time_point now);
     [[nodiscard]] PEERKIT_DECL static bool has(notes const& all, short_id key, time_point now) noexcept;
@@ -67,7 +67,7 @@ private:
     /// Dials a member, or a relay for it, unless that is under way.
     PEERKIT_DECL void dial(engine_context& node, slot at, short_id target);
 
-    membership::plain_vector<attempt> attempts_;
+    membership::detail::plain_vector<attempt> attempts_;
     shared_bucket dials_{100, 200}; ///< that members ask for
     notes awaiting_;                ///< members that wait for a stream of this node
     notes connected_; ///< members with which a connection was arranged a moment ago; their questions are repetitions

@@ -59,7 +59,7 @@ private:
 
     [[nodiscard]] PEERKIT_DECL place* find(ip_endpoint const& where) const noexcept;
 
-    membership::plain_vector<place> places_;
+    membership::detail::plain_vector<place> places_;
 };
 
 } // namespace gossip

@@ -48,10 +48,10 @@
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/contact_log.hpp>
-#include <peerkit/membership/detail/known_sources.hpp>
-#include <peerkit/membership/detail/place_index.hpp>
+#include <peerkit/membership/detail/endpoint_index.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/slot_index.hpp>
+#include <peerkit/membership/detail/source_cache.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/membership/shared_records.hpp>
@@ -510,7 +510,7 @@ protected:
     membership::suspicion_set suspicions_;
     gossip::ring ring_;
     membership::contact_log contacts_;
-    membership::known_sources sources_known_;
+    membership::detail::source_cache sources_known_;
     path_selector paths_;
     late_frames late_frames_;
     pair_keys pairs_;
@@ -528,13 +528,13 @@ protected:
     gossip::counters counters_;
     gossip::journal journal_;
     access_lists access_;
-    membership::plain_vector<std::uint32_t> keys_in_use_; ///< see `depend_on_key`
+    membership::detail::plain_vector<std::uint32_t> keys_in_use_; ///< see `depend_on_key`
     struct heir {
         node_id id, former;
     };
-    membership::plain_vector<heir> heirs_; ///< nodes that take the place of a revoked one
-    detail::name_index names_;             ///< empty where names need not be unique
-    membership::place_index places_;
+    membership::detail::plain_vector<heir> heirs_; ///< nodes that take the place of a revoked one
+    detail::name_index names_;                     ///< empty where names need not be unique
+    membership::detail::endpoint_index places_;
     evidence evidence_;                                             ///< of the state that is being left
     std::array<std::pair<short_id, std::uint64_t>, 8> conflicts_{}; ///< subjects and versions reported lately
     std::size_t conflict_at_ = 0;

@@ -50,7 +50,7 @@ public:
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
 
 private:
-    membership::plain_vector<journal_entry> entries_;
+    membership::detail::plain_vector<journal_entry> entries_;
     std::size_t next_ = 0; ///< the oldest, once the ring is full
 };
 

@@ -34,7 +34,7 @@ private:
         bool hidden = false;
     };
 
-    membership::plain_vector<relay> relays_;
+    membership::detail::plain_vector<relay> relays_;
 };
 
 } // namespace gossip

@@ -52,7 +52,7 @@ private:
     [[nodiscard]] PEERKIT_DECL std::size_t place(short_id sender) const noexcept;
     PEERKIT_DECL static void restart(window& one, std::uint64_t session, std::uint64_t counter) noexcept;
 
-    membership::plain_vector<window> windows_; ///< sorted by sender
+    membership::detail::plain_vector<window> windows_; ///< sorted by sender
 };
 
 } // namespace gossip

@@ -136,10 +136,10 @@ private:
     /// Pings the addresses that a member announces, and the one at which a relay sees it.
     PEERKIT_DECL static void ping_addresses(engine_context& node, slot at, ip_endpoint const& seen_at);
 
-    membership::plain_vector<path> paths_;  ///< sorted by slot
-    membership::plain_vector<slot> timed_;  ///< members with a check or a search to come
-    membership::plain_vector<slot> ticked_; ///< the same while `tick` runs
-    shared_bucket invitations_{100, 200};   ///< `ping_me` messages that are followed
+    membership::detail::plain_vector<path> paths_;  ///< sorted by slot
+    membership::detail::plain_vector<slot> timed_;  ///< members with a check or a search to come
+    membership::detail::plain_vector<slot> ticked_; ///< the same while `tick` runs
+    shared_bucket invitations_{100, 200};           ///< `ping_me` messages that are followed
     time_point last_cut_off_{};
 };
 

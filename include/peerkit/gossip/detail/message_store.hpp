@@ -188,9 +188,9 @@ private:
     short_id self_;
     std::unique_ptr<std::byte[]> arena_;
     std::size_t capacity_ = 0;
-    std::uint32_t used_ = 0;                  ///< bytes up to the end of the last entry
-    membership::plain_vector<entry> entries_; ///< in the order they came in, which is that of their bytes
-    std::size_t first_ = 0;                   ///< those before are forgotten
+    std::uint32_t used_ = 0;                          ///< bytes up to the end of the last entry
+    membership::detail::plain_vector<entry> entries_; ///< in the order they came in, which is that of their bytes
+    std::size_t first_ = 0;                           ///< those before are forgotten
     std::uint64_t dropped_ = 0;
 };
 

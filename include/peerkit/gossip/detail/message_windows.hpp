@@ -75,7 +75,7 @@ private:
     std::uint64_t highest_ = 0;
     std::uint64_t first_counted_ = none; ///< the lowest sequence that is known to be meant for this run
     std::uint64_t lost_ = 0;
-    membership::plain_vector<gap> gaps_; ///< ascending, and so the oldest first
+    membership::detail::plain_vector<gap> gaps_; ///< ascending, and so the oldest first
 };
 
 /// One window for each origin, at most `capacity`. If there is no room for another origin, the one that was silent for
@@ -150,7 +150,7 @@ private:
     duration keep_;
     std::uint32_t rate_;
     std::uint32_t burst_;
-    membership::plain_vector<entry> entries_;
+    membership::detail::plain_vector<entry> entries_;
     time_point oldest_gap_ = never;
 };
 

@@ -54,7 +54,7 @@ public:
 
 private:
     time_point empty_at_{}; ///< when the backlog is zero
-    membership::plain_vector<wire::record_key> latest_;
+    membership::detail::plain_vector<wire::record_key> latest_;
 };
 
 } // namespace gossip

@@ -63,7 +63,7 @@ private:
     std::uint64_t low_;
     std::uint64_t end_;
     std::vector<value> values_; ///< as many as a power of two; those outside of `low_` to `end_` are 0
-    membership::plain_vector<left> behind_;
+    membership::detail::plain_vector<left> behind_;
 };
 
 } // namespace gossip

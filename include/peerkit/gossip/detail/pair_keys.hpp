@@ -42,7 +42,7 @@ private:
     /// Aligned, so that each key lies in one cache line and `expect` loads all of it.
     struct alignas(sizeof(crypto::pair_key)) block : std::array<crypto::pair_key, rows> {};
 
-    membership::plain_vector<std::unique_ptr<block>> blocks_;
+    membership::detail::plain_vector<std::unique_ptr<block>> blocks_;
 };
 
 /// Overwrites a secret, also where the compiler sees that nobody reads it any more.

@@ -88,7 +88,7 @@ public:
 
 private:
     std::size_t most_relays_;
-    membership::plain_vector<running_probe> running_;
+    membership::detail::plain_vector<running_probe> running_;
     time_point next_ = never;
 };
 

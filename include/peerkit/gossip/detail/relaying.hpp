@@ -97,7 +97,7 @@ private:
     relay_limits limits_;
     bool willing_ = false;
     std::unordered_map<short_id, budgets> budgets_;
-    membership::plain_vector<leg> legs_;
+    membership::detail::plain_vector<leg> legs_;
     std::size_t waiting_ = 0; ///< bytes on all legs
     std::size_t turn_ = 0;    ///< the leg that gets the budget of its sender first
 };

@@ -194,7 +194,7 @@ private:
 
     std::size_t capacity_;
     std::size_t count_ = 0;
-    membership::plain_vector<pending_request> entries_;
+    membership::detail::plain_vector<pending_request> entries_;
     std::vector<std::uint16_t> free_;
     std::unordered_map<short_id, request_route> routes_;
     time_point next_ = never;

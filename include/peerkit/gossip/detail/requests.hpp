@@ -120,8 +120,8 @@ private:
                           byte_view payload);
 
     request_table pending_;
-    std::uint64_t first_ids_ = 0;              ///< counts members that were sent requests
-    membership::plain_vector<short_id> ready_; ///< members with something in `request_route::ready`
+    std::uint64_t first_ids_ = 0;                      ///< counts members that were sent requests
+    membership::detail::plain_vector<short_id> ready_; ///< members with something in `request_route::ready`
     time_point ready_since_{};
     std::vector<std::uint16_t> over_stream_; ///< while `send_ready` runs
 };

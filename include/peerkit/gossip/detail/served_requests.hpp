@@ -148,7 +148,7 @@ private:
 
     std::size_t capacity_;
     std::size_t max_bytes_;
-    membership::plain_vector<served_request> entries_;
+    membership::detail::plain_vector<served_request> entries_;
     std::vector<std::uint16_t> free_;
     std::unordered_map<short_id, request_source> sources_;
     std::size_t held_ = 0;                                 ///< requests that must be remembered

@@ -117,7 +117,7 @@ private:
                                                         wire::packet_writer& packet);
 
     served_requests served_;
-    membership::plain_vector<short_id> ready_; ///< members with something in `request_source::ready`
+    membership::detail::plain_vector<short_id> ready_; ///< members with something in `request_source::ready`
     time_point ready_since_{};
     time_point backlog_until_ = time_point::min();
     duration slept_{};

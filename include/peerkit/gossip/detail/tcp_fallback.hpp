@@ -77,8 +77,8 @@ private:
     PEERKIT_DECL void add(engine_context& node, stream_state& s, time_point usable_at);
     PEERKIT_DECL void maintain(engine_context& node, short_id relay);
 
-    membership::plain_vector<tunnel> tunnels_;
-    membership::plain_vector<tcp_only_member> tcp_only_;
+    membership::detail::plain_vector<tunnel> tunnels_;
+    membership::detail::plain_vector<tcp_only_member> tcp_only_;
     bool is_udp_blocked_ = false;
     bool is_testing_udp_ = false;
     std::uint64_t expected_datagrams_ = 0; ///< `counters::datagrams_accepted` for as long as UDP stays blocked

@@ -81,7 +81,7 @@ private:
     [[nodiscard]] PEERKIT_DECL std::size_t confirming(engine_context const& node) const noexcept;
     PEERKIT_DECL void write_leave(engine_context& node, wire::packet_writer& packet);
 
-    membership::transmit_queue<48, 6> queue_;
+    membership::detail::transmit_queue<48, 6> queue_;
     newcomers newcomers_;
     unsigned turn_ = 0;
     time_point next_ = never;
@@ -89,9 +89,10 @@ private:
     time_point last_death_{};
     farewell farewell_;
     time_point leave_by_ = never;
-    time_point began_{};                       ///< to leave
-    std::size_t left_before_ = 0;              ///< members that had left when this node began to leave
-    membership::plain_vector<short_id> ended_; ///< members whose programs have ended since this node began to leave
+    time_point began_{};          ///< to leave
+    std::size_t left_before_ = 0; ///< members that had left when this node began to leave
+    membership::detail::plain_vector<short_id>
+        ended_; ///< members whose programs have ended since this node began to leave
 };
 
 } // namespace gossip

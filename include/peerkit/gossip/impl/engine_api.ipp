@@ -221,7 +221,7 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
 
 PEERKIT_DECL std::vector<node_id> engine_core::probing_order() const {
     if (traits_.detector.watch != watching::ring) return {};
-    membership::plain_vector<std::pair<std::uint64_t, slot>> places;
+    membership::detail::plain_vector<std::pair<std::uint64_t, slot>> places;
     table_.for_each([&](slot at, member const& row) {
         if (row.state == member_state::alive) places.push_back({ring_.place(row.key), at});
     });

@@ -303,7 +303,8 @@ PEERKIT_DECL probe_plan engine_context::plan_for(slot subject) const noexcept {
 }
 
 PEERKIT_DECL unsigned engine_context::transmit_limit() const noexcept {
-    return std::min(membership::max_transmits, numbers().retransmit_factor * membership::decades(table_.reachable()));
+    return std::min(membership::detail::max_transmits,
+                    numbers().retransmit_factor * membership::decades(table_.reachable()));
 }
 
 PEERKIT_DECL bool engine_context::write_update(slot at, wire::packet_writer& packet) const {

@@ -59,7 +59,7 @@ PEERKIT_DECL void engine_core::displace(slot comer, origin const& from) {
     };
     if (itself) displaced(places_.displaced_by(table_, comer), comer);
     if (!itself && paths_.addresses().is_self(table_[comer].record().first_endpoint()) &&
-        membership::covers(table_[self_].record(), table_[comer].record()) &&
+        membership::detail::covers(table_[self_].record(), table_[comer].record()) &&
         places_.displaced_by(table_, self_) == comer)
         displaced(comer, self_);
 }

@@ -289,7 +289,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     byte_view const run = row.record().run_key(); // the record that registries get has none
     bool const restarted = !run.empty() && !record.run_key().empty() && !equal(run, record.run_key());
     remember(at);
-    if (changed && !paths_.return_paths().empty() && !membership::covers(record, row.record()))
+    if (changed && !paths_.return_paths().empty() && !membership::detail::covers(record, row.record()))
         paths_.return_paths().forget(row, at);
     suspicions_.stop(table_, at);
     bool const moved = replace(at, record);

@@ -175,7 +175,8 @@ PEERKIT_DECL bool entries::protect_own(engine_context& node, wire::entry_view co
 PEERKIT_DECL bool entries::make_room(engine_context& node, slot owner, std::size_t bytes) noexcept {
     slot const self = node.self_row();
     if (store_.fits(bytes, self)) return true;
-    slot const victim = membership::entry_eviction{node.table(), store_, self, node.rng()}.victim_for(owner, bytes);
+    slot const victim =
+        membership::detail::entry_eviction{node.table(), store_, self, node.rng()}.victim_for(owner, bytes);
     if (victim == no_slot) return false;
     // The map of a dead member goes as a whole, as it would with its tombstone. A live one loses what it put first.
     if (node.table()[victim].state >= member_state::dead) forget(node, victim);

@@ -11,13 +11,14 @@ namespace gossip {
 namespace detail {
 
 PEERKIT_DECL void name_index::note(membership::slot at, std::string_view name) {
-    (void)index_.note(at, membership::slot_index::hash_of(as_bytes(name)));
+    (void)index_.note(at, membership::detail::slot_index::hash_of(as_bytes(name)));
 }
 
 PEERKIT_DECL membership::slot name_index::find(membership::member_table const& table, std::string_view name,
                                                membership::slot except) const noexcept {
     using namespace membership;
-    for (slot at = index_.first(slot_index::hash_of(as_bytes(name))); at != no_slot; at = index_.next(at)) {
+    for (slot at = index_.first(membership::detail::slot_index::hash_of(as_bytes(name))); at != no_slot;
+         at = index_.next(at)) {
         member const& row = table[at];
         if (at != except && row.used && row.state <= member_state::suspect && row.record().name() == name) return at;
     }

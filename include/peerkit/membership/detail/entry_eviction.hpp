@@ -13,7 +13,7 @@
 #include <cstddef>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace membership {
+namespace membership::detail {
 
 /// Sampled eviction: picks the member whose entries make way when the entry store reaches its memory limit.
 ///
@@ -67,7 +67,7 @@ private:
     slot first_;
 };
 
-} // namespace membership
+} // namespace membership::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -206,14 +206,14 @@ private:
     PEERKIT_DECL void release(id at) noexcept;
 
     std::size_t max_bytes_;
-    plain_vector<row> rows_;
+    detail::plain_vector<row> rows_;
     slot_column<std::uint32_t> column_; ///< by slot: 1 + index in `owners_`
-    plain_vector<owner_row> owners_;
+    detail::plain_vector<owner_row> owners_;
     std::vector<std::uint32_t> free_owners_;
     id free_ = none;
     std::size_t size_ = 0;
     std::size_t bytes_ = 0;
-    transmit_queue<16, 4> news_;
+    detail::transmit_queue<16, 4> news_;
     std::uint64_t evicted_ = 0; ///< entries dropped for newer ones of an owner over its caps
     std::vector<std::uint32_t> marks_;
 };

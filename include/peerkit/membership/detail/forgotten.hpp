@@ -33,7 +33,7 @@ private:
     };
     [[nodiscard]] PEERKIT_DECL static std::size_t place_of(short_id key) noexcept;
 
-    plain_vector<entry> held_;
+    detail::plain_vector<entry> held_;
 };
 
 } // namespace membership

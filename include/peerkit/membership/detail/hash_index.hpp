@@ -11,7 +11,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace membership {
+namespace membership::detail {
 
 /// Open addressing with linear probing, at a load factor of at most 3/4. It stores no keys: the caller compares the
 /// values that it finds, and must use a keyed hash if peers choose them. Allocates only when it grows.
@@ -91,7 +91,7 @@ private:
     std::size_t size_ = 0;
 };
 
-} // namespace membership
+} // namespace membership::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -12,7 +12,7 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace membership {
+namespace membership::detail {
 
 /// The subset of `std::vector` that the engine's private lists need. Each instantiation generates about ten functions
 /// instead of about a hundred. It grows by doubling, and a failed allocation changes nothing. Like `std::vector`, it
@@ -134,7 +134,7 @@ private:
     std::size_t capacity_ = 0;
 };
 
-} // namespace membership
+} // namespace membership::detail
 PEERKIT_END_NAMESPACE
 
 #endif

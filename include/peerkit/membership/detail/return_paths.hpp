@@ -49,7 +49,7 @@ private:
         bool is_forbidden = false; ///< rejected by the dial rule
     };
 
-    plain_vector<path> paths_;
+    detail::plain_vector<path> paths_;
 };
 
 } // namespace membership

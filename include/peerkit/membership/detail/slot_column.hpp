@@ -43,7 +43,7 @@ public:
 private:
     static constexpr std::size_t block = 256;
 
-    plain_vector<T> values_;
+    detail::plain_vector<T> values_;
 };
 
 } // namespace membership

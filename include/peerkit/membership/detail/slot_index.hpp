@@ -14,7 +14,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace membership {
+namespace membership::detail {
 
 /// A chained hash table from hashes to slots, using about ten bytes per slot. Each slot has at most one hash. Hashes
 /// can collide, so the caller must compare the members themselves. Not thread safe.
@@ -99,7 +99,7 @@ private:
     std::vector<link> buckets_;         ///< chain heads; the size is zero or a power of two
 };
 
-} // namespace membership
+} // namespace membership::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -98,10 +98,10 @@ private:
 
     key_ranges ranges_;
     std::vector<std::uint32_t> sums_;
-    plain_vector<found> found_;
+    detail::plain_vector<found> found_;
     std::vector<slot> tell_;
     std::vector<slot> differing_;
-    plain_vector<wire::pulled> pull_;
+    detail::plain_vector<wire::pulled> pull_;
 };
 
 } // namespace membership

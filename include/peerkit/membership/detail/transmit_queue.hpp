@@ -12,7 +12,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace membership {
+namespace membership::detail {
 
 /// The cap on any retransmission limit. It must fit the seven bits of `member::transmits`.
 inline constexpr unsigned max_transmits = 96;
@@ -139,7 +139,7 @@ private:
     unsigned last_limit_ = 0;
 };
 
-} // namespace membership
+} // namespace membership::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -193,7 +193,7 @@ PEERKIT_DECL void member_table::unplace(slot at) noexcept {
 }
 
 PEERKIT_DECL void member_table::rehash(std::size_t slots) {
-    plain_vector<std::uint32_t> larger;
+    detail::plain_vector<std::uint32_t> larger;
     larger.fill_up(slots, no_slot);
     index_ = std::move(larger);
     for (slot at = 0; at < end_; ++at) {

@@ -135,8 +135,8 @@ private:
     std::vector<known_candidate> rows_;
     std::vector<note> notes_; ///< one for each row
     std::vector<row> free_;
-    membership::hash_index<row> by_id_;
-    membership::hash_index<row> by_place_;
+    membership::detail::hash_index<row> by_id_;
+    membership::detail::hash_index<row> by_place_;
     std::size_t used_ = 0;
     std::size_t strangers_ = 0;
 };

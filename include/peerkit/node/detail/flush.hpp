@@ -97,7 +97,7 @@ private:
     time_point started_;
     wire::flush_question header_{.lowest_version = ~std::uint64_t{0}};
     std::vector<std::vector<std::byte>> entries_;
-    membership::plain_vector<std::pair<std::uint64_t, time_point>> broadcasts_; ///< sequence number, send time
+    membership::detail::plain_vector<std::pair<std::uint64_t, time_point>> broadcasts_; ///< sequence number, send time
     /// Broadcasts sent before the node learnt that its clock is behind its previous session. Nobody can confirm them.
     std::size_t stale_broadcasts_ = 0;
     std::map<node_id, peer_state> peers_;

@@ -39,7 +39,7 @@ PEERKIT_DECL std::vector<flush::request> flush::step(gossip::engine_core const& 
     std::size_t const needed = std::clamp<std::size_t>(alive, 1, quorum);
     auto const elapsed_seconds = static_cast<std::size_t>((now - started_) / std::chrono::seconds{1});
     std::vector<request> requests;
-    membership::plain_vector<progress> confirmed; // best first
+    membership::detail::plain_vector<progress> confirmed; // best first
     for (std::size_t i = 0; i < members.size() && i < quorum + elapsed_seconds; ++i) {
         peer_state& member = peers_[members[i]];
         std::size_t rank = 0;

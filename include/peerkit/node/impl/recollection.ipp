@@ -15,7 +15,7 @@ PEERKIT_DECL recollection::recollection(std::size_t most, std::vector<remembered
 
 PEERKIT_DECL void recollection::refresh(gossip::engine_core const& engine, candidate_book const& book, time_point now,
                                         std::int64_t clock_ms) {
-    membership::hash_index<std::uint32_t> places; // by short id
+    membership::detail::hash_index<std::uint32_t> places; // by short id
     for (std::uint32_t i = 0; i < peers_.size(); ++i) {
         auto const key = wire::record_view::peek(peers_[i].record);
         if (key) places.insert(static_cast<std::uint64_t>(key->subject), i);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of membership::entry_eviction: the order in which entries are dropped.
+// Tests of membership::detail::entry_eviction: the order in which entries are dropped.
 #include <peerkit/membership/detail/entry_eviction.hpp>
 
 #include <doctest/doctest.h>
@@ -15,6 +15,7 @@
 
 using namespace peerkit;
 using namespace peerkit::membership;
+using membership::detail::entry_eviction;
 using tests::bytes;
 using tests::puppet;
 

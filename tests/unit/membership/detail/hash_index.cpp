@@ -13,7 +13,7 @@
 #include <vector>
 
 using row = std::uint32_t;
-using row_index = peerkit::membership::hash_index<row>;
+using row_index = peerkit::membership::detail::hash_index<row>;
 
 namespace {
 

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-using peerkit::membership::plain_vector;
+using peerkit::membership::detail::plain_vector;
 
 TEST_CASE("a plain vector matches a std::vector under random operations") {
     std::mt19937 random{7};

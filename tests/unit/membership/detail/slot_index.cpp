@@ -13,7 +13,7 @@
 using namespace peerkit;
 using membership::no_slot;
 using membership::slot;
-using membership::slot_index;
+using membership::detail::slot_index;
 
 namespace {
 

@@ -13,6 +13,8 @@
 
 using namespace peerkit;
 using namespace peerkit::membership;
+using membership::detail::max_transmits;
+using membership::detail::transmit_queue;
 
 namespace {
 

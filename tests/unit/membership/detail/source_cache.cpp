@@ -1,13 +1,13 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of the cache of members' source addresses.
-#include <peerkit/membership/detail/known_sources.hpp>
+#include <peerkit/membership/detail/source_cache.hpp>
 
 #include <doctest/doctest.h>
 
 #include <cstdint>
 
 using namespace peerkit;
-using membership::known_sources;
+using membership::detail::source_cache;
 
 namespace {
 
@@ -16,7 +16,7 @@ ip_endpoint const home{ip_address::v4(10, 0, 0, 1), 9100};
 } // namespace
 
 TEST_CASE("the source cache returns the latest address index stored for a member") {
-    known_sources cache{7};
+    source_cache cache{7};
     CHECK_FALSE(cache.find(3, home, 5));
     cache.note(3, home, 5, 2);
     CHECK(cache.find(3, home, 5) == std::uint8_t{2});
@@ -25,7 +25,7 @@ TEST_CASE("the source cache returns the latest address index stored for a member
 }
 
 TEST_CASE("the source cache misses for another member, endpoint or incarnation") {
-    known_sources cache{7};
+    source_cache cache{7};
     cache.note(3, home, 5, 2);
     CHECK_FALSE(cache.find(4, home, 5));
     CHECK_FALSE(cache.find(3, home, 6));
@@ -40,7 +40,7 @@ TEST_CASE("the source cache misses for another member, endpoint or incarnation")
 }
 
 TEST_CASE("the source cache misses after a member is forgotten") {
-    known_sources cache{7};
+    source_cache cache{7};
     cache.note(3, home, 5, 2);
     cache.forget(3);
     CHECK_FALSE(cache.find(3, home, 5));

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Caches the announced address that each member last sent from.
-#ifndef PEERKIT_MEMBERSHIP_DETAIL_KNOWN_SOURCES_HPP
-#define PEERKIT_MEMBERSHIP_DETAIL_KNOWN_SOURCES_HPP
+#ifndef PEERKIT_MEMBERSHIP_DETAIL_SOURCE_CACHE_HPP
+#define PEERKIT_MEMBERSHIP_DETAIL_SOURCE_CACHE_HPP
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/detail/word_hash.hpp>
@@ -17,14 +17,14 @@
 #include <optional>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace membership {
+namespace membership::detail {
 
 /// Saves parsing a member's record for every datagram, since most pings have the same source and incarnation as the
 /// previous one. Each slot takes four bytes: a keyed hash of both, and the index of that address in the record.
-class known_sources {
+class source_cache {
 public:
     /// @param hash_key a secret, so that peers cannot craft collisions
-    explicit constexpr known_sources(std::uint64_t hash_key) noexcept : key_{word_hash::mixed(hash_key) | 1U} {}
+    explicit constexpr source_cache(std::uint64_t hash_key) noexcept : key_{word_hash::mixed(hash_key) | 1U} {}
 
     /// Returns the index of `source` among the member's announced addresses, or nothing on a cache miss.
     [[nodiscard]] std::optional<std::uint8_t> find(slot at, ip_endpoint const& source,
@@ -59,7 +59,7 @@ private:
     slot_column<std::uint32_t> entries_;
 };
 
-} // namespace membership
+} // namespace membership::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -1,7 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Looks up members by endpoint.
-#ifndef PEERKIT_MEMBERSHIP_DETAIL_PLACE_INDEX_HPP
-#define PEERKIT_MEMBERSHIP_DETAIL_PLACE_INDEX_HPP
+#ifndef PEERKIT_MEMBERSHIP_DETAIL_ENDPOINT_INDEX_HPP
+#define PEERKIT_MEMBERSHIP_DETAIL_ENDPOINT_INDEX_HPP
 
 #include <peerkit/core/description.hpp>
 #include <peerkit/core/endpoint.hpp>
@@ -18,7 +18,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace membership {
+namespace membership::detail {
 
 /// Whether `newcomer` announces every endpoint that `existing` does. False if `existing` announces none.
 [[nodiscard]] inline bool covers(wire::record_view const& newcomer, wire::record_view const& existing) noexcept {
@@ -31,7 +31,7 @@ namespace membership {
 
 /// Indexes members by their first announced endpoint, to detect address reuse: a replaced container, or an IP address
 /// reassigned to another machine. Lookups return only live (alive or suspect) members. Not thread safe.
-class place_index {
+class endpoint_index {
 public:
     /// Indexes a row's new record. Returns true if the row was not indexed yet or its endpoint's hash has changed.
     bool note(slot at, wire::record_view const& record) { return index_.note(at, hash(record.first_endpoint())); }
@@ -62,7 +62,7 @@ public:
         }
         return at;
     }
-    /// Returns the member whose endpoints `newcomer` has all taken over. Returns `no_slot` if there is none or there are
+    /// Returns the member whose endpoints `newcomer` has all taken over. Returns `no_slot` if there are none or
     /// several: an endpoint that many members announce, such as a container bridge's, identifies none of them.
     [[nodiscard]] slot displaced_by(member_table const& table, slot newcomer) const noexcept {
         slot found = no_slot;
@@ -83,7 +83,7 @@ private:
     slot_index index_;
 };
 
-} // namespace membership
+} // namespace membership::detail
 PEERKIT_END_NAMESPACE
 
 #endif

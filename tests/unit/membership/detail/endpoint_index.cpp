@@ -1,6 +1,6 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of detecting that one member has taken over another's addresses.
-#include <peerkit/membership/detail/place_index.hpp>
+#include <peerkit/membership/detail/endpoint_index.hpp>
 
 #include <doctest/doctest.h>
 
@@ -14,6 +14,7 @@
 
 using namespace peerkit;
 using namespace peerkit::membership;
+using membership::detail::endpoint_index;
 
 namespace {
 
@@ -34,7 +35,7 @@ struct fixture {
     }
 
     member_table table{3000, 1};
-    place_index index;
+    endpoint_index index;
     std::vector<tests::bytes> records;
 };
 
