@@ -219,7 +219,7 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> respond(gossip::request_id to, byte_view payload, time_point now,
                                                     gossip::outbox& out);
     /// @copydoc gossip::engine_core::defer_confirmation
-    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(gossip::request_id id, time_point now);
+    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(gossip::request_id which, time_point now);
     /// @copydoc gossip::engine_core::decline
     [[nodiscard]] PEERKIT_DECL result<void> decline(gossip::request_id id, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::report_failure
