@@ -12,7 +12,7 @@
 #include <peerkit/crypto/frame.hpp>
 #include <peerkit/crypto/pairing.hpp>
 #include <peerkit/crypto/signed_record.hpp>
-#include <peerkit/gossip/detail/stream_session.hpp>
+#include <peerkit/gossip/detail/connections/stream_session.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/message.hpp>

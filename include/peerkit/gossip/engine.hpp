@@ -20,9 +20,9 @@
 #include <peerkit/gossip/announcement_handler.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
 #include <peerkit/gossip/counters.hpp>
-#include <peerkit/gossip/detail/answer_notes.hpp>
-#include <peerkit/gossip/detail/compressor.hpp>
+#include <peerkit/gossip/detail/connections/compressor.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
+#include <peerkit/gossip/detail/policy_recorder.hpp>
 #include <peerkit/gossip/detector.hpp>
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/gossip/policies.hpp>

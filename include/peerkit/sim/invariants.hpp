@@ -6,7 +6,7 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/ring.hpp>
+#include <peerkit/gossip/detail/detection/ring.hpp>
 #include <peerkit/gossip/engine_core.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/path.hpp>

@@ -12,7 +12,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/candidate.hpp>
 #include <peerkit/gossip/delivery.hpp>
-#include <peerkit/gossip/detail/stream_session.hpp>
+#include <peerkit/gossip/detail/connections/stream_session.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>

@@ -7,7 +7,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/send_window.hpp>
+#include <peerkit/gossip/detail/messaging/send_window.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -9,8 +9,8 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
-#include <peerkit/gossip/detail/stream_flow.hpp>
-#include <peerkit/gossip/detail/stream_session.hpp>
+#include <peerkit/gossip/detail/connections/stream_flow.hpp>
+#include <peerkit/gossip/detail/connections/stream_session.hpp>
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/membership/detail/address_book.hpp>

@@ -3,7 +3,7 @@
 #ifndef PEERKIT_NODE_IMPL_NODE_CORE_IPP
 #define PEERKIT_NODE_IMPL_NODE_CORE_IPP
 
-#include <peerkit/gossip/detail/answer_notes.hpp>
+#include <peerkit/gossip/detail/policy_recorder.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/gossip/output_digest.hpp>
 #include <peerkit/node/detail/recorded_values.hpp>

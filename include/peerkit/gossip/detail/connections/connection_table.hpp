@@ -1,0 +1,89 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// A node's TCP connections and their limits.
+#ifndef PEERKIT_GOSSIP_DETAIL_CONNECTIONS_CONNECTION_TABLE_HPP
+#define PEERKIT_GOSSIP_DETAIL_CONNECTIONS_CONNECTION_TABLE_HPP
+
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/endpoint.hpp>
+#include <peerkit/core/error.hpp>
+#include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/membership/detail/plain_vector.hpp>
+#include <peerkit/wire/record.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace gossip {
+
+class engine_context;
+
+/// Opens, finds and closes TCP connections, which the engine calls streams. Most serve one exchange or probe. A
+/// *shared* one stays open for requests in both directions. Adding or dropping one invalidates pointers to the others.
+class connection_table : detail::part_names {
+public:
+    connection_table() { streams_.reserve(32); }
+
+    [[nodiscard]] membership::detail::plain_vector<stream_state>& all() noexcept { return streams_; }
+    [[nodiscard]] membership::detail::plain_vector<stream_state> const& all() const noexcept { return streams_; }
+    [[nodiscard]] PEERKIT_DECL stream_state* find(stream_id id) noexcept;
+    /// The newest working shared connection with a member, preferring a direct one to a relayed one; or null.
+    [[nodiscard]] PEERKIT_DECL stream_state* shared_with(short_id partner) noexcept;
+    /// The connections that count towards `tunables::max_streams`. That excludes the pool of `max_connections`
+    /// persistent ones, and unauthenticated inbound ones, which have a limit of their own.
+    [[nodiscard]] PEERKIT_DECL std::size_t unpooled_count(engine_context const& node) const noexcept;
+
+    /// Adds a connection that expires after `timeout`. It counts as inbound until the caller sets its `use`.
+    PEERKIT_DECL stream_state& add(engine_context const& node, ip_endpoint const& where, duration timeout);
+    /// @par Errors `too_many_streams`
+    [[nodiscard]] PEERKIT_DECL result<stream_id> dial(engine_context& node, ip_endpoint const& where, purpose use,
+                                                      exchange_reason reason);
+    /// Dials the member's first address whose bit is not in `tried`. Returns 0 if there is none.
+    PEERKIT_DECL stream_id dial_member(engine_context& node, slot at, purpose use, std::uint16_t tried);
+    /// Whether a member may keep another inbound connection. A quarter of the slots is reserved for dialling, and one
+    /// member gets at most half of the rest.
+    [[nodiscard]] PEERKIT_DECL bool may_stay(engine_context const& node, short_id key) const noexcept;
+
+    /// Removes a connection, if it exists, and tells its users.
+    PEERKIT_DECL void drop(engine_context& node, stream_id id, std::optional<error> why, bool close);
+    /// Closes the least recently used idle connection. Returns false if there is none.
+    PEERKIT_DECL bool drop_idlest(engine_context& node);
+    /// Whether a persistent connection has unread bytes or unanswered requests.
+    [[nodiscard]] PEERKIT_DECL static bool is_busy(engine_context& node, stream_state const& s) noexcept;
+    /// Closes an idle connection if the pool is full. Returns false if all are busy.
+    [[nodiscard]] PEERKIT_DECL bool make_room(engine_context& node);
+
+    /// @name Marking connections to be closed on the next tick
+    /// @{
+    /// Those through a relay to `partner`, or to any member if that is zero.
+    PEERKIT_DECL void outdate_relayed(engine_context const& node, short_id relay, short_id partner) noexcept;
+    /// Pending dials that a new connection has made redundant.
+    PEERKIT_DECL void outdate_dials(engine_context const& node, short_id partner) noexcept;
+    /// Those to a member's previous session or address, which could otherwise look open for minutes.
+    PEERKIT_DECL void outdate_stale(engine_context const& node, wire::record_view const& before,
+                                    wire::record_view const& now) noexcept;
+    /// @}
+
+    /// The earliest timeout or pending progress report. `arm` recomputes it.
+    [[nodiscard]] time_point next() const noexcept { return next_; }
+    PEERKIT_DECL void arm(engine_context const& node) noexcept;
+    /// Extends all timeouts after a pause of this process.
+    PEERKIT_DECL void postpone(duration gap) noexcept;
+
+private:
+    [[nodiscard]] std::size_t persistent_count() const noexcept {
+        return static_cast<std::size_t>(std::ranges::count_if(streams_, &stream_state::is_persistent));
+    }
+
+    membership::detail::plain_vector<stream_state> streams_;
+    std::uint32_t last_id_ = 0;
+    time_point next_ = never;
+};
+
+} // namespace gossip
+PEERKIT_END_NAMESPACE
+
+#endif

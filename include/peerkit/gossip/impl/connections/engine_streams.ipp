@@ -1,0 +1,432 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// engine: streams: how they begin, what arrives over them, and how they end.
+#ifndef PEERKIT_GOSSIP_IMPL_CONNECTIONS_ENGINE_STREAMS_IPP
+#define PEERKIT_GOSSIP_IMPL_CONNECTIONS_ENGINE_STREAMS_IPP
+
+#include <peerkit/gossip/engine_core.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace gossip {
+
+/// Makes room for one more accepted stream. Nodes that have not proven anything yet compete with each other only: first
+/// with those at their own address (of IPv6: in their /64), then with all. The oldest of them yields.
+PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
+    auto const is_near = [&](ip_address const& other) {
+        byte_view const one = from.bytes(), two = other.bytes();
+        return one.size() == two.size() &&
+               equal(one.first(one.size() == 16 ? 8 : 4), two.first(one.size() == 16 ? 8 : 4));
+    };
+    stream_state const *oldest = nullptr, *oldest_near = nullptr;
+    std::size_t all = 0, all_near = 0;
+    auto const count = [](stream_state const& s, std::size_t& number, stream_state const*& first) {
+        ++number;
+        if (first == nullptr || s.id < first->id) first = &s;
+    };
+    for (stream_state const& s : connections_.all()) {
+        if (!s.unproven()) continue;
+        count(s, all, oldest);
+        if (is_near(s.where.address)) count(s, all_near, oldest_near);
+    }
+    // Programs of this host share one address, and could take all places whatever the limit.
+    bool const crowded = all_near >= unproven_per_source && !from.is_loopback();
+    if (!crowded && all < unproven_streams) return;
+    refuse(gossip_error::too_many_streams);
+    connections_.drop(*this, (crowded ? oldest_near : oldest)->id, std::nullopt, true);
+}
+
+/// Sends the next message of a handshake. False if the stream has ended.
+PEERKIT_DECL bool engine_core::write_handshake(stream_state& s) {
+    byte_span const buffer = out().room(wire::stream_prefix + detail::stream_session::most);
+    auto const size = s.session.write(as_owner(), buffer.subspan(wire::stream_prefix));
+    if (size)
+        send_sealed(s.id, buffer, *size);
+    else
+        connections_.drop(*this, s.id, size.error(), true);
+    return size.has_value();
+}
+
+PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message) {
+    stream_id const id = s.id;
+    bool const first = !s.session.began();
+    // The other side speaks before this node does, or sends more than any handshake has: that costs no decryption.
+    if ((first && s.use != purpose::serve) || message.size() > limits::datagram) {
+        refuse(gossip_error::stream_protocol);
+        return connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, "handshake"}, true);
+    }
+    auto const head = wire::envelope::decode(message);
+    auto const read = s.session.read(as_owner(), message);
+    if (!first) ++counters_.signatures_checked;
+    if (!read) {
+        if (first)
+            count_unopened(read.error(), message, {s.where.address, 0});
+        else
+            ++counters_.malformed;
+        if (read.error() == gossip_error::stream_unproven) refuse(gossip_error::stream_unproven);
+        return connections_.drop(*this, id, read.error(), true);
+    }
+    if (*read) return meet_peer(s, **read);
+    if (!may_work_for(contact_budget::handshake, *head, s.where))
+        return connections_.drop(*this, id, error{gossip_error::contact_over_budget, 0, "handshake"}, true);
+    (void)write_handshake(s);
+}
+
+/// The member that a stream was dialled for; zero if it was dialled for an address.
+PEERKIT_DECL short_id engine_core::dialled_for(stream_state const& s) noexcept {
+    probe const* const asked = s.use == purpose::probe ? probing_.find(s.nonce) : nullptr;
+    return asked != nullptr ? asked->subject_key() : s.partner;
+}
+
+/// The other side has proven which node it is.
+PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session::peer const& who) {
+    stream_id const id = s.id;
+    auto const end = [&](gossip_error why) {
+        refuse(why);
+        connections_.drop(*this, id, error{why, 0, "stream"}, true);
+    };
+    if (who.id == id_) {
+        refuse(gossip_error::from_self);
+        bool const itself = who.session == session_; // another node with this identity has another session
+        auto const why = itself ? contact_error::is_this_node : contact_error::identity_in_use;
+        return connections_.drop(*this, id, error{why}, true);
+    }
+    // The key may have been removed since the first message.
+    if (!serves(who.id) || !holds_key(s.session.key_id())) return end(gossip_error::not_admitted);
+    depend_on_key(s.session.key_id());
+    short_id const key = who.id.short_id();
+    slot const at = table_.find(key);
+    s.identity = who.id;
+    s.partner_session = who.session;
+    s.lasting = who.lasting;
+    s.reports = who.reports;
+    if (s.use == purpose::serve) {
+        unproven_.give_back(contact_budget::handshake, s.where.address, now());
+        if (s.partner != short_id{} && s.partner != key) return end(gossip_error::other_node_answers); // beyond a relay
+        if (!connections_.may_stay(*this, key) &&
+            !(connections_.drop_idlest(*this) && connections_.may_stay(*this, key)))
+            return end(gossip_error::too_many_streams);
+        stream_state& kept = *connections_.find(id); // it has moved if another one had to end
+        kept.partner = key;
+        kept.deadline = now() + numbers().stream_timeout;
+        connections_.arm(*this);
+        return;
+    }
+    short_id const meant = dialled_for(s);
+    if (meant != short_id{} && meant != key) {
+        // The member may be at another of its addresses. A node that is not known yet is contacted (`displace`).
+        stream_state const failed = std::move(s);
+        end(gossip_error::other_node_answers);
+        if (at == no_slot && !is_relayed(failed.where)) call(failed.where, no_slot);
+        return dial_elsewhere(failed);
+    }
+    s.partner = key;
+    // It has answered at its own address just now. A counter that was further ahead was forged.
+    if (at != no_slot) {
+        if (table_[at].window.session >= who.session &&
+            paths_.announced(*this, at, s.where).as == announced_as::endpoint)
+            follow_back(table_[at], who.session, who.counter, s.counter_before);
+        paths_.addresses().prove(table_[at], s.where);
+    }
+    if (write_handshake(s)) begin_stream(s);
+}
+
+/// A node that closes without an answer may not have the network key that the first message was sealed with. Where this
+/// node accepts another one, it dials once more. False if there is nothing to try.
+PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) {
+    if (!active() || !traits_.keys_streams || !refused.session.unanswered() || other_key() == refused.session.key_id())
+        return false;
+    auto const made = connections_.dial(*this, refused.where, refused.use, refused.reason);
+    if (!made) return false;
+    stream_state& next = *connections_.find(*made);
+    next.session.use_other_key();
+    next.partner = refused.partner;
+    next.beyond = refused.beyond;
+    next.tried = refused.tried;
+    next.nonce = refused.nonce;
+    if (refused.use == purpose::fetch) broadcasts_.redialled(refused.id, *made);
+    if (refused.use == purpose::request) requests_.redialled(refused.id, *made);
+    return true;
+}
+
+// ---- Frames ---------------------------------------------------------------------------------------------------------
+
+/// A dial failed: tries another address of the same member.
+PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
+    if (!active()) return;
+    if (failed.use == purpose::probe) {
+        if (probe* const p = probing_.find(failed.nonce)) {
+            if (!failed.session.began()) probing_.on_dial_refused(*p);
+            probing::dial(*this, *p);
+        }
+    }
+    if (failed.session.proven() || failed.tried == 0) return;
+    slot const at = table_.find(failed.partner);
+    bool const has_others = lives(at) && (table_[at].several || table_[at].elsewhere);
+    stream_id const next = has_others ? connections_.dial_member(*this, at, failed.use, failed.tried) : stream_id{};
+    if (failed.use == purpose::fetch) broadcasts_.redialled(failed.id, next);
+    if (failed.use != purpose::relay) return;
+    if (next != stream_id{})
+        connections_.find(next)->beyond = failed.beyond;
+    else
+        paths_.dial_backs().on_relay_refused(*this, failed.beyond);
+}
+
+PEERKIT_DECL result<void> engine_core::join(ip_endpoint const& where, time_point now, outbox& out) {
+    if (!active()) return fail(gossip_error::not_running, 0, "join");
+    enter(now, &out);
+    if (!paths_.may_contact(where)) {
+        refuse(gossip_error::ruled_out);
+        return fail(gossip_error::ruled_out, 0, "join");
+    }
+    if (auto const dialled = connections_.dial(*this, where, purpose::exchange, exchange_reason::join); !dialled)
+        return fail(dialled.error());
+    return {};
+}
+
+PEERKIT_DECL result<stream_id> engine_core::on_stream_accepted(ip_endpoint const& from, time_point now, outbox& out) {
+    if (!running()) return fail(gossip_error::not_running, 0, "stream");
+    enter(now, &out);
+    make_place(from.address);
+    return connections_.add(*this, from, std::min(handshake_time, numbers().stream_timeout)).id;
+}
+
+PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, outbox& out) {
+    if (!running()) return;
+    enter(now, &out);
+    repair_.on_connected();
+    stream_state* const s = connections_.find(id);
+    if (s == nullptr) return;
+    if (slot const at = table_.find(dialled_for(*s)); at != no_slot) s->counter_before = table_[at].window.highest;
+    (void)write_handshake(*s);
+}
+
+/// The member that was dialled has answered: sends what the stream is for.
+PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
+    bool used = true;
+    switch (s.use) {
+    case purpose::exchange: exchanges::begin(*this, s); break;
+    case purpose::request:
+        if (s.lasting) share(s);
+        used = requests_.on_stream_opened(*this, s);
+        used = paths_.dial_backs().on_opened(*this, s) || used;
+        break;
+    case purpose::relay: return pass_relay(s);
+    case purpose::tunnel: return paths_.tcp_fallback().on_dialled(*this, s);
+    case purpose::fetch: used = broadcasts_.on_stream_opened(*this, s); break;
+    case purpose::probe:
+        used = probing_.find(s.nonce) != nullptr;
+        if (!used) break;
+        send_frame(s, [&](wire::packet_writer& packet) {
+            packet.ping(s.nonce, incarnation_, ring_.epoch());
+            // Datagrams of this node may be refused, and with them its record.
+            (void)write_update(self_, packet);
+            updates_.fill(*this, packet);
+            broadcasts_.write_offer(*this, packet);
+            broadcasts_.tallies().write(*this, table_.find(s.partner), packet);
+            repair::write_question(*this, packet);
+        });
+        break;
+    case purpose::serve: break;
+    }
+    if (!used) connections_.drop(*this, s.id, std::nullopt, true);
+}
+
+PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, time_point now, outbox& out) {
+    if (!running()) return;
+    enter(now, &out);
+    check_keys();
+    stream_state* s = connections_.find(id);
+    if (s == nullptr) return relaying_.on_frame(*this, id, frame);
+    ++counters_.frames_received;
+    if (s->received + frame.size() > limits::stream_total) {
+        refuse(gossip_error::stream_too_large);
+        return connections_.drop(*this, id, error{gossip_error::stream_too_large, s->received + frame.size(), "stream"},
+                                 true);
+    }
+    if (!s->session.proven()) return read_handshake(*s, frame);
+    auto const opened = s->session.open(as_owner(), frame);
+    auto const packet = opened ? read_packet(*opened, limits::stream_frame) : fail(opened.error());
+    if (!packet) {
+        ++counters_.malformed;
+        return connections_.drop(*this, id, packet.error(), true);
+    }
+    depend_on_key(s->session.key_id());
+    if (slot const at = table_.find(s->partner); at != no_slot) contacts_.heard.note(at, now);
+    if (s->shared || s->is_tunnel) { // for as long as it is used
+        s->received = 0;
+        s->deadline = now + numbers().stream_timeout;
+    }
+    s->received += packet->bytes().size(); // what a compressed frame expands to is work, too
+    s->flow.on_read(detail::bytes_to_report(packet->bytes()));
+    allowance_ = frame.size() * 3;
+    reply answer;
+    bool done = false;
+    short_id const partner = s->partner;
+    std::uint32_t const newcomers = exchanges_.newcomers();
+    last_refusal_.reset();
+    byte_view datagram;
+    for_each_message(*packet, [&](wire::message const& m, bool as_dead) {
+        if (m.type == wire::message_type::tunnelled)
+            datagram = m.record;
+        else if (!done)
+            done = apply_stream_message(id, m, as_dead, answer);
+    });
+    s = connections_.find(id);
+    if (s == nullptr) return;
+    if (s->flow.paced()) connections_.arm(*this);
+    if (!datagram.empty()) return on_tunnelled(*s, datagram);
+    if (last_refusal_) s->refused = last_refusal_;
+    s->brought += exchanges_.newcomers() - newcomers;
+    // Two members that probe over a stream take turns until one of them has nothing to say.
+    if (answer.compared)
+        done = done || !answer_frame(*s, answer);
+    else if (s->use == purpose::probe)
+        done = true;
+    else if (!done && s->use == purpose::serve && !s->exchanging && !answer.empty())
+        (void)answer_frame(*s, answer);
+    if (done) {
+        if (s->exchanging) exchanges::finish(*this, *s);
+        connections_.drop(*this, id, std::nullopt, true);
+    }
+    if (answer.compared && answer.compared->whole) {
+        if (slot const with = table_.find(partner); with != no_slot) repair_.exchange_whole(*this, with);
+    }
+    updates_.arm(*this);
+}
+
+/// Answers a frame that asks something or compares. False if there is nothing to say.
+PEERKIT_DECL bool engine_core::answer_frame(stream_state& s, reply& answer) {
+    bool said = false;
+    send_frame(s, [&](wire::packet_writer& packet) {
+        for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
+        if (answer.accuse_sender) {
+            if (slot const at = table_.find(s.partner); at != no_slot) (void)write_update(at, packet);
+        }
+        for (std::size_t i = 0; i < answer.announce_count; ++i) write_member(answer.announces[i], packet);
+        if (!answer.empty()) updates_.fill(*this, packet);
+        if (answer.ack_count != 0) broadcasts_.write_offer(*this, packet);
+        if (answer.compared) {
+            origin const from{s.where, s.partner, true};
+            repair_.write_step(*this, answer, from, s.use != purpose::serve, packet);
+        }
+        said = !packet.empty();
+    });
+    return said;
+}
+
+/// True if the rest of the frame does not count. The stream is looked up for each message: the one before may have
+/// opened or ended others, and with that moved this one.
+PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message const& m, bool as_dead, reply& answer) {
+    stream_state* const found = connections_.find(id);
+    if (found == nullptr) return true;
+    stream_state& s = *found;
+    origin from{s.where, s.partner, true, s.exchanging || answer.compared, as_dead};
+    from.key_id = s.session.key_id();
+    auto const misplaced = [&](char const* what) {
+        refuse(gossip_error::stream_protocol);
+        connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, what}, true);
+        return true;
+    };
+    switch (m.type) {
+    case wire::message_type::exchange_begin:
+        return exchanges::on_begin(*this, m, s) ? false : misplaced("exchange_begin");
+    case wire::message_type::exchange_end: return exchanges_.on_end(*this, s) ? true : misplaced("exchange_end");
+    case wire::message_type::ack: on_ack(m, from, answer); return false;
+    case wire::message_type::announce: on_record(m.record, from, answer); return false;
+    case wire::message_type::progress: on_progress(s, m.nonce); return false;
+    case wire::message_type::arrived:
+        if (s.reports && !s.shared && sender_row(from) != no_slot) share(s);
+        serving_.on_arrived(*this, m.record, from, id);
+        return false;
+    case wire::message_type::request: return serving_.on_request(*this, m.record, from, id, answer);
+    case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return !s.shared;
+    case wire::message_type::connect: return on_connect(s, m.subject);
+    default: apply(m, from, answer); return false;
+    }
+}
+
+PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<error> why, time_point now, outbox& out) {
+    if (!running()) return;
+    enter(now, &out);
+    stream_state* const found = connections_.find(id);
+    if (found == nullptr) return relaying_.on_closed(*this, id);
+    stream_state const s = std::move(*found); // only its keys move; `drop_stream` reads the rest
+    if (dial_with_other_key(s)) return connections_.drop(*this, id, std::nullopt, false);
+    if (s.use == purpose::exchange) refuse(gossip_error::stream_refused);
+    connections_.drop(*this, id, why ? *why : error{gossip_error::stream_refused, 0, "stream"}, false);
+    dial_elsewhere(s);
+}
+
+PEERKIT_DECL void engine_core::tick_streams() {
+    for (std::size_t i = 0; i < connections_.all().size();) {
+        stream_state& s = connections_.all()[i];
+        if (s.flow.resume_at() <= now()) {
+            s.flow.on_resumed();
+            requests_.on_room(*this, s.partner);
+            serving_.on_room(*this, s.partner);
+        }
+        if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
+            if (!s.outdated) refuse(gossip_error::stream_timed_out);
+            connections_.drop(*this, s.id, std::nullopt, true);
+            i = 0;
+        } else if (s.flow.report_due() <= now()) {
+            on_report_overdue(s);
+        } else if (s.deadline > now()) {
+            ++i;
+        } else if (s.shared && connection_table::is_busy(*this, s)) {
+            s.deadline = now() + numbers().stream_timeout;
+        } else if (s.shared || s.is_tunnel) {
+            connections_.drop(*this, s.id, std::nullopt, true); // idle
+            i = 0;
+        } else {
+            stream_state const failed = std::move(s); // only its keys move; `drop_stream` reads the rest
+            if (failed.session.proven()) paths_.on_stall(now());
+            refuse(gossip_error::stream_timed_out);
+            connections_.drop(*this, failed.id, error{gossip_error::stream_timed_out, 0, "stream"}, true);
+            dial_elsewhere(failed);
+            i = 0;
+        }
+    }
+    connections_.arm(*this);
+}
+
+// ---- Connections that stay open for requests ------------------------------------------------------------------------
+
+PEERKIT_DECL void engine_core::share(stream_state& s) noexcept {
+    s.shared = true;
+    if (s.reports) s.flow.begin(numbers().stream_timeout / 5);
+}
+
+PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_read) {
+    s.flow.on_report(bytes_read, now());
+    s.stalled = s.stalled && s.flow.overdue();
+    requests_.on_room(*this, s.partner);
+    serving_.on_room(*this, s.partner);
+}
+
+PEERKIT_DECL void engine_core::report_progress() {
+    for (stream_state& s : connections_.all()) {
+        if (s.flow.owes_report()) send_frame(s, [](wire::packet_writer&) {});
+    }
+}
+
+/// Requests and answers take another connection, and this one stays for a while: its link may only be slow. Further
+/// connections would make that worse, so only one of each member counts as stalled.
+PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
+    s.flow.wait_until(now() + numbers().stream_timeout);
+    paths_.on_stall(now());
+    if (connections_.all().find_if(
+            [&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
+        return;
+    s.stalled = true;
+    if (is_relayed(s.where)) paths_.members().avoid(*this, table_.find(s.partner), relay_of(s.where));
+    if (s.shared) requests_.on_stream_stalled(*this, s);
+}
+
+} // namespace gossip
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,155 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Implementation of gossip/detail/nat/path_selector.hpp.
+#ifndef PEERKIT_GOSSIP_IMPL_NAT_PATH_SELECTOR_IPP
+#define PEERKIT_GOSSIP_IMPL_NAT_PATH_SELECTOR_IPP
+
+#include <peerkit/gossip/detail/engine_context.hpp>
+#include <peerkit/gossip/detail/nat/path_selector.hpp>
+
+#include <cstdint>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace gossip {
+
+PEERKIT_DECL bool path_selector::way_is_proven(engine_context const& node, slot at) const noexcept {
+    // For most members the row suffices, which saves reading the record.
+    member const& row = node.table()[at];
+    bool const is_usual = !row.elsewhere && row.usable() && members_.empty();
+    return (is_usual && row.has_answered(row.address)) || proven_at(node, at, way_to(node, at));
+}
+
+PEERKIT_DECL bool path_selector::proven_at(engine_context const& node, slot at, ip_endpoint const& where,
+                                           membership::announced_address const& as) const noexcept {
+    // A relay sends only to addresses that are proven to it.
+    if (is_relayed(where) || (!members_.empty() && members_.is_open(node, at, where))) return true;
+    if (as.as == announced_as::nothing) return false;
+    member const& row = node.table()[at];
+    return row.has_answered(as.index) || (row.elsewhere && where == return_paths_.find(at));
+}
+
+PEERKIT_DECL ip_endpoint path_selector::usual_way(engine_context const& node, slot at) const noexcept {
+    member const& row = node.table()[at];
+    return row.elsewhere || !row.usable() ? return_paths_.find(at) : row.endpoint();
+}
+
+PEERKIT_DECL membership::address_book::endpoints path_selector::ways_to(engine_context const& node, slot at,
+                                                                        bool look) const noexcept {
+    return members_.empty() ? usual_ways(node, at, look) : members_.ways_to(node, at, usual_ways(node, at, look));
+}
+
+PEERKIT_DECL membership::address_book::endpoints path_selector::usual_ways(engine_context const& node, slot at,
+                                                                           bool look) const noexcept {
+    auto ways = addresses_.to_try(node.table()[at], look);
+    if (!return_paths_.empty()) return_paths_.add_to(ways, node.table()[at], at, look);
+    return ways;
+}
+
+PEERKIT_DECL membership::address_book::endpoints path_selector::stream_ways(engine_context const& node,
+                                                                            slot at) const noexcept {
+    member const& row = node.table()[at];
+    auto ways = addresses_.to_try(row);
+    if (row.elsewhere && return_paths_.find(at).port == row.record().gossip_port())
+        return_paths_.add_to(ways, row, at, false);
+    return ways;
+}
+
+PEERKIT_DECL membership::announced_address path_selector::announced(engine_context const& node, slot at,
+                                                                    ip_endpoint const& source) const noexcept {
+    if (at == no_slot) return {};
+    if (is_relayed(source)) return {announced_as::endpoint}; // there is nothing to tell the member about it
+    membership::announced_address found = membership::announcement_of(node.table()[at].record(), source);
+    // It has answered there, which proves as much.
+    if (found.as == announced_as::nothing && node.table()[at].elsewhere && return_paths_.find(at) == source)
+        found.as = announced_as::address;
+    return found;
+}
+
+PEERKIT_DECL bool path_selector::wants_look(engine_context& node, slot at) noexcept {
+    member& row = node.table()[at];
+    return (row.several || row.elsewhere) && (addresses_.wants_look(row) || (node.draw() & 7U) == 0);
+}
+
+PEERKIT_DECL ip_endpoint path_selector::real_address(engine_context const& node,
+                                                     ip_endpoint const& way) const noexcept {
+    if (!is_relayed(way)) return way;
+    slot const relay = node.table().find(relay_of(way));
+    return relay == no_slot ? ip_endpoint{} : members_.direct_way(node, relay);
+}
+
+PEERKIT_DECL void path_selector::locate(engine_context& node, slot at) {
+    if (!node.lives(at) || way_is_proven(node, at) || !node.probing().can_doubt() ||
+        node.probing().doubts(node.table()[at].key))
+        return;
+    node.probing().doubt(node, at);
+}
+
+PEERKIT_DECL void path_selector::answered_at(engine_context& node, slot at, ip_endpoint const& where) {
+    addresses_.answered(node.table()[at], where);
+    note_path(node, at, where);
+}
+
+PEERKIT_DECL bool path_selector::is_seeking_relay(engine_context const& node, slot at) const noexcept {
+    return (!relays_.empty() || node.relaying().is_willing()) &&
+           node.now() - node.table()[at].since < 3 * node.numbers().probe_period;
+}
+
+PEERKIT_DECL void path_selector::note_path(engine_context& node, slot at, ip_endpoint const& where) {
+    if (!members_.empty()) members_.on_answer(node, at, where);
+    if (is_relayed(where) || (is_seeking_relay(node, at) && where == return_path(at))) return;
+    // A member on this host is reached over loopback while the host has no other address.
+    if (return_paths_.answered(node.table(), at, where) && !where.address.is_loopback() &&
+        !members_.has_relay(node, at))
+        node.notify(event_kind::unreachable_address, cause::contacted, at, node.table()[at].key);
+}
+
+PEERKIT_DECL void path_selector::on_proof(engine_context& node, slot at, ip_endpoint const& where) {
+    addresses_.prove(node.table()[at], where);
+    tcp_fallback_.prefer_udp(node.table()[at].key);
+    if (!is_relayed(where) && own_relays_.on_answer(node, node.table()[at].key) && !way_is_proven(node, at))
+        addresses_.answered(node.table()[at], where);
+    member const& row = node.table()[at];
+    bool const needs_no_address = members_.has_relay(node, at) || is_seeking_relay(node, at);
+    if (row.elsewhere || where != return_path(at) || needs_no_address) return note_path(node, at, where);
+    members_.on_answer(node, at, where);
+    // This does not show that the announced addresses fail: the member may only prefer another link. A probe tries
+    // both.
+    if (row.state == member_state::alive && node.probing().can_doubt() && !node.probing().doubts(row.key))
+        node.probing().doubt(node, at);
+}
+
+PEERKIT_DECL std::uint16_t path_selector::max_segment_size(engine_context const& node,
+                                                           stream_id stream) const noexcept {
+    stream_state const* const dial =
+        node.connections().all().find_if([&](stream_state const& s) { return s.id == stream; });
+    if (dial == nullptr || dial->where.address.is_loopback()) return 0;
+    // A node that dials on another's behalf may only receive, and so would not notice a stall.
+    bool const may_miss_stall = dial->use == purpose::relay || own_relays_.announced().has_value();
+    return may_miss_stall || node.now() < small_segments_until_ ? std::uint16_t{limits::datagram} : std::uint16_t{0};
+}
+
+PEERKIT_DECL void path_selector::on_record(engine_context& node, slot at, bool same_run) {
+    if (relays_.note(node.table()[at].record())) own_relays_.on_new_relay(node);
+    members_.on_record(node, at, same_run);
+}
+
+PEERKIT_DECL void path_selector::forget(member& row, slot at) noexcept {
+    if (!return_paths_.empty()) return_paths_.forget(row, at);
+    members_.forget(at);
+    relays_.forget(row.key);
+    tcp_fallback_.prefer_udp(row.key);
+}
+
+PEERKIT_DECL void path_selector::tick(engine_context& node) {
+    next_ = never;
+    // The order matters: by sending, each can create work for the later ones.
+    wake_at(tcp_fallback_.tick(node));
+    wake_at(own_relays_.tick(node));
+    wake_at(dial_backs_.tick(node));
+    members_.tick(node);
+    wake_at(node.relaying().tick(node));
+}
+
+} // namespace gossip
+PEERKIT_END_NAMESPACE
+
+#endif

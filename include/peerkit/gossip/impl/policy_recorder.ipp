@@ -1,0 +1,82 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Bodies of gossip/detail/policy_recorder.hpp.
+#ifndef PEERKIT_GOSSIP_IMPL_POLICY_RECORDER_IPP
+#define PEERKIT_GOSSIP_IMPL_POLICY_RECORDER_IPP
+
+#include <peerkit/gossip/detail/policy_recorder.hpp>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace gossip {
+
+PEERKIT_DECL result<std::size_t> recorded_stream_keys::write(byte_view payload, byte_span room) noexcept {
+    recorder_->sealing({}, {}, payload);
+    auto const size = inner_->write(payload, room);
+    recorder_->drew(size.value_or(0));
+    return size;
+}
+
+PEERKIT_DECL result<byte_view> recorded_stream_keys::read(byte_span message) noexcept {
+    auto const payload = inner_->read(message);
+    if (payload)
+        recorder_->opened(*payload);
+    else
+        recorder_->answered(answer_kind::forged);
+    return payload;
+}
+
+PEERKIT_DECL crypto::stream_keys::proven_key recorded_stream_keys::theirs() const noexcept {
+    proven_key const key = inner_->theirs();
+    recorder_->opened(key);
+    return key;
+}
+
+PEERKIT_DECL void recorded_stream_keys::seal(byte_span text) noexcept {
+    recorder_->sealing({}, {}, text.first(text.size() - tag));
+    inner_->seal(text);
+}
+
+PEERKIT_DECL bool recorded_stream_keys::open(byte_span text) noexcept {
+    bool const opens = inner_->open(text);
+    if (opens)
+        recorder_->opened(text.first(text.size() - tag));
+    else
+        recorder_->answered(answer_kind::forged);
+    return opens;
+}
+
+PEERKIT_DECL bool answer_notes::decided(bool yes, answer_kind if_yes, answer_kind if_not) const {
+    if (to_ != nullptr) to_->answered(yes ? if_yes : if_not);
+    return yes;
+}
+
+PEERKIT_DECL crypto::signature answer_notes::signed_by_us(crypto::signature const& made) const {
+    if (to_ != nullptr) to_->made_signature(made);
+    return made;
+}
+
+PEERKIT_DECL void answer_notes::record_opening(crypto::seal_state how, byte_span text_then_tag) const {
+    to_->answered(how == crypto::seal_state::no_key ? answer_kind::key_unknown : answer_kind::key_known);
+    if (how == crypto::seal_state::opened) to_->opened(plain(text_then_tag));
+    if (how == crypto::seal_state::forged) to_->answered(answer_kind::forged);
+}
+
+PEERKIT_DECL void answer_notes::began_run(crypto::run_key const& key) const {
+    for (std::size_t i = 0; i < key.size(); i += 8) drew(load_big<std::uint64_t>(key.data() + i));
+}
+
+PEERKIT_DECL result<std::unique_ptr<crypto::stream_keys>> answer_notes::keyed(
+    result<std::unique_ptr<crypto::stream_keys>> made) const {
+    if (to_ == nullptr) return made;
+    to_->answered(made ? answer_kind::key_known : answer_kind::key_unknown);
+    if (made) *made = std::make_unique<recorded_stream_keys>(std::move(*made), *to_);
+    return made;
+}
+
+PEERKIT_DECL byte_view answer_notes::plain(byte_span text_then_tag) noexcept {
+    return text_then_tag.first(text_then_tag.size() - wire::envelope::tail);
+}
+
+} // namespace gossip
+PEERKIT_END_NAMESPACE
+
+#endif

@@ -1,0 +1,128 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of what is written to a connection and what waits, and of when a connection has stalled.
+#include <peerkit/gossip/detail/connections/stream_flow.hpp>
+
+#include <doctest/doctest.h>
+
+#include <array>
+#include <cstdint>
+#include <numeric>
+#include <vector>
+
+using namespace peerkit;
+using namespace std::chrono_literals;
+using gossip::detail::stream_flow;
+
+namespace {
+
+using places = std::vector<std::uint16_t>;
+constexpr std::size_t large = 60'000;
+
+struct connection {
+    stream_flow flow;
+    time_point now = time_point{} + 100s;
+    std::uint64_t written = 0;
+
+    connection() { flow.begin(2s); }
+
+    /// Returns the places of those that go.
+    places write(std::vector<stream_flow::item> const& items) {
+        places queue(items.size()), chosen;
+        std::iota(queue.begin(), queue.end(), std::uint16_t{0});
+        flow.choose(queue, chosen, now, [&](std::uint16_t place) { return items[place]; });
+        CHECK(queue.size() + chosen.size() == items.size());
+        for (std::uint16_t const place : chosen) {
+            flow.on_written(items[place].size, now);
+            written += items[place].size;
+        }
+        return chosen;
+    }
+    std::size_t write_all_that_fit() {
+        std::size_t total = 0;
+        do {
+            flow.on_resumed();
+            std::size_t const burst = write(std::vector<stream_flow::item>(200, {large})).size();
+            if (flow.paced()) CHECK(burst <= stream_flow::max_burst / large + 1);
+            total += burst;
+        } while (flow.resume_at() != never);
+        return total;
+    }
+    void report_after(duration wait) { flow.on_report(written, now += wait); }
+};
+
+} // namespace
+
+TEST_CASE("everything is written immediately to a member that does not report") {
+    connection c;
+    c.flow = {};
+    CHECK(c.write_all_that_fit() == 200);
+    CHECK(c.flow.report_due() == never);
+    c.flow.on_read(10);
+    CHECK_FALSE(c.flow.owes_report());
+}
+
+TEST_CASE("the window grows to its limit while reports are prompt, and shrinks while bytes wait") {
+    connection c;
+    CHECK(c.write_all_that_fit() == 2);
+    CHECK(c.write_all_that_fit() == 0);
+    auto const after_rounds_of = [&](duration delay) {
+        std::size_t count = 0;
+        for (int i = 0; i < 10; ++i) {
+            c.report_after(delay);
+            count = c.write_all_that_fit();
+        }
+        return count;
+    };
+    CHECK(after_rounds_of(100ms) == stream_flow::most_window / large + 1);
+    CHECK(after_rounds_of(300ms) == 2);
+}
+
+TEST_CASE("small items pass large ones that wait") {
+    connection c;
+    CHECK(c.write({{large}, {large}, {large}, {100}}) == places{0, 1, 3});
+}
+
+TEST_CASE("a large item that would arrive too late is written only if the connection has nothing else to do") {
+    connection c;
+    c.write({{large}});
+    c.report_after(100ms);
+    time_point const soon = c.now + 150ms;
+    SUBCASE("there is another one") { CHECK(c.write({{large, soon}, {large, c.now + 1s}}) == places{1}); }
+    SUBCASE("there is none") { CHECK(c.write({{large, soon}, {large, soon}}) == places{1}); }
+}
+
+TEST_CASE("a report is awaited as long as bytes are in flight, and longer on a slow link") {
+    connection c;
+    c.write({{large}, {large}});
+    CHECK(c.flow.report_due() == c.now + 2s);
+    c.flow.wait_until(c.now + 10s);
+    CHECK(c.flow.overdue());
+    c.flow.on_report(large, c.now += 3s);
+    CHECK_FALSE(c.flow.overdue());
+    CHECK(c.flow.report_due() == c.now + 12s);
+    c.report_after(3s);
+    CHECK(c.flow.report_due() == never);
+}
+
+TEST_CASE("a report of more than was written, or of nothing new, counts for nothing") {
+    connection c;
+    c.write({{large}});
+    time_point const due = c.flow.report_due();
+    for (std::uint64_t const total : {std::uint64_t{0}, c.written + 1}) c.flow.on_report(total, c.now + 1s);
+    CHECK(c.flow.in_flight() == large);
+    CHECK(c.flow.report_due() == due);
+}
+
+TEST_CASE("what was read is reported once, and a report needs no report") {
+    std::array<std::byte, 64> room{};
+    wire::packet_writer packet{room};
+    REQUIRE(packet.progress(7));
+    connection c;
+    c.flow.on_read(gossip::detail::bytes_to_report(packet.written()));
+    CHECK_FALSE(c.flow.owes_report());
+    REQUIRE(packet.nack(1));
+    c.flow.on_read(gossip::detail::bytes_to_report(packet.written()));
+    REQUIRE(c.flow.owes_report());
+    CHECK(c.flow.report() == wire::message_head + 8);
+    CHECK_FALSE(c.flow.owes_report());
+}

@@ -1,0 +1,54 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Which members a node asks before it accuses another one.
+#include <peerkit/gossip/detail/detection/witnesses.hpp>
+
+#include <doctest/doctest.h>
+
+#include <cstddef>
+#include <set>
+
+#include "support/table_of_members.hpp"
+
+using namespace peerkit;
+using gossip::jury;
+using membership::member_state;
+using world = tests::table_of_members;
+
+TEST_CASE("every accuser draws the same jury, without itself and the subject") {
+    world const w{60};
+    short_id const subject = w.keys[9];
+    std::set<short_id> all;
+    for (std::size_t const accuser : {0U, 1U, 2U, 3U, 4U}) {
+        jury const j{w.table, w.keys[accuser], subject, 1'700'000'000'000'000};
+        REQUIRE(j.size() == jury::most);
+        for (std::size_t i = 0; i < j.size(); ++i) {
+            CHECK(j[i] != subject);
+            CHECK(j[i] != w.keys[accuser]);
+            all.insert(j[i]);
+        }
+    }
+    CHECK(all.size() <= jury::most + 5);
+}
+
+TEST_CASE("a refutation does not draw another jury, another subject does; the dead do not sit") {
+    world w{60};
+    jury const before{w.table, w.keys[0], w.keys[9], 0x600};
+    jury const after{w.table, w.keys[0], w.keys[9], 0x601};
+    jury const other{w.table, w.keys[0], w.keys[10], 0x600};
+    std::size_t same = 0;
+    for (std::size_t i = 0; i < jury::most; ++i) {
+        CHECK(before[i] == after[i]);
+        for (std::size_t k = 0; k < jury::most; ++k) same += before[i] == other[k] ? 1U : 0U;
+    }
+    CHECK(same < 9);
+    w.table.set_state(w.slot_of(before[0]), member_state::dead, time_point{});
+    jury const without{w.table, w.keys[0], w.keys[9], 0x600};
+    CHECK(without[0] == before[1]);
+}
+
+TEST_CASE("a small cluster has a small jury") {
+    world const w{4};
+    CHECK(jury{w.table, w.keys[0], w.keys[1], 1}.size() == 2);
+    world const two{2};
+    CHECK(jury{two.table, two.keys[0], two.keys[1], 1}.size() == 0);
+}

@@ -1,0 +1,24 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Tests of the endpoints that stand for ways through relays.
+#include <peerkit/gossip/detail/nat/relay_path.hpp>
+
+#include <peerkit/core/address_class.hpp>
+
+#include <doctest/doctest.h>
+
+using namespace peerkit;
+
+TEST_CASE("a way through a relay names that relay, and is no address that a member can announce") {
+    ip_endpoint const way = gossip::way_through(short_id{0xfedcba9876543210});
+    CHECK(gossip::is_relayed(way));
+    CHECK(gossip::relay_of(way) == short_id{0xfedcba9876543210});
+    CHECK_FALSE(can_be_reached(way.address));
+}
+
+TEST_CASE("an ordinary address is no way through a relay") {
+    for (char const* const text : {"10.0.0.1", "255.0.0.1", "2001:db8::1", "fe80::1"}) {
+        ip_endpoint const where{ip_address::parse(text).value(), 1};
+        CHECK_FALSE(gossip::is_relayed(where));
+        CHECK(gossip::relay_of(where) == short_id{});
+    }
+}
