@@ -12,11 +12,17 @@
 
 namespace tests {
 
+namespace parts = peerkit::gossip::detail;
+
+/// A view with the dependencies that tests of single components need.
+using engine_view = parts::component<parts::connection_table, parts::own_record, parts::path_selector,
+                                     parts::policy_calls, parts::prober, parts::transport, parts::updates>::context;
+
 template <typename Policies>
 struct open_engine : peerkit::gossip::engine<Policies> {
     using peerkit::gossip::engine<Policies>::engine;
 
-    [[nodiscard]] peerkit::gossip::engine_context& context() { return *this; }
+    [[nodiscard]] engine_view context() { return static_cast<parts::engine_context&>(*this); }
     using peerkit::gossip::engine<Policies>::enter;
 };
 
@@ -31,13 +37,14 @@ struct part_stage : basic_stage<open_engine<Policies>> {
         started = base::start();
     }
 
-    [[nodiscard]] peerkit::gossip::engine_context& context() { return (**this).context(); }
+    [[nodiscard]] engine_view context() { return (**this).context(); }
     /// Calls `f(context)` like a function of the engine, and takes up its actions.
     template <typename F>
     void use(F&& f) {
         base::call([&](auto& engine, peerkit::time_point now, peerkit::gossip::outbox& out) {
             engine.enter(now, &out);
-            f(engine.context());
+            engine_view node = engine.context();
+            f(node);
             return 0;
         });
     }

@@ -74,9 +74,8 @@ public:
     engine(signing identity, sealing seal, random rng, options chosen, announcements handler = announcements{},
            anti_entropy repair = anti_entropy{}, detector watch = detector{}, compression compress = compression{})
         : engine_core{std::move(chosen), identity.id(), traits(), {rng(), rng()}}, identity_{std::move(identity)},
-          sealing_{std::move(seal)}, notes_{engine_core::chosen().recorder}, rng_{std::move(rng)},
-          handler_{std::move(handler)}, repair_{std::move(repair)}, detector_{std::move(watch)},
-          compressor_{std::move(compress)} {}
+          sealing_{std::move(seal)}, notes_{config().recorder}, rng_{std::move(rng)}, handler_{std::move(handler)},
+          repair_{std::move(repair)}, detector_{std::move(watch)}, compressor_{std::move(compress)} {}
 
     /// Returns the failure detector.
     [[nodiscard]] detector const& watch() const noexcept { return detector_; }
@@ -104,8 +103,8 @@ private:
         "peerkit: a sealing policy with `key_stream` must satisfy `crypto::StreamSealing`; see "
         "docs/internals/extend.md");
 
-    [[nodiscard]] static constexpr policy_traits traits() noexcept {
-        policy_traits made{detector::traits, 0, sealing::suite, compressor<compression>::active};
+    [[nodiscard]] static constexpr detail::policy_traits traits() noexcept {
+        detail::policy_traits made{detector::traits, 0, sealing::suite, compressor<compression>::active};
         made.keys_streams = crypto::StreamSealing<sealing>;
         if constexpr (detector::traits.watch == watching::heartbeats) made.silence = detector::silence;
         made.selective = !admits_every_node<announcements>();
@@ -216,7 +215,7 @@ private:
 
     signing identity_;
     sealing sealing_;
-    answer_notes notes_;
+    detail::policy_recorder notes_;
     random rng_;
     announcements handler_;
     anti_entropy repair_;

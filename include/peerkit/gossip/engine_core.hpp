@@ -61,6 +61,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
+/// The result of `engine_core::rival`.
+using rival = detail::identity_conflict;
+
 /// The functions of `engine` that do not depend on its policies. Programs make an `engine`, or a `node::node_logic`,
 /// and call these functions on it.
 ///
@@ -69,7 +72,6 @@ namespace gossip {
 /// - `id()`, `incarnation()` and `network()` identify this node and its network.
 /// - `running()` is true from `start` until a leave has ended, and `leaving()` while this node leaves.
 /// - `joined()` is true while other members are alive, from the first exchange with one of them on.
-/// - `numbers()` returns the tunables.
 /// - `access()` returns the access lists. `admitted(node_id)` and `refuses(short_id)` apply them and the policy, and
 ///   `guarded()` is true if some nodes are not admitted.
 ///
@@ -78,11 +80,11 @@ namespace gossip {
 /// auto ok = logic.engine().join(where, now, out);
 /// logic.engine().for_each_member([](gossip::member_view const& m) { log(m.record().name()); });
 /// @endcode
-class engine_core : protected engine_context {
+class engine_core : protected detail::engine_context {
 public:
     /// What an engine is made from. `node::node_options` has fields of the same names and describes them; here
     /// `may_contact` takes the place of `may_dial`.
-    using options = engine_context::options;
+    using options = detail::engine_context::options;
 
     /// Limits for TCP connections from nodes that have not proven their identity yet: in all, from one address, and the
     /// longest time for each. They do not count for `tunables::max_streams`.
@@ -142,7 +144,7 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> join(ip_endpoint const& where, time_point now, outbox& out);
     /// Returns true if an earlier `join` is still under way and makes another one at `where` needless.
     [[nodiscard]] bool is_joining(ip_endpoint const& where) const noexcept {
-        return exchanges::is_needless(*this, where);
+        return detail::push_pull::is_needless(*this, where);
     }
     /// Sends one datagram to the node at `where`. If it answers, this node joins its cluster. Does nothing if the host
     /// does not allow the address.
@@ -239,7 +241,7 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which, time_point now);
     /// Returns when the sender of a request or reliable message that waits for this host gives up; `never` if there is
     /// no such request. A host that gets to it later should not begin it.
-    [[nodiscard]] time_point deadline_of(request_id which) const noexcept { return serving_.deadline_of(which); }
+    [[nodiscard]] time_point deadline_of(request_id which) const noexcept { return request_server_.deadline_of(which); }
     /// Returns whether the sender of a delivered message still has access. A host that queues messages checks this
     /// before it handles one, if `removals` has changed since the delivery.
     [[nodiscard]] PEERKIT_DECL sender_access access_of(delivery const& message) const noexcept;
@@ -282,7 +284,7 @@ public:
     /// Calls `f(wire::entry_view)` for each entry of a member, in ascending order of the keys.
     template <typename F>
     void for_each_entry(node_id const& owner, F&& f) const {
-        if (slot const at = row_of(owner); at != no_slot) entries_.held().for_each(at, {}, f);
+        if (slot const at = slot_of(owner); at != no_slot) entries_.held().for_each(at, {}, f);
     }
     /// Calls `f(wire::entry_view, bool of_this_run)` for each entry of this node, erased ones included.
     template <typename F>
@@ -304,17 +306,18 @@ public:
 
     // Members and state.
 
-    using engine_context::access;
-    using engine_context::admitted;
-    using engine_context::guarded;
-    using engine_context::id;
-    using engine_context::incarnation;
-    using engine_context::joined;
-    using engine_context::leaving;
-    using engine_context::network;
-    using engine_context::numbers;
-    using engine_context::refuses;
-    using engine_context::running;
+    using detail::engine_context::access;
+    using detail::engine_context::admitted;
+    using detail::engine_context::guarded;
+    using detail::engine_context::id;
+    using detail::engine_context::incarnation;
+    using detail::engine_context::joined;
+    using detail::engine_context::leaving;
+    using detail::engine_context::network;
+    using detail::engine_context::refuses;
+    using detail::engine_context::running;
+    /// Returns the tunables.
+    [[nodiscard]] gossip::tunables const& numbers() const noexcept { return tuning(); }
     /// Signs random bytes that another program has chosen, to prove that this node has the private key of its id. See
     /// `crypto::sign_challenge`.
     [[nodiscard]] PEERKIT_DECL result<crypto::signature> sign_challenge(byte_view challenge,
@@ -377,13 +380,13 @@ public:
     /// hidden and have no relay.
     template <typename F>
     void for_each_cut_off(F&& f) const {
-        if (paths_.members().empty()) return;
+        if (!paths_.uses_nat_traversal()) return;
         table_.for_each([&](slot at, member const& row) {
-            if (auto const since = paths_.members().cut_off_since(*this, at)) f(view(at, row), *since);
+            if (auto const since = paths_.cut_off_since(*this, at)) f(view(at, row), *since);
         });
     }
     /// Returns when this node last found such a member.
-    [[nodiscard]] time_point last_cut_off() const noexcept { return paths_.members().last_cut_off(); }
+    [[nodiscard]] time_point last_cut_off() const noexcept { return paths_.last_cut_off(); }
     /// Returns whether a live member that announces this address has a relay. That can be this node.
     [[nodiscard]] PEERKIT_DECL bool has_relay_at(ip_endpoint const& where) const noexcept;
     /// Returns the live members in the order of the ring: each one probes the next, and the last one the first. Empty
@@ -405,7 +408,7 @@ public:
     }
     /// Returns how many TCP connections this node may hold for other members; 0 if it is not a relay.
     [[nodiscard]] std::size_t most_relayed_streams() const noexcept {
-        return relaying_.is_willing() ? options_.relay_limits.streams : 0U;
+        return relay_server_.is_willing() ? options_.relay_limits.streams : 0U;
     }
     /// Returns the number of updates about members that are still being sent.
     [[nodiscard]] std::size_t queued() const noexcept { return updates_.size(); }
@@ -417,7 +420,7 @@ public:
 
 protected:
     /// Called by `engine`. `first_words` are random numbers, which seed the hash functions.
-    PEERKIT_DECL engine_core(options chosen, node_id const& id, policy_traits const& traits,
+    PEERKIT_DECL engine_core(options chosen, node_id const& id, detail::policy_traits const& traits,
                              std::array<std::uint64_t, 2> const& first_words);
     /// Moves the engine.
     engine_core(engine_core&&) = default;
@@ -427,7 +430,7 @@ protected:
     /// sent.
     void enter(time_point now, outbox* out) noexcept {
         out_ = out;
-        if (time_point const awake = std::exchange(now_, now); now - awake > numbers().pause_gap)
+        if (time_point const awake = std::exchange(now_, now); now - awake > tuning().pause_gap)
             resume_if_paused(awake, now);
     }
     [[gnu::noinline]] PEERKIT_DECL void resume_if_paused(time_point awake, time_point now) noexcept;
@@ -442,6 +445,10 @@ private:
     [[nodiscard]] PEERKIT_DECL sender_at expect_sender(short_id key) const noexcept;
     /// Loads what is kept of a member beside its row. It lies in several places, which are loaded at once.
     PEERKIT_DECL void expect_notes(slot at) const noexcept;
+
+    [[nodiscard]] bool has_pending_updates() const noexcept {
+        return !updates_.empty() || entries_.held().queued() != 0;
+    }
 
     // impl/engine_packets.ipp
     [[nodiscard, gnu::always_inline]] inline short_id on_member_frame(wire::envelope const& head, byte_span bytes,
@@ -570,7 +577,7 @@ private:
     PEERKIT_DECL void tick_tombstones();
 
     // impl/engine_api.ipp
-    [[nodiscard]] PEERKIT_DECL result<request_id> send_request(requests::kind what, node_id const& to,
+    [[nodiscard]] PEERKIT_DECL result<request_id> send_request(detail::request_client::kind what, node_id const& to,
                                                                std::string_view topic, byte_view payload,
                                                                duration timeout);
     [[nodiscard]] PEERKIT_DECL explanation::witness witness(short_id key) const;
@@ -578,13 +585,14 @@ private:
     std::array<sender_at, 2> senders_{}; ///< of this datagram and the next, if `expect_following` was called for them
     service_versions services_;
 
-    gossip::exchanges exchanges_;
+    gossip::detail::push_pull push_pull_;
     source_budget sources_;
     shared_bucket wants_{100, 100};
     token_bucket reports_{50, 50}; ///< that no program listens at an address
     contact_notes other_networks_;
     membership::forgotten forgotten_;
-    double_addresses doubles_;
+    detail::address_conflicts address_conflicts_;
+    bool watches_places_ = false; ///< `address_conflicts_` needs to see each packet's source
     std::uint64_t removals_ = 0;
     time_point next_sweep_ = never;
     time_point next_contact_ = never; ///< of dead members

@@ -39,6 +39,7 @@
 #include <peerkit/gossip/impl/connections/stream_flow.ipp>
 #include <peerkit/gossip/impl/connections/stream_session.ipp>
 #include <peerkit/gossip/impl/connections/tcp_fallback.ipp>
+#include <peerkit/gossip/impl/connections/transport.ipp>
 #include <peerkit/gossip/impl/contact_notes.ipp>
 #include <peerkit/gossip/impl/detection/accusation.ipp>
 #include <peerkit/gossip/impl/detection/accusations.ipp>
@@ -95,6 +96,7 @@
 #include <peerkit/gossip/impl/outbox.ipp>
 #include <peerkit/gossip/impl/output_digest.ipp>
 #include <peerkit/gossip/impl/policy_recorder.ipp>
+#include <peerkit/gossip/impl/signature_checker.ipp>
 #include <peerkit/membership/impl/address_book.ipp>
 #include <peerkit/membership/impl/entry_store.ipp>
 #include <peerkit/membership/impl/eviction.ipp>

@@ -28,7 +28,7 @@
 #include <memory>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// What is known of a node's policies when the program is compiled.
 struct policy_traits {
@@ -40,14 +40,20 @@ struct policy_traits {
     bool selective = false;    ///< `admits` may refuse nodes
 };
 
-/// The policies of one engine. `engine` implements these functions with the classes of its `gossip::policies`; the
-/// contracts are those of the concepts in docs/internals/extend.md.
-class policy_calls {
+/// The `Rng` policy, which is the only one that every component may use.
+class random_source {
 public:
-    /// `Rng`.
     [[nodiscard]] virtual std::uint64_t draw() noexcept = 0;
     [[nodiscard]] std::uint64_t operator()() noexcept { return draw(); }
 
+protected:
+    ~random_source() = default;
+};
+
+/// The policies of one engine. `engine` implements these functions with the classes of its `gossip::policies`; the
+/// contracts are those of the concepts in docs/internals/extend.md.
+class policy_calls : public random_source {
+public:
     /// `Signing`. What is signed begins with its purpose and the network: crypto/detail/signed_bytes.hpp.
     [[nodiscard]] virtual crypto::signature sign(byte_view text) const noexcept = 0;
     [[nodiscard]] virtual bool verify(node_id const& by, byte_view text, byte_view signature) const noexcept = 0;
@@ -110,7 +116,7 @@ protected:
     virtual ~policy_calls() = default;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

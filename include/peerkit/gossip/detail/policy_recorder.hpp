@@ -21,7 +21,7 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// Records what was opened, what is about to be sealed, and the key that the other side has proven; not the keys that
 /// seal.
@@ -44,10 +44,10 @@ private:
 
 /// Passes on the answers of policies and records them. Without a recorder it only passes them on. Signatures of other
 /// nodes are not recorded: a replay checks them again, because that needs no secret.
-class answer_notes {
+class policy_recorder {
 public:
     /// @param recorder must outlive this object; null: there is none
-    explicit answer_notes(flight_recorder* recorder) noexcept : to_{recorder} {}
+    explicit policy_recorder(flight_recorder* recorder) noexcept : to_{recorder} {}
 
     std::uint64_t drew(std::uint64_t word) const {
         if (to_ != nullptr) to_->drew(word);
@@ -90,7 +90,7 @@ private:
     flight_recorder* to_;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -43,23 +43,23 @@ PEERKIT_DECL result<void> engine_core::unban(node_id const& id, time_point now, 
 }
 
 PEERKIT_DECL void engine_core::compare_with(node_id const& id, time_point now, outbox& out) {
-    slot const at = active() && id != id_ ? row_of(id) : no_slot;
-    if (!lives(at)) return;
+    slot const at = active() && id != id_ ? slot_of(id) : no_slot;
+    if (!is_live(at)) return;
     enter(now, &out);
-    repair_.ask_early(*this, at);
+    digest_sync_.ask_early(*this, at);
 }
 
 PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point now, outbox& out) {
     if (!active()) return fail(gossip_error::not_running, 0, "force_leave");
     if (id == id_) return fail(contact_error::is_this_node, 0, "force_leave");
-    slot const at = row_of(id);
+    slot const at = slot_of(id);
     if (at == no_slot) return fail(gossip_error::unknown_subject, 0, "force_leave");
     if (table_[at].state == member_state::left) return {};
     enter(now, &out);
     if (table_[at].state != member_state::dead) {
         declare_dead(at, cause::requested, key_);
         // The accusation goes to the member as well: if it is alive, it refutes immediately.
-        call(paths_.way_to(*this, at), at);
+        transport_.send_hello(*this, paths_.current_path(*this, at), at);
     }
     force_out(at);
     updates_.add(*this, at); // also if this node has never seen the member alive
@@ -77,11 +77,11 @@ PEERKIT_DECL std::size_t engine_core::count(member_state state) const noexcept {
 PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now, outbox& out) {
     if (!active()) return fail(gossip_error::not_running, 0, "measure");
     if (id == id_) return fail(contact_error::is_this_node, 0, "measure");
-    slot const at = row_of(id);
+    slot const at = slot_of(id);
     if (at == no_slot) return fail(gossip_error::unknown_subject, 0, "measure");
     if (table_[at].state > member_state::suspect) return fail(gossip_error::not_reachable, 0, "measure");
     enter(now, &out);
-    if (!probing_.measure(*this, at)) return fail(gossip_error::too_many_requests, 0, "measure");
+    if (!prober_.measure(*this, at)) return fail(gossip_error::too_many_requests, 0, "measure");
     return {};
 }
 
@@ -90,7 +90,7 @@ PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now
 // A datagram needs a current network key and a pair key, which only a member that is served has. Streams, relayed
 // streams and pending requests are authenticated once, so every kind of removal has to end them here.
 
-PEERKIT_DECL bool engine_context::serves(node_id const& id) const noexcept {
+PEERKIT_DECL bool detail::engine_context::serves(node_id const& id) const noexcept {
     // Routes refer to members by short id, so a second identity with the same one would act as that member.
     slot const at = table_.find(id.short_id());
     return (at == no_slot || (table_[at].record().id() == id && !table_[at].revoked())) && admitted(id);
@@ -98,9 +98,9 @@ PEERKIT_DECL bool engine_context::serves(node_id const& id) const noexcept {
 
 PEERKIT_DECL sender_access engine_core::access_of(delivery const& message) const noexcept {
     if (message.from == id_) return sender_access::granted;
-    if (row_of(message.from) == no_slot || !serves(message.from)) return sender_access::denied;
+    if (slot_of(message.from) == no_slot || !serves(message.from)) return sender_access::denied;
     if (message.awaited() == request_id{}) return sender_access::granted;
-    served_request const* const pending = serving_.find(message.awaited());
+    served_request const* const pending = request_server_.find(message.awaited());
     if (pending == nullptr) return sender_access::denied;
     return holds_key(pending->key_id) ? sender_access::granted : sender_access::suspended;
 }
@@ -124,7 +124,7 @@ PEERKIT_DECL void engine_core::check_keys() {
         keys_in_use_.erase(found);
         ++removals_;
         close_streams_if([&](stream_state const& s) { return s.identity && s.session.key_id() == removed; });
-        relaying_.on_key_removed(*this, removed);
+        relay_server_.on_key_removed(*this, removed);
     }
 }
 
@@ -142,7 +142,7 @@ PEERKIT_DECL void engine_core::drop_refused(bool ask_about_records) {
 PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announcement_context const& how, slot at) {
     if (on_announcement(record, how) == verdict::accept) return true;
     refuse(gossip_error::refused_by_handler);
-    if (!lives(at) || accepts_somehow(record, at)) return false;
+    if (!is_live(at) || accepts_somehow(record, at)) return false;
     std::uint64_t const accepted = table_[at].incarnation();
     exclude(at);
     forgotten_.add(record.short_id(), accepted); // other members may still send the record that was accepted
@@ -153,7 +153,7 @@ PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announce
 /// Whether the announcement handler accepts the record of a member in any way in which it can arrive. A handler that
 /// refuses a way, such as forwarded records, has nothing against the member.
 PEERKIT_DECL bool engine_core::accepts_somehow(wire::record_view const& record, slot at) {
-    ip_endpoint const where = paths_.members().direct_way(*this, at);
+    ip_endpoint const where = paths_.direct_path(*this, at);
     for (bool const direct : {false, true}) {
         for (bool const over_stream : {false, true}) {
             if (on_announcement(record, {where, direct, over_stream, true, true}) == verdict::accept) return true;
@@ -165,7 +165,7 @@ PEERKIT_DECL bool engine_core::accepts_somehow(wire::record_view const& record, 
 /// Drops a member and everything that came from it or was meant for it.
 PEERKIT_DECL void engine_core::exclude(slot at) {
     refuse(gossip_error::not_admitted);
-    requests_.forget(*this, table_[at].key, gossip_error::not_admitted);
+    request_client_.forget(*this, table_[at].key, gossip_error::not_admitted);
     cut_off(at);
     drop(at, cause::not_admitted, key_);
 }
@@ -174,17 +174,17 @@ PEERKIT_DECL void engine_core::exclude(slot at) {
 PEERKIT_DECL void engine_core::cut_off(slot at) {
     short_id const key = table_[at].key;
     ++removals_;
-    requests_.forget(*this, key, gossip_error::not_reachable);
-    serving_.forget(key);
-    close_streams_if([&](stream_state const& s) { return s.partner == key || relay_of(s.where) == key; });
-    relaying_.forget(*this, key);
-    pairs_.forget(at);
+    request_client_.forget(*this, key, gossip_error::not_reachable);
+    request_server_.forget(key);
+    close_streams_if([&](stream_state const& s) { return s.partner == key || detail::relay_of(s.where) == key; });
+    relay_server_.forget(*this, key);
+    transport_.keys().forget(at);
     broadcasts_.forget(key);
-    probing_.forget(key);
+    prober_.forget(key);
     accusations_.forget(key);
     own_addresses_.forget(key);
     for (slot cleared = suspicions_.withdraw(key); cleared != no_slot; cleared = suspicions_.withdraw(key)) {
-        remember(cleared);
+        save_evidence(cleared);
         suspicions_.stop(table_, cleared);
         set_state(cleared, member_state::alive);
         notify(event_kind::member_refuted, cause::not_admitted, cleared, key);

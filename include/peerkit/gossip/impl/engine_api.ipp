@@ -26,65 +26,65 @@ PEERKIT_DECL result<std::uint64_t> engine_core::broadcast(std::string_view topic
 PEERKIT_DECL result<void> engine_core::send_message(node_id const& to, std::string_view topic, byte_view payload,
                                                     outbox& out) {
     enter(now(), &out);
-    return requests_.send_message(*this, to, topic, payload);
+    return request_client_.send_message(*this, to, topic, payload);
 }
 
 PEERKIT_DECL result<request_id> engine_core::send_reliably(node_id const& to, std::string_view topic, byte_view payload,
                                                            duration timeout, time_point now, outbox& out) {
     enter(now, &out);
-    return send_request(requests::kind::confirmed, to, topic, payload, timeout);
+    return send_request(detail::request_client::kind::confirmed, to, topic, payload, timeout);
 }
 
 PEERKIT_DECL result<request_id> engine_core::request(node_id const& to, std::string_view topic, byte_view payload,
                                                      duration timeout, time_point now, outbox& out) {
     enter(now, &out);
-    return send_request(requests::kind::answered, to, topic, payload, timeout);
+    return send_request(detail::request_client::kind::answered, to, topic, payload, timeout);
 }
 
-PEERKIT_DECL result<request_id> engine_core::send_request(requests::kind what, node_id const& to,
+PEERKIT_DECL result<request_id> engine_core::send_request(detail::request_client::kind what, node_id const& to,
                                                           std::string_view topic, byte_view payload, duration timeout) {
     check_keys();
-    auto const made = requests_.begin(*this, what, to, topic, payload, timeout);
+    auto const made = request_client_.begin(*this, what, to, topic, payload, timeout);
     if (!made || to != id_) return made;
     wire::request_view own;
     own.id = static_cast<std::uint64_t>(*made);
-    own.flags = what == requests::kind::confirmed ? wire::request_view::confirm_only : std::uint8_t{0};
+    own.flags = what == detail::request_client::kind::confirmed ? wire::request_view::confirm_only : std::uint8_t{0};
     own.patience = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(timeout / std::chrono::milliseconds{1}, 1, limits::patience));
     own.topic = topic;
     own.payload = payload;
-    if (serving_.on_own_request(*this, own)) return made;
-    requests_.cancel(*this, *made);
+    if (request_server_.on_own_request(*this, own)) return made;
+    request_client_.cancel(*this, *made);
     return fail(gossip_error::too_many_requests, 0, "requests");
 }
 
 PEERKIT_DECL void engine_core::cancel_request(request_id which, outbox& out) {
     enter(now(), &out);
-    requests_.cancel(*this, which);
+    request_client_.cancel(*this, which);
 }
 
 PEERKIT_DECL result<void> engine_core::respond(request_id to, byte_view payload, time_point now, outbox& out) {
     if (payload.size() > limits::payload) return fail(gossip_error::message_too_large, payload.size(), "answer");
     enter(now, &out);
     check_keys();
-    return serving_.finish(*this, to, wire::response_status::answered, payload);
+    return request_server_.finish(*this, to, wire::response_status::answered, payload);
 }
 
 PEERKIT_DECL result<void> engine_core::defer_confirmation(request_id which, time_point now) {
     enter(now, nullptr);
-    return serving_.defer_confirmation(which);
+    return request_server_.defer_confirmation(which);
 }
 
 PEERKIT_DECL result<void> engine_core::decline(request_id which, time_point now, outbox& out) {
     enter(now, &out);
     check_keys();
-    return serving_.finish(*this, which, wire::response_status::refused, {});
+    return request_server_.finish(*this, which, wire::response_status::refused, {});
 }
 
 PEERKIT_DECL result<void> engine_core::report_failure(request_id which, time_point now, outbox& out) {
     enter(now, &out);
     check_keys();
-    return serving_.finish(*this, which, wire::response_status::failed, {});
+    return request_server_.finish(*this, which, wire::response_status::failed, {});
 }
 
 PEERKIT_DECL result<void> engine_core::put(std::string_view key, byte_view value, time_point now) {
@@ -99,7 +99,7 @@ PEERKIT_DECL result<void> engine_core::erase(std::string_view key, time_point no
 
 PEERKIT_DECL std::optional<wire::entry_view> engine_core::get(node_id const& owner,
                                                               std::string_view key) const noexcept {
-    slot const at = row_of(owner);
+    slot const at = slot_of(owner);
     auto const held = at == no_slot ? membership::entry_store::none : entries_.held().find(at, key);
     if (held == membership::entry_store::none || entries_.held()[held].erased()) return std::nullopt;
     return entries_.held()[held];
@@ -130,7 +130,7 @@ PEERKIT_DECL explanation::witness engine_core::witness(short_id key) const {
 
 PEERKIT_DECL std::string engine_core::nodes_at(ip_endpoint const& where) const {
     std::string text;
-    for (double_addresses::node const& one : doubles_.nodes_at(where)) {
+    for (detail::address_conflicts::node const& one : address_conflicts_.nodes_at(where)) {
         if (one.id == short_id{}) continue;
         text.append(text.empty() ? "" : " and ").append(detail::text_of({one.id, std::string{one.name.view()}}));
     }
@@ -151,8 +151,8 @@ PEERKIT_DECL std::optional<member_view> engine_core::find(node_id const& id) con
 PEERKIT_DECL std::optional<member_path> engine_core::path_to(short_id key) const noexcept {
     slot const at = table_.find(key);
     if (at == no_slot) return std::nullopt;
-    if (at != self_) return paths_.members().describe(*this, at);
-    auto const& hidden = paths_.own_relays().announced();
+    if (at != self_) return paths_.describe(*this, at);
+    auto const& hidden = own_relays_.announced();
     return member_path{.kind = path_kind::direct,
                        .where = table_[at].endpoint(),
                        .hidden = hidden.has_value(),
@@ -162,7 +162,7 @@ PEERKIT_DECL std::optional<member_path> engine_core::path_to(short_id key) const
 PEERKIT_DECL bool engine_core::has_relay_at(ip_endpoint const& where) const noexcept {
     bool found = false;
     table_.for_each([&](slot at, member const& row) {
-        if (found || !lives(at) || !row.record().index_of(where)) return;
+        if (found || !is_live(at) || !row.record().index_of(where)) return;
         member_path const path = *path_to(row.key);
         found = path.hidden && !path.needs_relay;
     });
@@ -170,7 +170,7 @@ PEERKIT_DECL bool engine_core::has_relay_at(ip_endpoint const& where) const noex
 }
 
 PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, time_point now) const {
-    slot const at = row_of(id);
+    slot const at = slot_of(id);
     if (at == no_slot) return std::nullopt;
     member const& row = table_[at];
     wire::record_view const record = row.record();
@@ -191,13 +191,13 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
         made.left_to_refute = std::max(running.deadline - now, duration::zero());
         made.confirmations = static_cast<std::uint8_t>(running.bounds.confirmations);
     }
-    made.probed_now = probing_.probes(row.key);
+    made.probed_now = prober_.probes(row.key);
     member_view const seen = view(at, row);
     made.round_trip = seen.round_trip();
     if (auto const heard = seen.last_heard(now)) made.last_heard = now - *heard;
     made.path = *path_to(row.key);
     if (made.path.kind == path_kind::relayed) made.relay = witness(made.path.relay);
-    membership::address_book::endpoints const ways = paths_.usual_ways(*this, at);
+    membership::address_book::endpoints const ways = paths_.default_paths(*this, at);
     for (std::size_t i = 0; i < ways.size; ++i) {
         explanation::way way{ways.where[i]};
         way.in_use = i == 0;

@@ -7,6 +7,7 @@
 #include <peerkit/gossip/impl/connections/engine_first_contact.ipp>
 #include <peerkit/gossip/impl/connections/engine_streams.ipp>
 #include <peerkit/gossip/impl/connections/tcp_fallback.ipp>
+#include <peerkit/gossip/impl/connections/transport.ipp>
 #include <peerkit/gossip/impl/detection/accusations.ipp>
 #include <peerkit/gossip/impl/detection/prober.ipp>
 #include <peerkit/gossip/impl/dissemination/digest_sync.ipp>
@@ -34,5 +35,6 @@
 #include <peerkit/gossip/impl/nat/own_relays.ipp>
 #include <peerkit/gossip/impl/nat/path_selector.ipp>
 #include <peerkit/gossip/impl/nat/relay_server.ipp>
+#include <peerkit/gossip/impl/signature_checker.ipp>
 
 #endif

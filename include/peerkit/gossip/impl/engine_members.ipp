@@ -79,7 +79,7 @@ PEERKIT_DECL void engine_core::resolve_conflict(slot at, wire::record_view const
                                                          table_[at].record_bytes().end(), bytes.begin(), bytes.end());
     if (wins) {
         member_state const held = table_[at].state;
-        remember(at);
+        save_evidence(at);
         replace(at, record);
         if (record.left() && held != member_state::left) {
             suspicions_.stop(table_, at);
@@ -93,7 +93,7 @@ PEERKIT_DECL void engine_core::resolve_conflict(slot at, wire::record_view const
         updates_.add(*this, at);
     }
     if (!copy && first_conflict(key.subject, key.incarnation))
-        notify(event_kind::conflict, learnt(from, key.subject), at, from.sender);
+        notify(event_kind::conflict, cause_of_update(from, key.subject), at, from.sender);
     if (wins && record.revoked()) {
         cut_off(at);
         drop_refused(false); // the successor that the other revocation named
@@ -101,7 +101,7 @@ PEERKIT_DECL void engine_core::resolve_conflict(slot at, wire::record_view const
 }
 
 /// Whether a conflict is new to the host. The losing record goes on circulating and is told of once.
-PEERKIT_DECL bool engine_context::first_conflict(short_id subject, std::uint64_t version) noexcept {
+PEERKIT_DECL bool detail::engine_context::first_conflict(short_id subject, std::uint64_t version) noexcept {
     std::pair const what{subject, version};
     if (std::find(conflicts_.begin(), conflicts_.end(), what) != conflicts_.end()) return false;
     conflicts_[conflict_at_++ % conflicts_.size()] = what;
@@ -131,21 +131,14 @@ PEERKIT_DECL bool engine_core::trustworthy(wire::record_view const& record, orig
         return false;
     }
     if (!shares_version(record)) {
-        refuse_version(record, from.sender == record.short_id() && !is_relayed(from.source) ? from.source
-                                                                                            : record.first_endpoint());
+        refuse_version(record, from.sender == record.short_id() && !detail::is_relayed(from.source)
+                                   ? from.source
+                                   : record.first_endpoint());
         return false;
     }
-    if (!signed_well(record, from, answer)) return false;
-    bool const is_direct = from.sender == record.short_id() && !is_relayed(from.source);
-    return accepts(record, {paths_.real_address(*this, from.source), is_direct, from.over_stream, at != no_slot}, at);
-}
-
-/// Checks a signature if the budget allows. A member that answers a question of this node gets one check beyond the
-/// budget: it may be refuting that it is dead.
-PEERKIT_DECL bool engine_context::signed_well(wire::record_view const& record, origin const& from, reply& answer) {
-    bool const asked = answer.answered && from.sender == record.short_id() && !std::exchange(answer.heard_out, true);
-    auto const check = [&] { return verify_record(record); };
-    return asked ? is_signed(from, check) : check_signature(from, verifies_.records(), check);
+    if (!signatures_.verify(*this, record, from, answer)) return false;
+    bool const is_direct = from.sender == record.short_id() && !detail::is_relayed(from.source);
+    return accepts(record, {paths_.first_hop(*this, from.source), is_direct, from.over_stream, at != no_slot}, at);
 }
 
 /// Whether a record is that of a dead member: the sender says so, or this node has declared it dead and forgotten it
@@ -167,17 +160,17 @@ inline void forget_foreign(contact_notes& notes, ip_endpoint const& member, time
 PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late, origin const& from) {
     if (table_.size() >= table_.max_size()) {
         slot const victim = membership::eviction{table_, self_, rng()}.victim_for(record);
-        if (victim == no_slot || (lives(victim) && (late || record.left()))) return refuse(gossip_error::table_full);
+        if (victim == no_slot || (is_live(victim) && (late || record.left()))) return refuse(gossip_error::table_full);
         drop(victim, cause::evicted, key_);
     }
     member_state const state = late ? member_state::dead : record.left() ? member_state::left : member_state::alive;
     slot const at = table_.insert(record, state, now());
     broadcasts_.tallies().on_new_run(at);
-    if (record.revoked()) find_heirs();
+    if (record.revoked()) find_successors();
     if (connections_.all().find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
         close_refused_streams();
     if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
-    paths_.addresses().learn(table_[at]);
+    paths_.choose_address(table_[at]);
     (void)places_.note(at, record);
     paths_.on_record(*this, at, false);
     if (late) return; // kept, contacted now and then, and not forwarded (`member::hearsay`)
@@ -189,14 +182,14 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     // The cluster that a newcomer joins has these records already.
     bool const is_news = joined_ || (from.sender == record.short_id() && !from.in_exchange);
     if (!from.introduced) updates_.add_newcomer(*this, at, is_news);
-    probing_.add(*this, at);
+    prober_.add(*this, at);
     evidence_ = {};
-    probing_.members_changed();
+    prober_.members_changed();
     if (traits_.detector.watch == watching::ring) ring_.came(at, table_[at].key, key_);
     table_[at].reported = true;
-    if (from.in_exchange && from.sender != record.short_id()) exchanges_.on_newcomer();
+    if (from.in_exchange && from.sender != record.short_id()) push_pull_.on_newcomer();
     forget_foreign(other_networks_, table_[at].endpoint(), now());
-    notify(event_kind::member_up, learnt(from, record.short_id()), at, from.sender);
+    notify(event_kind::member_up, cause_of_update(from, record.short_id()), at, from.sender);
     displace(at, from);
 }
 
@@ -205,15 +198,15 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     bool const named = table_[at].revoked();
     connections_.outdate_stale(*this, table_[at].record(), record);
     table_.replace(at, record);
-    if (named || record.revoked()) find_heirs();
+    if (named || record.revoked()) find_successors();
     sources_known_.forget(at);
     if (!same_run) {
         broadcasts_.tallies().on_new_run(at);
-        pairs_.forget(at);
+        transport_.keys().forget(at);
         table_[at].met = 0;
-        requests_.on_gone(*this, table_[at].key); // the run that they were sent to is over
+        request_client_.on_gone(*this, table_[at].key); // the run that they were sent to is over
     }
-    paths_.addresses().learn(table_[at]);
+    paths_.choose_address(table_[at]);
     paths_.on_record(*this, at, same_run);
     return places_.note(at, record);
 }
@@ -238,7 +231,7 @@ PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now
     }
     // The host's list may be old, so it takes no name from a live member.
     if (name_holder(*record, at) != no_slot) return fail(gossip_error::name_taken, 0, "introduce");
-    if (!verify_record(*record)) return fail(gossip_error::bad_signature, 0, "introduce");
+    if (!signatures_.is_valid(*this, *record)) return fail(gossip_error::bad_signature, 0, "introduce");
     ++counters_.signatures_checked;
     if (!accepts(*record, {{}, false, false, at != no_slot}, at))
         return fail(gossip_error::refused_by_handler, 0, "introduce");
@@ -249,12 +242,12 @@ PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now
     } else {
         renew(at, *record, from);
     }
-    if (!joined_) tell_joined(cause::requested, record->short_id(), record->first_endpoint());
+    if (!joined_) notify_joined(cause::requested, record->short_id(), record->first_endpoint());
     return {};
 }
 
 PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view const& record) {
-    if (!verify_record(record)) return fail(gossip_error::bad_signature, 0, "revocation");
+    if (!signatures_.is_valid(*this, record)) return fail(gossip_error::bad_signature, 0, "revocation");
     ++counters_.signatures_checked;
     if (record.id() == id_) {
         retire(record);
@@ -288,9 +281,8 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     bool const changed = !equal(row.record().said(), record.said());
     byte_view const run = row.record().run_key(); // the record that registries get has none
     bool const restarted = !run.empty() && !record.run_key().empty() && !equal(run, record.run_key());
-    remember(at);
-    if (changed && !paths_.return_paths().empty() && !membership::detail::covers(record, row.record()))
-        paths_.return_paths().forget(row, at);
+    save_evidence(at);
+    if (changed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
     suspicions_.stop(table_, at);
     bool const moved = replace(at, record);
     if (row.several && row.proven == 0) note_shared(at);
@@ -311,15 +303,15 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     if (before >= member_state::dead) {
         row.reported = true;
         broadcasts_.tallies().on_return(*this, at);
-        if (from.in_exchange && from.sender != row.key) exchanges_.on_newcomer();
-        probing_.add(*this, at);
+        if (from.in_exchange && from.sender != row.key) push_pull_.on_newcomer();
+        prober_.add(*this, at);
         forget_foreign(other_networks_, row.endpoint(), now());
-        notify(event_kind::member_up, learnt(from, row.key), at, from.sender);
+        notify(event_kind::member_up, cause_of_update(from, row.key), at, from.sender);
     } else if (changed) {
-        notify(event_kind::member_updated, learnt(from, row.key), at, from.sender);
+        notify(event_kind::member_updated, cause_of_update(from, row.key), at, from.sender);
     }
     if (restarted && before <= member_state::suspect)
-        notify(event_kind::member_restarted, learnt(from, row.key), at, from.sender);
+        notify(event_kind::member_restarted, cause_of_update(from, row.key), at, from.sender);
     if (moved || before >= member_state::dead) displace(at, from);
 }
 
@@ -371,11 +363,11 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
             return detail::was_cut_off(table_, journal_, accuser, now());
         };
         if (row.state == member_state::alive && std::ranges::all_of(accusers, was_cut_off)) {
-            if (probing_.probes(row.key) || accusations_.concerns(*this, row.key) || !probing_.can_doubt()) return;
-            send(at, [&](wire::packet_writer& packet) {
+            if (prober_.probes(row.key) || accusations_.concerns(*this, row.key) || !prober_.can_doubt()) return;
+            transport_.send(*this, at, [&](wire::packet_writer& packet) {
                 (void)packet.accuse(wire::message_type::suspect, row.key, row.incarnation(), accusers);
             });
-            return probing_.doubt(*this, at);
+            return prober_.doubt(*this, at);
         }
         // The last pings give the member its chance to refute, wherever the news comes from.
         suspect(at, accusers, cause::accused);
@@ -397,39 +389,39 @@ PEERKIT_DECL void engine_core::force_out(slot at) {
     if (!table_[at].hearsay()) updates_.add(*this, at);
 }
 
-PEERKIT_DECL void engine_context::suspect(slot at, std::span<short_id const> accusers, cause why, short_id by) {
+PEERKIT_DECL void detail::engine_context::suspect(slot at, std::span<short_id const> accusers, cause why, short_id by) {
     if (table_[at].state == member_state::suspect) {
         if (suspicions_.confirm(table_, at, accusers) != 0) updates_.add(*this, at);
         return;
     }
     if (suspicions_.full()) return refuse(gossip_error::too_many_suspicions);
-    auto bounds = time_to_refute(numbers(), table_.reachable());
-    bounds.look_gap = std::max(bounds.look_gap, answer_time(at));
-    remember(at);
+    auto bounds = time_to_refute(tuning(), table_.reachable());
+    bounds.look_gap = std::max(bounds.look_gap, response_timeout(at));
+    save_evidence(at);
     set_state(at, member_state::suspect);
     suspicions_.start(table_, at, accusers, bounds, now());
     updates_.add(*this, at);
     notify(event_kind::member_suspected, why, at, by == short_id{} ? accusers.front() : by);
 }
 
-PEERKIT_DECL void engine_context::declare_dead(slot at, cause why, short_id by) {
-    remember(at);
+PEERKIT_DECL void detail::engine_context::declare_dead(slot at, cause why, short_id by) {
+    save_evidence(at);
     suspicions_.stop(table_, at);
     set_state(at, member_state::dead);
     accusation_confirmed(table_[at].key);
     updates_.note_death(now());
-    repair_.on_death(*this);
+    digest_sync_.on_death(*this);
     updates_.add(*this, at);
     notify(event_kind::member_dead, why, at, by);
     notify_if_alone();
 }
 
 /// Changes the state of a member, and with it the ring.
-PEERKIT_DECL void engine_context::set_state(slot at, member_state state) noexcept {
+PEERKIT_DECL void detail::engine_context::set_state(slot at, member_state state) noexcept {
     table_.set_state(at, state, now());
-    if (table_[at].revoked()) find_heirs();
-    if (state > member_state::suspect) requests_.on_gone(*this, table_[at].key);
-    probing_.members_changed();
+    if (table_[at].revoked()) find_successors();
+    if (state > member_state::suspect) request_client_.on_gone(*this, table_[at].key);
+    prober_.members_changed();
     if (traits_.detector.watch == watching::ring) {
         if (state == member_state::alive)
             ring_.came(at, table_[at].key, key_);
@@ -438,7 +430,7 @@ PEERKIT_DECL void engine_context::set_state(slot at, member_state state) noexcep
     }
 }
 
-PEERKIT_DECL void engine_context::note_name(slot at) {
+PEERKIT_DECL void detail::engine_context::note_name(slot at) {
     if (options_.names != name_policy::allow) names_.note(at, table_[at].record().name());
 }
 
@@ -474,7 +466,7 @@ PEERKIT_DECL bool engine_core::claim_name(wire::record_view const& record, slot 
 /// Forgets a member that may be alive. The host first gets the event that it is dead.
 PEERKIT_DECL void engine_core::drop(slot at, cause why, short_id by) {
     if (table_[at].state <= member_state::suspect) {
-        remember(at);
+        save_evidence(at);
         suspicions_.stop(table_, at);
         set_state(at, member_state::dead);
         if (table_[at].reported) notify(event_kind::member_dead, why, at, by);
@@ -483,7 +475,7 @@ PEERKIT_DECL void engine_core::drop(slot at, cause why, short_id by) {
 }
 
 PEERKIT_DECL void engine_core::forget(slot at, cause why) {
-    remember(at);
+    save_evidence(at);
     if (table_[at].reported) notify(event_kind::member_removed, why, at, key_);
     updates_.forget(*this, at);
     suspicions_.stop(table_, at);
@@ -491,26 +483,27 @@ PEERKIT_DECL void engine_core::forget(slot at, cause why) {
     sources_known_.forget(at);
     names_.clear(at);
     places_.clear(at);
-    paths_.forget(table_[at], at);
-    relaying_.forget(*this, table_[at].key);
+    paths_.forget(*this, at);
+    relay_server_.forget(*this, table_[at].key);
     // Once it is admitted again, it may come back with the record it has.
     if (why != cause::not_admitted) forgotten_.add(table_[at].key, table_[at].incarnation());
-    pairs_.forget(at);
-    requests_.forget(*this, table_[at].key, gossip_error::not_reachable);
-    serving_.retire(table_[at].key, now());
+    transport_.keys().forget(at);
+    request_client_.forget(*this, table_[at].key, gossip_error::not_reachable);
+    request_server_.retire(table_[at].key, now());
     entries_.forget(*this, at);
     bool const named = table_[at].revoked();
     table_.erase(at);
-    if (named) find_heirs();
+    if (named) find_successors();
 }
 
-PEERKIT_DECL void engine_context::notify_if_alone() {
+PEERKIT_DECL void detail::engine_context::notify_if_alone() {
     if (!joined_ || !active() || table_.reachable() > 1) return;
     joined_ = false;
     notify(event_kind::isolated, cause::alone, self_, key_);
 }
 
-PEERKIT_DECL void engine_context::notify(event_kind kind, cause why, slot at, short_id by, std::uint32_t count) {
+PEERKIT_DECL void detail::engine_context::notify(event_kind kind, cause why, slot at, short_id by,
+                                                 std::uint32_t count) {
     member const& row = table_[at];
     journal_.note(now(), row.key, by, kind, why);
     event& e = out().notify();
@@ -525,13 +518,13 @@ PEERKIT_DECL void engine_context::notify(event_kind kind, cause why, slot at, sh
 }
 
 /// Called before the state of a row changes: remembers what the event will report of the state that ends.
-PEERKIT_DECL void engine_context::remember(slot at) noexcept {
+PEERKIT_DECL void detail::engine_context::save_evidence(slot at) noexcept {
     member const& row = table_[at];
     evidence_ = {std::max(now() - row.since, duration::zero()), {}, 0};
     if (row.has_suspicion()) evidence_.accused_by(suspicions_[row.suspicion].names());
 }
 
-PEERKIT_DECL void engine_context::attach_evidence(event& e, slot at) noexcept {
+PEERKIT_DECL void detail::engine_context::attach_evidence(event& e, slot at) noexcept {
     switch (e.kind) {
     case event_kind::member_suspected:
         if (table_[at].has_suspicion()) evidence_.accused_by(suspicions_[table_[at].suspicion].names());

@@ -22,8 +22,8 @@ PEERKIT_DECL short_id engine_core::on_datagram(byte_span bytes, ip_endpoint cons
 inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_span bytes, ip_endpoint const& from) {
     slot const likely = senders_[0].key == head.sender ? senders_[0].row : expect_sender(head.sender).row;
     slot const sender = table_.find(head.sender, likely);
-    crypto::pair_key const* key = pairs_.find(sender);
-    if (key == nullptr && sender != no_slot && sender != self_) key = key_of(sender);
+    crypto::pair_key const* key = transport_.keys().find(sender);
+    if (key == nullptr && sender != no_slot && sender != self_) key = transport_.pair_key(*this, sender);
     if (key == nullptr) {
         refuse(sender == self_ && sender != no_slot ? gossip_error::from_self : gossip_error::unknown_subject);
         return {};
@@ -39,14 +39,15 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
         ping_outcome const outcome = on_usual_ping(*ping, head.session, head.counter, sender, from);
         if (outcome != ping_outcome::unusual) return outcome == ping_outcome::answered ? head.sender : short_id{};
     }
-    auto const packet = read_packet(plain, limits::packet);
+    auto const packet = transport_.decode(*this, plain, limits::packet);
     if (!packet) {
         ++counters_.malformed;
         return {};
     }
     member& row = table_[sender];
     crypto::replay_verdict const verdict = row.window.accept(head.session, head.counter);
-    bool const is_unheard = !late_frames_.empty() && late_frames_.note(head.sender, head.session, head.counter);
+    bool const is_unheard =
+        !reordered_frames_.empty() && reordered_frames_.note(head.sender, head.session, head.counter);
     if (verdict != crypto::replay_verdict::fresh && !(is_unheard && is_overtaken(verdict, row, head, plain))) {
         auto const counter_before = counter_when_asked(*packet, row, head.session, from);
         if (!counter_before) {
@@ -68,7 +69,7 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
 }
 
 /// Whether the replay window has refused a frame only because later ones of the same run came first. Lone pings do not
-/// count, because `late_frames_` does not learn of those that take the short way.
+/// count, because `reordered_frames_` does not learn of those that take the short way.
 inline bool engine_core::is_overtaken(crypto::replay_verdict verdict, member const& sender, wire::envelope const& head,
                                       byte_view plain) noexcept {
     return verdict == crypto::replay_verdict::too_old && head.session == sender.window.session &&
@@ -96,8 +97,8 @@ inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_p
                                                             ip_endpoint const& from) {
     member& row = table_[sender];
     auto const source = sources_known_.find(sender, from, ping.incarnation);
-    bool const is_usual = source && row.has_answered(*source) && row.state == member_state::alive && !has_news() &&
-                          updates_.next() == never && !watches_places_ && active();
+    bool const is_usual = source && row.has_answered(*source) && row.state == member_state::alive &&
+                          !has_pending_updates() && updates_.next() == never && !watches_places_ && active();
     // Without the hint g++ takes the rest for rare, and makes it small instead of fast.
     if (!is_usual || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
         return ping_outcome::unusual;
@@ -106,20 +107,20 @@ inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_p
     contacts_.heard.note(sender, now());
     own_record_.on_ping(now());
     ring_.hear(ping.epoch);
-    paths_.addresses().heard(row, {announced_as::endpoint, *source});
+    paths_.on_announced_source(row, {announced_as::endpoint, *source});
     constexpr bool is_direct = true; // `sources_known_` holds no way through a relay
-    answer<is_direct>(from, sender, limits::packet,
-                      [&](wire::packet_writer& packet) { packet.ack(ping.nonce, incarnation_, ring_.epoch()); });
+    transport_.respond<is_direct>(*this, from, sender, limits::packet, [&](wire::packet_writer& packet) {
+        packet.ack(ping.nonce, incarnation_, ring_.epoch());
+    });
     return ping_outcome::answered;
 }
 
 /// Applies a packet that came as a datagram of `received` bytes, and answers it.
 PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin const& source, std::size_t received) {
     contacts_.heard.note(source.row, now());
-    allowance_ = received * 3;
-    pinged_for_other_ = false;
+    transport_.on_datagram(received);
     if (watches_places_) note_place(source);
-    if (!paths_.members().empty() || is_relayed(source.source)) paths_.members().on_packet(*this, source);
+    if (paths_.uses_nat_traversal() || detail::is_relayed(source.source)) paths_.on_packet(*this, source);
     reply answer;
     answer.sender_was_alive = table_[source.row].state == member_state::alive;
     for_each_message(packet, [&](wire::message const& m, bool as_dead) {
@@ -158,9 +159,10 @@ PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_when_asked(wire::
     auto messages = packet.messages();
     for (wire::message m; messages.next(m);) {
         if (m.type != wire::message_type::ack || m.nonce == 0) continue;
-        if (running_probe const* const asked = probing_.awaiting(sender.key, m.nonce)) return asked->counter_before;
+        if (detail::running_probe const* const asked = prober_.awaiting(sender.key, m.nonce))
+            return asked->counter_before;
         if (accusations_.answers_look(*this, m, sender)) return accusations_.counter_before_look(sender);
-        if (sender.window.session > session && proofs_.proves(m.nonce, sender.key, from, now()))
+        if (sender.window.session > session && transport_.acks_challenge(m.nonce, sender.key, from, now()))
             return sender.window.highest;
     }
     return std::nullopt;
@@ -173,9 +175,9 @@ PEERKIT_DECL void engine_core::follow_back(member& sender, std::uint64_t session
     crypto::replay_window const before{sender.window.session, std::min(sender.window.highest, counter_before)};
     if (!before.is_astray(session, counter)) return;
     if (before.session == session)
-        serving_.begin_anew(sender.key);
+        request_server_.begin_anew(sender.key);
     else
-        serving_.begin_anew_if_after(sender.key, session);
+        request_server_.begin_anew_if_after(sender.key, session);
     sender.window.restart(session, counter);
 }
 
@@ -216,18 +218,18 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         on_ack(m, from, answer);
         break;
     case nack:
-        if (probe* const asked = probing_.find(m.nonce); asked != nullptr && m.nonce == asked->nonce()) {
+        if (probe* const asked = prober_.find(m.nonce); asked != nullptr && m.nonce == asked->nonce()) {
             asked->nack();
             ++counters_.nacks_received;
         } else {
             refuse(gossip_error::unexpected_ack);
         }
         break;
-    case indirect_ping: probing_.on_indirect_ping(*this, m, from); break;
+    case indirect_ping: prober_.on_indirect_ping(*this, m, from); break;
     case prove_to:
         answer.question = m.nonce;
         answer.question_of = m.subject;
-        paths_.own_relays().on_missed(*this);
+        own_relays_.on_missed(*this);
         break;
     case proof_for: answer.proof = m.record; break;
     case announce: on_new_record(m.record, from, answer); break;
@@ -243,29 +245,31 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case observed: own_addresses_.on_observed(*this, m, from, answer); break;
     case wire::message_type::broadcast: broadcasts_.on_broadcast(*this, m.record, from, answer); break;
     case timestamp: answer.timestamp = m.record; break;
-    case user_message: serving_.on_message(*this, m.record, from, answer); break;
-    case arrived: serving_.on_arrived(*this, m.record, from, stream_id{}); break;
+    case user_message: request_server_.on_message(*this, m.record, from, answer); break;
+    case arrived: request_server_.on_arrived(*this, m.record, from, stream_id{}); break;
     case progress: refuse(gossip_error::message_out_of_place); break;
-    case wire::message_type::request: (void)serving_.on_request(*this, m.record, from, stream_id{}, answer); break;
-    case response: requests_.on_response(*this, m.record, from); break;
+    case wire::message_type::request:
+        (void)request_server_.on_request(*this, m.record, from, stream_id{}, answer);
+        break;
+    case response: request_client_.on_response(*this, m.record, from); break;
     case offer: broadcasts_.on_offer(*this, m.record, from, answer); break;
     case tally: broadcasts_.on_tally(*this, m.record, from); break;
     case fetch: broadcasts_.on_fetch(*this, m.record, from, nullptr); break;
     case entry: entries_.on_entry(*this, m.record, from, answer); break;
     case wire::message_type::heartbeat:
-        probing_.on_heartbeat(from.sender, now());
+        prober_.on_heartbeat(from.sender, now());
         meet(m.incarnation, from, answer);
         break;
-    case check: probing_.on_check(*this, m, from, answer); break;
+    case check: prober_.on_check(*this, m, from, answer); break;
     case heard:
     case unheard: accusations_.on_verdict(*this, m, from, answer); break;
     case wire::message_type::digest:
     case wire::message_type::listing:
     case wire::message_type::sums:
     case entry_marks:
-    case wire::message_type::pull: repair_.note(*this, m, from, answer); break;
-    case wire::message_type::connect: paths_.dial_backs().on_connect(*this, m.subject, from); break;
-    case ping_me: paths_.members().on_ping_me(*this, m.record, from); break;
+    case wire::message_type::pull: digest_sync_.note(*this, m, from, answer); break;
+    case wire::message_type::connect: dial_backs_.on_connect(*this, m.subject, from); break;
+    case ping_me: paths_.on_ping_me(*this, m.record, from); break;
     case relayed:
     case tunnelled:
     case exchange_begin:
@@ -276,7 +280,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
 
 /// The sender reports its incarnation: finds out whether one of the two nodes has an old record.
 PEERKIT_DECL void engine_core::meet(std::uint64_t incarnation, origin const& from, reply& answer) noexcept {
-    slot const at = sender_row(from);
+    slot const at = sender_slot(from);
     answer.source = at == no_slot ? std::nullopt : sources_known_.find(at, from.source, incarnation);
     if (!answer.source) {
         if (at == no_slot || table_[at].incarnation() < incarnation) {
@@ -291,54 +295,55 @@ PEERKIT_DECL void engine_core::meet(std::uint64_t incarnation, origin const& fro
 
 PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from, reply& answer) {
     if (from.over_stream) {
-        if (probe* const asked = probing_.find(m.nonce); asked != nullptr && from.sender != asked->subject_key())
+        if (probe* const asked = prober_.find(m.nonce); asked != nullptr && from.sender != asked->subject_key())
             return answered_by_other(*asked, from);
     }
     answer.has_ack = true;
-    if (probing_.on_ack(*this, m.nonce, from, answer)) return;
+    if (prober_.on_ack(*this, m.nonce, from, answer)) return;
     if (updates_.on_ack(m.nonce, from.sender)) return;
-    slot const at = sender_row(from);
-    bool const is_call = called(m.nonce, from.source);
+    slot const at = sender_slot(from);
+    bool const is_call = transport_.acks_hello(m.nonce, from.source, now());
     // A suspected member answers the last pings. The same packet refutes the accusation.
     if (!is_call && at != no_slot && accusations_.answers_look(*this, m, table_[at])) {
         answer.answered = true;
         return suspicions_.answered(table_, at, now());
     }
     bool const direct = at != no_slot && !from.over_stream;
-    if (!is_call && !(direct && proofs_.proves(m.nonce, from.sender, from.source, now())))
+    if (!is_call && !(direct && transport_.acks_challenge(m.nonce, from.sender, from.source, now())))
         return refuse(gossip_error::unexpected_ack);
     answer.answered = true;
     if (is_call) answer.contact_made = true;
-    if (direct) paths_.on_proof(*this, at, from.source);
+    if (direct) paths_.on_challenge_ack(*this, at, from.source);
 }
 
 /// Notes where a member was heard that asks something. @returns which of its addresses that is
 inline membership::announced_address engine_core::note_source(reply const& answer, origin const& from,
                                                               slot sender) noexcept {
-    if (is_relayed(from.source)) return paths_.announced(*this, sender, from.source);
+    if (detail::is_relayed(from.source)) return paths_.announced(*this, sender, from.source);
     membership::announced_address const known =
         answer.source ? membership::announced_address{announced_as::endpoint, *answer.source}
                       : paths_.announced(*this, sender, from.source);
     if (!answer.source && known.as == announced_as::endpoint)
         sources_known_.note(sender, from.source, table_[sender].incarnation(), known.index);
     // Every member asks now and then, so it is enough to look at the addresses that questions come from.
-    if (sender != no_slot) paths_.addresses().heard(table_[sender], known);
-    if (sender != no_slot && known.as < announced_as::observed)
-        paths_.return_paths().heard(table_, sender, from.source, paths_.addresses().rule());
+    if (sender != no_slot) paths_.on_announced_source(table_[sender], known);
+    if (sender != no_slot && known.as < announced_as::observed) paths_.on_other_source(table_, sender, from.source);
     return known;
 }
 
 PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& from) {
-    slot const sender = sender_row(from);
+    slot const sender = sender_slot(from);
     membership::announced_address const known = note_source(answer, from, sender);
-    bool const proven = sender != no_slot && paths_.proven_at(*this, sender, from.source, known);
-    if (!proven && allowance_ < around) return refuse(gossip_error::address_unproven);
-    std::size_t const room = proven ? limits::packet : allowance_ - around;
-    send(from.source, sender, room, [&](wire::packet_writer& packet) {
-        if (answer.question_of != short_id{}) prove_answer(answer.question, answer.question_of, packet);
+    bool const proven = sender != no_slot && paths_.is_proven(*this, sender, from.source, known);
+    if (!proven && transport_.allowance() < detail::transport::overhead) return refuse(gossip_error::address_unproven);
+    std::size_t const room = proven ? limits::packet : transport_.allowance() - detail::transport::overhead;
+    transport_.send(*this, from.source, sender, room, [&](wire::packet_writer& packet) {
+        if (answer.question_of != short_id{})
+            transport_.write_ack_proof(*this, answer.question, answer.question_of, packet);
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
-        if (answer.accuse_sender && sender != no_slot) (void)write_update(sender, packet);
-        for (std::size_t i = 0; i < answer.announce_count; ++i) write_member(answer.announces[i], packet);
+        if (answer.accuse_sender && sender != no_slot) (void)updates_.write_update(*this, sender, packet);
+        for (std::size_t i = 0; i < answer.announce_count; ++i)
+            updates_.write_member(*this, answer.announces[i], packet);
         for (std::size_t i = 0; i < answer.entry_count; ++i) {
             auto const& held = entries_.held();
             if (held.holds(answer.entries[i])) (void)entries_.write(held[answer.entries[i]].bytes(), packet);
@@ -348,24 +353,24 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
             packet.observed(from.source);
         for (std::size_t i = 0; i < answer.want_count; ++i) {
             if (refuses(answer.wants[i].subject)) continue;
-            if (affords(from, wants_)) packet.want(answer.wants[i].subject, answer.wants[i].known);
+            if (try_spend(from, wants_)) packet.want(answer.wants[i].subject, answer.wants[i].known);
         }
         // Not in answer to an answer, or two nodes could go on like this for ever.
         if (sender != no_slot && !proven && !answer.has_ack && !answer.proof_asked)
-            ask_for_proof(sender, from.source, packet);
+            transport_.write_challenge(*this, sender, from.source, packet);
         // The sender of an ack has just got the news with the ping. Copies for it would be missing for others.
-        if (has_news() && (!answer.has_ack || updates_.size() > storm)) updates_.fill(*this, packet);
+        if (has_pending_updates() && (!answer.has_ack || updates_.size() > storm)) updates_.fill(*this, packet);
     });
 }
 
 /// Answers a packet that compares. The next step of the comparison takes acknowledgements along, and the request for a
 /// proof of the sender's address: in a datagram of their own they may come after the partner needs them.
 PEERKIT_DECL void engine_core::reply_to_comparison(reply& answer, origin const& from) {
-    slot const sender = sender_row(from);
+    slot const sender = sender_slot(from);
     bool const proven =
-        sender != no_slot && paths_.proven_at(*this, sender, from.source, note_source(answer, from, sender));
-    if (proven) allowance_ = ~std::size_t{0};
-    repair_.on_comparison(*this, answer, from, allowance_);
+        sender != no_slot && paths_.is_proven(*this, sender, from.source, note_source(answer, from, sender));
+    if (proven) transport_.allowance() = ~std::size_t{0};
+    digest_sync_.on_comparison(*this, answer, from, transport_.allowance());
     if (!answer.empty()) send_reply(answer, from);
 }
 
@@ -381,7 +386,7 @@ PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endp
         entries_.expect();
         broadcasts_.expect();
         prefetch(&counters_);
-        probing_.expect();
+        prober_.expect();
         accusations_.expect();
         prefetch(&sources_);
         return;
@@ -417,7 +422,7 @@ PEERKIT_DECL engine_core::sender_at engine_core::expect_sender(short_id key) con
 }
 
 PEERKIT_DECL void engine_core::expect_notes(slot at) const noexcept {
-    pairs_.expect(at);
+    transport_.keys().expect(at);
     contacts_.expect(at);
     sources_known_.expect(at);
 }

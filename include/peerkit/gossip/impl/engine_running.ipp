@@ -8,17 +8,17 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL engine_core::engine_core(options chosen, node_id const& id, policy_traits const& traits,
+PEERKIT_DECL engine_core::engine_core(options chosen, node_id const& id, detail::policy_traits const& traits,
                                       std::array<std::uint64_t, 2> const& first_words)
-    : engine_context{std::move(chosen), id, traits, first_words}, exchanges_{first_words[1]},
-      sources_{numbers().packets_per_source, first_words[1]}, unproven_{sources_.hash_key()} {}
+    : engine_context{std::move(chosen), id, traits, first_words}, push_pull_{first_words[1]},
+      sources_{tuning().packets_per_source, first_words[1]}, unproven_{sources_.hash_key()} {}
 
 PEERKIT_DECL engine_core::~engine_core() = default;
 
 PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     if (life_ != life::fresh) return fail(gossip_error::not_running, 0, "already started");
     enter(now, &out);
-    if (auto ok = check(numbers()); !ok) return ok;
+    if (auto ok = check(tuning()); !ok) return ok;
     if (auto ok = check(options_.relay_limits); !ok) return ok;
     if (auto ok = normalize(options_.self); !ok) return ok;
     if (auto ok = check_addresses(options_.self); !ok) return ok;
@@ -35,10 +35,10 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     life_ = life::running;
     broadcasts_.begin(now);
     last_received_ = now;
-    probing_.begin(*this);
-    repair_.begin(*this);
-    next_contact_ = now + uniform(rng(), numbers().contact_period);
-    next_sweep_ = now + numbers().tombstone_time / 16;
+    prober_.begin(*this);
+    digest_sync_.begin(*this);
+    next_contact_ = now + uniform(rng(), tuning().contact_period);
+    next_sweep_ = now + tuning().tombstone_time / 16;
     return {};
 }
 
@@ -58,43 +58,44 @@ PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) 
 // Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
 void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
     time_point const due = next_deadline(), asleep = std::max(due, awake);
-    if (due == never || now <= asleep || now - asleep <= numbers().pause_gap) return;
+    if (due == never || now <= asleep || now - asleep <= tuning().pause_gap) return;
     duration const gap = now - asleep;
     ++counters_.pauses;
-    probing_.resume(*this, gap);
+    prober_.resume(*this, gap);
     accusations_.clear();
     last_received_ = saturating_add(last_received_, gap);
     suspicions_.postpone(gap);
     broadcasts_.postpone(gap);
-    serving_.resume(now, now - awake);
+    request_server_.resume(now, now - awake);
     connections_.postpone(gap);
 }
 
 PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
     if (!running()) return never;
-    return std::min({probing_.next(), accusations_.next(), suspicions_.next(), updates_.next(), repair_.next(),
+    return std::min({prober_.next(), accusations_.next(), suspicions_.next(), updates_.next(), digest_sync_.next(),
                      active() ? next_contact_ : never, next_sweep_, connections_.next(), broadcasts_.next(),
-                     requests_.next(), serving_.next(), updates_.leave_by(), own_record_.next(), paths_.next()});
+                     request_client_.next(), request_server_.next(), updates_.leave_by(), own_record_.next(),
+                     paths_.next()});
 }
 
 PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
     check_keys();
-    probing_.tick(*this);
+    prober_.tick(*this);
     accusations_.tick(*this);
     if (connections_.next() <= now) tick_streams();
-    if (repair_.next() <= now) {
+    if (digest_sync_.next() <= now) {
         own_addresses_.expire(*this);
-        paths_.members().expire(now);
-        late_frames_.expire(now);
-        doubles_.expire(now);
-        watches_places_ = !doubles_.empty();
-        repair_.tick(*this);
+        paths_.expire(now);
+        reordered_frames_.expire(now);
+        address_conflicts_.expire(now);
+        watches_places_ = !address_conflicts_.empty();
+        digest_sync_.tick(*this);
     }
     if (broadcasts_.next() <= now) broadcasts_.tick(*this);
-    if (serving_.next() <= now) serving_.tick(*this);
-    if (requests_.next() <= now) requests_.tick(*this);
+    if (request_server_.next() <= now) request_server_.tick(*this);
+    if (request_client_.next() <= now) request_client_.tick(*this);
     if (paths_.next() <= now) paths_.tick(*this);
     if (connections_.next() <= now) report_progress(); // last, because requests and answers take the reports along
     if (active() && next_contact_ <= now) {
@@ -112,19 +113,19 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
 }
 
 PEERKIT_DECL void engine_core::tick_tombstones() {
-    next_sweep_ = now() + numbers().tombstone_time / 16;
-    entries_.expire(now() - numbers().tombstone_time, self_);
+    next_sweep_ = now() + tuning().tombstone_time / 16;
+    entries_.expire(now() - tuning().tombstone_time, self_);
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
         if (!row.used || at == self_ || row.state < member_state::dead || row.revoked()) continue;
-        if (now() - row.since >= numbers().tombstone_time) forget(at, cause::tombstone_expired);
+        if (now() - row.since >= tuning().tombstone_time) forget(at, cause::tombstone_expired);
     }
 }
 
 // ---- This node ------------------------------------------------------------------------------------------------------
 
 /// Signs this node's record anew and queues it.
-PEERKIT_DECL result<void> engine_context::announce_self(std::uint64_t incarnation, bool left) {
+PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t incarnation, bool left) {
     byte_span const room = out().room(limits::record);
     auto const record = own_addresses_.sign(*this, incarnation, left, room);
     if (!record) return fail(record.error());
@@ -137,9 +138,9 @@ PEERKIT_DECL result<void> engine_context::announce_self(std::uint64_t incarnatio
     } else {
         table_.replace(self_, *record);
     }
-    paths_.addresses().prefer_first(table_[self_]);
+    paths_.on_own_record(table_[self_]);
     if (places_.note(self_, table_[self_].record())) own_addresses_.moved();
-    relaying_.set_willing(*this, table_[self_].record().has_capability(relay_capability));
+    relay_server_.set_willing(*this, table_[self_].record().has_capability(relay_capability));
     note_name(self_);
     if (left) table_.set_state(self_, member_state::left, now());
     if (is_first)
@@ -157,7 +158,7 @@ PEERKIT_DECL result<void> engine_core::update(description changed, time_point no
     if (auto ok = check_addresses(changed); !ok) return ok;
     services_.number(options_.self.services, changed.services);
     changed.takes_compressed = options_.self.takes_compressed;
-    if (changed.addresses != options_.self.addresses) paths_.own_relays().moved(*this);
+    if (changed.addresses != options_.self.addresses) own_relays_.moved(*this);
     std::swap(options_.self, changed);
     auto const minted = announce_self(incarnation_ + 1, false);
     if (!minted) std::swap(options_.self, changed);
@@ -178,7 +179,7 @@ PEERKIT_DECL void engine_core::leave(time_point now, outbox& out) {
 }
 
 /// The identity of this node was given up for good: the node tells the others, and leaves.
-PEERKIT_DECL void engine_context::retire(wire::record_view const& revocation) {
+PEERKIT_DECL void detail::engine_context::retire(wire::record_view const& revocation) {
     if (!active()) return;
     life_ = life::leaving;
     incarnation_ = revocation.incarnation();
@@ -188,21 +189,21 @@ PEERKIT_DECL void engine_context::retire(wire::record_view const& revocation) {
     begin_leaving();
 }
 
-PEERKIT_DECL void engine_context::begin_leaving() {
+PEERKIT_DECL void detail::engine_context::begin_leaving() {
     updates_.leave(*this);
-    repair_.stop();
-    probing_.stop();
+    digest_sync_.stop();
+    prober_.stop();
     accusations_.clear();
     if (table_.reachable() == 0) return finish_leaving();
     updates_.arm(*this);
 }
 
-PEERKIT_DECL void engine_context::finish_leaving() {
+PEERKIT_DECL void detail::engine_context::finish_leaving() {
     notify(event_kind::self_left, table_[self_].revoked() ? cause::revoked : cause::requested, self_, key_,
            static_cast<std::uint32_t>(updates_.confirmed()));
-    requests_.fail_all(*this);
+    request_client_.fail_all(*this);
     while (!connections_.all().empty()) connections_.drop(*this, connections_.all().back().id, std::nullopt, true);
-    relaying_.set_willing(*this, false);
+    relay_server_.set_willing(*this, false);
     life_ = life::left;
 }
 
@@ -211,13 +212,13 @@ PEERKIT_DECL int engine_core::check_invariants() const noexcept {
     if (int const code = suspicions_.check_invariants(table_); code != 0) return code;
     if (int const code = updates_.check_invariants(*this); code != 0) return code;
     if (int const code = broadcasts_.check_invariants(); code != 0) return code;
-    if (int const code = serving_.check_invariants(); code != 0) return code;
+    if (int const code = request_server_.check_invariants(); code != 0) return code;
     if (int const code = entries_.check_invariants(*this); code != 0) return code;
     if (life_ == life::fresh) return 0;
     member const& row = table_[self_];
     if (row.state != (active() ? member_state::alive : member_state::left)) return 31;
     if (row.incarnation() != incarnation_) return 32;
-    return connections_.unpooled_count(*this) > numbers().max_streams ? 33 : 0;
+    return connections_.unpooled_count(*this) > tuning().max_streams ? 33 : 0;
 }
 
 } // namespace gossip

@@ -6,7 +6,7 @@
 #include <peerkit/gossip/detail/policy_recorder.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 PEERKIT_DECL result<std::size_t> recorded_stream_keys::write(byte_view payload, byte_span room) noexcept {
     recorder_->sealing({}, {}, payload);
@@ -44,27 +44,27 @@ PEERKIT_DECL bool recorded_stream_keys::open(byte_span text) noexcept {
     return opens;
 }
 
-PEERKIT_DECL bool answer_notes::decided(bool yes, answer_kind if_yes, answer_kind if_not) const {
+PEERKIT_DECL bool policy_recorder::decided(bool yes, answer_kind if_yes, answer_kind if_not) const {
     if (to_ != nullptr) to_->answered(yes ? if_yes : if_not);
     return yes;
 }
 
-PEERKIT_DECL crypto::signature answer_notes::signed_by_us(crypto::signature const& made) const {
+PEERKIT_DECL crypto::signature policy_recorder::signed_by_us(crypto::signature const& made) const {
     if (to_ != nullptr) to_->made_signature(made);
     return made;
 }
 
-PEERKIT_DECL void answer_notes::record_opening(crypto::seal_state how, byte_span text_then_tag) const {
+PEERKIT_DECL void policy_recorder::record_opening(crypto::seal_state how, byte_span text_then_tag) const {
     to_->answered(how == crypto::seal_state::no_key ? answer_kind::key_unknown : answer_kind::key_known);
     if (how == crypto::seal_state::opened) to_->opened(plain(text_then_tag));
     if (how == crypto::seal_state::forged) to_->answered(answer_kind::forged);
 }
 
-PEERKIT_DECL void answer_notes::began_run(crypto::run_key const& key) const {
+PEERKIT_DECL void policy_recorder::began_run(crypto::run_key const& key) const {
     for (std::size_t i = 0; i < key.size(); i += 8) drew(load_big<std::uint64_t>(key.data() + i));
 }
 
-PEERKIT_DECL result<std::unique_ptr<crypto::stream_keys>> answer_notes::keyed(
+PEERKIT_DECL result<std::unique_ptr<crypto::stream_keys>> policy_recorder::keyed(
     result<std::unique_ptr<crypto::stream_keys>> made) const {
     if (to_ == nullptr) return made;
     to_->answered(made ? answer_kind::key_known : answer_kind::key_unknown);
@@ -72,11 +72,11 @@ PEERKIT_DECL result<std::unique_ptr<crypto::stream_keys>> answer_notes::keyed(
     return made;
 }
 
-PEERKIT_DECL byte_view answer_notes::plain(byte_span text_then_tag) noexcept {
+PEERKIT_DECL byte_view policy_recorder::plain(byte_span text_then_tag) noexcept {
     return text_then_tag.first(text_then_tag.size() - wire::envelope::tail);
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -62,7 +62,7 @@ PEERKIT_DECL gossip::flight_recorder* node_core::begin_recording(options& config
     to.put(relay_limits.bytes_per_second, relay_limits.streams, tunables.max_connections);
     recorder->drew(random);
     if (rule) {
-        config.may_dial = [inner = std::move(config.may_dial), notes = gossip::answer_notes{recorder}](
+        config.may_dial = [inner = std::move(config.may_dial), notes = gossip::detail::policy_recorder{recorder}](
                               ip_endpoint const& endpoint, discovery::provenance from) {
             using enum gossip::answer_kind;
             return notes.decided(inner(endpoint, from), callable, ruled_out);

@@ -1,6 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::engine_context: what all parts of an engine work with.
+// Tests of gossip::detail::engine_context: what all parts of an engine work with.
 #include <peerkit/gossip/detail/engine_context.hpp>
+
+#include <peerkit/gossip/detail/messaging/sendable.hpp>
 
 #include <doctest/doctest.h>
 
@@ -17,7 +19,8 @@ TEST_CASE("a datagram to a member goes to the address it announces, sealed for i
     puppet& member = s.add_member(1);
     s.forget();
     s.use([&](auto& node) {
-        node.send(node.table().find(member.key()), [](wire::packet_writer& packet) { packet.nack(7); });
+        node.transport().send(node, node.table().find(member.key()),
+                              [](wire::packet_writer& packet) { packet.nack(7); });
     });
     REQUIRE(s.sent.size() == 1);
     CHECK(s.sent[0].to == member.where);
@@ -28,7 +31,8 @@ TEST_CASE("a packet without a message is not sent") {
     part_stage<> s;
     puppet& member = s.add_member(1);
     s.forget();
-    s.use([&](auto& node) { node.send(node.table().find(member.key()), [](wire::packet_writer&) {}); });
+    s.use(
+        [&](auto& node) { node.transport().send(node, node.table().find(member.key()), [](wire::packet_writer&) {}); });
     CHECK(s.sent.empty());
 }
 
@@ -43,13 +47,15 @@ TEST_CASE("a member that does not know this node yet is called first, and after 
         return s->counters().datagrams_sent - before;
     };
     auto const send = [](auto& node, membership::slot to) {
-        node.send(to, [](wire::packet_writer& packet) { packet.nack(7); });
+        node.transport().send(node, to, [](wire::packet_writer& packet) { packet.nack(7); });
     };
     CHECK(datagrams(send) == 2);
     s.sleep(quiet().exchange_period + 1s);
     s.deliver(carrier, [](auto& packet) { packet.ping(1, 1); });
     CHECK(datagrams(send) == 1);
-    CHECK(datagrams([&](auto& node, membership::slot to) { node.call_silent(member.where, to); }) == 1);
+    CHECK(datagrams([&](auto& node, membership::slot to) {
+              node.transport().send_skipped_hello(node, member.where, to);
+          }) == 1);
 }
 
 TEST_CASE("a random alive member is neither this node nor the excluded one") {
@@ -83,8 +89,8 @@ TEST_CASE("the update of a suspected member is the accusation") {
     s.accuse(accuser, message_type::suspect, suspected, 1);
     s.forget();
     s.use([&](auto& node) {
-        node.send(node.table().find(accuser.key()), [&](wire::packet_writer& packet) {
-            CHECK(node.write_update(node.table().find(suspected.key()), packet));
+        node.transport().send(node, node.table().find(accuser.key()), [&](wire::packet_writer& packet) {
+            CHECK(node.updates().write_update(node, node.table().find(suspected.key()), packet));
         });
     });
     REQUIRE(s.sent.size() == 1);
@@ -111,8 +117,8 @@ TEST_CASE("a dial beyond the limit of streams is refused") {
 
 TEST_CASE("a payload over its limit cannot be sent") {
     std::vector<std::byte> const payload(11);
-    CHECK(gossip::engine_context::check_sendable("topic", payload, 11));
-    auto const refused = gossip::engine_context::check_sendable("topic", payload, 10);
+    CHECK(gossip::detail::check_sendable("topic", payload, 11));
+    auto const refused = gossip::detail::check_sendable("topic", payload, 10);
     REQUIRE_FALSE(refused);
     CHECK(refused.error() == gossip_error::message_too_large);
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::policy_calls: an engine answers them with the classes of its policies.
+// Tests of gossip::detail::policy_calls: an engine answers them with the classes of its policies.
 #include <peerkit/gossip/detail/policy_calls.hpp>
 
 #include <doctest/doctest.h>
@@ -33,26 +33,26 @@ struct patient_detector : gossip::persistent_swim {
 
 TEST_CASE("an engine asks the anti-entropy policy when to exchange, and what") {
     part_stage<fake_policies<gossip::accept_announcements, slow_repair>> s;
-    gossip::policy_calls& policies = s.context();
+    gossip::detail::policy_calls& policies = s.context().policies();
     CHECK(policies.exchange_period(1s, 10) == duration{7h});
-    CHECK_FALSE(policies.offers(s.context().table()[s.context().self_row()], gossip::exchange_reason::periodic));
+    CHECK_FALSE(policies.offers(s.context().table()[s.context().self().own_slot()], gossip::exchange_reason::periodic));
     CHECK(policies.exchange_opens(gossip::exchange_reason::periodic) == gossip::exchange_opening::whole);
 }
 
 TEST_CASE("an engine asks the failure detector for the timetable of a probe") {
     part_stage<fake_policies<gossip::accept_announcements, gossip::full_state, patient_detector>> s;
-    CHECK(s.context().probe_times(gossip::lan()).tries == 9);
+    CHECK(s.context().policies().probe_times(gossip::lan()).tries == 9);
 }
 
 TEST_CASE("an engine asks the announcement handler which nodes may be members") {
     puppet const listed{1}, unlisted{2};
     part_stage<fake_policies<gossip::allow_list>> s{quiet(), gossip::allow_list{{listed.id()}}};
-    CHECK(s.context().admits(listed.id()));
-    CHECK_FALSE(s.context().admits(unlisted.id()));
+    CHECK(s.context().policies().admits(listed.id()));
+    CHECK_FALSE(s.context().policies().admits(unlisted.id()));
 }
 
 TEST_CASE("random numbers of the parts are those of the Rng policy") {
     part_stage<> s, same;
-    for (int i = 0; i < 10; ++i) CHECK(s.context().draw() == same.context()());
+    for (int i = 0; i < 10; ++i) CHECK(s.context().draw() == same.context().rng()());
     CHECK(uniform(s.context().rng(), std::uint64_t{5}) < 5);
 }

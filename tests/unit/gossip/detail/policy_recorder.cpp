@@ -16,17 +16,18 @@ using namespace peerkit;
 using namespace std::chrono_literals;
 using namespace gossip;
 using crypto::seal_state;
+using gossip::detail::policy_recorder;
 
 namespace {
 
-/// Returns the answers that a recorder has after `use(answer_notes)`.
+/// Returns the answers that a recorder has after `use(policy_recorder)`.
 template <typename F>
 std::vector<std::byte> answers_of(F&& use) {
     flight_recorder recorder{1000};
     (void)recorder.begin(input_kind::start, time_point{1s});
     recorder.end(0, never);
     (void)recorder.begin(input_kind::tick, time_point{1s});
-    use(answer_notes{&recorder});
+    use(policy_recorder{&recorder});
     recorder.end(0, never);
     auto const dump = recorder.dump();
     byte_reader in{dump};
@@ -52,7 +53,7 @@ void kind(byte_sink& out, answer_kind what) { out.u8(static_cast<std::uint8_t>(w
 
 TEST_CASE("signatures of this node are recorded") {
     crypto::signature const made = crypto::fake_identity{1}.sign(as_bytes("text"));
-    auto const noted = answers_of([&](answer_notes notes) { CHECK(notes.signed_by_us(made) == made); });
+    auto const noted = answers_of([&](policy_recorder notes) { CHECK(notes.signed_by_us(made) == made); });
     CHECK(noted == written([&](byte_sink& out) {
               kind(out, answer_kind::signature);
               out.raw(made);
@@ -61,7 +62,7 @@ TEST_CASE("signatures of this node are recorded") {
 
 TEST_CASE("of frames the text is recorded, and whether they could be opened") {
     std::vector<std::byte> frame(4 + wire::envelope::tail, std::byte{5});
-    auto const noted = answers_of([&](answer_notes notes) {
+    auto const noted = answers_of([&](policy_recorder notes) {
         CHECK(notes.opened(seal_state::opened, frame) == seal_state::opened);
         CHECK(notes.opened(seal_state::no_key, frame) == seal_state::no_key);
         CHECK(notes.opened(seal_state::forged, frame) == seal_state::forged);
@@ -79,7 +80,7 @@ TEST_CASE("of frames the text is recorded, and whether they could be opened") {
 TEST_CASE("the tag of an empty text is recorded, because another frame has it") {
     std::array<std::byte, 24> const nonce{};
     std::vector<std::byte> text(4 + wire::envelope::tail), empty(wire::envelope::tail);
-    auto const noted = answers_of([&](answer_notes notes) {
+    auto const noted = answers_of([&](policy_recorder notes) {
         for (auto* const each : {&text, &empty}) notes.sealed(nonce, {}, *each, [&] { each->back() = std::byte{9}; });
     });
     CHECK(text.back() == std::byte{9});
@@ -90,7 +91,7 @@ TEST_CASE("the tag of an empty text is recorded, because another frame has it") 
 }
 
 TEST_CASE("random numbers, decisions and a changed key are recorded") {
-    auto const noted = answers_of([&](answer_notes notes) {
+    auto const noted = answers_of([&](policy_recorder notes) {
         CHECK(notes.drew(7) == 7);
         CHECK(notes.decided(true, answer_kind::admitted, answer_kind::not_admitted));
         CHECK_FALSE(notes.decided(false, answer_kind::admitted, answer_kind::not_admitted));
@@ -106,7 +107,7 @@ TEST_CASE("random numbers, decisions and a changed key are recorded") {
 }
 
 TEST_CASE("without a recorder the answers are only passed on") {
-    answer_notes const notes{nullptr};
+    policy_recorder const notes{nullptr};
     std::vector<std::byte> frame(wire::envelope::tail);
     CHECK(notes.drew(7) == 7);
     CHECK(notes.used_key(8) == 8);

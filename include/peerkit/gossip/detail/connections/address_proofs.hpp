@@ -12,7 +12,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// An announced address is a claim until its owner has answered a question that was sent there. The nonce of that
 /// question is computed from the member and the address, so nothing is stored for it. It counts for one to two minutes.
@@ -50,7 +50,7 @@ private:
     crypto::siphash_key key_;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -7,7 +7,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/record.hpp>
 
@@ -17,13 +17,12 @@
 #include <optional>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// Opens, finds and closes TCP connections, which the engine calls streams. Most serve one exchange or probe. A
 /// *shared* one stays open for requests in both directions. Adding or dropping one invalidates pointers to the others.
-class connection_table : detail::part_names {
+class connection_table
+    : component<broadcasts, digest_sync, path_selector, push_pull, request_client, request_server, tcp_fallback> {
 public:
     connection_table() { streams_.reserve(32); }
 
@@ -34,42 +33,42 @@ public:
     [[nodiscard]] PEERKIT_DECL stream_state* shared_with(short_id partner) noexcept;
     /// The connections that count towards `tunables::max_streams`. That excludes the pool of `max_connections`
     /// persistent ones, and unauthenticated inbound ones, which have a limit of their own.
-    [[nodiscard]] PEERKIT_DECL std::size_t unpooled_count(engine_context const& node) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::size_t unpooled_count(const_context node) const noexcept;
 
     /// Adds a connection that expires after `timeout`. It counts as inbound until the caller sets its `use`.
-    PEERKIT_DECL stream_state& add(engine_context const& node, ip_endpoint const& where, duration timeout);
+    PEERKIT_DECL stream_state& add(const_context node, ip_endpoint const& where, duration timeout);
     /// @par Errors `too_many_streams`
-    [[nodiscard]] PEERKIT_DECL result<stream_id> dial(engine_context& node, ip_endpoint const& where, purpose use,
+    [[nodiscard]] PEERKIT_DECL result<stream_id> dial(context node, ip_endpoint const& where, purpose use,
                                                       exchange_reason reason);
     /// Dials the member's first address whose bit is not in `tried`. Returns 0 if there is none.
-    PEERKIT_DECL stream_id dial_member(engine_context& node, slot at, purpose use, std::uint16_t tried);
+    PEERKIT_DECL stream_id dial_member(context node, slot at, purpose use, std::uint16_t tried);
     /// Whether a member may keep another inbound connection. A quarter of the slots is reserved for dialling, and one
     /// member gets at most half of the rest.
-    [[nodiscard]] PEERKIT_DECL bool may_stay(engine_context const& node, short_id key) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool may_stay(const_context node, short_id key) const noexcept;
 
     /// Removes a connection, if it exists, and tells its users.
-    PEERKIT_DECL void drop(engine_context& node, stream_id id, std::optional<error> why, bool close);
+    PEERKIT_DECL void drop(context node, stream_id id, std::optional<error> why, bool close);
     /// Closes the least recently used idle connection. Returns false if there is none.
-    PEERKIT_DECL bool drop_idlest(engine_context& node);
+    PEERKIT_DECL bool drop_idlest(context node);
     /// Whether a persistent connection has unread bytes or unanswered requests.
-    [[nodiscard]] PEERKIT_DECL static bool is_busy(engine_context& node, stream_state const& s) noexcept;
+    [[nodiscard]] PEERKIT_DECL static bool is_busy(context node, stream_state const& s) noexcept;
     /// Closes an idle connection if the pool is full. Returns false if all are busy.
-    [[nodiscard]] PEERKIT_DECL bool make_room(engine_context& node);
+    [[nodiscard]] PEERKIT_DECL bool make_room(context node);
 
     /// @name Marking connections to be closed on the next tick
     /// @{
     /// Those through a relay to `partner`, or to any member if that is zero.
-    PEERKIT_DECL void outdate_relayed(engine_context const& node, short_id relay, short_id partner) noexcept;
+    PEERKIT_DECL void outdate_relayed(const_context node, short_id relay, short_id partner) noexcept;
     /// Pending dials that a new connection has made redundant.
-    PEERKIT_DECL void outdate_dials(engine_context const& node, short_id partner) noexcept;
+    PEERKIT_DECL void outdate_dials(const_context node, short_id partner) noexcept;
     /// Those to a member's previous session or address, which could otherwise look open for minutes.
-    PEERKIT_DECL void outdate_stale(engine_context const& node, wire::record_view const& before,
+    PEERKIT_DECL void outdate_stale(const_context node, wire::record_view const& before,
                                     wire::record_view const& now) noexcept;
     /// @}
 
     /// The earliest timeout or pending progress report. `arm` recomputes it.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    PEERKIT_DECL void arm(engine_context const& node) noexcept;
+    PEERKIT_DECL void arm(const_context node) noexcept;
     /// Extends all timeouts after a pause of this process.
     PEERKIT_DECL void postpone(duration gap) noexcept;
 
@@ -83,7 +82,7 @@ private:
     time_point next_ = never;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

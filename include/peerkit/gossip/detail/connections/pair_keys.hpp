@@ -14,7 +14,7 @@
 #include <memory>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// Wiped when forgotten and destroyed. Takes memory for as many rows at once as there may be frames for soon.
 class pair_keys {
@@ -48,7 +48,7 @@ private:
 /// Overwrites a secret, also where the compiler sees that nobody reads it any more.
 PEERKIT_DECL void wipe(byte_span secret) noexcept;
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

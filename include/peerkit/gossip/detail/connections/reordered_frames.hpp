@@ -15,12 +15,12 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// The first frames on a direct path overtake all that are still on their way through a relay. A busy sender has more
 /// of those than the replay window of a member holds, so members that send through a relay get a wider one beside it.
 /// So does the relay: it sends for many members, and a frame that is a few milliseconds late is far behind.
-class late_frames {
+class reordered_frames {
 public:
     /// The number of counters that a window remembers. A sender has one counter for all its receivers.
     static constexpr std::uint64_t width = crypto::replay_window::farthest_overtaking;
@@ -55,7 +55,7 @@ private:
     membership::detail::plain_vector<window> windows_; ///< sorted by sender
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

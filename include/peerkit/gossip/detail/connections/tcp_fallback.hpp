@@ -8,30 +8,28 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 
 #include <cstddef>
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// Remembers the members that respond only over TCP, and tunnels datagrams through relays if no UDP arrives at all.
 ///
 /// A tunnel is a TCP connection to a relay that carries whole, encrypted datagrams. Both ends treat its remote endpoint
 /// as an ordinary UDP address, so the relay sees a member behind NAT, and probing and relaying work unchanged. Bulk
 /// data uses other connections. Both fallbacks retry UDP once per probe period, and end as soon as it works.
-class tcp_fallback : detail::part_names {
+class tcp_fallback : component<connection_table, events, known_relays, path_selector, relay_server, transport> {
 public:
     /// @name Requests
     /// @{
     /// A request succeeded over TCP after its datagrams went unanswered.
     PEERKIT_DECL void on_datagrams_failed(short_id key);
     /// Whether a new request should skip UDP. If so, this also retries UDP when that is due.
-    [[nodiscard]] PEERKIT_DECL bool is_needed(engine_context& node, slot at);
+    [[nodiscard]] PEERKIT_DECL bool is_needed(context node, slot at);
     void prefer_udp(short_id key) noexcept {
         tcp_only_.erase_if([key](tcp_only_member const& known) { return known.key == key; });
     }
@@ -42,18 +40,17 @@ public:
     [[nodiscard]] bool is_udp_blocked() const noexcept { return is_udp_blocked_; }
     [[nodiscard]] bool has_tunnels() const noexcept { return !tunnels_.empty(); }
     /// Returns false if no tunnel leads to `to`. A congested tunnel drops the datagram.
-    [[nodiscard]] PEERKIT_DECL bool send(engine_context& node, ip_endpoint const& to, slot receiver,
-                                         byte_view datagram);
+    [[nodiscard]] PEERKIT_DECL bool send(context node, ip_endpoint const& to, slot receiver, byte_view datagram);
     /// A probe's direct pings went unanswered.
-    PEERKIT_DECL void on_unanswered(engine_context& node);
-    PEERKIT_DECL void on_dialled(engine_context& node, stream_state& s);
+    PEERKIT_DECL void on_unanswered(context node);
+    PEERKIT_DECL void on_dialled(context node, stream_state& s);
     /// Turns an inbound connection into a tunnel, if this node is a relay and knows the member.
-    [[nodiscard]] PEERKIT_DECL bool accept(engine_context& node, stream_state& s);
-    PEERKIT_DECL void on_closed(engine_context& node, stream_state const& s) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool accept(context node, stream_state& s);
+    PEERKIT_DECL void on_closed(context node, stream_state const& s) noexcept;
     /// Keeps tunnelled datagrams from counting as evidence that UDP works.
     void count_tunnelled(std::uint64_t accepted) noexcept { expected_datagrams_ += accepted; }
     /// Returns when to call it again.
-    [[nodiscard]] PEERKIT_DECL time_point tick(engine_context& node);
+    [[nodiscard]] PEERKIT_DECL time_point tick(context node);
     /// @}
 
 private:
@@ -73,9 +70,9 @@ private:
         time_point expires = never; ///< once closed, it absorbs what running probes still send to its endpoint
     };
 
-    [[nodiscard]] PEERKIT_DECL bool has_received_udp(engine_context& node) const noexcept;
-    PEERKIT_DECL void add(engine_context& node, stream_state& s, time_point usable_at);
-    PEERKIT_DECL void maintain(engine_context& node, short_id relay);
+    [[nodiscard]] PEERKIT_DECL bool has_received_udp(context node) const noexcept;
+    PEERKIT_DECL void add(context node, stream_state& s, time_point usable_at);
+    PEERKIT_DECL void maintain(context node, short_id relay);
 
     membership::detail::plain_vector<tunnel> tunnels_;
     membership::detail::plain_vector<tcp_only_member> tcp_only_;
@@ -85,7 +82,7 @@ private:
     time_point next_check_ = never;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -29,10 +29,10 @@ enum class finding : std::uint8_t {
 class accusation {
 public:
     /// Asked at once; as many again if not one of them says anything.
-    static constexpr std::size_t bench = jury::most / 2;
+    static constexpr std::size_t bench = detail::witness_set::most / 2;
 
-    PEERKIT_DECL accusation(short_id subject, std::uint64_t incarnation, std::uint64_t nonce, jury const& asked,
-                            time_point now) noexcept;
+    PEERKIT_DECL accusation(short_id subject, std::uint64_t incarnation, std::uint64_t nonce,
+                            detail::witness_set const& asked, time_point now) noexcept;
 
     [[nodiscard]] short_id subject() const noexcept { return subject_; }
     [[nodiscard]] std::uint64_t incarnation() const noexcept { return incarnation_; }
@@ -70,7 +70,7 @@ private:
     std::uint64_t incarnation_;
     std::uint64_t nonce_;
     time_point begun_;
-    std::array<short_id, jury::most> asked_{};
+    std::array<short_id, detail::witness_set::most> asked_{};
     std::array<short_id, limits::accusers - 1> witnesses_{};
     std::uint16_t answered_ = 0;
     std::uint8_t members_;

@@ -13,7 +13,7 @@
 #include <peerkit/gossip/detail/detection/probe.hpp>
 #include <peerkit/gossip/detail/detection/prober.hpp>
 #include <peerkit/gossip/detail/detection/ring.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/message.hpp>
@@ -24,9 +24,7 @@
 #include <span>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// What a node does about a member that it does not reach.
 ///
@@ -36,31 +34,32 @@ class engine_context;
 ///    it, and it can refute the accusation.
 /// 3. When the time to refute is over, each node pings the member itself once more, and declares it dead if no answer
 ///    comes.
-class accusations : detail::part_names {
+class accusations
+    : component<path_selector, policy_calls, prober, ring, state_changes, suspicion_set, transport, updates> {
 public:
     explicit accusations(tunables const& numbers) : looks_{numbers.looks_per_second, numbers.looks_per_second} {
         first_looks_.reserve(32); // as many as `suspicion_set` does, so a settled node allocates nothing
     }
 
     /// This node does not reach a member.
-    PEERKIT_DECL void accuse(engine_context& node, slot at);
+    PEERKIT_DECL void accuse(context node, slot at);
     /// A member on the ring does not answer, and with it the members behind it may have lost their watcher: probes the
     /// next two, and behind each of those that does not answer two more.
-    PEERKIT_DECL void walk_on(engine_context& node, short_id silent);
+    PEERKIT_DECL void walk_on(context node, short_id silent);
     /// Whether this node accuses a member already, or is probing it for that.
-    [[nodiscard]] PEERKIT_DECL bool concerns(engine_context& node, short_id key) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool concerns(context node, short_id key) const noexcept;
 
     // Messages.
     /// A witness answers.
-    PEERKIT_DECL void on_verdict(engine_context& node, wire::message const& m, origin const& from, reply& answer);
+    PEERKIT_DECL void on_verdict(context node, wire::message const& m, origin const& from, reply& answer);
     /// Whether a suspected member answers the last pings before it would be declared dead.
-    [[nodiscard]] PEERKIT_DECL bool answers_look(engine_context const& node, wire::message const& ack,
+    [[nodiscard]] PEERKIT_DECL bool answers_look(const_context node, wire::message const& ack,
                                                  member const& sender) const noexcept;
     /// The counter of the latest frame that such a member had sent before the first of these pings.
     [[nodiscard]] PEERKIT_DECL std::uint64_t counter_before_look(member const& sender) const noexcept;
     /// When `tick` is due; suspicions have their own time.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    PEERKIT_DECL void tick(engine_context& node);
+    PEERKIT_DECL void tick(context node);
     /// Forgets everything that is under way: this node leaves, or did not run for a while.
     PEERKIT_DECL void clear() noexcept;
     /// A member is not admitted any more: forgets what concerns it or came from it.
@@ -78,18 +77,17 @@ private:
         duration patience; ///< the node stops waiting for answers
     };
 
-    [[nodiscard]] PEERKIT_DECL static timetable times(engine_context const& node) noexcept;
+    [[nodiscard]] PEERKIT_DECL static timetable times(const_context node) noexcept;
     /// The subject has refuted, has died, or is not known any more.
-    [[nodiscard]] PEERKIT_DECL static bool is_outdated(engine_context const& node, accusation const& a) noexcept;
-    PEERKIT_DECL static void ask_jury(engine_context& node, accusation const& a);
-    PEERKIT_DECL void publish(engine_context& node, accusation& a);
-    PEERKIT_DECL void arm(engine_context& node) noexcept;
-    PEERKIT_DECL void tick_accusations(engine_context& node);
-    PEERKIT_DECL void tick_suspicions(engine_context& node);
-    [[nodiscard]] PEERKIT_DECL std::uint64_t look_nonce(engine_context const& node,
-                                                        member const& subject) const noexcept;
+    [[nodiscard]] PEERKIT_DECL static bool is_outdated(const_context node, accusation const& a) noexcept;
+    PEERKIT_DECL static void ask_jury(context node, accusation const& a);
+    PEERKIT_DECL void publish(context node, accusation& a);
+    PEERKIT_DECL void arm(context node) noexcept;
+    PEERKIT_DECL void tick_accusations(context node);
+    PEERKIT_DECL void tick_suspicions(context node);
+    [[nodiscard]] PEERKIT_DECL std::uint64_t look_nonce(const_context node, member const& subject) const noexcept;
 
-    PEERKIT_DECL void note_look(engine_context const& node, member const& subject);
+    PEERKIT_DECL void note_look(const_context node, member const& subject);
 
     struct first_look {
         short_id subject{};
@@ -104,7 +102,7 @@ private:
     std::uint64_t look_secret_ = 0;                            ///< drawn with the first of them
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -16,7 +16,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// Why this node probes a member.
 enum class probe_reason : std::uint8_t {
@@ -92,7 +92,7 @@ private:
     time_point next_ = never;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -45,8 +45,8 @@ public:
     }
 
 private:
-    lowest_ranked<most> watchers_;
-    lowest_ranked<most> watched_;
+    detail::lowest_ranked<most> watchers_;
+    detail::lowest_ranked<most> watched_;
     std::array<time_point, most> heard_{}; ///< of each of `watched_`
     bool known_ = false;
 };

@@ -12,7 +12,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// Of all members that it is shown, the `Most` with the lowest ranks, in ascending order.
 template <std::size_t Most>
@@ -43,12 +43,12 @@ private:
 /// The `most` members alive that come first in an order of the subject's: whom to ask about it. Everybody draws the
 /// same ones, no accuser chooses them, and the order changes only when the subject has refuted some hundred times, so
 /// that it cannot draw again until it likes the jury.
-struct jury : lowest_ranked<12> {
-    PEERKIT_DECL jury(membership::member_table const& table, short_id self, short_id subject,
-                      std::uint64_t incarnation) noexcept;
+struct witness_set : lowest_ranked<12> {
+    PEERKIT_DECL witness_set(membership::member_table const& table, short_id self, short_id subject,
+                             std::uint64_t incarnation) noexcept;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

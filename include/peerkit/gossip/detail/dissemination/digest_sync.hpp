@@ -10,7 +10,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/dissemination/exchange_partners.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/detail/table_comparison.hpp>
 #include <peerkit/wire/detail/digest.hpp>
@@ -21,9 +21,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// Repairs what gossip missed. Now and then a node asks a random member whether both hold the same: one datagram with a
 /// digest. If the digests differ, the two narrow down in which ranges of keys, list the members there, and send each
@@ -31,53 +29,53 @@ class engine_context;
 /// dials a stream, and they exchange everything. If its streams do not connect, it fetches the members in parts.
 ///
 /// The first comparisons follow one another quickly, until there is little left to learn.
-class repair : detail::part_names {
+class digest_sync : component<broadcasts, connection_table, entries, events, own_record, policy_calls, push_pull,
+                              transport, updates> {
 public:
-    explicit repair(tunables const& numbers) noexcept
+    explicit digest_sync(tunables const& numbers) noexcept
         : own_{numbers.comparison_packets, numbers.comparison_packets}, others_{own_} {}
 
     /// The node starts.
-    PEERKIT_DECL void begin(engine_context& node) noexcept;
+    PEERKIT_DECL void begin(context node) noexcept;
     /// The node leaves: no comparison begins any more.
     void stop() noexcept { next_ = never; }
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    PEERKIT_DECL void tick(engine_context& node);
+    PEERKIT_DECL void tick(context node);
 
     /// Asks a member whether it holds the same.
-    PEERKIT_DECL void ask(engine_context& node, slot at);
+    PEERKIT_DECL void ask(context node, slot at);
     /// Does so ahead of the schedule, at most once per `tunables::exchange_least`.
-    PEERKIT_DECL void ask_early(engine_context& node, slot at);
+    PEERKIT_DECL void ask_early(context node, slot at);
     /// Takes one message of a comparison out of a packet; the packet is answered as a whole by `on_comparison`.
-    PEERKIT_DECL static void note(engine_context& node, wire::message const& m, origin const& from,
-                                  reply& answer) noexcept;
+    PEERKIT_DECL static void note(context node, wire::message const& m, origin const& from, reply& answer) noexcept;
     /// A packet compares. `allowed` is how many bytes its sender may get, and falls by those that are sent. The first
     /// datagram begins with the proofs that `answer` holds.
-    PEERKIT_DECL void on_comparison(engine_context& node, reply& answer, origin const& from, std::size_t& allowed);
+    PEERKIT_DECL void on_comparison(context node, reply& answer, origin const& from, std::size_t& allowed);
 
     /// The same over a stream, where datagrams do not pass. The whole answer goes into `packet`, if there is any.
     /// @param own this node dialled the stream
-    PEERKIT_DECL void write_step(engine_context& node, reply& answer, origin const& from, bool own,
+    PEERKIT_DECL void write_step(context node, reply& answer, origin const& from, bool own,
                                  wire::packet_writer& packet);
     /// Writes the question whether the receiver holds the same.
-    PEERKIT_DECL static void write_question(engine_context const& node, wire::packet_writer& packet) noexcept;
+    PEERKIT_DECL static void write_question(const_context node, wire::packet_writer& packet) noexcept;
     /// Exchanges everything over a stream with a member whose digest differs too much.
-    PEERKIT_DECL void exchange_whole(engine_context& node, slot who);
+    PEERKIT_DECL void exchange_whole(context node, slot who);
 
     /// Something was learnt from an exchange or a comparison, so there may be more to learn. After much news the next
     /// one comes at once, after a little news no later than this one did. A `whole` exchange costs too much for a
     /// little.
-    PEERKIT_DECL void sooner(engine_context& node, std::uint64_t learnt, bool whole) noexcept;
+    PEERKIT_DECL void sooner(context node, std::uint64_t learnt, bool whole) noexcept;
     /// There is much to learn: the next comparison comes as soon as it may.
-    PEERKIT_DECL void hurry(engine_context& node) noexcept;
+    PEERKIT_DECL void hurry(context node) noexcept;
     /// This node dials a stream for an exchange.
     void on_dialled() noexcept { connects_ = false; }
     /// A stream that this node dialled is open.
     void on_connected() noexcept { connects_ = true; }
     /// This node has declared a member dead. Of many deaths at once it may have missed one, so it compares as soon as
     /// it suspects no member any more. Earlier, the views of all members would still differ by much.
-    PEERKIT_DECL void on_death(engine_context& node) noexcept;
+    PEERKIT_DECL void on_death(context node) noexcept;
 
 private:
     /// Bytes of the digest that heads every packet of a comparison.
@@ -106,23 +104,23 @@ private:
     };
 
     /// More news than this between two exchanges is much.
-    [[nodiscard]] PEERKIT_DECL static std::size_t much_news(engine_context const& node) noexcept;
-    [[nodiscard]] PEERKIT_DECL slot choose_partner(engine_context& node) noexcept;
-    PEERKIT_DECL static void write_head(engine_context const& node, wire::packet_writer& packet, wire::digest_kind kind,
+    [[nodiscard]] PEERKIT_DECL static std::size_t much_news(const_context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL slot choose_partner(context node) noexcept;
+    PEERKIT_DECL static void write_head(const_context node, wire::packet_writer& packet, wire::digest_kind kind,
                                         std::uint64_t salt) noexcept;
-    PEERKIT_DECL void take_step(engine_context& node, recipient& to, bool awaited);
+    PEERKIT_DECL void take_step(context node, recipient& to, bool awaited);
     template <typename Fill>
-    bool send(engine_context& node, wire::digest_kind kind, recipient& to, Fill&& fill);
-    PEERKIT_DECL bool send_all_sums(engine_context& node, wire::digest_kind kind, std::size_t members, recipient& to);
-    PEERKIT_DECL void send_parts(engine_context& node, recipient& to);
-    PEERKIT_DECL void send_listing(engine_context& node, wire::digest_kind kind, recipient& to);
-    PEERKIT_DECL void send_records(engine_context& node, recipient& to);
-    PEERKIT_DECL void send_entries(engine_context& node, byte_view body, std::uint64_t salt, recipient& to);
-    [[nodiscard]] PEERKIT_DECL static bool too_different(engine_context const& node, std::size_t theirs) noexcept;
+    bool send(context node, wire::digest_kind kind, recipient& to, Fill&& fill);
+    PEERKIT_DECL bool send_all_sums(context node, wire::digest_kind kind, std::size_t members, recipient& to);
+    PEERKIT_DECL void send_parts(context node, recipient& to);
+    PEERKIT_DECL void send_listing(context node, wire::digest_kind kind, recipient& to);
+    PEERKIT_DECL void send_records(context node, recipient& to);
+    PEERKIT_DECL void send_entries(context node, byte_view body, std::uint64_t salt, recipient& to);
+    [[nodiscard]] PEERKIT_DECL static bool too_different(const_context node, std::size_t theirs) noexcept;
     /// Whether a partner with `theirs` members has many more than this node.
-    [[nodiscard]] PEERKIT_DECL static bool is_behind(engine_context const& node, std::size_t theirs) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool catch_up(engine_context& node, std::size_t theirs, recipient& to);
-    [[nodiscard]] PEERKIT_DECL bool need_whole(engine_context& node, recipient& to);
+    [[nodiscard]] PEERKIT_DECL static bool is_behind(const_context node, std::size_t theirs) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool catch_up(context node, std::size_t theirs, recipient& to);
+    [[nodiscard]] PEERKIT_DECL bool need_whole(context node, recipient& to);
 
     membership::table_comparison compare_;
     exchange_partners partners_;
@@ -138,7 +136,7 @@ private:
     time_point next_whole_{}; ///< a comparison leads to no exchange of everything before
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -11,12 +11,12 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// A record or packet of this node's own identity may be left from an earlier session, or be a recording that somebody
 /// sends again. So it is a reason to ask, once, and only an answer to a fresh number proves that a node is there. One
 /// that has answered is asked every `period` until it misses `patience` questions.
-class rival {
+class identity_conflict {
 public:
     static constexpr duration period = std::chrono::seconds{2};
     static constexpr unsigned patience = 4;
@@ -50,7 +50,7 @@ private:
     time_point rest_until_{}; ///< packets without end lead to one question per `period`
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -15,10 +15,10 @@
 #include <span>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// The backlog grows by one with each new member, and shrinks by one in each `interval`.
-class newcomers : detail::part_names {
+class newcomers : part_names {
 public:
     enum class pace : std::uint8_t {
         few,   ///< gossip brings each of them to all members
@@ -57,7 +57,7 @@ private:
     membership::detail::plain_vector<wire::record_key> latest_;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

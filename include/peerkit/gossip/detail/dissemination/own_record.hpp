@@ -13,7 +13,7 @@
 #include <peerkit/gossip/contact_error.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
 #include <peerkit/gossip/detail/dissemination/identity_conflict.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/wire/message.hpp>
 #include <peerkit/wire/record.hpp>
 
@@ -22,9 +22,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// Members keep the record with the highest incarnation, and only the owner of the key can raise it.
 ///
@@ -34,15 +32,16 @@ class engine_context;
 ///   two would outbid each other for ever. Both compare the two records in the same way. The node whose record sorts
 ///   lower yields: it reports the conflict to its host, announces nothing, and tries again after ten minutes. Meanwhile
 ///   it asks the other node whether it is still there, and takes its place as soon as it is gone.
-class own_record : detail::part_names {
+class own_record
+    : component<events, lifecycle, path_selector, policy_calls, ring, signature_checker, transport, updates> {
 public:
     /// Members report an accusation of this node's present incarnation.
-    PEERKIT_DECL void refute(engine_context& node, short_id accuser);
+    PEERKIT_DECL void refute(context node, short_id accuser);
     /// A record with this node's key arrived.
-    PEERKIT_DECL void on_record(engine_context& node, byte_view bytes, wire::record_key const& key, origin const& from,
+    PEERKIT_DECL void on_record(context node, byte_view bytes, wire::record_key const& key, origin const& from,
                                 reply& answer);
     /// A frame with this node's key arrived: its own, sent to one of its own addresses, or one of another node.
-    PEERKIT_DECL void on_own_frame(engine_context& node, crypto::opened_frame const& frame, ip_endpoint const& from);
+    PEERKIT_DECL void on_own_frame(context node, crypto::opened_frame const& frame, ip_endpoint const& from);
     /// A member pings this node, so it does not look for this key elsewhere. In the first moments that may be chance.
     PEERKIT_DECL void on_ping(time_point now) noexcept;
     /// Members have declared another holder of the key dead, with this incarnation.
@@ -55,14 +54,14 @@ public:
     /// The node is quiet because another one uses its key and has the better claim.
     [[nodiscard]] bool yields(time_point now) const noexcept { return now < yield_until_; }
     /// Reports another node with this node's key, at `where` if that is known; once in ten seconds.
-    PEERKIT_DECL void notify_conflict(engine_context& node, ip_endpoint const& where = {});
+    PEERKIT_DECL void notify_conflict(context node, ip_endpoint const& where = {});
     /// The other node, once it has proven that it has the key.
-    [[nodiscard]] gossip::rival const& other() const noexcept { return rival_; }
+    [[nodiscard]] identity_conflict const& other() const noexcept { return rival_; }
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return rival_.next(); }
     /// Asks the other node whether it is still there.
-    PEERKIT_DECL void tick(engine_context& node);
+    PEERKIT_DECL void tick(context node);
 
 private:
     /// Another node has outbid this one only if its incarnation is at most so much higher. An earlier run is further
@@ -72,20 +71,19 @@ private:
     static constexpr duration yield_time = std::chrono::minutes{10};
 
     /// Whether a record names none of the addresses of this node.
-    [[nodiscard]] PEERKIT_DECL static bool elsewhere(engine_context const& node,
-                                                     wire::record_view const& record) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool yields_to(engine_context& node, wire::record_view const& record);
+    [[nodiscard]] PEERKIT_DECL static bool elsewhere(const_context node, wire::record_view const& record) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool yields_to(context node, wire::record_view const& record);
 
     token_bucket adoptions_{1, 4};    ///< incarnations above those of others with this key
     token_bucket refutations_{5, 10}; ///< incarnations because of accusations
-    gossip::rival rival_;
+    identity_conflict rival_;
     time_point yield_until_{};
     std::uint64_t outbid_by_ = 0;  ///< the incarnation to which this node yielded
     std::uint64_t other_dead_ = 0; ///< the incarnation of another holder that members declared dead
     time_point notified_{};
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

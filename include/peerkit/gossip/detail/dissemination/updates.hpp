@@ -8,7 +8,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/dissemination/farewell.hpp>
 #include <peerkit/gossip/detail/dissemination/newcomers.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/transmit_queue.hpp>
 #include <peerkit/wire/message.hpp>
@@ -19,9 +19,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// A member whose state changes is queued. Every packet that this node sends takes along queued updates, those first
 /// that were sent the fewest times; while there are any, packets of their own go to `tunables::fan_out` random members.
@@ -31,37 +29,37 @@ class engine_context;
 /// key agreement first; a comparison or an exchange sends it once.
 ///
 /// A node that leaves sends its last record so, until a few members have confirmed it.
-class updates : detail::part_names {
+class updates : component<broadcasts, digest_sync, entries, ring, suspicion_set, transport> {
 public:
     /// A member has changed.
-    PEERKIT_DECL void add(engine_context& node, slot at) noexcept;
+    PEERKIT_DECL void add(context node, slot at) noexcept;
     /// A member is new; it may be this node. `is_news` is false if the rest of the cluster knows it already.
-    PEERKIT_DECL void add_newcomer(engine_context& node, slot at, bool is_news);
+    PEERKIT_DECL void add_newcomer(context node, slot at, bool is_news);
     /// So many new members have come, or will come. If that makes a flood, the latest ones leave the queue, unless
     /// there is other news of them.
-    PEERKIT_DECL newcomers::pace count_newcomers(engine_context& node, std::size_t count) noexcept;
+    PEERKIT_DECL newcomers::pace count_newcomers(context node, std::size_t count) noexcept;
     /// Another member sends the same update. While there is much news, that counts as a copy sent by this node.
-    PEERKIT_DECL void repeated(engine_context& node, slot at) noexcept;
-    PEERKIT_DECL void forget(engine_context& node, slot at) noexcept;
+    PEERKIT_DECL void repeated(context node, slot at) noexcept;
+    PEERKIT_DECL void forget(context node, slot at) noexcept;
     void note_death(time_point now) noexcept { last_death_ = now; }
 
     [[nodiscard]] std::size_t size() const noexcept { return queue_.size(); }
     [[nodiscard]] bool empty() const noexcept { return queue_.empty(); }
     /// Writes updates of members and entries, as far as they fit.
-    PEERKIT_DECL void fill(engine_context& node, wire::packet_writer& packet);
+    PEERKIT_DECL void fill(context node, wire::packet_writer& packet);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     /// To be called when there may be news: sets `next`.
-    PEERKIT_DECL void arm(engine_context& node) noexcept;
+    PEERKIT_DECL void arm(context node) noexcept;
     /// Sends one round of packets. True if this node was leaving and enough members know it.
-    [[nodiscard]] PEERKIT_DECL bool tick(engine_context& node);
+    [[nodiscard]] PEERKIT_DECL bool tick(context node);
 
     /// This node leaves.
-    PEERKIT_DECL void leave(engine_context& node) noexcept;
+    PEERKIT_DECL void leave(context node) noexcept;
     /// This node has left. If others leave at the same time, they get its leave message once more: one that missed it
     /// would wait for a confirmation of this node.
-    PEERKIT_DECL void end(engine_context& node);
+    PEERKIT_DECL void end(context node);
     /// When it leaves without waiting for further confirmations.
     [[nodiscard]] time_point leave_by() const noexcept { return leave_by_; }
     /// True if a member confirms the leave message.
@@ -73,13 +71,26 @@ public:
     /// Loads ahead what most calls need.
     void expect() const noexcept { queue_.expect(); }
     /// 0, or the code of `transmit_queue` (21 to 23).
-    [[nodiscard]] PEERKIT_DECL int check_invariants(engine_context const& node) const noexcept;
+    [[nodiscard]] PEERKIT_DECL int check_invariants(const_context node) const noexcept;
+
+    /// How many times each update is transmitted: SWIM's lambda * log(n).
+    [[nodiscard]] PEERKIT_DECL static unsigned transmit_limit(const_context node) noexcept;
+    /// Writes a member's latest update: its record, or the accusation against it. Returns false if it does not fit.
+    [[nodiscard]] PEERKIT_DECL static bool write_update(const_context node, slot at, wire::packet_writer& packet);
+    /// Writes a member's record together with any accusation, so that no receiver gets one without the other.
+    PEERKIT_DECL static void write_member(const_context node, slot at, wire::packet_writer& packet);
+    /// The bytes that `write_member` needs.
+    [[nodiscard]] PEERKIT_DECL static std::size_t member_size(const_context node, slot at) noexcept;
+    /// Membership updates and user data each get at least this much of a packet, so that neither starves the other.
+    [[nodiscard]] static std::size_t reserved_share(wire::packet_writer const& packet) noexcept {
+        return packet.remaining() / 4;
+    }
 
 private:
-    [[nodiscard]] PEERKIT_DECL static slot receiver(engine_context& node) noexcept;
+    [[nodiscard]] PEERKIT_DECL static slot receiver(context node) noexcept;
     /// Members that can confirm the leave message.
-    [[nodiscard]] PEERKIT_DECL std::size_t confirming(engine_context const& node) const noexcept;
-    PEERKIT_DECL void write_leave(engine_context& node, wire::packet_writer& packet);
+    [[nodiscard]] PEERKIT_DECL std::size_t confirming(const_context node) const noexcept;
+    PEERKIT_DECL void write_leave(context node, wire::packet_writer& packet);
 
     membership::detail::transmit_queue<48, 6> queue_;
     newcomers newcomers_;
@@ -95,7 +106,7 @@ private:
         ended_; ///< members whose programs have ended since this node began to leave
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -5,7 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/message.hpp>
 
@@ -13,16 +13,14 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// A member sees a gap only between two broadcasts that it gets. From a tally it learns of those that it has missed
 /// before the first and after the last one.
 ///
 /// Tallies travel in comparisons, which never end, so they need no confirmation. Only a member that was dead and is
 /// back gets a datagram for its tally. A node that has not broadcast sends none, and keeps nothing.
-class broadcast_tallies : detail::part_names {
+class broadcast_tallies : component<transport> {
 public:
     /// Returns what names the present run of the member in a tally.
     [[nodiscard]] PEERKIT_DECL static std::uint64_t run_of(member const& row) noexcept;
@@ -34,15 +32,15 @@ public:
         if (last_ != 0) receiver_at(at) = {.before = last_};
     }
     /// A member that was dead is alive again.
-    PEERKIT_DECL void on_return(engine_context const& node, slot at);
+    PEERKIT_DECL void on_return(const_context node, slot at);
 
     /// Writes the tally for a member, if there is one and it fits. `to` may be `no_slot`.
-    PEERKIT_DECL void write(engine_context const& node, slot to, wire::packet_writer& packet) const noexcept;
+    PEERKIT_DECL void write(const_context node, slot to, wire::packet_writer& packet) const noexcept;
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     /// Sends their tallies to some of the members that have returned.
-    PEERKIT_DECL void tick(engine_context& node);
+    PEERKIT_DECL void tick(context node);
 
 private:
     static constexpr std::size_t datagrams_per_tick = 4;
@@ -60,7 +58,7 @@ private:
     membership::detail::plain_vector<receiver> receivers_; ///< by row; rows beyond its end have the defaults
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

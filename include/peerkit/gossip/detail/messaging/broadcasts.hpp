@@ -11,7 +11,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/detail/messaging/broadcast_tallies.hpp>
 #include <peerkit/gossip/detail/messaging/message_store.hpp>
 #include <peerkit/gossip/detail/messaging/message_windows.hpp>
@@ -32,9 +32,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// Broadcasts of one node: its own, and those of others that it forwards.
 ///
@@ -49,7 +47,8 @@ class engine_context;
 /// `message_windows` knows which broadcasts were received, so that the host gets each once. A node does not get
 /// broadcasts that are older than its own start. A gap that lasts for `tunables::message_keep` is reported as lost.
 /// `broadcast_tallies` shows members the gaps that they cannot see by themselves.
-class broadcasts : detail::part_names {
+class broadcasts
+    : component<connection_table, dial_backs, path_selector, policy_calls, signature_checker, transport, updates> {
 public:
     /// The sequences of this node's broadcasts that are being sent differ by less than this. Members of release 0.1c
     /// and before do not accept a broadcast that is so far behind the newest.
@@ -62,21 +61,20 @@ public:
 
     /// Signs a broadcast of this node, which goes out with the next tick. Gives its number, counted from 1.
     /// @par Errors those of `engine_core::broadcast`
-    [[nodiscard]] PEERKIT_DECL result<std::uint64_t> send(engine_context& node, std::string_view topic,
-                                                          byte_view payload);
+    [[nodiscard]] PEERKIT_DECL result<std::uint64_t> send(context node, std::string_view topic, byte_view payload);
 
     // Messages of others.
-    PEERKIT_DECL void on_broadcast(engine_context& node, byte_view body, origin const& from, reply& answer);
-    PEERKIT_DECL void on_offer(engine_context& node, byte_view body, origin const& from, reply& answer);
-    PEERKIT_DECL void on_tally(engine_context& node, byte_view body, origin const& from);
+    PEERKIT_DECL void on_broadcast(context node, byte_view body, origin const& from, reply& answer);
+    PEERKIT_DECL void on_offer(context node, byte_view body, origin const& from, reply& answer);
+    PEERKIT_DECL void on_tally(context node, byte_view body, origin const& from);
     /// Sends what a member asks for, as far as it is still kept: a few datagrams, or all of it on `stream`.
-    PEERKIT_DECL void on_fetch(engine_context& node, byte_view body, origin const& from, stream_state* stream);
+    PEERKIT_DECL void on_fetch(context node, byte_view body, origin const& from, stream_state* stream);
 
     // Streams that were dialled to fetch broadcasts.
     /// Asks for them. False if the stream is not needed any more.
-    [[nodiscard]] PEERKIT_DECL bool on_stream_opened(engine_context& node, stream_state& s);
+    [[nodiscard]] PEERKIT_DECL bool on_stream_opened(context node, stream_state& s);
     /// The member that a stream could not connect to has connected itself: asks for them there.
-    PEERKIT_DECL void on_connection(engine_context& node, stream_state& s);
+    PEERKIT_DECL void on_connection(context node, stream_state& s);
     /// Another address of the same member is being dialled in place of `failed`.
     PEERKIT_DECL void redialled(stream_id failed, stream_id next) noexcept;
     /// The stream to a member has ended: what did not arrive can be fetched from others.
@@ -96,15 +94,15 @@ public:
     [[nodiscard]] time_point next() const noexcept {
         return std::min({next_send_, next_report_, next_offer_, tallies_.next()});
     }
-    PEERKIT_DECL void tick(engine_context& node);
+    PEERKIT_DECL void tick(context node);
 
     /// Whether some broadcast was not sent to enough members yet.
-    [[nodiscard]] bool pending(engine_context const& node) const noexcept { return store_.pending(copies(node)); }
+    [[nodiscard]] bool pending(const_context node) const noexcept { return store_.pending(copies(node)); }
     /// Writes which broadcasts are kept here, so that the receiver can ask for those that it missed.
     /// Returns how many it names. Those that do not fit come first in the next offer.
-    PEERKIT_DECL std::size_t write_offer(engine_context const& node, wire::packet_writer& packet);
+    PEERKIT_DECL std::size_t write_offer(const_context node, wire::packet_writer& packet);
     /// Writes broadcasts that are still being sent, and names of large ones, as far as they fit.
-    PEERKIT_DECL void fill(engine_context& node, membership::slot to, wire::packet_writer& packet);
+    PEERKIT_DECL void fill(context node, membership::slot to, wire::packet_writer& packet);
 
     /// A member is not admitted any more: its broadcasts are neither forwarded nor fetched.
     PEERKIT_DECL void forget(short_id key) noexcept;
@@ -154,37 +152,35 @@ private:
         std::size_t count = 0;
     };
 
-    [[nodiscard]] PEERKIT_DECL static unsigned copies(engine_context const& node) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool has_room(engine_context const& node, std::size_t size, bool large) const noexcept;
-    PEERKIT_DECL void keep(engine_context& node, wire::broadcast_view const& what,
-                           std::optional<timestamp> const& stamp, time_point sent);
-    PEERKIT_DECL void send_round(engine_context& node);
-    PEERKIT_DECL void arm_report(engine_context const& node) noexcept;
-    PEERKIT_DECL void report_losses(engine_context& node);
-    [[nodiscard]] PEERKIT_DECL slot next_in_order(engine_context const& node) noexcept;
-    [[nodiscard]] PEERKIT_DECL slot random_receiver(engine_context& node, std::array<slot, 4>& latest) noexcept;
-    [[nodiscard]] PEERKIT_DECL bool write(engine_context const& node, slot to, message_store::entry const& what,
+    [[nodiscard]] PEERKIT_DECL static unsigned copies(const_context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool has_room(const_context node, std::size_t size, bool large) const noexcept;
+    PEERKIT_DECL void keep(context node, wire::broadcast_view const& what, std::optional<timestamp> const& stamp,
+                           time_point sent);
+    PEERKIT_DECL void send_round(context node);
+    PEERKIT_DECL void arm_report(const_context node) noexcept;
+    PEERKIT_DECL void report_losses(context node);
+    [[nodiscard]] PEERKIT_DECL slot next_in_order(const_context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL slot random_receiver(context node, std::array<slot, 4>& latest) noexcept;
+    [[nodiscard]] PEERKIT_DECL bool write(const_context node, slot to, message_store::entry const& what,
                                           wire::packet_writer& packet) const;
-    PEERKIT_DECL void offer(engine_context& node);
+    PEERKIT_DECL void offer(context node);
     [[nodiscard]] PEERKIT_DECL static std::size_t ranges_that_fit(wire::packet_writer const& packet) noexcept;
-    [[nodiscard]] PEERKIT_DECL duration offer_gap(engine_context const& node, std::size_t named) const noexcept;
+    [[nodiscard]] PEERKIT_DECL duration offer_gap(const_context node, std::size_t named) const noexcept;
     /// @param asked the member from which it may be on its way until then; none if it was not asked for
-    PEERKIT_DECL void note_missing(engine_context const& node, wire::broadcast_range const& what, short_id asked,
+    PEERKIT_DECL void note_missing(const_context node, wire::broadcast_range const& what, short_id asked,
                                    time_point until);
-    [[nodiscard]] PEERKIT_DECL bool fetch_from_origins(engine_context& node);
-    [[nodiscard]] PEERKIT_DECL bool fetch_by_stream(engine_context& node, slot from,
+    [[nodiscard]] PEERKIT_DECL bool fetch_from_origins(context node);
+    [[nodiscard]] PEERKIT_DECL bool fetch_by_stream(context node, slot from,
                                                     std::span<wire::broadcast_range const> wanted);
-    PEERKIT_DECL static void ask(engine_context& node, stream_state& s, std::span<wire::broadcast_range const> wanted);
-    [[nodiscard]] PEERKIT_DECL static ip_endpoint way_back(engine_context const& node, slot to,
-                                                           origin const& from) noexcept;
+    PEERKIT_DECL static void ask(context node, stream_state& s, std::span<wire::broadcast_range const> wanted);
+    [[nodiscard]] PEERKIT_DECL static ip_endpoint way_back(const_context node, slot to, origin const& from) noexcept;
 
     // impl/broadcast_freshness.ipp
-    [[nodiscard]] PEERKIT_DECL timestamp sign_timestamp(engine_context& node,
-                                                        wire::broadcast_view const& broadcast) const;
-    [[nodiscard]] PEERKIT_DECL bool is_proven_fresh(engine_context& node, wire::broadcast_view const& broadcast,
+    [[nodiscard]] PEERKIT_DECL timestamp sign_timestamp(context node, wire::broadcast_view const& broadcast) const;
+    [[nodiscard]] PEERKIT_DECL bool is_proven_fresh(context node, wire::broadcast_view const& broadcast,
                                                     std::optional<timestamp> const& stamp, short_id forwarder) const;
-    PEERKIT_DECL void ask_origin(engine_context& node, wire::broadcast_view const& broadcast, origin const& from);
-    [[nodiscard]] PEERKIT_DECL bool agrees_on_age(engine_context const& node, wire::broadcast_view const& what,
+    PEERKIT_DECL void ask_origin(context node, wire::broadcast_view const& broadcast, origin const& from);
+    [[nodiscard]] PEERKIT_DECL bool agrees_on_age(const_context node, wire::broadcast_view const& what,
                                                   short_id reporter) noexcept;
 
     message_windows windows_; ///< which broadcasts were received
@@ -211,7 +207,7 @@ private:
     std::size_t reported_old_at_ = 0;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -13,7 +13,7 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// A value for each number from `low()` on; 0 until it is set. `pass` moves `low()` up and forgets what it passes, but
 /// for values that stay behind: long requests that later ones have overtaken. Finding those takes a search.
@@ -66,7 +66,7 @@ private:
     membership::detail::plain_vector<left> behind_;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -10,7 +10,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/detail/messaging/request_table.hpp>
 #include <peerkit/gossip/detail/messaging/served_requests.hpp>
 #include <peerkit/gossip/outbox.hpp>
@@ -25,29 +25,27 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// Hands messages and requests of other members, and of this node to itself, to the host, and sends its answers.
 ///
 /// The host gets each request once, however often it arrives. Every request names the run of the receiver that it is
 /// for: a node that was restarted refuses it.
-class serving : detail::part_names {
+class request_server : component<broadcasts, connection_table, entries, path_selector, request_client, transport> {
 public:
-    explicit serving(tunables const& numbers) noexcept
+    explicit request_server(tunables const& numbers) noexcept
         : served_{numbers.max_served_requests, numbers.max_message_bytes} {}
 
-    PEERKIT_DECL void on_message(engine_context& node, byte_view body, origin const& from, reply& answer);
-    PEERKIT_DECL void on_arrived(engine_context& node, byte_view body, origin const& from, stream_id stream);
+    PEERKIT_DECL void on_message(context node, byte_view body, origin const& from, reply& answer);
+    PEERKIT_DECL void on_arrived(context node, byte_view body, origin const& from, stream_id stream);
     /// True if the stream that carried it is not needed any more.
-    [[nodiscard]] PEERKIT_DECL bool on_request(engine_context& node, byte_view body, origin const& from,
-                                               stream_id stream, reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool on_request(context node, byte_view body, origin const& from, stream_id stream,
+                                               reply& answer);
     /// This node asks itself. False if there is no room for the request.
-    [[nodiscard]] PEERKIT_DECL bool on_own_request(engine_context& node, wire::request_view const& what);
+    [[nodiscard]] PEERKIT_DECL bool on_own_request(context node, wire::request_view const& what);
 
     /// The host answers, or refuses a request or a reliable message. @par Errors `not_running`, `no_such_request`
-    [[nodiscard]] PEERKIT_DECL result<void> finish(engine_context& node, request_id which, wire::response_status status,
+    [[nodiscard]] PEERKIT_DECL result<void> finish(context node, request_id which, wire::response_status status,
                                                    byte_view payload);
 
     /// A reliable message waits for `finish`. @par Errors `no_such_request`
@@ -62,12 +60,12 @@ public:
         slept_ = slept;
     }
     /// The connection with a member may have room for answers that wait.
-    PEERKIT_DECL void on_room(engine_context& node, short_id key);
+    PEERKIT_DECL void on_room(context node, short_id key);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? served_.next_expiry() : ready_since_; }
     /// Sends the answers that wait for each other.
-    PEERKIT_DECL void tick(engine_context& node);
+    PEERKIT_DECL void tick(context node);
     /// Whether requests that came over the stream are still to be answered.
     [[nodiscard]] bool uses(stream_id stream) const noexcept { return served_.awaits_answer_on(stream); }
 
@@ -95,23 +93,23 @@ private:
     /// So many bytes on a stream would hold up a small answer behind them.
     static constexpr std::size_t much_unread = std::size_t{64} << 10U;
 
-    [[nodiscard]] PEERKIT_DECL static slot sender(engine_context& node, std::uint64_t session, origin const& from,
+    [[nodiscard]] PEERKIT_DECL static slot sender(context node, std::uint64_t session, origin const& from,
                                                   reply& answer) noexcept;
-    [[nodiscard]] PEERKIT_DECL request_source* source(engine_context& node, origin const& from, stream_id stream,
+    [[nodiscard]] PEERKIT_DECL request_source* source(context node, origin const& from, stream_id stream,
                                                       bool numbered);
-    PEERKIT_DECL void deliver(engine_context& node, request_source& by, node_id const& from,
-                              wire::request_view const& what, served_request& made);
-    PEERKIT_DECL void answer_flush(engine_context& node, byte_view payload, served_request& made, origin const& from,
+    PEERKIT_DECL void deliver(context node, request_source& by, node_id const& from, wire::request_view const& what,
+                              served_request& made);
+    PEERKIT_DECL void answer_flush(context node, byte_view payload, served_request& made, origin const& from,
                                    reply& answer);
-    [[nodiscard]] PEERKIT_DECL bool on_repetition(engine_context& node, request_source& by, served_request& known,
+    [[nodiscard]] PEERKIT_DECL bool on_repetition(context node, request_source& by, served_request& known,
                                                   stream_id stream);
-    PEERKIT_DECL static bool send_status(engine_context& node, short_id to, stream_id stream, std::uint64_t id,
+    PEERKIT_DECL static bool send_status(context node, short_id to, stream_id stream, std::uint64_t id,
                                          wire::response_status status);
-    PEERKIT_DECL static bool send_receipt(engine_context& node, served_request& of, stream_id stream);
-    PEERKIT_DECL void note_ready(engine_context& node, short_id key);
-    PEERKIT_DECL void pace(engine_context& node, request_source& to);
-    PEERKIT_DECL void send_ready(engine_context& node, request_source& to);
-    [[nodiscard]] PEERKIT_DECL static stream_id way_of(engine_context& node, request_source const& to,
+    PEERKIT_DECL static bool send_receipt(context node, served_request& of, stream_id stream);
+    PEERKIT_DECL void note_ready(context node, short_id key);
+    PEERKIT_DECL void pace(context node, request_source& to);
+    PEERKIT_DECL void send_ready(context node, request_source& to);
+    [[nodiscard]] PEERKIT_DECL static stream_id way_of(context node, request_source const& to,
                                                        served_request const& of) noexcept;
     [[nodiscard]] PEERKIT_DECL static bool write_answer(request_source& to, served_request& of, stream_id over,
                                                         wire::packet_writer& packet);
@@ -123,7 +121,7 @@ private:
     duration slept_{};
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -75,7 +75,7 @@ struct request_route {
 
     short_id key;
     std::uint64_t next;                  ///< id of the next request: they count up
-    number_window places;                ///< of the requests that have not ended; one more than their index
+    detail::number_window places;        ///< of the requests that have not ended; one more than their index
     std::vector<std::uint16_t> ready{};  ///< places of those to be sent next
     std::vector<std::uint16_t> queued{}; ///< places of those that wait for room on a connection
     std::vector<std::uint64_t> late{};   ///< ended requests that the bitmap may not cover, to be told one by one

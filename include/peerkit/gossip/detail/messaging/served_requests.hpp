@@ -50,7 +50,7 @@ struct served_request {
 struct request_source {
     short_id key{};
     std::uint64_t session = 0;           ///< the run of the member that the numbers are of
-    number_window places{};              ///< of its requests; 1: handled and forgotten, else two more than their index
+    detail::number_window places{};      ///< of its requests; 1: handled and forgotten, else two more than their index
     std::size_t held = 0;                ///< its requests that must be remembered
     std::size_t kept = 0;                ///< bytes of its answers that are kept
     std::size_t unread = 0;              ///< bytes of answers on streams that it may not have read yet
@@ -60,7 +60,7 @@ struct request_source {
     time_point retired = never;          ///< since then it is not a member
 
     /// Its ids count up. Those of earlier releases are random.
-    [[nodiscard]] bool numbered() const noexcept { return places.low() != number_window::unordered; }
+    [[nodiscard]] bool numbered() const noexcept { return places.low() != detail::number_window::unordered; }
 };
 
 /// Numbered requests are forgotten as soon as their sender says that they have ended. An id that is below the window,

@@ -18,12 +18,12 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// Two machines have one address if packets of two nodes arrive from it in turn. A node that was replaced at its
 /// address, or has moved, sends nothing from there any more. The engine watches an address from the moment when a node
 /// calls from it that another member announces. Empty in an ordinary cluster. Not thread safe.
-class double_addresses {
+class address_conflicts {
 public:
     static constexpr std::size_t most = 8; ///< addresses that are watched
     /// So often packets of one node must follow on those of another one. Packets may overtake one another, so that
@@ -62,7 +62,7 @@ private:
     membership::detail::plain_vector<place> places_;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

@@ -9,7 +9,7 @@
 #include <peerkit/membership/member_table.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// All nodes put the relays into the same order for one member, and into another for the next. So the load spreads, and
 /// a node can guess the relays of a member whose record does not name them.
@@ -37,7 +37,7 @@ private:
     membership::detail::plain_vector<relay> relays_;
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

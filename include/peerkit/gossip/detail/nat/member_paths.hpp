@@ -8,7 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/membership/detail/address_book.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
@@ -21,9 +21,7 @@
 #include <optional>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// Follows the members that are hidden, and others while their addresses do not answer. In most clusters there are
 /// none.
@@ -34,7 +32,8 @@ class engine_context;
 /// A path is checked only while it is used: if nothing was acknowledged lately, the node pings on that path, and then
 /// on all. The path that answers is used. A path that fails accuses no member; that is left to probes, which try all
 /// paths.
-class member_paths : detail::part_names {
+class member_paths
+    : component<connection_table, dial_backs, known_relays, own_relays, path_selector, request_client, transport> {
 public:
     using relay_pair = std::array<short_id, wire::detail::hidden_block::most_relays>;
 
@@ -47,29 +46,27 @@ public:
     [[nodiscard]] bool empty() const noexcept { return paths_.empty(); }
 
     /// Where datagrams for a member go now: an address, or a way through a relay.
-    [[nodiscard]] PEERKIT_DECL ip_endpoint way_to(engine_context const& node, slot at) const noexcept;
+    [[nodiscard]] PEERKIT_DECL ip_endpoint current_path(const_context node, slot at) const noexcept;
     /// The address at which this node reaches a member, if it does.
-    [[nodiscard]] PEERKIT_DECL ip_endpoint direct_way(engine_context const& node, slot at) const noexcept;
+    [[nodiscard]] PEERKIT_DECL ip_endpoint direct_path(const_context node, slot at) const noexcept;
     /// Whether the member has answered at an address lately.
-    [[nodiscard]] PEERKIT_DECL bool is_open(engine_context const& node, slot at,
-                                            ip_endpoint const& where) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_open(const_context node, slot at, ip_endpoint const& where) const noexcept;
     /// All ways to try, the one in use first. `usual` are those that the node would try otherwise.
-    [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints ways_to(
-        engine_context const& node, slot at, membership::address_book::endpoints const& usual) const noexcept;
+    [[nodiscard]] PEERKIT_DECL membership::address_book::endpoints candidate_paths(
+        const_context node, slot at, membership::address_book::endpoints const& usual) const noexcept;
     /// The live relays through which a member may be reached, the better one first; zero: none.
-    [[nodiscard]] PEERKIT_DECL relay_pair relays_for(engine_context const& node, slot at) const noexcept;
-    [[nodiscard]] PEERKIT_DECL bool is_hidden(slot at) const noexcept;
+    [[nodiscard]] PEERKIT_DECL relay_pair relays_for(const_context node, slot at) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_behind_nat(slot at) const noexcept;
     /// Whether a hidden member names a relay that is alive.
-    [[nodiscard]] PEERKIT_DECL bool has_relay(engine_context const& node, slot at) const noexcept;
-    [[nodiscard]] PEERKIT_DECL member_path describe(engine_context const& node, slot at) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool has_relay(const_context node, slot at) const noexcept;
+    [[nodiscard]] PEERKIT_DECL member_path describe(const_context node, slot at) const noexcept;
     /// When the node found that it does not reach a hidden member that has no relay; nothing if that is not so.
-    [[nodiscard]] PEERKIT_DECL std::optional<time_point> cut_off_since(engine_context const& node,
-                                                                       slot at) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::optional<time_point> cut_off_since(const_context node, slot at) const noexcept;
     /// The latest of these times.
     [[nodiscard]] time_point last_cut_off() const noexcept { return last_cut_off_; }
 
     /// The record of a member is new.
-    PEERKIT_DECL void on_record(engine_context& node, slot at, bool same_run);
+    PEERKIT_DECL void on_record(context node, slot at, bool same_run);
     PEERKIT_DECL void forget(slot at) noexcept;
     /// Stops using an address that no longer leads to the member.
     PEERKIT_DECL void forget_address(slot at, ip_endpoint const& where) noexcept;
@@ -77,24 +74,24 @@ public:
     PEERKIT_DECL void expire(time_point now) noexcept;
 
     /// This node is about to send a member something.
-    PEERKIT_DECL void on_use(engine_context& node, slot at);
+    PEERKIT_DECL void on_use(context node, slot at);
     /// A datagram of a member has arrived.
-    PEERKIT_DECL void on_packet(engine_context& node, origin const& from);
+    PEERKIT_DECL void on_packet(context node, origin const& from);
     /// The member itself has answered a ping that took this way.
-    PEERKIT_DECL void on_answer(engine_context& node, slot at, ip_endpoint const& where);
+    PEERKIT_DECL void on_answer(context node, slot at, ip_endpoint const& where);
     /// A member does not answer a request: looks for a path through a relay, if there is one.
-    PEERKIT_DECL void doubt(engine_context& node, slot at);
+    PEERKIT_DECL void on_request_timeout(context node, slot at);
     /// A member has answered a probe only through a helper.
-    PEERKIT_DECL void on_helped(engine_context& node, slot at);
+    PEERKIT_DECL void on_indirect_ack(context node, slot at);
     /// The network reports that no program listens where the member is reached. A router does that, too, when it has
     /// forgotten a path. Returns true if the member can be tried through a relay instead.
-    [[nodiscard]] PEERKIT_DECL bool on_unreachable(engine_context& node, slot at);
+    [[nodiscard]] PEERKIT_DECL bool on_unreachable(context node, slot at);
     /// A connection through a relay has stalled: prefers another relay.
-    PEERKIT_DECL void avoid(engine_context const& node, slot at, short_id relay) noexcept;
-    PEERKIT_DECL void on_ping_me(engine_context& node, byte_view body, origin const& from);
+    PEERKIT_DECL void avoid_relay(const_context node, slot at, short_id relay) noexcept;
+    PEERKIT_DECL void on_ping_me(context node, byte_view body, origin const& from);
 
     /// Does what is due.
-    PEERKIT_DECL void tick(engine_context& node);
+    PEERKIT_DECL void tick(context node);
 
 private:
     /// Rounds of pings in a check: the first on the path in use, the others on all.
@@ -129,12 +126,12 @@ private:
     /// The path to a member, which is added if there is none.
     PEERKIT_DECL path& find_or_add(slot at);
     /// Follows a member. Its addresses count as working until a check shows otherwise.
-    PEERKIT_DECL path& follow(engine_context const& node, slot at);
-    PEERKIT_DECL void schedule(engine_context& node, slot at, time_point& timer, time_point when);
-    PEERKIT_DECL void check(engine_context& node, slot at, path& p);
-    PEERKIT_DECL static void search(engine_context& node, slot at, path& p);
+    PEERKIT_DECL path& follow(const_context node, slot at);
+    PEERKIT_DECL void schedule(context node, slot at, time_point& timer, time_point when);
+    PEERKIT_DECL void check(context node, slot at, path& p);
+    PEERKIT_DECL static void search(context node, slot at, path& p);
     /// Pings the addresses that a member announces, and the one at which a relay sees it.
-    PEERKIT_DECL static void ping_addresses(engine_context& node, slot at, ip_endpoint const& seen_at);
+    PEERKIT_DECL static void ping_addresses(context node, slot at, ip_endpoint const& seen_at);
 
     membership::detail::plain_vector<path> paths_;  ///< sorted by slot
     membership::detail::plain_vector<slot> timed_;  ///< members with a check or a search to come
@@ -143,7 +140,7 @@ private:
     time_point last_cut_off_{};
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -7,7 +7,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/wire/detail/path_messages.hpp>
 
 #include <array>
@@ -16,9 +16,7 @@
 #include <optional>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// A node is hidden if others cannot contact it unless it has contacted them. It announces that in its record, with up
 /// to two relays. It pings each of them once per period, which keeps its router open for them and shows when one fails.
@@ -29,7 +27,8 @@ class engine_context;
 /// - A member needed help to reach it, and a relay cannot connect to it either. That shows a firewall.
 ///
 /// Without a sign this class sends nothing while the probes of the node are answered.
-class own_relays : detail::part_names {
+class own_relays
+    : component<connection_table, known_relays, lifecycle, own_record, path_selector, tcp_fallback, transport> {
 public:
     /// What the record says; nothing if this node is not hidden.
     [[nodiscard]] std::optional<wire::detail::hidden_block> const& announced() const noexcept { return announced_; }
@@ -37,25 +36,25 @@ public:
     [[nodiscard]] ip_endpoint const& seen_at() const noexcept { return seen_at_; }
 
     /// A member sees this node at an address that its machine does not have.
-    PEERKIT_DECL void on_translated(engine_context& node, ip_endpoint const& where, short_id by);
+    PEERKIT_DECL void on_translated(context node, ip_endpoint const& where, short_id by);
     /// A member reaches this node at no address that it announces.
-    PEERKIT_DECL void on_unreached(engine_context& node);
+    PEERKIT_DECL void on_unreached(context node);
     /// A member has asked a relay, a helper or this node itself for a way to this node.
-    PEERKIT_DECL void on_missed(engine_context& node);
+    PEERKIT_DECL void on_missed(context node);
     /// A member does not answer a probe. Perhaps this node is hidden, and has pinged only members that are hidden too.
     /// So it pings a relay, at most once in a period: the answer shows address translation.
-    PEERKIT_DECL void on_unanswered(engine_context& node);
+    PEERKIT_DECL void on_unanswered(context node);
     /// A relay is new.
-    PEERKIT_DECL void on_new_relay(engine_context& node);
+    PEERKIT_DECL void on_new_relay(context node);
     /// A member has answered a ping that was sent to its address. Returns true if it is a relay of this node.
-    PEERKIT_DECL bool on_answer(engine_context& node, short_id from);
+    PEERKIT_DECL bool on_answer(context node, short_id from);
     /// A member has connected because this node asked for it.
-    PEERKIT_DECL void on_dialled_back(engine_context& node, short_id from);
+    PEERKIT_DECL void on_dialled_back(context node, short_id from);
     /// This node has other addresses than before: the signs count only if they come again soon.
-    PEERKIT_DECL void moved(engine_context const& node) noexcept;
+    PEERKIT_DECL void moved(const_context node) noexcept;
 
     /// Does what is due. Returns when to call it again.
-    [[nodiscard]] PEERKIT_DECL time_point tick(engine_context& node);
+    [[nodiscard]] PEERKIT_DECL time_point tick(context node);
 
 private:
     /// So long a sign counts, and after so long a test is repeated.
@@ -81,15 +80,15 @@ private:
         time_point next{};        ///< of the next question or test
     };
 
-    [[nodiscard]] PEERKIT_DECL bool is_hidden(engine_context const& node) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_hidden(const_context node) const noexcept;
     /// The next relay to try that has no place yet; zero if there is none.
-    [[nodiscard]] PEERKIT_DECL short_id next_relay(engine_context const& node) noexcept;
-    PEERKIT_DECL void keep(engine_context& node, place& one);
+    [[nodiscard]] PEERKIT_DECL short_id next_relay(const_context node) noexcept;
+    PEERKIT_DECL void keep(context node, place& one);
     /// A restarted relay cannot contact a node behind NAT, so the node must find it. Returns when to try again.
-    [[nodiscard]] PEERKIT_DECL time_point recall_lost_relay(engine_context& node);
-    PEERKIT_DECL void wake_if_hidden(engine_context& node) const;
-    PEERKIT_DECL void go_on_testing(engine_context& node);
-    PEERKIT_DECL void announce(engine_context& node, bool hidden);
+    [[nodiscard]] PEERKIT_DECL time_point recall_lost_relay(context node);
+    PEERKIT_DECL void wake_if_hidden(context node) const;
+    PEERKIT_DECL void go_on_testing(context node);
+    PEERKIT_DECL void announce(context node, bool hidden);
 
     std::optional<wire::detail::hidden_block> announced_;
     std::array<place, wire::detail::hidden_block::most_relays> places_{};
@@ -106,7 +105,7 @@ private:
     time_point next_question_{}; ///< `on_unanswered` pings no relay before
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

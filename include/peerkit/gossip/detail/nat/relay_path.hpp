@@ -14,13 +14,13 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 // Probes, answers and streams name a way by an endpoint. The way through a relay is an address of the reserved
 // multicast range ff00::/64 that ends with the relay's short id. No member can announce it, and no packet comes from
 // there. It never leaves the engine: `engine_context::answer` sends to the relay instead.
 
-[[nodiscard]] constexpr ip_endpoint way_through(short_id relay) noexcept {
+[[nodiscard]] constexpr ip_endpoint path_through(short_id relay) noexcept {
     std::array<std::byte, 16> address{std::byte{0xff}};
     store_big(address.data() + 8, static_cast<std::uint64_t>(relay));
     return {ip_address::from_bytes(address), 1};
@@ -36,7 +36,7 @@ namespace gossip {
                            : short_id{};
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

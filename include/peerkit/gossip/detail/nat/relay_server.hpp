@@ -8,7 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/budget.hpp>
-#include <peerkit/gossip/detail/engine_state.hpp>
+#include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/outbox.hpp>
 #include <peerkit/gossip/path.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
@@ -21,43 +21,40 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-class engine_context;
+namespace gossip::detail {
 
 /// A relay passes on what one member has sealed for another, so it can neither read nor change it. It sends a datagram
 /// only to an address at which the receiver has answered, and never to another relay. It dials no one: it joins two
 /// streams whose members have both asked for each other.
-class relaying : detail::part_names {
+class relay_server : component<connection_table, path_selector, transport> {
 public:
-    PEERKIT_DECL explicit relaying(relay_limits const& chosen) noexcept;
+    PEERKIT_DECL explicit relay_server(relay_limits const& chosen) noexcept;
 
     /// Whether this node announces that it relays.
     [[nodiscard]] bool is_willing() const noexcept { return willing_; }
     /// Streams that were joined end when the node is not willing any more.
-    PEERKIT_DECL void set_willing(engine_context& node, bool willing);
+    PEERKIT_DECL void set_willing(context node, bool willing);
 
     /// Sends the packet of a member on to the receiver that it names.
-    PEERKIT_DECL void pass_on(engine_context& node, short_id sender, wire::detail::relayed_frame const& what,
-                              byte_view packet);
+    PEERKIT_DECL void pass_on(context node, short_id sender, wire::detail::relayed_frame const& what, byte_view packet);
 
     /// The member of an accepted stream wants to be joined with another one. Takes the stream from the engine, or
     /// closes it.
-    PEERKIT_DECL void join(engine_context& node, stream_state const& s, short_id other);
+    PEERKIT_DECL void join(context node, stream_state const& s, short_id other);
     /// Inputs of streams that the engine does not have.
     /// @{
-    PEERKIT_DECL void on_frame(engine_context& node, stream_id id, byte_view frame);
-    PEERKIT_DECL void on_closed(engine_context& node, stream_id id);
+    PEERKIT_DECL void on_frame(context node, stream_id id, byte_view frame);
+    PEERKIT_DECL void on_closed(context node, stream_id id);
     /// @}
     /// A member is not known any more.
-    PEERKIT_DECL void forget(engine_context& node, short_id key);
+    PEERKIT_DECL void forget(context node, short_id key);
     /// Closes the streams that were authenticated with a network key.
-    void on_key_removed(engine_context& node, std::uint32_t key_id) {
+    void on_key_removed(context node, std::uint32_t key_id) {
         end_each(node, [&](leg const& relayed) { return relayed.key_id == key_id; });
     }
 
     /// Does what is due. Returns when to call it again.
-    [[nodiscard]] PEERKIT_DECL time_point tick(engine_context& node);
+    [[nodiscard]] PEERKIT_DECL time_point tick(context node);
 
 private:
     /// Bytes per second and member for probes, which must pass when the other budget is used up.
@@ -84,13 +81,13 @@ private:
     [[nodiscard]] PEERKIT_DECL budgets& budgets_of(short_id key);
     [[nodiscard]] PEERKIT_DECL leg* find(stream_id id) noexcept;
     /// Passes a frame on, if the budget of its sender allows that.
-    [[nodiscard]] PEERKIT_DECL bool write(engine_context& node, leg const& from, byte_view frame);
+    [[nodiscard]] PEERKIT_DECL bool write(context node, leg const& from, byte_view frame);
     /// The same for the oldest frame that waits.
-    [[nodiscard]] PEERKIT_DECL bool release(engine_context& node, leg& from);
+    [[nodiscard]] PEERKIT_DECL bool release(context node, leg& from);
     /// Closes a stream and the one that it is joined with.
-    PEERKIT_DECL void end(engine_context& node, stream_id id, bool is_closed = false);
+    PEERKIT_DECL void end(context node, stream_id id, bool is_closed = false);
     template <typename Ends>
-    void end_each(engine_context& node, Ends ends) {
+    void end_each(context node, Ends ends) {
         while (leg const* const found = legs_.find_if(ends)) end(node, found->id);
     }
 
@@ -102,7 +99,7 @@ private:
     std::size_t turn_ = 0;    ///< the leg that gets the budget of its sender first
 };
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

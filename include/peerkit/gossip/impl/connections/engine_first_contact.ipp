@@ -39,7 +39,7 @@ PEERKIT_DECL void engine_core::hello(ip_endpoint const& where, time_point now, o
     if (!active()) return;
     enter(now, &out);
     if (!paths_.may_contact(where)) return refuse(gossip_error::ruled_out);
-    call(where, no_slot);
+    transport_.send_hello(*this, where, no_slot);
 }
 
 /// A datagram that any holder of the network key can have made, and anybody can have recorded; or no frame at all.
@@ -91,7 +91,7 @@ PEERKIT_DECL bool engine_core::may_work_for(std::uint32_t cost, wire::envelope c
 PEERKIT_DECL void engine_core::on_called_back(contact const& said, wire::envelope const& head,
                                               ip_endpoint const& source) {
     origin const from{source, head.sender};
-    if (!called(said.nonce, source)) return refuse(gossip_error::unexpected_ack);
+    if (!transport_.acks_hello(said.nonce, source, now())) return refuse(gossip_error::unexpected_ack);
     reply answer;
     answer.answered = true;
     if (wire::record_view::trusted(said.record).short_id() == key_) {
@@ -103,12 +103,12 @@ PEERKIT_DECL void engine_core::on_called_back(contact const& said, wire::envelop
         // It was called by its address alone, and may not know this node, or that it is held dead. This answer may be a
         // recording: what it says to a call with a proof counts.
         bool const dead = table_[same].state > member_state::suspect;
-        if ((dead || (table_[same].met == 0 && pairs_.find(same) == nullptr)) &&
+        if ((dead || (table_[same].met == 0 && transport_.keys().find(same) == nullptr)) &&
             may_work_for(contact_budget::answer, head, source))
-            call(source, same);
+            transport_.send_hello(*this, source, same);
         return;
     }
-    bool const was_alive = lives(table_.find(from.sender));
+    bool const was_alive = is_live(table_.find(from.sender));
     on_record(said.record, from, answer);
     if (held() == no_slot) {
         // It began again below the incarnation that this node remembers, and continues above it once it knows.
@@ -139,7 +139,7 @@ PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const
     note_caller(*record, head, from);
     slot const before = table_.find(head.sender);
     bool const same_run = before != no_slot && equal(table_[before].record().run_key(), record->run_key());
-    crypto::pair_key const* const known = same_run && understood ? key_of(before) : nullptr;
+    crypto::pair_key const* const known = same_run && understood ? transport_.pair_key(*this, before) : nullptr;
     crypto::pair_key made{};
     std::uint32_t cost = 0;
     if (known == nullptr || !proves(*known, said.proof, head, frame)) {
@@ -147,7 +147,7 @@ PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const
         cost = agrees ? contact_budget::agreement : contact_budget::answer;
         if (!may_work_for(cost, head, from)) return;
         if (!agrees || !agree({record->id(), record->run_key()}, made) || !proves(made, said.proof, head, frame)) {
-            wipe(made);
+            detail::wipe(made);
             return call_back(said.nonce, self_, from, frame.size()); // tells the other side why
         }
     }
@@ -167,17 +167,17 @@ PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const
     }
     if (!same_run) {
         unproven_.give_back(cost, from.address, now());
-        (void)pairs_.set(at, made);
-        wipe(made);
+        (void)transport_.keys().set(at, made);
+        detail::wipe(made);
         (void)table_[at].window.accept(head.session, head.counter);
     }
     table_[at].met = 1;
     last_received_ = now();
     contacts_.heard.note(at, now());
-    send(from, at, frame.size() - around, [&](wire::packet_writer& packet) {
+    transport_.send(*this, from, at, frame.size() - detail::transport::overhead, [&](wire::packet_writer& packet) {
         packet.ack(said.nonce, incarnation_, ring_.epoch());
         // It can refute that it is dead.
-        if (table_[at].state != member_state::alive) (void)write_update(at, packet);
+        if (table_[at].state != member_state::alive) (void)updates_.write_update(*this, at, packet);
         updates_.fill(*this, packet);
     });
     updates_.arm(*this);
@@ -190,9 +190,9 @@ PEERKIT_DECL void engine_core::ask_back(slot sender, wire::envelope const& head,
                                         ip_endpoint const& from) {
     if (table_[sender].window.session <= head.session) return;
     if (!may_work_for(contact_budget::answer, head, from)) return;
-    answer(from, sender, unproven_room, [&](wire::packet_writer& packet) {
+    transport_.respond(*this, from, sender, detail::transport::max_unproven, [&](wire::packet_writer& packet) {
         if (asked != 0) packet.ack(asked, incarnation_, ring_.epoch());
-        ask_for_proof(sender, from, packet);
+        transport_.write_challenge(*this, sender, from, packet);
     });
 }
 
@@ -213,8 +213,9 @@ PEERKIT_DECL bool engine_core::proves(crypto::pair_key const& key, byte_view pro
 
 /// Answers a call with the record in row `tell`.
 PEERKIT_DECL void engine_core::call_back(std::uint64_t nonce, slot tell, ip_endpoint const& to, std::size_t received) {
-    if (table_[tell].record_bytes().size() + 2 * wire::message_head + 20 + around > received) return;
-    send_open(to, limits::packet, [&](wire::packet_writer& packet) {
+    if (table_[tell].record_bytes().size() + 2 * wire::message_head + 20 + detail::transport::overhead > received)
+        return;
+    transport_.send_unpaired(*this, to, limits::packet, [&](wire::packet_writer& packet) {
         packet.ack(nonce, incarnation_, ring_.epoch());
         packet.announce(table_[tell].record_bytes());
     });
@@ -226,32 +227,32 @@ PEERKIT_DECL void engine_core::begin_exchange(origin const& with) {
     slot const met = table_.find(with.sender);
     if (met != no_slot && table_[met].state == member_state::alive &&
         exchange_opens(exchange_reason::contact) == exchange_opening::compare)
-        return repair_.ask(*this, met);
+        return digest_sync_.ask(*this, met);
     exchange_at(with.source);
     // If the stream fails, a comparison will do.
-    if (!joined_) repair_.hurry(*this);
+    if (!joined_) digest_sync_.hurry(*this);
 }
 
 /// Contacts a few dead members, so that partitions heal however long they lasted.
 PEERKIT_DECL void engine_core::contact_dead() {
-    next_contact_ = now() + jitter(rng(), numbers().contact_period, 20);
-    std::size_t const wanted = std::min<std::size_t>(numbers().contacts, table_.count(member_state::dead));
+    next_contact_ = now() + jitter(rng(), tuning().contact_period, 20);
+    std::size_t const wanted = std::min<std::size_t>(tuning().contacts, table_.count(member_state::dead));
     slot const end = table_.end();
     slot at = table_.any(rng());
     for (std::size_t contacted = 0, seen = 0; contacted < wanted && seen < end; ++seen, at = (at + 1) % end) {
         if (!table_[at].used || table_[at].state != member_state::dead) continue;
         ++contacted;
         // Perhaps it does not know this run of the node, or another one has its address now.
-        if (table_[at].usable()) call(table_[at].endpoint(), at);
+        if (table_[at].usable()) transport_.send_hello(*this, table_[at].endpoint(), at);
         // Datagrams may not pass, or be refused, because another node with this one's key has used newer sessions.
         // Every seventh time, so that each of up to six addresses has its turn.
         if (++contacted_ % 7 == 0) (void)connections_.dial_member(*this, at, purpose::exchange, 0);
-        paths_.addresses().rotate(table_[at]);
+        paths_.try_next_address(table_[at]);
     }
 }
 
 PEERKIT_DECL void engine_core::exchange_at(ip_endpoint const& where) {
-    if (exchanges::furthest(*this, where) == exchanges::stage::none && paths_.may_contact(where))
+    if (detail::push_pull::furthest(*this, where) == detail::push_pull::stage::none && paths_.may_contact(where))
         (void)connections_.dial(*this, where, purpose::exchange, exchange_reason::contact);
 }
 

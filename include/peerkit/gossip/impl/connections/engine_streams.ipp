@@ -41,9 +41,9 @@ PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
 /// Sends the next message of a handshake. False if the stream has ended.
 PEERKIT_DECL bool engine_core::write_handshake(stream_state& s) {
     byte_span const buffer = out().room(wire::stream_prefix + detail::stream_session::most);
-    auto const size = s.session.write(as_owner(), buffer.subspan(wire::stream_prefix));
+    auto const size = s.session.write(as_stream_owner(*this), buffer.subspan(wire::stream_prefix));
     if (size)
-        send_sealed(s.id, buffer, *size);
+        transport_.send_sealed(*this, s.id, buffer, *size);
     else
         connections_.drop(*this, s.id, size.error(), true);
     return size.has_value();
@@ -58,7 +58,7 @@ PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message
         return connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, "handshake"}, true);
     }
     auto const head = wire::envelope::decode(message);
-    auto const read = s.session.read(as_owner(), message);
+    auto const read = s.session.read(as_stream_owner(*this), message);
     if (!first) ++counters_.signatures_checked;
     if (!read) {
         if (first)
@@ -76,7 +76,7 @@ PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message
 
 /// The member that a stream was dialled for; zero if it was dialled for an address.
 PEERKIT_DECL short_id engine_core::dialled_for(stream_state const& s) noexcept {
-    probe const* const asked = s.use == purpose::probe ? probing_.find(s.nonce) : nullptr;
+    probe const* const asked = s.use == purpose::probe ? prober_.find(s.nonce) : nullptr;
     return asked != nullptr ? asked->subject_key() : s.partner;
 }
 
@@ -110,7 +110,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
             return end(gossip_error::too_many_streams);
         stream_state& kept = *connections_.find(id); // it has moved if another one had to end
         kept.partner = key;
-        kept.deadline = now() + numbers().stream_timeout;
+        kept.deadline = now() + tuning().stream_timeout;
         connections_.arm(*this);
         return;
     }
@@ -119,7 +119,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
         // The member may be at another of its addresses. A node that is not known yet is contacted (`displace`).
         stream_state const failed = std::move(s);
         end(gossip_error::other_node_answers);
-        if (at == no_slot && !is_relayed(failed.where)) call(failed.where, no_slot);
+        if (at == no_slot && !detail::is_relayed(failed.where)) transport_.send_hello(*this, failed.where, no_slot);
         return dial_elsewhere(failed);
     }
     s.partner = key;
@@ -128,7 +128,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
         if (table_[at].window.session >= who.session &&
             paths_.announced(*this, at, s.where).as == announced_as::endpoint)
             follow_back(table_[at], who.session, who.counter, s.counter_before);
-        paths_.addresses().prove(table_[at], s.where);
+        paths_.on_handshake(table_[at], s.where);
     }
     if (write_handshake(s)) begin_stream(s);
 }
@@ -147,7 +147,7 @@ PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) 
     next.tried = refused.tried;
     next.nonce = refused.nonce;
     if (refused.use == purpose::fetch) broadcasts_.redialled(refused.id, *made);
-    if (refused.use == purpose::request) requests_.redialled(refused.id, *made);
+    if (refused.use == purpose::request) request_client_.redialled(refused.id, *made);
     return true;
 }
 
@@ -157,21 +157,21 @@ PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) 
 PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
     if (!active()) return;
     if (failed.use == purpose::probe) {
-        if (probe* const p = probing_.find(failed.nonce)) {
-            if (!failed.session.began()) probing_.on_dial_refused(*p);
-            probing::dial(*this, *p);
+        if (probe* const p = prober_.find(failed.nonce)) {
+            if (!failed.session.began()) prober_.on_dial_refused(*p);
+            detail::prober::dial(*this, *p);
         }
     }
     if (failed.session.proven() || failed.tried == 0) return;
     slot const at = table_.find(failed.partner);
-    bool const has_others = lives(at) && (table_[at].several || table_[at].elsewhere);
+    bool const has_others = is_live(at) && (table_[at].several || table_[at].elsewhere);
     stream_id const next = has_others ? connections_.dial_member(*this, at, failed.use, failed.tried) : stream_id{};
     if (failed.use == purpose::fetch) broadcasts_.redialled(failed.id, next);
     if (failed.use != purpose::relay) return;
     if (next != stream_id{})
         connections_.find(next)->beyond = failed.beyond;
     else
-        paths_.dial_backs().on_relay_refused(*this, failed.beyond);
+        dial_backs_.on_relay_refused(*this, failed.beyond);
 }
 
 PEERKIT_DECL result<void> engine_core::join(ip_endpoint const& where, time_point now, outbox& out) {
@@ -190,13 +190,13 @@ PEERKIT_DECL result<stream_id> engine_core::on_stream_accepted(ip_endpoint const
     if (!running()) return fail(gossip_error::not_running, 0, "stream");
     enter(now, &out);
     make_place(from.address);
-    return connections_.add(*this, from, std::min(handshake_time, numbers().stream_timeout)).id;
+    return connections_.add(*this, from, std::min(handshake_time, tuning().stream_timeout)).id;
 }
 
 PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
-    repair_.on_connected();
+    digest_sync_.on_connected();
     stream_state* const s = connections_.find(id);
     if (s == nullptr) return;
     if (slot const at = table_.find(dialled_for(*s)); at != no_slot) s->counter_before = table_[at].window.highest;
@@ -207,26 +207,26 @@ PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, ou
 PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
     bool used = true;
     switch (s.use) {
-    case purpose::exchange: exchanges::begin(*this, s); break;
+    case purpose::exchange: detail::push_pull::begin(*this, s); break;
     case purpose::request:
         if (s.lasting) share(s);
-        used = requests_.on_stream_opened(*this, s);
-        used = paths_.dial_backs().on_opened(*this, s) || used;
+        used = request_client_.on_stream_opened(*this, s);
+        used = dial_backs_.on_opened(*this, s) || used;
         break;
     case purpose::relay: return pass_relay(s);
-    case purpose::tunnel: return paths_.tcp_fallback().on_dialled(*this, s);
+    case purpose::tunnel: return tcp_fallback_.on_dialled(*this, s);
     case purpose::fetch: used = broadcasts_.on_stream_opened(*this, s); break;
     case purpose::probe:
-        used = probing_.find(s.nonce) != nullptr;
+        used = prober_.find(s.nonce) != nullptr;
         if (!used) break;
-        send_frame(s, [&](wire::packet_writer& packet) {
+        transport_.send_frame(*this, s, [&](wire::packet_writer& packet) {
             packet.ping(s.nonce, incarnation_, ring_.epoch());
             // Datagrams of this node may be refused, and with them its record.
-            (void)write_update(self_, packet);
+            (void)updates_.write_update(*this, self_, packet);
             updates_.fill(*this, packet);
             broadcasts_.write_offer(*this, packet);
             broadcasts_.tallies().write(*this, table_.find(s.partner), packet);
-            repair::write_question(*this, packet);
+            detail::digest_sync::write_question(*this, packet);
         });
         break;
     case purpose::serve: break;
@@ -239,7 +239,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     enter(now, &out);
     check_keys();
     stream_state* s = connections_.find(id);
-    if (s == nullptr) return relaying_.on_frame(*this, id, frame);
+    if (s == nullptr) return relay_server_.on_frame(*this, id, frame);
     ++counters_.frames_received;
     if (s->received + frame.size() > limits::stream_total) {
         refuse(gossip_error::stream_too_large);
@@ -247,8 +247,8 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
                                  true);
     }
     if (!s->session.proven()) return read_handshake(*s, frame);
-    auto const opened = s->session.open(as_owner(), frame);
-    auto const packet = opened ? read_packet(*opened, limits::stream_frame) : fail(opened.error());
+    auto const opened = s->session.open(as_stream_owner(*this), frame);
+    auto const packet = opened ? transport_.decode(*this, *opened, limits::stream_frame) : fail(opened.error());
     if (!packet) {
         ++counters_.malformed;
         return connections_.drop(*this, id, packet.error(), true);
@@ -257,15 +257,15 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     if (slot const at = table_.find(s->partner); at != no_slot) contacts_.heard.note(at, now);
     if (s->shared || s->is_tunnel) { // for as long as it is used
         s->received = 0;
-        s->deadline = now + numbers().stream_timeout;
+        s->deadline = now + tuning().stream_timeout;
     }
     s->received += packet->bytes().size(); // what a compressed frame expands to is work, too
     s->flow.on_read(detail::bytes_to_report(packet->bytes()));
-    allowance_ = frame.size() * 3;
+    transport_.allowance() = frame.size() * 3;
     reply answer;
     bool done = false;
     short_id const partner = s->partner;
-    std::uint32_t const newcomers = exchanges_.newcomers();
+    std::uint32_t const newcomers = push_pull_.newcomers();
     last_refusal_.reset();
     byte_view datagram;
     for_each_message(*packet, [&](wire::message const& m, bool as_dead) {
@@ -279,7 +279,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     if (s->flow.paced()) connections_.arm(*this);
     if (!datagram.empty()) return on_tunnelled(*s, datagram);
     if (last_refusal_) s->refused = last_refusal_;
-    s->brought += exchanges_.newcomers() - newcomers;
+    s->brought += push_pull_.newcomers() - newcomers;
     // Two members that probe over a stream take turns until one of them has nothing to say.
     if (answer.compared)
         done = done || !answer_frame(*s, answer);
@@ -288,11 +288,11 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     else if (!done && s->use == purpose::serve && !s->exchanging && !answer.empty())
         (void)answer_frame(*s, answer);
     if (done) {
-        if (s->exchanging) exchanges::finish(*this, *s);
+        if (s->exchanging) detail::push_pull::finish(*this, *s);
         connections_.drop(*this, id, std::nullopt, true);
     }
     if (answer.compared && answer.compared->whole) {
-        if (slot const with = table_.find(partner); with != no_slot) repair_.exchange_whole(*this, with);
+        if (slot const with = table_.find(partner); with != no_slot) digest_sync_.exchange_whole(*this, with);
     }
     updates_.arm(*this);
 }
@@ -300,17 +300,18 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
 /// Answers a frame that asks something or compares. False if there is nothing to say.
 PEERKIT_DECL bool engine_core::answer_frame(stream_state& s, reply& answer) {
     bool said = false;
-    send_frame(s, [&](wire::packet_writer& packet) {
+    transport_.send_frame(*this, s, [&](wire::packet_writer& packet) {
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
         if (answer.accuse_sender) {
-            if (slot const at = table_.find(s.partner); at != no_slot) (void)write_update(at, packet);
+            if (slot const at = table_.find(s.partner); at != no_slot) (void)updates_.write_update(*this, at, packet);
         }
-        for (std::size_t i = 0; i < answer.announce_count; ++i) write_member(answer.announces[i], packet);
+        for (std::size_t i = 0; i < answer.announce_count; ++i)
+            updates_.write_member(*this, answer.announces[i], packet);
         if (!answer.empty()) updates_.fill(*this, packet);
         if (answer.ack_count != 0) broadcasts_.write_offer(*this, packet);
         if (answer.compared) {
             origin const from{s.where, s.partner, true};
-            repair_.write_step(*this, answer, from, s.use != purpose::serve, packet);
+            digest_sync_.write_step(*this, answer, from, s.use != purpose::serve, packet);
         }
         said = !packet.empty();
     });
@@ -332,16 +333,16 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
     };
     switch (m.type) {
     case wire::message_type::exchange_begin:
-        return exchanges::on_begin(*this, m, s) ? false : misplaced("exchange_begin");
-    case wire::message_type::exchange_end: return exchanges_.on_end(*this, s) ? true : misplaced("exchange_end");
+        return detail::push_pull::on_begin(*this, m, s) ? false : misplaced("exchange_begin");
+    case wire::message_type::exchange_end: return push_pull_.on_end(*this, s) ? true : misplaced("exchange_end");
     case wire::message_type::ack: on_ack(m, from, answer); return false;
     case wire::message_type::announce: on_record(m.record, from, answer); return false;
     case wire::message_type::progress: on_progress(s, m.nonce); return false;
     case wire::message_type::arrived:
-        if (s.reports && !s.shared && sender_row(from) != no_slot) share(s);
-        serving_.on_arrived(*this, m.record, from, id);
+        if (s.reports && !s.shared && sender_slot(from) != no_slot) share(s);
+        request_server_.on_arrived(*this, m.record, from, id);
         return false;
-    case wire::message_type::request: return serving_.on_request(*this, m.record, from, id, answer);
+    case wire::message_type::request: return request_server_.on_request(*this, m.record, from, id, answer);
     case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return !s.shared;
     case wire::message_type::connect: return on_connect(s, m.subject);
     default: apply(m, from, answer); return false;
@@ -352,7 +353,7 @@ PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<erro
     if (!running()) return;
     enter(now, &out);
     stream_state* const found = connections_.find(id);
-    if (found == nullptr) return relaying_.on_closed(*this, id);
+    if (found == nullptr) return relay_server_.on_closed(*this, id);
     stream_state const s = std::move(*found); // only its keys move; `drop_stream` reads the rest
     if (dial_with_other_key(s)) return connections_.drop(*this, id, std::nullopt, false);
     if (s.use == purpose::exchange) refuse(gossip_error::stream_refused);
@@ -365,8 +366,8 @@ PEERKIT_DECL void engine_core::tick_streams() {
         stream_state& s = connections_.all()[i];
         if (s.flow.resume_at() <= now()) {
             s.flow.on_resumed();
-            requests_.on_room(*this, s.partner);
-            serving_.on_room(*this, s.partner);
+            request_client_.on_room(*this, s.partner);
+            request_server_.on_room(*this, s.partner);
         }
         if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
             if (!s.outdated) refuse(gossip_error::stream_timed_out);
@@ -376,8 +377,8 @@ PEERKIT_DECL void engine_core::tick_streams() {
             on_report_overdue(s);
         } else if (s.deadline > now()) {
             ++i;
-        } else if (s.shared && connection_table::is_busy(*this, s)) {
-            s.deadline = now() + numbers().stream_timeout;
+        } else if (s.shared && detail::connection_table::is_busy(*this, s)) {
+            s.deadline = now() + tuning().stream_timeout;
         } else if (s.shared || s.is_tunnel) {
             connections_.drop(*this, s.id, std::nullopt, true); // idle
             i = 0;
@@ -397,33 +398,33 @@ PEERKIT_DECL void engine_core::tick_streams() {
 
 PEERKIT_DECL void engine_core::share(stream_state& s) noexcept {
     s.shared = true;
-    if (s.reports) s.flow.begin(numbers().stream_timeout / 5);
+    if (s.reports) s.flow.begin(tuning().stream_timeout / 5);
 }
 
 PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_read) {
     s.flow.on_report(bytes_read, now());
     s.stalled = s.stalled && s.flow.overdue();
-    requests_.on_room(*this, s.partner);
-    serving_.on_room(*this, s.partner);
+    request_client_.on_room(*this, s.partner);
+    request_server_.on_room(*this, s.partner);
 }
 
 PEERKIT_DECL void engine_core::report_progress() {
     for (stream_state& s : connections_.all()) {
-        if (s.flow.owes_report()) send_frame(s, [](wire::packet_writer&) {});
+        if (s.flow.owes_report()) transport_.send_frame(*this, s, [](wire::packet_writer&) {});
     }
 }
 
 /// Requests and answers take another connection, and this one stays for a while: its link may only be slow. Further
 /// connections would make that worse, so only one of each member counts as stalled.
 PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
-    s.flow.wait_until(now() + numbers().stream_timeout);
+    s.flow.wait_until(now() + tuning().stream_timeout);
     paths_.on_stall(now());
     if (connections_.all().find_if(
             [&](stream_state const& other) { return other.stalled && other.partner == s.partner; }))
         return;
     s.stalled = true;
-    if (is_relayed(s.where)) paths_.members().avoid(*this, table_.find(s.partner), relay_of(s.where));
-    if (s.shared) requests_.on_stream_stalled(*this, s);
+    if (detail::is_relayed(s.where)) paths_.avoid_relay(*this, table_.find(s.partner), detail::relay_of(s.where));
+    if (s.shared) request_client_.on_stream_stalled(*this, s);
 }
 
 } // namespace gossip

@@ -6,7 +6,7 @@
 #include <peerkit/gossip/detail/connections/pair_keys.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 PEERKIT_DECL void pair_keys::expect(membership::slot at) const noexcept {
     if (at / rows < blocks_.size() && blocks_[at / rows]) prefetch(&(*blocks_[at / rows])[at % rows]);
@@ -36,7 +36,7 @@ PEERKIT_DECL void wipe(byte_span secret) noexcept {
     for (std::size_t i = 0; i < secret.size(); ++i) at[i] = std::byte{0};
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

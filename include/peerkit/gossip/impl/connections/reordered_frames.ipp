@@ -8,30 +8,30 @@
 #include <algorithm>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL std::size_t late_frames::place(short_id sender) const noexcept {
+PEERKIT_DECL std::size_t reordered_frames::place(short_id sender) const noexcept {
     auto const is_before = [&](window const& one) { return one.sender < sender; };
     return static_cast<std::size_t>(std::partition_point(windows_.begin(), windows_.end(), is_before) -
                                     windows_.begin());
 }
 
 /// From now on, only the frames after this one are new.
-PEERKIT_DECL void late_frames::restart(window& one, std::uint64_t session, std::uint64_t counter) noexcept {
+PEERKIT_DECL void reordered_frames::restart(window& one, std::uint64_t session, std::uint64_t counter) noexcept {
     one.session = session;
     one.highest = counter;
     one.received.fill(~std::uint64_t{0});
     one.received[counter / word_bits % words] >>= word_bits - 1 - counter % word_bits;
 }
 
-PEERKIT_DECL void late_frames::watch(short_id sender, crypto::replay_window const& so_far, time_point now) {
+PEERKIT_DECL void reordered_frames::watch(short_id sender, crypto::replay_window const& so_far, time_point now) {
     std::size_t const at = place(sender);
     if (at == windows_.size() || windows_[at].sender != sender)
         restart(windows_.insert(at, {.sender = sender}), so_far.session, so_far.highest);
     windows_[at].until = now + kept_for;
 }
 
-PEERKIT_DECL bool late_frames::note(short_id sender, std::uint64_t session, std::uint64_t counter) noexcept {
+PEERKIT_DECL bool reordered_frames::note(short_id sender, std::uint64_t session, std::uint64_t counter) noexcept {
     std::size_t const at = place(sender);
     if (at == windows_.size() || windows_[at].sender != sender) return false;
     window& one = windows_[at];
@@ -52,11 +52,11 @@ PEERKIT_DECL bool late_frames::note(short_id sender, std::uint64_t session, std:
     return is_new;
 }
 
-PEERKIT_DECL void late_frames::expire(time_point now) noexcept {
+PEERKIT_DECL void reordered_frames::expire(time_point now) noexcept {
     windows_.erase_if([&](window const& one) { return one.until <= now; });
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -6,9 +6,7 @@
 #include <peerkit/gossip/detail/connections/stream_flow.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-namespace detail {
+namespace gossip::detail {
 
 PEERKIT_DECL void stream_flow::on_written(std::size_t bytes, time_point now) noexcept {
     written_ += bytes;
@@ -37,9 +35,7 @@ PEERKIT_DECL void stream_flow::measured(duration delay) noexcept {
     window_.on_acked(window_.size(), delay, std::exchange(window_was_full_, false));
 }
 
-} // namespace detail
-
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

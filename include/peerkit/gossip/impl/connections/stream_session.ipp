@@ -6,9 +6,7 @@
 #include <peerkit/gossip/detail/connections/stream_session.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
-
-namespace detail {
+namespace gossip::detail {
 
 /// What both sides know before the handshake: the head of its first message, and the network.
 [[nodiscard]] inline auto stream_prologue(byte_view first, network_id const& network) noexcept {
@@ -208,9 +206,7 @@ PEERKIT_DECL result<byte_span> stream_session::open_whole(stream_owner const& no
     return opened->plain;
 }
 
-} // namespace detail
-
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

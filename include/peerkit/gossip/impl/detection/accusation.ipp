@@ -10,8 +10,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-PEERKIT_DECL accusation::accusation(short_id subject, std::uint64_t incarnation, std::uint64_t nonce, jury const& asked,
-                                    time_point now) noexcept
+PEERKIT_DECL accusation::accusation(short_id subject, std::uint64_t incarnation, std::uint64_t nonce,
+                                    detail::witness_set const& asked, time_point now) noexcept
     : subject_{subject}, incarnation_{incarnation}, nonce_{nonce}, begun_{now},
       members_{static_cast<std::uint8_t>(asked.size())} {
     for (std::size_t i = 0; i < asked.size(); ++i) asked_[i] = asked[i];

@@ -10,33 +10,34 @@
 #include <algorithm>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL void accusations::accuse(engine_context& node, slot at) {
+PEERKIT_DECL void accusations::accuse(context node, slot at) {
     member const& row = node.table()[at];
-    short_id const self = node.key();
+    short_id const self = node.self().key();
     auto const openly = [&] { node.suspect(at, std::span{&self, 1}, cause::probe_failed); };
-    if (node.traits().detector.accuse != accusing::quietly || row.state != member_state::alive || node.lonely())
+    if (node.self().traits().detector.accuse != accusing::quietly || row.state != member_state::alive ||
+        node.self().is_isolated())
         return openly();
     if (list_.contains(row.key)) return;
-    jury const asked{node.table(), self, row.key, row.incarnation()};
+    witness_set const asked{node.table(), self, row.key, row.incarnation()};
     if (asked.size() == 0) return openly();
     if (list_.full()) {
-        ++node.counted().probes_unsure;
+        ++node.counters().probes_unsure;
         return;
     }
-    ++node.counted().accusations;
+    ++node.counters().accusations;
     accusation const made{row.key, row.incarnation(), node.draw() | 1U, asked, node.now()};
     list_.add(made);
     ask_jury(node, made);
     arm(node);
 }
 
-PEERKIT_DECL void accusations::ask_jury(engine_context& node, accusation const& a) {
+PEERKIT_DECL void accusations::ask_jury(context node, accusation const& a) {
     a.for_each_silent([&](short_id asked) {
         slot const at = node.table().find(asked);
         if (at == no_slot || node.table()[at].state != member_state::alive) return;
-        node.send(at, [&](wire::packet_writer& packet) {
+        node.transport().send(node, at, [&](wire::packet_writer& packet) {
             packet.check(a.nonce(), a.subject(), a.incarnation());
             node.updates().fill(node, packet);
         });
@@ -45,10 +46,10 @@ PEERKIT_DECL void accusations::ask_jury(engine_context& node, accusation const& 
 
 /// Suspects the subject in the name of this node and of the witnesses. With few witnesses, further members are asked
 /// once: many of the first ones may have failed as well. Their answers are published in turn.
-PEERKIT_DECL void accusations::publish(engine_context& node, accusation& a) {
+PEERKIT_DECL void accusations::publish(context node, accusation& a) {
     std::array<short_id, limits::accusers> names{};
     std::size_t count = 0;
-    names[count++] = node.key();
+    names[count++] = node.self().key();
     for (short_id const witness : a.witnesses()) names[count++] = witness;
     bool const first = !a.is_published();
     a.published();
@@ -61,18 +62,18 @@ PEERKIT_DECL void accusations::publish(engine_context& node, accusation& a) {
     node.suspect(at, std::span{names}.first(count), cause::probe_failed);
 }
 
-PEERKIT_DECL accusations::timetable accusations::times(engine_context const& node) noexcept {
-    probe_plan const whole = node.plan_for(no_slot);
-    duration const again = std::max(whole.helpers_again - whole.helpers_after, node.answer_time(no_slot));
+PEERKIT_DECL accusations::timetable accusations::times(const_context node) noexcept {
+    probe_plan const whole = node.prober().plan_for(node, no_slot);
+    duration const again = std::max(whole.helpers_again - whole.helpers_after, node.response_timeout(no_slot));
     return {again, hurried(whole).verdict_after + again};
 }
 
-PEERKIT_DECL bool accusations::is_outdated(engine_context const& node, accusation const& a) noexcept {
+PEERKIT_DECL bool accusations::is_outdated(const_context node, accusation const& a) noexcept {
     slot const at = node.table().find(a.subject());
-    return !node.lives(at) || node.table()[at].incarnation() != a.incarnation();
+    return !node.is_live(at) || node.table()[at].incarnation() != a.incarnation();
 }
 
-PEERKIT_DECL void accusations::arm(engine_context& node) noexcept {
+PEERKIT_DECL void accusations::arm(context node) noexcept {
     auto const [again, patience] = times(node);
     next_ = never;
     for (std::size_t i = 0; i < list_.size(); ++i)
@@ -81,7 +82,7 @@ PEERKIT_DECL void accusations::arm(engine_context& node) noexcept {
 
 /// Each question is repeated once. Then a member that no witness reached is accused. If no witness answered at all,
 /// other members are asked; if these do not answer either, this node assumes that its own connection has failed.
-PEERKIT_DECL void accusations::tick_accusations(engine_context& node) {
+PEERKIT_DECL void accusations::tick_accusations(context node) {
     time_point const now = node.now();
     if (next_ > now) return;
     auto const [again, patience] = times(node);
@@ -107,30 +108,29 @@ PEERKIT_DECL void accusations::tick_accusations(engine_context& node) {
         } else if (a.is_published() && a.widen(now)) {
             ask_jury(node, a);
         } else {
-            if (!a.answered()) ++node.counted().probes_unsure;
+            if (!a.answered()) ++node.counters().probes_unsure;
             list_.remove(a.subject());
         }
     }
     arm(node);
 }
 
-PEERKIT_DECL void accusations::on_verdict(engine_context& node, wire::message const& m, origin const& from,
-                                          reply& answer) {
+PEERKIT_DECL void accusations::on_verdict(context node, wire::message const& m, origin const& from, reply& answer) {
     accusation* const a = from.over_stream ? nullptr : list_.by_nonce(m.nonce);
     if (a == nullptr) return node.refuse(gossip_error::unexpected_ack);
     short_id const subject = a->subject();
-    finding const what = m.type == wire::message_type::unheard               ? finding::unheard
-                         : node.has_answered(subject, m.nonce, answer.proof) ? finding::heard
-                                                                             : finding::unproven;
+    finding const what = m.type == wire::message_type::unheard                                     ? finding::unheard
+                         : node.transport().verify_ack_proof(node, subject, m.nonce, answer.proof) ? finding::heard
+                                                                                                   : finding::unproven;
     if (!a->answer(from.sender, what)) return node.refuse(gossip_error::unexpected_ack);
     answer.answered = true;
-    if (what == finding::unheard) node.accusation_confirmed(subject);
+    if (what == finding::unheard) node.policies().accusation_confirmed(subject);
     if (is_outdated(node, *a)) {
         list_.remove(subject);
     } else if (a->is_published()) {
         if (what == finding::unheard) publish(node, *a);
     } else if (a->refuted()) {
-        ++node.counted().accusations_let_go;
+        ++node.counters().accusations_let_go;
         list_.remove(subject);
     } else if (a->proven(witnesses)) {
         publish(node, *a);
@@ -140,38 +140,38 @@ PEERKIT_DECL void accusations::on_verdict(engine_context& node, wire::message co
     arm(node);
 }
 
-PEERKIT_DECL bool accusations::concerns(engine_context& node, short_id key) const noexcept {
-    return list_.contains(key) || node.probing().doubts(key);
+PEERKIT_DECL bool accusations::concerns(context node, short_id key) const noexcept {
+    return list_.contains(key) || node.prober().doubts(key);
 }
 
-PEERKIT_DECL void accusations::tick(engine_context& node) {
+PEERKIT_DECL void accusations::tick(context node) {
     tick_accusations(node);
     tick_suspicions(node);
 }
 
-PEERKIT_DECL void accusations::walk_on(engine_context& node, short_id silent) {
-    if (node.traits().detector.watch != watching::ring) return;
-    std::uint64_t from = node.ring().distance(node.key(), silent);
-    for (int begun = 0; begun < 2 && node.probing().can_doubt();) {
-        slot const at = node.ring().after(node.table(), node.key(), from);
+PEERKIT_DECL void accusations::walk_on(context node, short_id silent) {
+    if (node.self().traits().detector.watch != watching::ring) return;
+    std::uint64_t from = node.ring().distance(node.self().key(), silent);
+    for (int begun = 0; begun < 2 && node.prober().can_doubt();) {
+        slot const at = node.ring().after(node.table(), node.self().key(), from);
         if (at == no_slot) return;
         short_id const key = node.table()[at].key;
-        from = node.ring().distance(node.key(), key);
-        if (concerns(node, key) || node.probing().probes(key)) continue;
-        node.probing().doubt(node, at);
+        from = node.ring().distance(node.self().key(), key);
+        if (concerns(node, key) || node.prober().probes(key)) continue;
+        node.prober().doubt(node, at);
         ++begun;
     }
 }
 
 /// The nonce of the last pings to a suspected member. It is computed, not stored, and changes with every incarnation
 /// and every answer, so that an old answer does not count.
-PEERKIT_DECL std::uint64_t accusations::look_nonce(engine_context const& node, member const& subject) const noexcept {
+PEERKIT_DECL std::uint64_t accusations::look_nonce(const_context node, member const& subject) const noexcept {
     std::uint64_t const mixed = static_cast<std::uint64_t>(subject.key) ^ look_secret_;
     std::uint8_t const answers = node.suspicions()[subject.suspicion].answers;
     return ring_place(static_cast<short_id>(mixed + subject.incarnation()), answers) | 1U;
 }
 
-PEERKIT_DECL bool accusations::answers_look(engine_context const& node, wire::message const& ack,
+PEERKIT_DECL bool accusations::answers_look(const_context node, wire::message const& ack,
                                             member const& sender) const noexcept {
     return sender.state == member_state::suspect && look_secret_ != 0 && ack.nonce == look_nonce(node, sender);
 }
@@ -182,7 +182,7 @@ PEERKIT_DECL std::uint64_t accusations::counter_before_look(member const& sender
     return found == nullptr ? sender.window.highest : found->counter_before;
 }
 
-PEERKIT_DECL void accusations::note_look(engine_context const& node, member const& subject) {
+PEERKIT_DECL void accusations::note_look(const_context node, member const& subject) {
     first_looks_.erase_if([&](first_look const& one) {
         slot const at = node.table().find(one.subject);
         return at == no_slot || node.table()[at].state != member_state::suspect ||
@@ -195,21 +195,21 @@ PEERKIT_DECL void accusations::note_look(engine_context const& node, member cons
 /// Ends suspicions whose time is over. Before a member is declared dead, this node pings it as often as the suspicion
 /// says. The ping carries the accusation, so that the answer refutes it. `tunables::looks_per_second` limits these
 /// pings; the other suspicions wait.
-PEERKIT_DECL void accusations::tick_suspicions(engine_context& node) {
+PEERKIT_DECL void accusations::tick_suspicions(context node) {
     time_point const now = node.now();
     for (slot at = node.suspicions().expired(now); at != no_slot; at = node.suspicions().expired(now)) {
         membership::suspicion const& s = node.suspicions()[node.table()[at].suspicion];
         if (!s.to_look()) {
             node.declare_dead(at, cause::suspicion_expired, s.names().front());
         } else if (!looks_.take(now)) {
-            node.suspicions().defer(node.table(), at, now + node.numbers().eager_interval);
+            node.suspicions().defer(node.table(), at, now + node.tunables().eager_interval);
         } else {
-            ++node.counted().looks;
+            ++node.counters().looks;
             if (look_secret_ == 0) look_secret_ = node.draw() | 1U;
             note_look(node, node.table()[at]);
-            auto const to = node.paths().ways_to(node, at);
+            auto const to = node.paths().candidate_paths(node, at);
             for (std::size_t i = 0; i < to.size && i < 2; ++i)
-                probing::send_ping(node, at, to.where[i], look_nonce(node, node.table()[at]), {}, false);
+                prober::send_ping(node, at, to.where[i], look_nonce(node, node.table()[at]), {}, false);
             node.suspicions().looked(node.table(), at, now);
         }
     }
@@ -220,7 +220,7 @@ PEERKIT_DECL void accusations::clear() noexcept {
     next_ = never;
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

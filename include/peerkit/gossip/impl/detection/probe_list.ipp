@@ -6,7 +6,7 @@
 #include <peerkit/gossip/detail/detection/probe_list.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 PEERKIT_DECL probe_list::probe_list(std::size_t most_relays) : most_relays_{most_relays} { running_.reserve(32); }
 
@@ -80,7 +80,7 @@ PEERKIT_DECL void probe_list::refresh() noexcept {
     for (running_probe const& r : running_) next_ = std::min(next_, r.probe.next());
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -7,10 +7,10 @@
 #include <peerkit/gossip/detail/detection/witnesses.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL jury::jury(membership::member_table const& table, short_id self, short_id subject,
-                        std::uint64_t incarnation) noexcept {
+PEERKIT_DECL witness_set::witness_set(membership::member_table const& table, short_id self, short_id subject,
+                                      std::uint64_t incarnation) noexcept {
     auto const coarse = static_cast<std::uint32_t>(incarnation >> 8U);
     std::uint64_t const order = ring_place(subject, coarse);
     for (membership::slot at = 0; at < table.end(); ++at) {
@@ -21,7 +21,7 @@ PEERKIT_DECL jury::jury(membership::member_table const& table, short_id self, sh
     }
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -9,54 +9,54 @@
 #include <peerkit/gossip/detail/messaging/broadcasts.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// The next partner: a random alive member, if possible not the one before, and none that `partners_` leaves alone. A
 /// node whose key another one uses learns by nothing else which members are alive, so it also asks dead ones.
-PEERKIT_DECL membership::slot repair::choose_partner(engine_context& node) noexcept {
+PEERKIT_DECL membership::slot digest_sync::choose_partner(context node) noexcept {
     for (int tries = node.own_record().yields(node.now()) ? 16 : 0; tries > 0; --tries) {
         slot const at = node.table().any(node.rng());
-        if (at != node.self_row() && node.table()[at].used && node.table()[at].state != member_state::left) return at;
+        if (at != node.self().own_slot() && node.table()[at].used && node.table()[at].state != member_state::left)
+            return at;
     }
     for (int tries = 0; tries < 4; ++tries) {
         slot at = node.random_alive(partners_.last());
-        if (at == no_slot) at = node.random_alive(node.key());
+        if (at == no_slot) at = node.random_alive(node.self().key());
         if (at == no_slot || !partners_.left_alone(node.table()[at].key, node.now())) return at;
     }
     return no_slot;
 }
 
-PEERKIT_DECL std::size_t repair::much_news(engine_context const& node) noexcept {
+PEERKIT_DECL std::size_t digest_sync::much_news(const_context node) noexcept {
     return 1 + node.table().reachable() / 100;
 }
 
-PEERKIT_DECL void repair::ask_early(engine_context& node, slot at) {
+PEERKIT_DECL void digest_sync::ask_early(context node, slot at) {
     if (node.now() < next_early_) return;
-    next_early_ = node.now() + node.numbers().exchange_least;
+    next_early_ = node.now() + node.tunables().exchange_least;
     ask(node, at);
 }
 
-PEERKIT_DECL void repair::ask(engine_context& node, slot at) {
-    partners_.begin(node.table()[at].key, node.news(), true);
-    ++node.counted().comparisons;
-    node.send(at, [&](wire::packet_writer& packet) {
+PEERKIT_DECL void digest_sync::ask(context node, slot at) {
+    partners_.begin(node.table()[at].key, node.self().updates_accepted(), true);
+    ++node.counters().comparisons;
+    node.transport().send(node, at, [&](wire::packet_writer& packet) {
         write_head(node, packet, wire::digest_kind::ask, 0);
         node.broadcasts().tallies().write(node, at, packet);
     });
 }
 
-PEERKIT_DECL void repair::write_head(engine_context const& node, wire::packet_writer& packet, wire::digest_kind kind,
-                                     std::uint64_t salt) noexcept {
+PEERKIT_DECL void digest_sync::write_head(const_context node, wire::packet_writer& packet, wire::digest_kind kind,
+                                          std::uint64_t salt) noexcept {
     packet.digest(kind, static_cast<std::uint32_t>(node.table().reachable()), node.table().digest().root(), salt);
 }
 
-PEERKIT_DECL void repair::note(engine_context& node, wire::message const& m, origin const& from,
-                               reply& answer) noexcept {
+PEERKIT_DECL void digest_sync::note(context node, wire::message const& m, origin const& from, reply& answer) noexcept {
     // In an exchange over a stream.
     if (from.in_exchange && !answer.compared) return node.refuse(gossip_error::message_out_of_place);
     if (m.type == wire::message_type::digest) {
         if (answer.compared) return node.refuse(gossip_error::message_out_of_place);
-        slot const at = node.sender_row(from);
+        slot const at = node.sender_slot(from);
         if (at == no_slot) {
             answer.want(from.sender, 0);
             return node.refuse(gossip_error::unknown_subject);
@@ -82,10 +82,10 @@ PEERKIT_DECL void repair::note(engine_context& node, wire::message const& m, ori
 
 /// Takes the next step of a comparison. No state is kept between steps: a lost packet is made up for by the next
 /// comparison.
-PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool awaited) {
+PEERKIT_DECL void digest_sync::take_step(context node, recipient& to, bool awaited) {
     reply::comparison const& theirs = *to.answer.compared;
     origin const& from = to.from;
-    if (to.who == no_slot || !node.active()) return;
+    if (to.who == no_slot || !node.self().active()) return;
     bool const equal = theirs.sum == node.table().digest().root() && theirs.members == node.table().reachable();
     std::size_t const members = std::max<std::size_t>(node.table().reachable(), theirs.members);
     if (is_behind(node, theirs.members)) {
@@ -93,9 +93,9 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
         hurry(node);
     }
     // Records that a stream brings are not forwarded while this node has not joined.
-    if (!node.joined() && node.table().reachable() > 1 && !exchanges::any_connected(node)) {
+    if (!node.self().joined() && node.table().reachable() > 1 && !push_pull::any_connected(node)) {
         hurry(node);
-        node.tell_joined(cause::contacted, from.sender, from.source);
+        node.notify_joined(cause::contacted, from.sender, from.source);
     }
 
     if (theirs.kind == wire::digest_kind::answer) {
@@ -107,7 +107,7 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
         if (catch_up(node, theirs.members, to)) return;
         if (!equal && theirs.sums.empty()) return void(send_all_sums(node, wire::digest_kind::repair, members, to));
     } else if (theirs.kind == wire::digest_kind::ask) {
-        ++node.counted().comparisons;
+        ++node.counters().comparisons;
         if (equal && to.salt % salted == 0) {
             // Two records that their signer made to count the same do not under this salt.
             compare_.choose(members, to.salt);
@@ -121,7 +121,7 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
     }
     // From here on the whole table is read.
     if (theirs.sums.empty() && theirs.listing.empty() && theirs.pull.empty() && theirs.mark_count == 0) return;
-    if (!node.affords(from, to.budget)) return node.refuse(gossip_error::comparison_over_budget);
+    if (!node.try_spend(from, to.budget)) return node.refuse(gossip_error::comparison_over_budget);
     if (!theirs.sums.empty()) {
         auto const sums = wire::sums_view::parse(theirs.sums);
         if (!sums) return node.refuse_malformed();
@@ -149,36 +149,37 @@ PEERKIT_DECL void repair::take_step(engine_context& node, recipient& to, bool aw
 
 /// Sends one packet of a comparison. False if the recipient has got enough packets or bytes, or the budget is used up.
 template <typename Fill>
-bool repair::send(engine_context& node, wire::digest_kind kind, recipient& to, Fill&& fill) {
+bool digest_sync::send(context node, wire::digest_kind kind, recipient& to, Fill&& fill) {
     if (to.frame != nullptr) {
         std::size_t const before = to.frame->size();
         if (!std::exchange(to.begun, true)) write_head(node, *to.frame, kind, to.salt);
         fill(*to.frame);
         return to.frame->size() != before;
     }
-    constexpr std::size_t around = engine_context::around;
+    constexpr std::size_t around = transport::overhead;
     if (to.left == 0 || to.allowed < around + digest_size) return false;
     --to.left;
-    if (!node.affords(to.from, to.budget)) {
+    if (!node.try_spend(to.from, to.budget)) {
         node.refuse(gossip_error::comparison_over_budget);
         return false;
     }
-    std::uint64_t const before = node.counted().bytes_sent;
-    node.send(to.where, to.who, std::min(to.allowed - around, limits::packet), [&](wire::packet_writer& packet) {
-        node.write_proofs(to.answer, to.who, to.where, packet);
-        write_head(node, packet, kind, to.salt);
-        fill(packet);
-        if (kind == wire::digest_kind::answer) node.broadcasts().tallies().write(node, to.who, packet);
-    });
-    to.allowed -= static_cast<std::size_t>(node.counted().bytes_sent - before);
+    std::uint64_t const before = node.counters().bytes_sent;
+    node.transport().send(node, to.where, to.who, std::min(to.allowed - around, limits::packet),
+                          [&](wire::packet_writer& packet) {
+                              node.transport().write_acks(node, to.answer, to.who, to.where, packet);
+                              write_head(node, packet, kind, to.salt);
+                              fill(packet);
+                              if (kind == wire::digest_kind::answer)
+                                  node.broadcasts().tallies().write(node, to.who, packet);
+                          });
+    to.allowed -= static_cast<std::size_t>(node.counters().bytes_sent - before);
     return true;
 }
 
 /// Sends the sums of all ranges of keys; false if they do not fit.
-PEERKIT_DECL bool repair::send_all_sums(engine_context& node, wire::digest_kind kind, std::size_t members,
-                                        recipient& to) {
+PEERKIT_DECL bool digest_sync::send_all_sums(context node, wire::digest_kind kind, std::size_t members, recipient& to) {
     unsigned const bits = membership::table_comparison::opening_bits(members);
-    constexpr std::size_t around = engine_context::around + wire::message_head + digest_size;
+    constexpr std::size_t around = transport::overhead + wire::message_head + digest_size;
     if (to.allowed < around + wire::sums_view::head + 4 + (std::size_t{4} << bits)) return false;
     auto const sums = compare_.all(node.table(), bits);
     return send(node, kind, to, [&](wire::packet_writer& packet) {
@@ -191,7 +192,7 @@ PEERKIT_DECL bool repair::send_all_sums(engine_context& node, wire::digest_kind 
 }
 
 /// Divides the ranges that differ, and sends the sums of their parts.
-PEERKIT_DECL void repair::send_parts(engine_context& node, recipient& to) {
+PEERKIT_DECL void digest_sync::send_parts(context node, recipient& to) {
     constexpr unsigned step = membership::table_comparison::step;
     auto const sums = compare_.divide(node.table());
     membership::key_ranges const& ranges = compare_.ranges();
@@ -209,7 +210,7 @@ PEERKIT_DECL void repair::send_parts(engine_context& node, recipient& to) {
 }
 
 /// Lists the members in the ranges that differ.
-PEERKIT_DECL void repair::send_listing(engine_context& node, wire::digest_kind kind, recipient& to) {
+PEERKIT_DECL void digest_sync::send_listing(context node, wire::digest_kind kind, recipient& to) {
     auto const found = compare_.list(node.table());
     membership::key_ranges const& ranges = compare_.ranges();
     std::size_t row = 0;
@@ -238,7 +239,7 @@ PEERKIT_DECL void repair::send_listing(engine_context& node, wire::digest_kind k
 
 /// Sends the records that the partner lacks, asks for those that it has newer, and tells which entries are held of
 /// members whose records are the same.
-PEERKIT_DECL void repair::send_records(engine_context& node, recipient& to) {
+PEERKIT_DECL void digest_sync::send_records(context node, recipient& to) {
     entries& maps = node.entries();
     auto const tell = compare_.to_tell();
     auto const pull = compare_.to_pull();
@@ -262,16 +263,16 @@ PEERKIT_DECL void repair::send_records(engine_context& node, recipient& to) {
                 if (packet.remaining() < maps.marks_size(differ[marked])) break;
                 maps.write_marks(node, differ[marked], true, to.salt, packet);
             }
-            for (; told < tell.size() && packet.remaining() >= node.member_size(tell[told]); ++told) {
+            for (; told < tell.size() && packet.remaining() >= node.updates().member_size(node, tell[told]); ++told) {
                 slot const at = tell[told];
                 bool const has_entries = maps.held().count(at) != 0;
-                if (has_entries &&
-                    (marks == most_marks || packet.remaining() < node.member_size(at) + maps.marks_size(at))) {
+                if (has_entries && (marks == most_marks ||
+                                    packet.remaining() < node.updates().member_size(node, at) + maps.marks_size(at))) {
                     // Too large for one packet together: the entries are found missing the next time.
                     if (packet.size() > digest_size) break;
                 }
-                node.write_member(at, packet);
-                ++node.counted().records_repaired;
+                node.updates().write_member(node, at, packet);
+                ++node.counters().records_repaired;
                 if (!has_entries || packet.remaining() < maps.marks_size(at)) continue;
                 maps.write_marks(node, at, true, to.salt, packet);
                 ++marks;
@@ -283,7 +284,7 @@ PEERKIT_DECL void repair::send_records(engine_context& node, recipient& to) {
 
 /// Sends what the partner lacks of one member: its record, if the partner has another one, and its entries. If asked
 /// for, also tells which entries are held here, so that the partner can send the rest.
-PEERKIT_DECL void repair::send_entries(engine_context& node, byte_view body, std::uint64_t salt, recipient& to) {
+PEERKIT_DECL void digest_sync::send_entries(context node, byte_view body, std::uint64_t salt, recipient& to) {
     entries& maps = node.entries();
     using store = membership::entry_store;
     auto const marks = wire::entry_marks_view::parse(body);
@@ -317,31 +318,32 @@ PEERKIT_DECL void repair::send_entries(engine_context& node, byte_view body, std
     bool more = skip();
     for (bool first = true; more || (first && (tells || answers)); first = false) {
         std::size_t const least = first && (tells || answers) ? 0 : maps.held()[next].bytes().size();
-        constexpr std::size_t around = engine_context::around + wire::message_head + digest_size;
+        constexpr std::size_t around = transport::overhead + wire::message_head + digest_size;
         if (to.allowed < around + least) return;
         bool const sent = send(node, wire::digest_kind::repair, to, [&](wire::packet_writer& packet) {
-            if (first && tells && packet.remaining() >= node.member_size(at)) node.write_member(at, packet);
+            if (first && tells && packet.remaining() >= node.updates().member_size(node, at))
+                node.updates().write_member(node, at, packet);
             if (first && answers) maps.write_marks(node, at, false, to.salt, packet);
             for (; more && maps.write(maps.held()[next].bytes(), packet); more = skip())
-                ++node.counted().entries_repaired;
+                ++node.counters().entries_repaired;
         });
         if (!sent) return;
     }
 }
 
 /// Whether so many members differ that both sides had better send everything.
-PEERKIT_DECL bool repair::too_different(engine_context const& node, std::size_t theirs) noexcept {
+PEERKIT_DECL bool digest_sync::too_different(const_context node, std::size_t theirs) noexcept {
     std::size_t const mine = node.table().reachable();
     std::size_t const apart = mine > theirs ? mine - theirs : theirs - mine;
     return apart > whole_above && apart * 2 > std::max(mine, theirs);
 }
 
-PEERKIT_DECL bool repair::is_behind(engine_context const& node, std::size_t theirs) noexcept {
+PEERKIT_DECL bool digest_sync::is_behind(const_context node, std::size_t theirs) noexcept {
     return theirs > node.table().reachable() + whole_above;
 }
 
 /// Handles an answer that shows a very different number of members. False if sums can find the difference.
-PEERKIT_DECL bool repair::catch_up(engine_context& node, std::size_t theirs, recipient& to) {
+PEERKIT_DECL bool digest_sync::catch_up(context node, std::size_t theirs, recipient& to) {
     if (!is_behind(node, theirs)) {
         // A partner that is far behind asks soon by itself: it may be receiving everything from another member right
         // now. More members may be like it, and know no other member that they could ask.
@@ -358,7 +360,7 @@ PEERKIT_DECL bool repair::catch_up(engine_context& node, std::size_t theirs, rec
 }
 
 /// Too much differs. False if the stream may not connect, so that the comparison should go on.
-PEERKIT_DECL bool repair::need_whole(engine_context& node, recipient& to) {
+PEERKIT_DECL bool digest_sync::need_whole(context node, recipient& to) {
     // While a frame is being written no stream can be dialled, so that waits for its end.
     if (to.frame != nullptr) {
         to.answer.compared->whole = true;
@@ -369,48 +371,49 @@ PEERKIT_DECL bool repair::need_whole(engine_context& node, recipient& to) {
     return connected;
 }
 
-PEERKIT_DECL void repair::exchange_whole(engine_context& node, slot who) {
+PEERKIT_DECL void digest_sync::exchange_whole(context node, slot who) {
     time_point const now = node.now();
     if (now < next_whole_ || partners_.left_alone(node.table()[who].key, now)) return;
-    if (exchanges::is_needless(node, node.table()[who].endpoint())) return;
-    next_whole_ = now + node.numbers().exchange_least;
+    if (push_pull::is_needless(node, node.table()[who].endpoint())) return;
+    next_whole_ = now + node.tunables().exchange_least;
     (void)node.connections().dial_member(node, who, purpose::exchange, 0);
 }
 
-PEERKIT_DECL void repair::sooner(engine_context& node, std::uint64_t learnt, bool whole) noexcept {
+PEERKIT_DECL void digest_sync::sooner(context node, std::uint64_t learnt, bool whole) noexcept {
     bool const much = learnt > much_news(node);
     if (!much && (whole || learnt == 0 || hastened_)) return;
-    gap_ = much ? node.numbers().exchange_least : std::max(node.numbers().exchange_least, gap_ / 2);
+    gap_ = much ? node.tunables().exchange_least : std::max(node.tunables().exchange_least, gap_ / 2);
     hastened_ = true;
     next_ = std::min(next_, node.now() + jitter(node.rng(), gap_, 40));
 }
 
-PEERKIT_DECL void repair::hurry(engine_context& node) noexcept {
-    if (node.active()) sooner(node, ~std::uint64_t{0}, true);
+PEERKIT_DECL void digest_sync::hurry(context node) noexcept {
+    if (node.self().active()) sooner(node, ~std::uint64_t{0}, true);
 }
 
-PEERKIT_DECL void repair::on_death(engine_context& node) noexcept {
+PEERKIT_DECL void digest_sync::on_death(context node) noexcept {
     ++deaths_;
-    if (node.active() && node.table().count(member_state::suspect) == 0) sooner(node, std::exchange(deaths_, 0U), true);
+    if (node.self().active() && node.table().count(member_state::suspect) == 0)
+        sooner(node, std::exchange(deaths_, 0U), true);
 }
 
-PEERKIT_DECL void repair::tick(engine_context& node) {
+PEERKIT_DECL void digest_sync::tick(context node) {
     time_point const now = node.now();
-    if (exchanges::furthest(node) >= exchanges::stage::connected) { // a comparison would only find what is coming
-        next_ = now + node.numbers().exchange_least;
+    if (push_pull::furthest(node) >= push_pull::stage::connected) { // a comparison would only find what is coming
+        next_ = now + node.tunables().exchange_least;
         return;
     }
-    duration const period = node.exchange_period(node.numbers().exchange_period, node.table().reachable());
+    duration const period = node.policies().exchange_period(node.tunables().exchange_period, node.table().reachable());
     // The more news came since the last one, from whatever source, the more may have been missed.
-    bool const busy = partners_.learnt(node.news()) > much_news(node);
-    gap_ = std::min(gap_ * 2, busy ? std::clamp(node.numbers().exchange_least, period / 6, period) : period);
+    bool const busy = partners_.learnt(node.self().updates_accepted()) > much_news(node);
+    gap_ = std::min(gap_ * 2, busy ? std::clamp(node.tunables().exchange_least, period / 6, period) : period);
     hastened_ = false;
     next_ = now + jitter(node.rng(), gap_, 20);
     short_id const last = partners_.last();
-    if (partners_.end(node.news(), now, period * 16)) {
+    if (partners_.end(node.self().updates_accepted(), now, period * 16)) {
         // The digests stay different. Exchange everything once, then leave this partner alone for a while.
         node.refuse(gossip_error::never_agrees);
-        if (slot const who = node.table().find(last); node.lives(who))
+        if (slot const who = node.table().find(last); node.is_live(who))
             (void)node.connections().dial_member(node, who, purpose::exchange, 0);
     }
     slot const at = choose_partner(node);
@@ -420,37 +423,38 @@ PEERKIT_DECL void repair::tick(engine_context& node) {
     // Members that are probed over streams compare over them as well.
     bool const by_stream = (partners_.unanswered() >= 3 && (by_stream_ == time_point{} || now - by_stream_ > period)) ||
                            node.own_record().yields(node.now());
-    if (node.exchange_opens(exchange_reason::periodic) == exchange_opening::compare && !by_stream) return ask(node, at);
-    partners_.begin(node.table()[at].key, node.news(), false);
+    if (node.policies().exchange_opens(exchange_reason::periodic) == exchange_opening::compare && !by_stream)
+        return ask(node, at);
+    partners_.begin(node.table()[at].key, node.self().updates_accepted(), false);
     (void)node.connections().dial_member(node, at, purpose::exchange, 0);
 }
 
-PEERKIT_DECL void repair::on_comparison(engine_context& node, reply& answer, origin const& from, std::size_t& allowed) {
+PEERKIT_DECL void digest_sync::on_comparison(context node, reply& answer, origin const& from, std::size_t& allowed) {
     bool const awaited = partners_.awaits(from.sender);
-    recipient to{from.source, node.sender_row(from), allowed, answer, from, awaited ? own_ : others_, node.draw()};
+    recipient to{from.source, node.sender_slot(from), allowed, answer, from, awaited ? own_ : others_, node.draw()};
     take_step(node, to, awaited);
-    if (partners_.awaits(from.sender)) sooner(node, partners_.learnt(node.news()), false);
+    if (partners_.awaits(from.sender)) sooner(node, partners_.learnt(node.self().updates_accepted()), false);
 }
 
-PEERKIT_DECL void repair::write_step(engine_context& node, reply& answer, origin const& from, bool own,
-                                     wire::packet_writer& packet) {
+PEERKIT_DECL void digest_sync::write_step(context node, reply& answer, origin const& from, bool own,
+                                          wire::packet_writer& packet) {
     std::size_t allowed = packet.remaining();
-    recipient to{from.source, node.sender_row(from), allowed, answer, from, own ? own_ : others_, node.draw()};
-    if (!node.affords(from, to.budget)) return node.refuse(gossip_error::comparison_over_budget);
+    recipient to{from.source, node.sender_slot(from), allowed, answer, from, own ? own_ : others_, node.draw()};
+    if (!node.try_spend(from, to.budget)) return node.refuse(gossip_error::comparison_over_budget);
     to.frame = &packet;
     take_step(node, to, own);
 }
 
-PEERKIT_DECL void repair::begin(engine_context& node) noexcept {
-    gap_ = node.numbers().exchange_least;
-    next_ = node.now() + uniform(node.rng(), node.exchange_period(node.numbers().exchange_period, 1));
+PEERKIT_DECL void digest_sync::begin(context node) noexcept {
+    gap_ = node.tunables().exchange_least;
+    next_ = node.now() + uniform(node.rng(), node.policies().exchange_period(node.tunables().exchange_period, 1));
 }
 
-PEERKIT_DECL void repair::write_question(engine_context const& node, wire::packet_writer& packet) noexcept {
+PEERKIT_DECL void digest_sync::write_question(const_context node, wire::packet_writer& packet) noexcept {
     write_head(node, packet, wire::digest_kind::ask, 0);
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -10,52 +10,53 @@
 #include <peerkit/membership/detail/entry_eviction.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL result<void> entries::put(engine_context& node, std::string_view key, byte_view value) {
-    if (!node.active()) return fail(gossip_error::not_running, 0, "entry");
+PEERKIT_DECL result<void> entries::put(context node, std::string_view key, byte_view value) {
+    if (!node.self().active()) return fail(gossip_error::not_running, 0, "entry");
     if (auto ok = wire::check_entry_key(key); !ok) return ok;
     if (value.size() > limits::entry_value)
         return fail(gossip_error::entry_too_large, value.size(), "limits::entry_value");
-    auto const held = store_.find(node.self_row(), key);
+    auto const held = store_.find(node.self().own_slot(), key);
     bool const there = held != membership::entry_store::none && !store_[held].erased();
     if (there && equal(store_[held].value(), value)) {
         store_.mark_own(held); // perhaps of an earlier run: from now on of this one
         return {};
     }
-    if (!there && store_.count(node.self_row()) >= limits::own_entries)
-        return fail(gossip_error::too_many_entries, store_.count(node.self_row()), "limits::own_entries");
+    if (!there && store_.count(node.self().own_slot()) >= limits::own_entries)
+        return fail(gossip_error::too_many_entries, store_.count(node.self().own_slot()), "limits::own_entries");
     std::size_t const size = wire::entry_view::size_of(key, value.size());
     std::size_t const before = there ? store_[held].bytes().size() : 0;
-    if (store_.bytes(node.self_row()) - before + size > limits::own_entry_bytes)
-        return fail(gossip_error::too_many_entries, store_.bytes(node.self_row()), "limits::own_entry_bytes");
+    if (store_.bytes(node.self().own_slot()) - before + size > limits::own_entry_bytes)
+        return fail(gossip_error::too_many_entries, store_.bytes(node.self().own_slot()), "limits::own_entry_bytes");
     return sign(node, key, value, false);
 }
 
-PEERKIT_DECL result<void> entries::erase(engine_context& node, std::string_view key) {
-    if (!node.active()) return fail(gossip_error::not_running, 0, "entry");
-    auto const held = store_.find(node.self_row(), key);
+PEERKIT_DECL result<void> entries::erase(context node, std::string_view key) {
+    if (!node.self().active()) return fail(gossip_error::not_running, 0, "entry");
+    auto const held = store_.find(node.self().own_slot(), key);
     if (held == membership::entry_store::none || store_[held].erased()) return fail(core_error::not_found, 0, "entry");
     return sign(node, key, {}, true);
 }
 
-PEERKIT_DECL result<void> entries::sign(engine_context& node, std::string_view key, byte_view value, bool erased) {
+PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte_view value, bool erased) {
     std::array<std::byte, wire::entry_view::most> room;
     std::uint64_t const version = std::max(version_, first_) + 1;
-    auto const made = crypto::sign_entry(node, node.network(), version, key, value, erased, node.signing_room(), room);
+    auto const made = crypto::sign_entry(local_signer{node.policies(), node.self()}, node.self().network(), version,
+                                         key, value, erased, node.signatures().buffer(), room);
     if (!made) return fail(made.error());
-    if (erased && store_.erased(node.self_row()) >= limits::erased) dropped_ = version_;
-    auto const at = store_.put(node.self_row(), *made, node.now());
+    if (erased && store_.erased(node.self().own_slot()) >= limits::erased) dropped_ = version_;
+    auto const at = store_.put(node.self().own_slot(), *made, node.now());
     if (at == membership::entry_store::none) return fail(gossip_error::too_many_entries, 0, "entry");
     version_ = version;
     store_.mark_own(at);
     store_.push(at);
-    node.table().set_entries_sum(node.self_row(), store_.sum(node.self_row()));
+    node.table().set_entries_sum(node.self().own_slot(), store_.sum(node.self().own_slot()));
     node.updates().arm(node);
     return {};
 }
 
-PEERKIT_DECL void entries::on_entry(engine_context& node, byte_view body, origin const& from, reply& answer) {
+PEERKIT_DECL void entries::on_entry(context node, byte_view body, origin const& from, reply& answer) {
     auto const what = wire::entry_view::parse(body);
     if (!what) return node.refuse_malformed();
     slot const owner = node.table().find(what->owner());
@@ -67,10 +68,10 @@ PEERKIT_DECL void entries::on_entry(engine_context& node, byte_view body, origin
     using enum membership::entry_standing;
     auto const standing = store_.compare(owner, *what);
     if (standing == same) {
-        ++node.counted().entries_repeated;
+        ++node.counters().entries_repeated;
         // While there is much news, a copy from another member counts as sent: that member forwards it as well.
-        if (!from.in_exchange && store_.queued() > engine_context::storm)
-            store_.count(store_.find(owner, what->key()), node.transmit_limit());
+        if (!from.in_exchange && store_.queued() > storm)
+            store_.count(store_.find(owner, what->key()), node.updates().transmit_limit(node));
         return;
     }
     if (standing == older) {
@@ -79,24 +80,24 @@ PEERKIT_DECL void entries::on_entry(engine_context& node, byte_view body, origin
     }
     if (!may_take(node, owner, *what, from)) return;
     bool const conflict = standing == wins || standing == loses;
-    if (conflict && owner != node.self_row() && node.first_conflict(what->owner(), what->version()))
-        node.notify(event_kind::conflict, node.learnt(from, what->owner()), owner, from.sender);
-    if (owner == node.self_row()) return on_own_entry(node, *what, standing, from);
+    if (conflict && owner != node.self().own_slot() && node.first_conflict(what->owner(), what->version()))
+        node.notify(event_kind::conflict, cause_of_update(from, what->owner()), owner, from.sender);
+    if (owner == node.self().own_slot()) return on_own_entry(node, *what, standing, from);
     if (standing == loses) return;
     auto const at = store_.put(owner, *what, node.now());
     if (at == membership::entry_store::none) return node.refuse(gossip_error::too_many_entries);
-    store_.charge(owner, node.numbers().entry_changes_per_second, node.now());
+    store_.charge(owner, node.tunables().entry_changes_per_second, node.now());
     node.table().set_entries_sum(owner, store_.sum(owner));
-    ++node.counted().entries_learnt;
-    node.count_news();
+    ++node.counters().entries_learnt;
+    node.self().count_accepted_update();
     // The cluster that a newcomer joins has these entries already.
-    if (node.joined() || !from.in_exchange) store_.push(at);
+    if (node.self().joined() || !from.in_exchange) store_.push(at);
     notify_change(node, *what, from, owner);
 }
 
-PEERKIT_DECL bool entries::take_from_owner(engine_context& node, byte_view body, origin const& from, reply& answer) {
+PEERKIT_DECL bool entries::take_from_owner(context node, byte_view body, origin const& from, reply& answer) {
     auto const what = wire::entry_view::parse(body);
-    slot const owner = node.sender_row(from);
+    slot const owner = node.sender_slot(from);
     if (!what || what->owner() != from.sender || owner == no_slot) return false;
     // A higher version does not count: it may be of an earlier run, whose clock was ahead.
     auto const is_held = [&] { return store_.compare(owner, *what) == membership::entry_standing::same; };
@@ -106,43 +107,43 @@ PEERKIT_DECL bool entries::take_from_owner(engine_context& node, byte_view body,
 
 /// The expensive checks, in the order of their cost. Only signed entries are charged to their owner, so that no other
 /// node can use up its budget.
-PEERKIT_DECL bool entries::may_take(engine_context& node, slot owner, wire::entry_view const& what,
-                                    origin const& from) {
+PEERKIT_DECL bool entries::may_take(context node, slot owner, wire::entry_view const& what, origin const& from) {
     auto const refused = [&](gossip_error why) {
         node.refuse(why);
         return false;
     };
-    if (owner != node.self_row() && !store_.ready(owner, node.numbers().entry_changes_per_second, node.now()))
+    if (owner != node.self().own_slot() && !store_.ready(owner, node.tunables().entry_changes_per_second, node.now()))
         return refused(gossip_error::too_many_entries);
     node_id const by = node.table()[owner].record().id();
-    auto const check = [&] { return node.has_signed(by, crypto::entry_domain, what.signed_part(), what.signature()); };
-    if (!node.check_signature(from, verifies_, check)) return false;
+    if (!node.signatures().verify(node, from, verifies_, by, crypto::entry_domain, what.signed_part(),
+                                  what.signature()))
+        return false;
     // Last, so that no entry is evicted for one with a bad signature.
-    if (owner != node.self_row() && !make_room(node, owner, what.bytes().size()))
+    if (owner != node.self().own_slot() && !make_room(node, owner, what.bytes().size()))
         return refused(gossip_error::entries_full);
     return true;
 }
 
 /// An entry that this node signed and does not hold: in an earlier run, or another node uses its key. What the host has
 /// put or erased in this run is signed again with a higher version; any other entry of an earlier run is taken over.
-PEERKIT_DECL void entries::on_own_entry(engine_context& node, wire::entry_view const& what,
-                                        membership::entry_standing standing, origin const& from) {
-    if (!node.active()) return;
+PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& what, membership::entry_standing standing,
+                                        origin const& from) {
+    if (!node.self().active()) return;
     if (standing == membership::entry_standing::wins || standing == membership::entry_standing::loses)
         node.own_record().notify_conflict(node);
-    auto const held = store_.find(node.self_row(), what.key());
+    auto const held = store_.find(node.self().own_slot(), what.key());
     bool const of_this_run = held != membership::entry_store::none && store_.own(held);
     bool const erased_since =
         held == membership::entry_store::none && what.version() > first_ && what.version() <= dropped_;
     if (!of_this_run && !erased_since) {
         if (standing == membership::entry_standing::loses) return;
         if (!protect_own(node, what)) return node.refuse(gossip_error::too_many_entries);
-        auto const at = store_.put(node.self_row(), what, node.now());
+        auto const at = store_.put(node.self().own_slot(), what, node.now());
         if (at == membership::entry_store::none) return node.refuse(gossip_error::too_many_entries);
         version_ = std::max(version_, what.version());
-        node.table().set_entries_sum(node.self_row(), store_.sum(node.self_row()));
-        node.count_news();
-        return notify_change(node, what, from, node.self_row());
+        node.table().set_entries_sum(node.self().own_slot(), store_.sum(node.self().own_slot()));
+        node.self().count_accepted_update();
+        return notify_change(node, what, from, node.self().own_slot());
     }
     if (!adoptions_.take(node.now())) return node.own_record().notify_conflict(node);
     version_ = std::max(version_, what.version());
@@ -150,16 +151,16 @@ PEERKIT_DECL void entries::on_own_entry(engine_context& node, wire::entry_view c
     if (!done) node.refuse(gossip_error::too_many_entries);
 }
 
-PEERKIT_DECL result<void> entries::sign_again(engine_context& node, store_type::id own) {
+PEERKIT_DECL result<void> entries::sign_again(context node, store_type::id own) {
     wire::entry_view const held = store_[own]; // `sign` has copied it before it changes the store
     return sign(node, held.key(), held.value(), held.erased());
 }
 
 /// A full map evicts its lowest versions. If the clock was set back, those are the entries of this run, so they get
 /// higher versions before an entry of an earlier run is taken over. False if the budget does not allow that now.
-PEERKIT_DECL bool entries::protect_own(engine_context& node, wire::entry_view const& earlier) {
+PEERKIT_DECL bool entries::protect_own(context node, wire::entry_view const& earlier) {
     constexpr std::uint64_t lead = 65'536; // so that the next entries of that run are below them too
-    slot const self = node.self_row();
+    slot const self = node.self().own_slot();
     bool const fits =
         store_.count(self) < limits::entries && store_.bytes(self) + earlier.bytes().size() <= limits::entry_bytes;
     if (fits || earlier.erased()) return true;
@@ -172,8 +173,8 @@ PEERKIT_DECL bool entries::protect_own(engine_context& node, wire::entry_view co
 }
 
 /// Makes room for so many bytes of a member, if need be by forgetting entries of others: see `entry_eviction`.
-PEERKIT_DECL bool entries::make_room(engine_context& node, slot owner, std::size_t bytes) noexcept {
-    slot const self = node.self_row();
+PEERKIT_DECL bool entries::make_room(context node, slot owner, std::size_t bytes) noexcept {
+    slot const self = node.self().own_slot();
     if (store_.fits(bytes, self)) return true;
     slot const victim =
         membership::detail::entry_eviction{node.table(), store_, self, node.rng()}.victim_for(owner, bytes);
@@ -188,16 +189,15 @@ PEERKIT_DECL bool entries::make_room(engine_context& node, slot owner, std::size
     return store_.fits(bytes, self);
 }
 
-PEERKIT_DECL void entries::forget(engine_context& node, slot owner) noexcept {
+PEERKIT_DECL void entries::forget(context node, slot owner) noexcept {
     if (store_.empty()) return;
     store_.forget(owner);
     node.table().set_entries_sum(owner, 0);
 }
 
-PEERKIT_DECL void entries::notify_change(engine_context& node, wire::entry_view const& what, origin const& from,
-                                         slot owner) {
+PEERKIT_DECL void entries::notify_change(context node, wire::entry_view const& what, origin const& from, slot owner) {
     event_kind const kind = what.erased() ? event_kind::entry_erased : event_kind::entry_changed;
-    event e = node.event_about(owner, kind, node.learnt(from, what.owner()), from.sender, {});
+    event e = node.make_event(owner, kind, cause_of_update(from, what.owner()), from.sender, {});
     e.key = bounded_text<limits::entry_key>::cut(what.key());
     e.version = what.version();
     node.out().notify(e);
@@ -210,26 +210,26 @@ PEERKIT_DECL bool entries::write(byte_view bytes, wire::packet_writer& packet) n
     return true;
 }
 
-PEERKIT_DECL void entries::fill(engine_context& node, wire::packet_writer& packet) {
+PEERKIT_DECL void entries::fill(context node, wire::packet_writer& packet) {
     if (store_.queued() == 0) return;
-    store_.fill(node.transmit_limit(), [&](byte_view bytes) { return write(bytes, packet); });
+    store_.fill(node.updates().transmit_limit(node), [&](byte_view bytes) { return write(bytes, packet); });
 }
 
 PEERKIT_DECL std::size_t entries::marks_size(slot at) const noexcept {
     return wire::message_head + wire::entry_marks_view::head + 4 * store_.count(at);
 }
 
-PEERKIT_DECL std::uint32_t entries::record_mark(engine_context const& node, slot at, std::uint64_t salt) noexcept {
+PEERKIT_DECL std::uint32_t entries::record_mark(const_context node, slot at, std::uint64_t salt) noexcept {
     return static_cast<std::uint32_t>(membership::fingerprint(node.table()[at].record(), salt));
 }
 
-PEERKIT_DECL void entries::write_marks(engine_context& node, slot at, bool answer, std::uint64_t salt,
+PEERKIT_DECL void entries::write_marks(context node, slot at, bool answer, std::uint64_t salt,
                                        wire::packet_writer& packet) {
     (void)wire::entry_marks_view::write(packet, node.table()[at].key, answer, record_mark(node, at, salt),
                                         store_.marks(at, salt));
 }
 
-PEERKIT_DECL int entries::check_invariants(engine_context const& node) const noexcept {
+PEERKIT_DECL int entries::check_invariants(const_context node) const noexcept {
     if (int const code = store_.check_invariants(); code != 0) return code;
     for (slot at = 0; at < node.table().end(); ++at) {
         if (node.table().entries_sum(at) != store_.sum(at)) return 76;
@@ -237,7 +237,7 @@ PEERKIT_DECL int entries::check_invariants(engine_context const& node) const noe
     return 0;
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -6,21 +6,21 @@
 #include <peerkit/gossip/detail/dissemination/identity_conflict.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL void rival::suspect(ip_endpoint const& where, time_point now) noexcept {
+PEERKIT_DECL void identity_conflict::suspect(ip_endpoint const& where, time_point now) noexcept {
     if (next_ != never || now < rest_until_) return;
     where_ = where;
     next_ = now;
 }
 
-PEERKIT_DECL void rival::ask(std::uint64_t nonce, time_point now) noexcept {
+PEERKIT_DECL void identity_conflict::ask(std::uint64_t nonce, time_point now) noexcept {
     nonce_ = nonce;
     ++unanswered_;
     next_ = saturating_add(now, period);
 }
 
-PEERKIT_DECL bool rival::answered(std::uint64_t nonce, ip_endpoint const& from) noexcept {
+PEERKIT_DECL bool identity_conflict::answered(std::uint64_t nonce, ip_endpoint const& from) noexcept {
     if (nonce == 0 || nonce != nonce_) return false;
     nonce_ = 0;
     unanswered_ = 0;
@@ -29,14 +29,14 @@ PEERKIT_DECL bool rival::answered(std::uint64_t nonce, ip_endpoint const& from) 
     return true;
 }
 
-PEERKIT_DECL void rival::forget(time_point now) noexcept {
+PEERKIT_DECL void identity_conflict::forget(time_point now) noexcept {
     time_point const gone = proven_ ? now : gone_;
     *this = {};
     gone_ = gone;
     rest_until_ = saturating_add(now, period);
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

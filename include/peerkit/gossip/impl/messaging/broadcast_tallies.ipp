@@ -11,7 +11,7 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 PEERKIT_DECL std::uint64_t broadcast_tallies::run_of(member const& row) noexcept {
     byte_view const key = row.record().run_key();
@@ -23,27 +23,26 @@ PEERKIT_DECL void broadcast_tallies::on_sent(std::uint64_t session, std::uint64_
     last_ = sequence;
 }
 
-PEERKIT_DECL void broadcast_tallies::on_return(engine_context const& node, slot at) {
+PEERKIT_DECL void broadcast_tallies::on_return(const_context node, slot at) {
     if (last_ == 0 || receiver_at(at).before == last_) return;
     receiver_at(at).has_returned = true;
-    next_ = std::min(next_, node.now() + node.numbers().offer_interval); // by then it has this node's record
+    next_ = std::min(next_, node.now() + node.tunables().offer_interval); // by then it has this node's record
 }
 
-PEERKIT_DECL void broadcast_tallies::write(engine_context const& node, slot to,
-                                           wire::packet_writer& packet) const noexcept {
+PEERKIT_DECL void broadcast_tallies::write(const_context node, slot to, wire::packet_writer& packet) const noexcept {
     if (last_ == 0 || to == no_slot) return;
     std::uint64_t const before_run = to < receivers_.size() ? receivers_[to].before : 0;
     wire::detail::tally{run_of(node.table()[to]), session_, std::max(before_session_, before_run), last_}.write(packet);
 }
 
-PEERKIT_DECL void broadcast_tallies::tick(engine_context& node) {
+PEERKIT_DECL void broadcast_tallies::tick(context node) {
     std::size_t sent = 0;
     for (slot at = 0; at < receivers_.size() && sent < datagrams_per_tick; ++at) {
         if (!std::exchange(receivers_[at].has_returned, false) || !node.table()[at].used) continue;
-        node.send(at, [&](wire::packet_writer& packet) { write(node, at, packet); });
+        node.transport().send(node, at, [&](wire::packet_writer& packet) { write(node, at, packet); });
         ++sent;
     }
-    next_ = sent == datagrams_per_tick ? node.now() + node.numbers().gossip_interval : never;
+    next_ = sent == datagrams_per_tick ? node.now() + node.tunables().gossip_interval : never;
 }
 
 PEERKIT_DECL broadcast_tallies::receiver& broadcast_tallies::receiver_at(slot at) {
@@ -51,7 +50,7 @@ PEERKIT_DECL broadcast_tallies::receiver& broadcast_tallies::receiver_at(slot at
     return receivers_[at];
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

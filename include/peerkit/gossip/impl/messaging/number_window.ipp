@@ -8,7 +8,7 @@
 #include <bit>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 PEERKIT_DECL number_window::value number_window::operator[](std::uint64_t number) const noexcept {
     if (number >= low_) return number < end_ ? values_[place(number)] : value{0};
@@ -46,7 +46,7 @@ PEERKIT_DECL void number_window::grow(std::uint64_t distance) {
     values_.swap(larger);
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

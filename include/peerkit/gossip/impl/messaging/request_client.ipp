@@ -5,6 +5,7 @@
 
 #include <peerkit/gossip/detail/engine_context.hpp>
 #include <peerkit/gossip/detail/messaging/request_client.hpp>
+#include <peerkit/gossip/detail/messaging/sendable.hpp>
 
 #include <algorithm>
 #include <array>
@@ -12,23 +13,23 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 // ---- Calls of the host ---------------------------------------------------------------------------------------------
 
 /// The row of a member that can be sent something; this node counts.
-PEERKIT_DECL result<membership::slot> requests::receiver(engine_context const& node, node_id const& to,
-                                                         std::string_view topic, byte_view payload,
-                                                         std::size_t most) noexcept {
-    if (!node.active()) return fail(gossip_error::not_running, 0, "message");
-    if (auto const ok = engine_context::check_sendable(topic, payload, most); !ok) return fail(ok.error());
-    slot const at = node.row_of(to);
+PEERKIT_DECL result<membership::slot> request_client::receiver(const_context node, node_id const& to,
+                                                               std::string_view topic, byte_view payload,
+                                                               std::size_t most) noexcept {
+    if (!node.self().active()) return fail(gossip_error::not_running, 0, "message");
+    if (auto const ok = check_sendable(topic, payload, most); !ok) return fail(ok.error());
+    slot const at = node.slot_of(to);
     if (at == no_slot) return fail(gossip_error::unknown_subject, 0, "member");
     if (node.table()[at].state > member_state::suspect) return fail(gossip_error::not_reachable, 0, "member");
     return at;
 }
 
-PEERKIT_DECL request_route& requests::route_to(engine_context& node, short_id key) {
+PEERKIT_DECL request_route& request_client::route_to(context node, short_id key) {
     if (request_route* const known = pending_.route(key)) return *known;
     // No id is used twice in a run, whatever was forgotten meanwhile, and they grow for each member. The random part is
     // for members of earlier releases, which do not tell the runs of a sender apart.
@@ -36,17 +37,17 @@ PEERKIT_DECL request_route& requests::route_to(engine_context& node, short_id ke
     return pending_.route(key, ++first_ids_ << 40U | node.draw() >> 26U);
 }
 
-PEERKIT_DECL result<void> requests::send_message(engine_context& node, node_id const& to, std::string_view topic,
-                                                 byte_view payload) {
+PEERKIT_DECL result<void> request_client::send_message(context node, node_id const& to, std::string_view topic,
+                                                       byte_view payload) {
     auto const at = receiver(node, to, topic, payload, limits::datagram_payload);
     if (!at) return fail(at.error());
-    if (*at == node.self_row()) {
-        ++node.counted().messages_delivered;
+    if (*at == node.self().own_slot()) {
+        ++node.counters().messages_delivered;
         node.out().deliver({delivery_kind::message, to, bounded_text<limits::topic>::cut(topic)}, payload);
         return {};
     }
     bool sent = false;
-    node.send(*at, [&](wire::packet_writer& packet) {
+    node.transport().send(node, *at, [&](wire::packet_writer& packet) {
         sent = wire::user_message_view{node.table()[*at].incarnation(), topic, payload}.write(packet);
     });
     if (sent) return {};
@@ -55,15 +56,15 @@ PEERKIT_DECL result<void> requests::send_message(engine_context& node, node_id c
     pending_request& held = pending_.add(route_to(node, to.short_id()), to, topic, payload);
     held.life = node.table()[*at].incarnation();
     held.unconfirmed = true;
-    held.wait = node.numbers().message_interval;
+    held.wait = node.tunables().message_interval;
     held.next = node.now() + held.wait;
-    held.deadline = node.now() + node.numbers().probe_period;
+    held.deadline = node.now() + node.tunables().probe_period;
     pending_.sooner(held);
     return {};
 }
 
-PEERKIT_DECL result<request_id> requests::begin(engine_context& node, kind what, node_id const& to,
-                                                std::string_view topic, byte_view payload, duration timeout) {
+PEERKIT_DECL result<request_id> request_client::begin(context node, kind what, node_id const& to,
+                                                      std::string_view topic, byte_view payload, duration timeout) {
     time_point const now = node.now();
     auto const at = receiver(node, to, topic, payload, limits::payload);
     if (!at) return fail(at.error());
@@ -78,10 +79,10 @@ PEERKIT_DECL result<request_id> requests::begin(engine_context& node, kind what,
         now + std::clamp<duration>(timeout, std::chrono::milliseconds{1}, std::chrono::milliseconds{limits::patience});
     made.next = never;
     pending_.sooner(made);
-    if (*at == node.self_row()) return id; // the engine hands it over
+    if (*at == node.self().own_slot()) return id; // the engine hands it over
     made.began = now;
-    made.by_stream = made.by_stream || node.paths().tcp_fallback().is_needed(node, *at);
-    made.wait = node.ping_patience(*at);
+    made.by_stream = made.by_stream || node.tcp_fallback().is_needed(node, *at);
+    made.wait = node.ping_timeout(*at);
     if (duration const expected = by.patience(made.wait); expected < made.wait) {
         made.next = now + expected;
     } else {
@@ -94,20 +95,20 @@ PEERKIT_DECL result<request_id> requests::begin(engine_context& node, kind what,
     return id;
 }
 
-PEERKIT_DECL void requests::cancel(engine_context& node, request_id which) {
+PEERKIT_DECL void request_client::cancel(context node, request_id which) {
     if (pending_request* const found = pending_.find(which)) erase(node, *found);
 }
 
 // ---- Outcomes ------------------------------------------------------------------------------------------------------
 
-PEERKIT_DECL void requests::on_response(engine_context& node, byte_view body, origin const& from) {
+PEERKIT_DECL void request_client::on_response(context node, byte_view body, origin const& from) {
     auto const what = wire::response_view::parse(body);
     if (!what) return node.refuse_malformed();
     on_outcome(node, from.sender, *what, from.over_stream);
 }
 
-PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire::response_view const& what,
-                                       bool over_stream) {
+PEERKIT_DECL void request_client::on_outcome(context node, short_id from, wire::response_view const& what,
+                                             bool over_stream) {
     request_route* const by = pending_.route(from);
     pending_request* const r = by == nullptr ? nullptr : pending_.find(*by, what.id);
     if (r == nullptr && by != nullptr && !over_stream) by->on_duplicate_response(what.id);
@@ -119,9 +120,9 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
     bool const is_final =
         what.status == (r->confirm_only ? wire::response_status::confirmed : wire::response_status::answered);
     bool const fits_datagram = std::max(r->payload.size(), what.payload.size()) <= limits::datagram_payload;
-    if (!over_stream && fits_datagram && from != node.key()) by->on_response(*r, is_final, node.now());
+    if (!over_stream && fits_datagram && from != node.self().key()) by->on_response(*r, is_final, node.now());
     if (over_stream && fits_datagram && !r->running && r->copies > pending_request::datagrams)
-        node.paths().tcp_fallback().on_datagrams_failed(from);
+        node.tcp_fallback().on_datagrams_failed(from);
     auto const failed = [&](gossip_error why) {
         node.refuse(why);
         give_up(node, *r, why);
@@ -168,8 +169,8 @@ PEERKIT_DECL void requests::on_outcome(engine_context& node, short_id from, wire
 }
 
 /// Hands the host the outcome of a request and forgets the request.
-PEERKIT_DECL void requests::end(engine_context& node, pending_request& r, delivery_kind how, std::optional<error> why,
-                                byte_view payload) {
+PEERKIT_DECL void request_client::end(context node, pending_request& r, delivery_kind how, std::optional<error> why,
+                                      byte_view payload) {
     if (r.unconfirmed) {
         node.refuse(gossip_error::not_reachable);
         return pending_.erase(r);
@@ -183,29 +184,29 @@ PEERKIT_DECL void requests::end(engine_context& node, pending_request& r, delive
     erase(node, r);
 }
 
-PEERKIT_DECL void requests::give_up(engine_context& node, pending_request& r, gossip_error why) {
+PEERKIT_DECL void request_client::give_up(context node, pending_request& r, gossip_error why) {
     end(node, r, delivery_kind::failed, error{why, 0, "request"}, {});
 }
 
 /// Forgets a request, and closes its stream if that carries only one.
-PEERKIT_DECL void requests::erase(engine_context& node, pending_request& r) {
+PEERKIT_DECL void request_client::erase(context node, pending_request& r) {
     stream_id const stream = r.stream;
     pending_.erase(r);
     stream_state const* const s = node.connections().find(stream);
     if (s != nullptr && !s->lasting) node.connections().drop(node, stream, std::nullopt, true);
 }
 
-PEERKIT_DECL void requests::forget(engine_context& node, short_id key, gossip_error why) {
+PEERKIT_DECL void request_client::forget(context node, short_id key, gossip_error why) {
     if (pending_.route(key) == nullptr) return;
     pending_.for_each_to(key, [&](pending_request& r) { give_up(node, r, why); });
     pending_.drop_route(key);
 }
 
-PEERKIT_DECL void requests::fail_all(engine_context& node) {
+PEERKIT_DECL void request_client::fail_all(context node) {
     pending_.for_each([&](pending_request& r) { give_up(node, r, gossip_error::not_running); });
 }
 
-PEERKIT_DECL void requests::on_gone(engine_context& node, short_id key) {
+PEERKIT_DECL void request_client::on_gone(context node, short_id key) {
     pending_.for_each_to(key, [&](pending_request& r) {
         r.over = gossip_error::not_reachable;
         r.next = node.now();
@@ -213,13 +214,13 @@ PEERKIT_DECL void requests::on_gone(engine_context& node, short_id key) {
     });
 }
 
-PEERKIT_DECL void requests::on_unreachable(engine_context& node, short_id key) {
+PEERKIT_DECL void request_client::on_unreachable(context node, short_id key) {
     request_route* const by = pending_.route(key);
     if (by == nullptr) return;
     by->closed_until = node.now() + std::chrono::seconds{10};
     slot const at = node.table().find(key);
-    bool const refuses_all = at == no_slot || by->failed_dials >= node.paths().stream_ways(node, at).size;
-    if (refuses_all || !node.numbers().stream_fallback) return on_gone(node, key);
+    bool const refuses_all = at == no_slot || by->failed_dials >= node.paths().dial_addresses(node, at).size;
+    if (refuses_all || !node.tunables().stream_fallback) return on_gone(node, key);
     pending_.for_each_to(key, [&](pending_request& r) {
         if (r.unconfirmed || r.stream != stream_id{}) return;
         r.by_stream = true;
@@ -229,22 +230,22 @@ PEERKIT_DECL void requests::on_unreachable(engine_context& node, short_id key) {
 
 // ---- Sending -------------------------------------------------------------------------------------------------------
 
-PEERKIT_DECL void requests::make_ready(engine_context& node, request_route& by, pending_request& r) {
+PEERKIT_DECL void request_client::make_ready(context node, request_route& by, pending_request& r) {
     if (by.ready.empty()) note_ready(node, by.key);
     pending_.make_ready(by, r);
 }
 
-PEERKIT_DECL void requests::note_ready(engine_context& node, short_id key) {
+PEERKIT_DECL void request_client::note_ready(context node, short_id key) {
     if (ready_.empty()) ready_since_ = node.now();
     if (ready_.empty() || ready_.back() != key) ready_.push_back(key);
 }
 
-PEERKIT_DECL void requests::on_room(engine_context& node, short_id key) {
+PEERKIT_DECL void request_client::on_room(context node, short_id key) {
     request_route const* const by = pending_.route(key);
     if (by != nullptr && !by->queued.empty()) note_ready(node, key);
 }
 
-PEERKIT_DECL void requests::send_ready(engine_context& node) {
+PEERKIT_DECL void request_client::send_ready(context node) {
     for (std::size_t i = 0; i < ready_.size(); ++i) {
         request_route* const by = pending_.route(ready_[i]);
         if (by != nullptr && (!by->ready.empty() || !by->queued.empty())) send_ready(node, *by);
@@ -253,13 +254,13 @@ PEERKIT_DECL void requests::send_ready(engine_context& node) {
 }
 
 /// Whether a connection with a member goes through a relay, or would, although datagrams go directly.
-PEERKIT_DECL bool requests::is_detour(engine_context& node, slot to, stream_state const* open) noexcept {
-    if (!node.paths().members().is_hidden(to) || is_relayed(node.paths().way_to(node, to))) return false;
-    return open != nullptr ? is_relayed(open->where) : node.paths().own_relays().announced().has_value();
+PEERKIT_DECL bool request_client::is_detour(context node, slot to, stream_state const* open) noexcept {
+    if (!node.paths().is_behind_nat(to) || is_relayed(node.paths().current_path(node, to))) return false;
+    return open != nullptr ? is_relayed(open->where) : node.own_relays().announced().has_value();
 }
 
 /// Sends what is ready for one member: on the connection with it, or in datagrams.
-PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) {
+PEERKIT_DECL void request_client::send_ready(context node, request_route& by) {
     time_point const now = node.now();
     slot const to = node.table().find(by.key);
     stream_state* const open = node.connections().shared_with(by.key);
@@ -267,7 +268,7 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     by.note_load(pending_.size());
     // Members take a limited number of datagrams from one address.
     bool const too_many =
-        by.this_second > node.numbers().packets_per_source / 2 && now - by.second < std::chrono::seconds{1};
+        by.this_second > node.tunables().packets_per_source / 2 && now - by.second < std::chrono::seconds{1};
     // A few small requests should not queue behind large ones.
     bool const is_busy = (by.prefers_stream() || too_many) && (by.large == 0 || by.under_way > by.large + sent_at_once);
     // UDP beats TCP through a relay, and recovers from loss sooner, but must not congest the link.
@@ -308,11 +309,11 @@ PEERKIT_DECL void requests::send_ready(engine_context& node, request_route& by) 
     }
 }
 
-PEERKIT_DECL void requests::send_datagrams(engine_context& node, request_route& by, slot to) {
+PEERKIT_DECL void request_client::send_datagrams(context node, request_route& by, slot to) {
     for (std::size_t at = 0; at < by.ready.size();) {
         std::size_t const before = at;
         by.note_datagram(node.now());
-        node.send(to, [&](wire::packet_writer& packet) {
+        node.transport().send(node, to, [&](wire::packet_writer& packet) {
             write_ended(by, packet);
             while (at < by.ready.size() && write(by, pending_.at(by.ready[at]), node.now(), packet)) ++at;
         });
@@ -323,7 +324,7 @@ PEERKIT_DECL void requests::send_datagrams(engine_context& node, request_route& 
 }
 
 /// Queues what is ready, and writes what the stream has room for.
-PEERKIT_DECL void requests::send_frames(engine_context& node, request_route& by, stream_state& over) {
+PEERKIT_DECL void request_client::send_frames(context node, request_route& by, stream_state& over) {
     for (std::uint16_t const place : by.ready) {
         pending_request& r = pending_.at(place);
         r.ready = false;
@@ -332,11 +333,11 @@ PEERKIT_DECL void requests::send_frames(engine_context& node, request_route& by,
     }
     by.ready.clear();
     over.flow.choose(by.queued, by.ready, node.now(), [&](std::uint16_t place) {
-        return detail::stream_flow::item{pending_.at(place).payload.size(), pending_.at(place).deadline};
+        return stream_flow::item{pending_.at(place).payload.size(), pending_.at(place).deadline};
     });
     for (std::size_t at = 0; at < by.ready.size();) {
         std::size_t const before = at;
-        node.send_frame(over, [&](wire::packet_writer& packet) {
+        node.transport().send_frame(node, over, [&](wire::packet_writer& packet) {
             // No request is handled until its whole frame has arrived, which takes seconds on a slow link.
             constexpr std::size_t max_batch = std::size_t{16} << 10U;
             write_ended(by, packet);
@@ -354,8 +355,8 @@ PEERKIT_DECL void requests::send_frames(engine_context& node, request_route& by,
 }
 
 /// Writes one copy of a request. False if it does not fit.
-PEERKIT_DECL bool requests::write(request_route const& by, pending_request& r, time_point now,
-                                  wire::packet_writer& packet) {
+PEERKIT_DECL bool request_client::write(request_route const& by, pending_request& r, time_point now,
+                                        wire::packet_writer& packet) {
     auto const left = std::chrono::duration_cast<std::chrono::milliseconds>(r.deadline - now).count();
     wire::request_view made;
     made.life = r.life;
@@ -371,7 +372,7 @@ PEERKIT_DECL bool requests::write(request_route const& by, pending_request& r, t
     return true;
 }
 
-PEERKIT_DECL void requests::write_ended(request_route& by, wire::packet_writer& packet) {
+PEERKIT_DECL void request_client::write_ended(request_route& by, wire::packet_writer& packet) {
     std::array<std::byte, wire::arrived_view::most_bytes> bitmap;
     std::size_t const size = request_table::ended(by, bitmap);
     std::array<std::byte, 8 * wire::arrived_view::most_late> late;
@@ -386,15 +387,14 @@ PEERKIT_DECL void requests::write_ended(request_route& by, wire::packet_writer& 
 
 /// Dials the member, unless that is under way. Each attempt takes the next of its addresses. The member may have to
 /// dial instead.
-PEERKIT_DECL stream_id requests::dial(engine_context& node, request_route& by, slot to) {
-    if (!by.single) node.paths().dial_backs().want(node, to);
+PEERKIT_DECL stream_id request_client::dial(context node, request_route& by, slot to) {
+    if (!by.single) node.dial_backs().want(node, to);
     for (stream_state const& s : node.connections().all()) {
         if (!by.single && s.use == purpose::request && s.partner == by.key && !s.session.proven() && s.works())
             return s.id;
     }
-    auto const addresses = node.paths().stream_ways(node, to);
-    if (addresses.size == 0 ||
-        (node.paths().members().has_relay(node, to) && is_relayed(node.paths().way_to(node, to))))
+    auto const addresses = node.paths().dial_addresses(node, to);
+    if (addresses.size == 0 || (node.paths().has_relay(node, to) && is_relayed(node.paths().current_path(node, to))))
         return stream_id{};
     if (!node.connections().make_room(node)) return stream_id{};
     auto const made = node.connections().dial(node, addresses.where[by.dials++ % addresses.size], purpose::request,
@@ -404,7 +404,7 @@ PEERKIT_DECL stream_id requests::dial(engine_context& node, request_route& by, s
     return *made;
 }
 
-PEERKIT_DECL bool requests::on_stream_opened(engine_context& node, stream_state& s) {
+PEERKIT_DECL bool request_client::on_stream_opened(context node, stream_state& s) {
     request_route* const by = pending_.route(s.partner);
     slot const to = node.table().find(s.partner);
     if (by == nullptr || to == no_slot) return false;
@@ -429,7 +429,7 @@ PEERKIT_DECL bool requests::on_stream_opened(engine_context& node, stream_state&
     return used || s.lasting;
 }
 
-PEERKIT_DECL void requests::on_connection(engine_context& node, short_id key) {
+PEERKIT_DECL void request_client::on_connection(context node, short_id key) {
     request_route* const by = pending_.route(key);
     if (by == nullptr) return;
     by->failed_dials = 0;
@@ -442,18 +442,19 @@ PEERKIT_DECL void requests::on_connection(engine_context& node, short_id key) {
     });
 }
 
-PEERKIT_DECL void requests::on_stream_lost(engine_context& node, stream_state const& s, bool failed) {
+PEERKIT_DECL void request_client::on_stream_lost(context node, stream_state const& s, bool failed) {
     request_route* const by = pending_.route(s.partner);
     slot const to = node.table().find(s.partner);
     if (by == nullptr || to == no_slot) return;
     bool const opened = s.session.proven(), closed = node.now() < by->closed_until;
     if (!opened && failed) {
-        by->dial_again = node.now() + node.numbers().stream_timeout;
+        by->dial_again = node.now() + node.tunables().stream_timeout;
         if (by->failed_dials < 255) ++by->failed_dials;
-        if (closed && by->failed_dials >= node.paths().stream_ways(node, to).size) return on_gone(node, s.partner);
+        if (closed && by->failed_dials >= node.paths().dial_addresses(node, to).size) return on_gone(node, s.partner);
         // If no program listens at the port any more, this is reported at once.
-        node.send(to,
-                  [&](wire::packet_writer& packet) { node.ask_for_proof(to, node.paths().way_to(node, to), packet); });
+        node.transport().send(node, to, [&](wire::packet_writer& packet) {
+            node.transport().write_challenge(node, to, node.paths().current_path(node, to), packet);
+        });
     }
     pending_.for_each_to(s.partner, [&](pending_request& r) {
         if (r.stream != s.id) return;
@@ -464,7 +465,7 @@ PEERKIT_DECL void requests::on_stream_lost(engine_context& node, stream_state co
     });
 }
 
-PEERKIT_DECL void requests::on_stream_stalled(engine_context& node, stream_state const& s) {
+PEERKIT_DECL void request_client::on_stream_stalled(context node, stream_state const& s) {
     request_route* const by = pending_.route(s.partner);
     if (by == nullptr) return;
     pending_.for_each_to(s.partner, [&](pending_request& r) {
@@ -473,20 +474,20 @@ PEERKIT_DECL void requests::on_stream_stalled(engine_context& node, stream_state
     on_stream_lost(node, s, true);
 }
 
-PEERKIT_DECL void requests::redialled(stream_id failed, stream_id next) noexcept {
+PEERKIT_DECL void request_client::redialled(stream_id failed, stream_id next) noexcept {
     if (failed == stream_id{}) return;
     pending_.for_each([&](pending_request& r) {
         if (r.stream == failed) r.stream = next;
     });
 }
 
-PEERKIT_DECL bool requests::uses(stream_id stream) noexcept {
+PEERKIT_DECL bool request_client::uses(stream_id stream) noexcept {
     bool found = false;
     pending_.for_each([&](pending_request const& r) { found = found || r.stream == stream; });
     return found;
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -11,9 +11,9 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL void requests::tick(engine_context& node) {
+PEERKIT_DECL void request_client::tick(context node) {
     time_point const now = node.now();
     if (pending_.next() <= now) {
         pending_.for_each([&](pending_request& r) {
@@ -33,19 +33,19 @@ PEERKIT_DECL void requests::tick(engine_context& node) {
 }
 
 /// Whether a request is unanswered for want of a relay: its datagrams have no path, or neither side can connect.
-PEERKIT_DECL bool requests::lacks_path(engine_context& node, pending_request const& r) noexcept {
+PEERKIT_DECL bool request_client::lacks_path(context node, pending_request const& r) noexcept {
     slot const at = node.table().find(r.to.short_id());
-    if (!node.paths().members().is_hidden(at) || node.paths().members().has_relay(node, at)) return false;
-    bool const lacks_connection = r.by_stream && node.paths().own_relays().announced() &&
-                                  node.connections().shared_with(r.to.short_id()) == nullptr;
-    return node.paths().members().cut_off_since(node, at) || (lacks_connection && !r.running);
+    if (!node.paths().is_behind_nat(at) || node.paths().has_relay(node, at)) return false;
+    bool const lacks_connection =
+        r.by_stream && node.own_relays().announced() && node.connections().shared_with(r.to.short_id()) == nullptr;
+    return node.paths().cut_off_since(node, at) || (lacks_connection && !r.running);
 }
 
-PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) {
+PEERKIT_DECL void request_client::send_held(context node, pending_request& r) {
     slot const at = node.table().find(r.to.short_id());
     bool sent = at == no_slot;
     if (!sent) {
-        node.send(at, [&](wire::packet_writer& packet) {
+        node.transport().send(node, at, [&](wire::packet_writer& packet) {
             sent = wire::user_message_view{r.life, r.topic.view(), r.payload}.write(packet);
         });
     }
@@ -55,25 +55,25 @@ PEERKIT_DECL void requests::send_held(engine_context& node, pending_request& r) 
         r.tried(node.now());
 }
 
-PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
+PEERKIT_DECL void request_client::repeat(context node, pending_request& r) {
     request_route& by = *pending_.route(r.to.short_id());
     stream_state const* const carrier = r.stream == stream_id{} ? nullptr : node.connections().find(r.stream);
     // Retransmitting a whole window would congest the link further, so under load only a stall justifies it.
     bool const is_loaded = carrier != nullptr && by.prefers_stream() && by.may_be_congested();
-    duration const slack = is_loaded ? node.numbers().stream_timeout : node.numbers().probe_retry;
+    duration const slack = is_loaded ? node.tunables().stream_timeout : node.tunables().probe_retry;
     if (carrier != nullptr && carrier->works() && carrier->flow.is_advancing(node.now(), slack)) {
         r.next = node.now() + r.wait;
         return;
     }
     if (!r.running) by.note_loss();
-    if (!r.running && r.repeated && !node.paths().relays().empty())
-        node.paths().members().doubt(node, node.table().find(by.key));
+    if (!r.running && r.repeated && !node.relays().empty())
+        node.paths().on_request_timeout(node, node.table().find(by.key));
     // Where a stream does not get through, a datagram may, and the other way round.
     bool const may_copy = !is_loaded || r.number < by.places.low() + request_route::many;
     if (r.by_stream && r.payload.size() <= limits::datagram_payload && may_copy) send_copy(node, by, r);
     // The waits of a request that the receiver is working on have grown already, so it spends one fewer on datagrams.
     unsigned const most_datagrams = pending_request::datagrams - (r.running ? 1U : 0U);
-    if (r.tries >= most_datagrams && node.numbers().stream_fallback) r.by_stream = true;
+    if (r.tries >= most_datagrams && node.tunables().stream_fallback) r.by_stream = true;
     if (!r.by_stream) pending_.take_off_stream(by, r);
     if (r.repeated) check_connection(node, by, r);
     // A stream repeats by itself what is lost.
@@ -81,13 +81,13 @@ PEERKIT_DECL void requests::repeat(engine_context& node, pending_request& r) {
     // The member may have to dial instead.
     slot const to = node.table().find(by.key);
     if (r.stream != stream_id{} && !by.single && to != no_slot && node.connections().shared_with(by.key) == nullptr)
-        node.paths().dial_backs().want(node, to);
+        node.dial_backs().want(node, to);
     r.repeated = true;
     r.tried(node.now());
 }
 
 /// Finds out whether the connection that a request or its answer takes still works.
-PEERKIT_DECL void requests::check_connection(engine_context& node, request_route& by, pending_request& r) {
+PEERKIT_DECL void request_client::check_connection(context node, request_route& by, pending_request& r) {
     stream_state* const open = node.connections().shared_with(by.key);
     if (open == nullptr || !open->flow.paced() || (r.stream == stream_id{} && !r.running)) return;
     stream_state* const own = r.stream == stream_id{} ? open : node.connections().find(r.stream);
@@ -95,14 +95,14 @@ PEERKIT_DECL void requests::check_connection(engine_context& node, request_route
     if (r.queued) return note_ready(node, by.key);
     // Any frame asks for a report.
     if (own->flow.in_flight() == 0)
-        node.send_frame(*own, [&](wire::packet_writer& packet) { write_ended(by, packet); });
+        node.transport().send_frame(node, *own, [&](wire::packet_writer& packet) { write_ended(by, packet); });
 }
 
-PEERKIT_DECL void requests::send_copy(engine_context& node, request_route& by, pending_request& r) {
+PEERKIT_DECL void request_client::send_copy(context node, request_route& by, pending_request& r) {
     slot const to = node.table().find(by.key);
     if (to == no_slot || node.now() < by.closed_until) return;
     by.note_datagram(node.now());
-    node.send(to, [&](wire::packet_writer& packet) {
+    node.transport().send(node, to, [&](wire::packet_writer& packet) {
         write_ended(by, packet);
         (void)write(by, r, node.now(), packet);
     });
@@ -111,7 +111,7 @@ PEERKIT_DECL void requests::send_copy(engine_context& node, request_route& by, p
 /// The receiver takes no request that is a whole window ahead of one that it may lack. So a request that does not get
 /// through moves to the end. If a copy may have arrived, that could have it handled twice: it fails, once its way has
 /// failed and the receiver has answered many later ones.
-PEERKIT_DECL void requests::pass_stuck(engine_context& node, request_route& by) {
+PEERKIT_DECL void request_client::pass_stuck(context node, request_route& by) {
     constexpr std::uint64_t window = wire::arrived_view::window;
     for (std::uint64_t const end = by.next; by.places.low() + window < end;) {
         pending_request& first = *pending_.find(by, by.places.low());
@@ -128,7 +128,7 @@ PEERKIT_DECL void requests::pass_stuck(engine_context& node, request_route& by) 
 
 /// A request counts as lost once three later datagrams were answered (RFC 9002, 6.1.1). The search ends at the first
 /// one that does not: later answers continue it.
-PEERKIT_DECL void requests::repeat_overtaken(engine_context& node, request_route& by) {
+PEERKIT_DECL void request_client::repeat_overtaken(context node, request_route& by) {
     constexpr std::uint64_t later = 3;
     for (std::uint64_t id = by.places.low(); id < by.places.end(); ++id) {
         pending_request* const r = pending_.find(by, id);
@@ -141,7 +141,7 @@ PEERKIT_DECL void requests::repeat_overtaken(engine_context& node, request_route
     }
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

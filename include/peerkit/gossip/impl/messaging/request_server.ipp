@@ -11,24 +11,24 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 /// The row of a member that sent something to this run of the node; none if the member is not known, or meant an
 /// earlier run.
-PEERKIT_DECL membership::slot serving::sender(engine_context& node, std::uint64_t session, origin const& from,
-                                              reply& answer) noexcept {
-    slot const at = node.sender_row(from);
+PEERKIT_DECL membership::slot request_server::sender(context node, std::uint64_t session, origin const& from,
+                                                     reply& answer) noexcept {
+    slot const at = node.sender_slot(from);
     if (at == no_slot) {
         answer.want(from.sender, 0);
         node.refuse(gossip_error::unknown_subject);
     } else if (node.table()[at].revoked()) { // by an earlier message of this packet
         node.refuse(gossip_error::not_admitted);
         return no_slot;
-    } else if (session < node.session()) {
-        answer.announce(node.self_row());
+    } else if (session < node.self().session()) {
+        answer.announce(node.self().own_slot());
         node.refuse(gossip_error::stale);
         return no_slot;
-    } else if (!node.active()) {
+    } else if (!node.self().active()) {
         node.refuse(gossip_error::not_running);
         return no_slot;
     }
@@ -36,26 +36,25 @@ PEERKIT_DECL membership::slot serving::sender(engine_context& node, std::uint64_
 }
 
 /// The requests of the run of a member that has sent something; null if a later run is known.
-PEERKIT_DECL request_source* serving::source(engine_context& node, origin const& from, stream_id stream,
-                                             bool numbered) {
-    slot const at = node.sender_row(from);
+PEERKIT_DECL request_source* request_server::source(context node, origin const& from, stream_id stream, bool numbered) {
+    slot const at = node.sender_slot(from);
     if (at == no_slot) return nullptr;
     stream_state const* const s = node.connections().find(stream);
     return served_.source(from.sender, s != nullptr ? s->partner_session : node.table()[at].window.session, numbered);
 }
 
-PEERKIT_DECL void serving::on_message(engine_context& node, byte_view body, origin const& from, reply& answer) {
+PEERKIT_DECL void request_server::on_message(context node, byte_view body, origin const& from, reply& answer) {
     auto const what = wire::user_message_view::parse(body);
     if (!what) return node.refuse_malformed();
     slot const at = sender(node, what->life, from, answer);
     if (at == no_slot) return;
-    ++node.counted().messages_delivered;
+    ++node.counters().messages_delivered;
     node.out().deliver(
         {delivery_kind::message, node.table()[at].record().id(), bounded_text<limits::topic>::cut(what->topic), {}, {}},
         what->payload);
 }
 
-PEERKIT_DECL void serving::on_arrived(engine_context& node, byte_view body, origin const& from, stream_id stream) {
+PEERKIT_DECL void request_server::on_arrived(context node, byte_view body, origin const& from, stream_id stream) {
     auto const told = wire::arrived_view::parse(body);
     request_source* const by = told ? source(node, from, stream, true) : nullptr;
     if (by == nullptr) return;
@@ -65,33 +64,33 @@ PEERKIT_DECL void serving::on_arrived(engine_context& node, byte_view body, orig
     if (by->places.end() - by->places.low() < wire::arrived_view::window / 2) return;
     served_request* const first = served_.find(*by, by->places.low());
     if (first == nullptr || first->ready || (!first->waiting && first->size <= limits::datagram_payload)) return;
-    if (stream != stream_id{} || node.paths().way_is_proven(node, node.sender_row(from)))
+    if (stream != stream_id{} || node.paths().is_path_proven(node, node.sender_slot(from)))
         send_receipt(node, *first, stream);
 }
 
 /// Sends a response without an answer. True if the stream is not needed any more.
-PEERKIT_DECL bool serving::send_status(engine_context& node, short_id to, stream_id stream, std::uint64_t id,
-                                       wire::response_status status) {
+PEERKIT_DECL bool request_server::send_status(context node, short_id to, stream_id stream, std::uint64_t id,
+                                              wire::response_status status) {
     auto const write = [&](wire::packet_writer& packet) { (void)wire::response_view{id, status, {}}.write(packet); };
     stream_state* const over = node.connections().find(stream);
     if (over == nullptr) {
-        node.send(node.table().find(to), write, engine_context::response_room);
+        node.transport().send(node, node.table().find(to), write, transport::max_unproven_response);
         return false;
     }
-    node.send_frame(*over, write);
+    node.transport().send_frame(node, *over, write);
     return !over->lasting;
 }
 
 /// Says that this node has a request whose result is still to come. For a reliable message "confirmed" would be final.
-PEERKIT_DECL bool serving::send_receipt(engine_context& node, served_request& of, stream_id stream) {
+PEERKIT_DECL bool request_server::send_receipt(context node, served_request& of, stream_id stream) {
     of.told = true;
     return send_status(node, of.from, stream, of.id,
                        of.confirms ? wire::response_status::busy : wire::response_status::confirmed);
 }
 
 /// A request that this node has came again. True if the stream is not needed any more.
-PEERKIT_DECL bool serving::on_repetition(engine_context& node, request_source& by, served_request& known,
-                                         stream_id stream) {
+PEERKIT_DECL bool request_server::on_repetition(context node, request_source& by, served_request& known,
+                                                stream_id stream) {
     stream_state const* const over = node.connections().find(stream);
     stream_id const before = std::exchange(known.stream, over != nullptr ? stream : known.stream);
     if (known.waiting) {
@@ -119,8 +118,8 @@ PEERKIT_DECL bool serving::on_repetition(engine_context& node, request_source& b
     return false;
 }
 
-PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, origin const& from, stream_id stream,
-                                      reply& answer) {
+PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origin const& from, stream_id stream,
+                                             reply& answer) {
     auto const what = wire::request_view::parse(body);
     if (!what) {
         node.refuse_malformed();
@@ -128,9 +127,11 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
     }
     slot const at = sender(node, what->life, from, answer);
     if (at == no_slot) return false;
-    constexpr std::size_t room = engine_context::response_room;
-    bool const is_limited = stream == stream_id{} && !node.paths().way_is_proven(node, at);
-    if (is_limited && !node.may_answer(at, node.paths().way_to(node, at), engine_context::around + room)) return false;
+    constexpr std::size_t room = transport::max_unproven_response;
+    bool const is_limited = stream == stream_id{} && !node.paths().is_path_proven(node, at);
+    if (is_limited &&
+        !node.transport().may_respond(node, at, node.paths().current_path(node, at), transport::overhead + room))
+        return false;
     bool const numbered = (what->flags & wire::request_view::numbered) != 0;
     request_source* const by = source(node, from, stream, numbered);
     if (by == nullptr) {
@@ -142,14 +143,14 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
     auto const respond = [&](wire::response_status status) {
         return send_status(node, from.sender, stream, what->id, status);
     };
-    node.depend_on_key(from.key_id);
+    node.self().depend_on_key(from.key_id);
     if (served_request* const known = served_.find(*by, what->id)) {
         known->key_id = from.key_id;
-        ++node.counted().requests_repeated;
+        ++node.counters().requests_repeated;
         return on_repetition(node, *by, *known, stream);
     }
     if (served_.is_over(*by, what->id)) {
-        ++node.counted().requests_repeated;
+        ++node.counters().requests_repeated;
         return respond(wire::response_status::not_kept);
     }
     duration const patience = std::chrono::milliseconds{what->patience};
@@ -173,8 +174,8 @@ PEERKIT_DECL bool serving::on_request(engine_context& node, byte_view body, orig
 }
 
 /// Takes the entries that a member sends along, and reports how much of what it asks about is here.
-PEERKIT_DECL void serving::answer_flush(engine_context& node, byte_view payload, served_request& made,
-                                        origin const& from, reply& answer) {
+PEERKIT_DECL void request_server::answer_flush(context node, byte_view payload, served_request& made,
+                                               origin const& from, reply& answer) {
     note_ready(node, from.sender);
     auto const asked = wire::flush_question::parse(payload);
     if (!asked) return served_.answered(made, wire::response_status::refused, {});
@@ -189,33 +190,33 @@ PEERKIT_DECL void serving::answer_flush(engine_context& node, byte_view payload,
         ++held.broadcasts;
     }
     std::uint64_t sum = 0;
-    node.entries().held().for_each_with_erased(node.sender_row(from), [&](wire::entry_view const& e, bool) {
+    node.entries().held().for_each_with_erased(node.sender_slot(from), [&](wire::entry_view const& e, bool) {
         if (e.version() >= asked->lowest_version) sum += e.signature_word();
     });
     held.same_sum = sum == asked->sum;
     served_.answered(made, wire::response_status::answered, held.encode(asked->session));
 }
 
-PEERKIT_DECL time_point serving::deadline_of(request_id which) const noexcept {
+PEERKIT_DECL time_point request_server::deadline_of(request_id which) const noexcept {
     served_request const* const found = served_.find(which);
     return found == nullptr ? never : found->until - served_requests::grace;
 }
 
-PEERKIT_DECL bool serving::on_own_request(engine_context& node, wire::request_view const& what) {
-    request_source* const by = served_.source(node.key(), node.session(), true);
+PEERKIT_DECL bool request_server::on_own_request(context node, wire::request_view const& what) {
+    request_source* const by = served_.source(node.self().key(), node.self().session(), true);
     if (by == nullptr) return false;
     // As if the request before had ended: this node does not ask itself twice.
     served_.arrived(*by, {what.id, {}});
     time_point const until = node.now() + std::chrono::milliseconds{what.patience} + served_requests::grace;
     served_request* const made = served_.add(*by, what.id, until, node.now());
     if (made == nullptr) return false;
-    deliver(node, *by, node.id(), what, *made);
+    deliver(node, *by, node.self().id(), what, *made);
     return true;
 }
 
-PEERKIT_DECL void serving::deliver(engine_context& node, request_source& by, node_id const& from,
-                                   wire::request_view const& what, served_request& made) {
-    ++node.counted().messages_delivered;
+PEERKIT_DECL void request_server::deliver(context node, request_source& by, node_id const& from,
+                                          wire::request_view const& what, served_request& made) {
+    ++node.counters().messages_delivered;
     made.confirms = (what.flags & wire::request_view::confirm_only) != 0;
     delivery told{made.confirms ? delivery_kind::message : delivery_kind::request, from,
                   bounded_text<limits::topic>::cut(what.topic), made.confirms ? request_id{} : made.handle};
@@ -227,9 +228,9 @@ PEERKIT_DECL void serving::deliver(engine_context& node, request_source& by, nod
     note_ready(node, by.key);
 }
 
-PEERKIT_DECL result<void> serving::finish(engine_context& node, request_id which, wire::response_status status,
-                                          byte_view payload) {
-    if (!node.running()) return fail(gossip_error::not_running, 0, "answer");
+PEERKIT_DECL result<void> request_server::finish(context node, request_id which, wire::response_status status,
+                                                 byte_view payload) {
+    if (!node.self().running()) return fail(gossip_error::not_running, 0, "answer");
     served_request* const found = served_.find(which);
     if (found == nullptr || found->until <= node.now()) return fail(gossip_error::no_such_request, 0, "request");
     request_source& by = *served_.source(found->from);
@@ -237,10 +238,10 @@ PEERKIT_DECL result<void> serving::finish(engine_context& node, request_id which
         status = wire::response_status::confirmed;
         payload = {};
     }
-    if (found->from == node.key()) {
+    if (found->from == node.self().key()) {
         std::uint64_t const id = found->id;
         served_.let_go(by, *found);
-        node.requests().on_outcome(node, node.key(), {id, status, payload});
+        node.request_client().on_outcome(node, node.self().key(), {id, status, payload});
         return {};
     }
     // Earlier releases know no other way to say it.
@@ -254,28 +255,28 @@ PEERKIT_DECL result<void> serving::finish(engine_context& node, request_id which
     return {};
 }
 
-PEERKIT_DECL result<void> serving::defer_confirmation(request_id which) {
+PEERKIT_DECL result<void> request_server::defer_confirmation(request_id which) {
     served_request* const found = served_.find(which);
     if (found == nullptr || !found->confirms) return fail(gossip_error::no_such_request, 0, "message");
     served_.withhold(*found);
     return {};
 }
 
-PEERKIT_DECL void serving::on_room(engine_context& node, short_id key) {
+PEERKIT_DECL void request_server::on_room(context node, short_id key) {
     request_source const* const to = served_.source(key);
     if (to != nullptr && !to->queued.empty()) note_ready(node, key);
 }
 
-PEERKIT_DECL void serving::note_ready(engine_context& node, short_id key) {
+PEERKIT_DECL void request_server::note_ready(context node, short_id key) {
     if (ready_.empty()) ready_since_ = node.now();
     if (ready_.empty() || ready_.back() != key) ready_.push_back(key);
 }
 
-PEERKIT_DECL void serving::tick(engine_context& node) {
+PEERKIT_DECL void request_server::tick(context node) {
     for (std::size_t i = 0; i < ready_.size(); ++i) {
         request_source* const to = served_.source(ready_[i]);
         if (to == nullptr) continue;
-        if (ready_[i] != node.key()) {
+        if (ready_[i] != node.self().key()) {
             send_ready(node, *to);
             continue;
         }
@@ -283,7 +284,7 @@ PEERKIT_DECL void serving::tick(engine_context& node) {
             served_request& e = served_.at(to->ready.front());
             std::uint64_t const id = e.id;
             served_.let_go(*to, e);
-            node.requests().on_outcome(node, node.key(), {id, wire::response_status::confirmed, {}});
+            node.request_client().on_outcome(node, node.self().key(), {id, wire::response_status::confirmed, {}});
         }
     }
     ready_.clear();
@@ -291,7 +292,7 @@ PEERKIT_DECL void serving::tick(engine_context& node) {
 }
 
 /// Queues the large answers that are ready, and makes those ready for which the connection has room.
-PEERKIT_DECL void serving::pace(engine_context& node, request_source& to) {
+PEERKIT_DECL void request_server::pace(context node, request_source& to) {
     auto const is_large = [&](std::uint16_t place) {
         return served_.at(place).answer.size() > limits::datagram_payload;
     };
@@ -316,7 +317,7 @@ PEERKIT_DECL void serving::pace(engine_context& node, request_source& to) {
 
     std::size_t const small_ones = to.ready.size();
     over->flow.choose(to.queued, to.ready, node.now(), [&](std::uint16_t place) {
-        return detail::stream_flow::item{served_.at(place).answer.size(), deadline(place)};
+        return stream_flow::item{served_.at(place).answer.size(), deadline(place)};
     });
     for (std::size_t i = small_ones; i < to.ready.size(); ++i) {
         served_request& chosen = served_.at(to.ready[i]);
@@ -327,7 +328,7 @@ PEERKIT_DECL void serving::pace(engine_context& node, request_source& to) {
 }
 
 /// Answers go where their sender waits for them: on its stream, or in datagrams. Those that stand together share them.
-PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) {
+PEERKIT_DECL void request_server::send_ready(context node, request_source& to) {
     slot const at = node.table().find(to.key);
     pace(node, to);
     for (std::size_t i = 0; i < to.ready.size() && at != no_slot;) {
@@ -340,10 +341,10 @@ PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) 
             }
         };
         if (stream_state* const s = over == stream_id{} ? nullptr : node.connections().find(over)) {
-            node.send_frame(*s, write);
+            node.transport().send_frame(node, *s, write);
             if (!s->lasting) node.connections().drop(node, over, std::nullopt, true);
         } else {
-            node.send(at, write, engine_context::response_room);
+            node.transport().send(node, at, write, transport::max_unproven_response);
         }
         if (i == before) ++i; // too large for an address that is not proven: its sender asks again
     }
@@ -360,8 +361,8 @@ PEERKIT_DECL void serving::send_ready(engine_context& node, request_source& to) 
 
 /// The stream that an answer takes; zero: a datagram. A small one does not wait behind large ones, of
 /// which a paced stream has only few.
-PEERKIT_DECL stream_id serving::way_of(engine_context& node, request_source const& to,
-                                       served_request const& of) noexcept {
+PEERKIT_DECL stream_id request_server::way_of(context node, request_source const& to,
+                                              served_request const& of) noexcept {
     bool const large = of.answer.size() > limits::datagram_payload;
     stream_state const* over = of.stream == stream_id{} ? nullptr : node.connections().find(of.stream);
     if (over == nullptr && large) over = node.connections().shared_with(to.key);
@@ -369,8 +370,8 @@ PEERKIT_DECL stream_id serving::way_of(engine_context& node, request_source cons
     return !large && over->lasting && !over->flow.paced() && to.unread > much_unread ? stream_id{} : over->id;
 }
 
-PEERKIT_DECL bool serving::write_answer(request_source& to, served_request& of, stream_id over,
-                                        wire::packet_writer& packet) {
+PEERKIT_DECL bool request_server::write_answer(request_source& to, served_request& of, stream_id over,
+                                               wire::packet_writer& packet) {
     wire::response_view made{of.id, of.waiting ? wire::response_status::confirmed : of.status, of.answer};
     if (over == stream_id{} && of.answer.size() > limits::datagram_payload)
         made = {of.id, wire::response_status::by_stream, {}};
@@ -384,7 +385,7 @@ PEERKIT_DECL bool serving::write_answer(request_source& to, served_request& of, 
     return true;
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -96,7 +96,7 @@ PEERKIT_DECL pending_request& request_table::add(request_route& by, node_id cons
     made.responses_before = by.responses;
     made.to = to;
     made.topic = bounded_text<limits::topic>::cut(topic);
-    by.places.set(by.next++, static_cast<number_window::value>(place + 1));
+    by.places.set(by.next++, static_cast<detail::number_window::value>(place + 1));
     ++by.under_way;
     if (payload.size() > limits::datagram_payload) ++by.large;
     return made;
@@ -146,7 +146,7 @@ PEERKIT_DECL void request_table::take_off_stream(request_route& by, pending_requ
 
 PEERKIT_DECL void request_table::renumber(request_route& by, pending_request& r) {
     by.places.set(std::exchange(r.number, by.next), 0);
-    by.places.set(by.next++, static_cast<number_window::value>(place_of(r) + 1));
+    by.places.set(by.next++, static_cast<detail::number_window::value>(place_of(r) + 1));
     advance(by);
 }
 
@@ -163,7 +163,7 @@ PEERKIT_DECL void request_table::advance(request_route& by) noexcept {
         pending_request const* const r = find(by, low);
         if (r != nullptr && !r->running) break;
     }
-    by.places.pass(low, [](number_window::value) { return true; });
+    by.places.pass(low, [](detail::number_window::value) { return true; });
 }
 
 PEERKIT_DECL std::size_t request_table::ended(request_route const& by,

@@ -16,7 +16,7 @@ PEERKIT_DECL request_source* served_requests::source(short_id from, std::uint64_
         found.key = from;
         release_all(found);
         found.session = session;
-        found.places = number_window{numbered ? 0 : number_window::unordered};
+        found.places = detail::number_window{numbered ? 0 : detail::number_window::unordered};
     }
     return found.numbered() == numbered ? &found : nullptr;
 }
@@ -77,7 +77,7 @@ PEERKIT_DECL served_request* served_requests::add(request_source& by, std::uint6
     made.handle = request_id{++last_ << 16U | place};
     made.waiting = true;
     made.until = until;
-    by.places.set(id, static_cast<number_window::value>(place + 2));
+    by.places.set(id, static_cast<detail::number_window::value>(place + 2));
     hold(by, made, true);
     first_until_ = std::min(first_until_, until);
     return &made;
@@ -130,7 +130,7 @@ PEERKIT_DECL void served_requests::trim(request_source& by) {
 
 PEERKIT_DECL void served_requests::arrived(request_source& by, wire::arrived_view const& told) {
     if (!by.numbered()) return;
-    by.places.pass(told.low, [&](number_window::value place) {
+    by.places.pass(told.low, [&](detail::number_window::value place) {
         if (place < 2) return false;
         served_request& e = entries_[place - 2U];
         if (e.waiting || e.told) return true; // its sender went on without the answer

@@ -8,10 +8,10 @@
 #include <algorithm>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL bool double_addresses::called(ip_endpoint const& where, node const& caller, node const& there,
-                                           time_point now) {
+PEERKIT_DECL bool address_conflicts::called(ip_endpoint const& where, node const& caller, node const& there,
+                                            time_point now) {
     if (find(where) == nullptr) {
         if (places_.size() == most) places_.erase(places_.begin());
         places_.push_back({where, {there}, 0, now});
@@ -19,7 +19,7 @@ PEERKIT_DECL bool double_addresses::called(ip_endpoint const& where, node const&
     return heard(where, caller, now);
 }
 
-PEERKIT_DECL bool double_addresses::heard(ip_endpoint const& where, node const& by, time_point now) noexcept {
+PEERKIT_DECL bool address_conflicts::heard(ip_endpoint const& where, node const& by, time_point now) noexcept {
     place* const at = find(where);
     if (at == nullptr) return false;
     auto const known = std::find_if(at->nodes.begin(), at->nodes.end(), [&](node const& n) { return n.id == by.id; });
@@ -36,20 +36,21 @@ PEERKIT_DECL bool double_addresses::heard(ip_endpoint const& where, node const& 
     return at->returns >= needed;
 }
 
-PEERKIT_DECL void double_addresses::expire(time_point now) noexcept {
+PEERKIT_DECL void address_conflicts::expire(time_point now) noexcept {
     places_.erase_if([&](place const& p) { return now - p.changed >= memory; });
 }
 
-PEERKIT_DECL std::array<double_addresses::node, 2> double_addresses::nodes_at(ip_endpoint const& where) const noexcept {
+PEERKIT_DECL std::array<address_conflicts::node, 2> address_conflicts::nodes_at(
+    ip_endpoint const& where) const noexcept {
     place const* const at = find(where);
     return at == nullptr ? std::array<node, 2>{} : std::array<node, 2>{at->nodes[0], at->nodes[1]};
 }
 
-PEERKIT_DECL double_addresses::place* double_addresses::find(ip_endpoint const& where) const noexcept {
+PEERKIT_DECL address_conflicts::place* address_conflicts::find(ip_endpoint const& where) const noexcept {
     return places_.find_if([&](place const& p) { return p.where == where; });
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -20,19 +20,19 @@ PEERKIT_DECL void engine_core::set_subnets(std::vector<ip_prefix> own) {
         auto const same = [&](ip_prefix const& subnet) { return subnet.address == where.address; };
         if (!where || !paths_.is_own(where.address) || std::any_of(own.begin(), own.end(), same)) continue;
         where.address = ip_address::parse(where.address.family() == ip_family::v4 ? "127.0.0.1" : "::1").value();
-        paths_.return_paths().heard(table_, at, where, paths_.addresses().rule());
+        paths_.on_other_source(table_, at, where);
     }
-    paths_.addresses().move(table_, std::move(own));
-    if (self_ != no_slot) paths_.addresses().prefer_first(table_[self_]);
+    paths_.set_subnets(table_, std::move(own));
+    if (self_ != no_slot) paths_.on_own_record(table_[self_]);
 }
 
-PEERKIT_DECL std::span<ip_prefix const> engine_core::subnets() const noexcept { return paths_.addresses().own(); }
+PEERKIT_DECL std::span<ip_prefix const> engine_core::subnets() const noexcept { return paths_.subnets(); }
 
 PEERKIT_DECL std::vector<ip_address> engine_core::used_addresses() const {
     std::vector<ip_address> used = own_addresses_.left_out();
     for (ip_family const family : {ip_family::v4, ip_family::v6})
         if (ip_endpoint const seen = observed(family)) used.push_back(seen.address);
-    for (ip_prefix const& subnet : paths_.addresses().own()) {
+    for (ip_prefix const& subnet : paths_.subnets()) {
         bool inhabited = false;
         table_.for_each([&](slot at, member const& row) {
             inhabited = inhabited || (at != self_ && row.state <= member_state::suspect &&
@@ -43,7 +43,7 @@ PEERKIT_DECL std::vector<ip_address> engine_core::used_addresses() const {
     return used;
 }
 
-PEERKIT_DECL void engine_core::reconsider_addresses() { paths_.addresses().ask_again(table_); }
+PEERKIT_DECL void engine_core::reconsider_addresses() { paths_.reconsider_addresses(table_); }
 
 /// A member is new at an address. Another member that was known at the same addresses is suspected at once: it has
 /// failed, or has moved and then refutes from its new address. The few members that the new one contacts check this,
@@ -58,7 +58,7 @@ PEERKIT_DECL void engine_core::displace(slot comer, origin const& from) {
             suspect(at, std::span{&key_, 1}, cause::address_taken, table_[by].key);
     };
     if (itself) displaced(places_.displaced_by(table_, comer), comer);
-    if (!itself && paths_.addresses().is_self(table_[comer].record().first_endpoint()) &&
+    if (!itself && paths_.is_self(table_[comer].record().first_endpoint()) &&
         membership::detail::covers(table_[self_].record(), table_[comer].record()) &&
         places_.displaced_by(table_, self_) == comer)
         displaced(comer, self_);
@@ -68,20 +68,21 @@ PEERKIT_DECL void engine_core::displace(slot comer, origin const& from) {
 PEERKIT_DECL void engine_core::note_caller(wire::record_view const& record, wire::envelope const& head,
                                            ip_endpoint const& from) {
     slot const other = places_.other_at(table_, from, head.sender);
-    if ((other == no_slot && !doubles_.watches(from)) || !record.index_of(from)) return;
+    if ((other == no_slot && !address_conflicts_.watches(from)) || !record.index_of(from)) return;
     using name = bounded_text<limits::name>;
-    double_addresses::node const caller{head.sender, name::cut(record.name()), {head.session, head.counter}};
-    double_addresses::node there{};
+    detail::address_conflicts::node const caller{head.sender, name::cut(record.name()), {head.session, head.counter}};
+    detail::address_conflicts::node there{};
     if (other != no_slot) there = {table_[other].key, name::cut(table_[other].record().name())};
-    if (doubles_.called(from, caller, there, now())) other_networks_.add(from, contact_error::double_address, now());
+    if (address_conflicts_.called(from, caller, there, now()))
+        other_networks_.add(from, contact_error::double_address, now());
     watches_places_ = true;
 }
 
 /// A packet of a member arrived while some address is watched.
 PEERKIT_DECL void engine_core::note_place(origin const& from) noexcept {
-    if (!doubles_.watches(from.source)) return;
+    if (!address_conflicts_.watches(from.source)) return;
     auto const name = bounded_text<limits::name>::cut(table_[from.row].record().name());
-    if (doubles_.heard(from.source, {from.sender, name}, now()))
+    if (address_conflicts_.heard(from.source, {from.sender, name}, now()))
         other_networks_.add(from.source, contact_error::double_address, now());
 }
 
@@ -90,8 +91,8 @@ PEERKIT_DECL void engine_core::note_shared(slot comer) noexcept {
     if (table_.with_several() == 0) return; // there is no other address to use
     places_.for_each_at_same(table_, comer, [&](slot at, ip_endpoint const& where) {
         if (at == self_) return; // the address book knows the addresses of this node
-        paths_.addresses().share(table_[at], where);
-        paths_.addresses().share(table_[comer], where);
+        paths_.on_shared_address(table_[at], where);
+        paths_.on_shared_address(table_[comer], where);
     });
 }
 
@@ -103,15 +104,15 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
         if (at != no_slot) updates_.on_unreachable(table_[at].key);
         return updates_.arm(*this);
     }
-    bool const has_other_path = at != no_slot && paths_.members().on_unreachable(*this, at);
-    probing_.on_unreachable(*this, at, where);
-    if (at != no_slot && !has_other_path) requests_.on_unreachable(*this, table_[at].key);
+    bool const has_other_path = at != no_slot && paths_.on_unreachable(*this, at);
+    prober_.on_unreachable(*this, at, where);
+    if (at != no_slot && !has_other_path) request_client_.on_unreachable(*this, table_[at].key);
 }
 
 PEERKIT_DECL membership::slot engine_core::reached_at(ip_endpoint const& where) const noexcept {
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
-        if (row.used && at != self_ && row.state <= member_state::suspect && paths_.way_to(*this, at) == where)
+        if (row.used && at != self_ && row.state <= member_state::suspect && paths_.current_path(*this, at) == where)
             return at;
     }
     return no_slot;
@@ -121,32 +122,20 @@ PEERKIT_DECL membership::slot engine_core::reached_at(ip_endpoint const& where) 
 /// not known yet is contacted (`displace`).
 PEERKIT_DECL void engine_core::answered_by_other(probe& p, origin const& from) {
     refuse(gossip_error::unexpected_ack);
-    if (sender_row(from) == no_slot && !is_relayed(from.source)) call(from.source, no_slot);
-    probing::dial(*this, p);
-}
-
-PEERKIT_DECL void engine_context::subject_answered(probe const& p, std::size_t address, bool over_stream,
-                                                   bool through_helper) {
-    slot const at = probing::subject(*this, p);
-    if (!over_stream && !through_helper && at != no_slot) paths_.answered_at(*this, at, p.address(address));
-    if (over_stream) {
-        ++counters_.probes_by_stream;
-        if (at != no_slot) note_blocked(at);
-    } else if (through_helper) {
-        ++counters_.probes_by_helper;
-        if (at != no_slot) paths_.members().on_helped(*this, at);
-    }
+    if (sender_slot(from) == no_slot && !detail::is_relayed(from.source))
+        transport_.send_hello(*this, from.source, no_slot);
+    detail::prober::dial(*this, p);
 }
 
 /// A member answers over TCP only: tells the host once a minute, and on which side nothing arrives.
-PEERKIT_DECL void engine_context::note_blocked(slot at) {
-    if (blocked_told_ != time_point{} && now() - blocked_told_ <= std::chrono::minutes{1}) return;
-    bool const nothing_comes = counters_.datagrams_accepted == 0 || lonely() || paths_.tcp_fallback().is_udp_blocked();
+PEERKIT_DECL void detail::engine_context::notify_udp_blocked(slot at) {
+    if (udp_blocked_reported_ != time_point{} && now() - udp_blocked_reported_ <= std::chrono::minutes{1}) return;
+    bool const nothing_comes = counters_.datagrams_accepted == 0 || is_isolated() || tcp_fallback_.is_udp_blocked();
     // Nothing has arrived since the probe began. The next ones show whether that is so for all members.
-    if (!nothing_comes && now() - last_received_ >= numbers().helpers_after) return;
-    blocked_told_ = now();
-    event e = event_about(at, event_kind::datagrams_blocked, cause::contacted, table_[at].key,
-                          view(at, table_[at]).endpoint());
+    if (!nothing_comes && now() - last_received_ >= tuning().helpers_after) return;
+    udp_blocked_reported_ = now();
+    event e = make_event(at, event_kind::datagrams_blocked, cause::contacted, table_[at].key,
+                         view(at, table_[at]).endpoint());
     e.what = error{nothing_comes ? contact_error::no_datagrams : contact_error::datagrams_blocked};
     notify(e);
 }

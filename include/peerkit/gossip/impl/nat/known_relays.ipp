@@ -11,7 +11,7 @@
 #include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
 PEERKIT_DECL bool known_relays::contains(short_id key) const noexcept {
     return relays_.find_if([&](relay const& one) { return one.key == key; }) != nullptr;
@@ -46,7 +46,7 @@ PEERKIT_DECL short_id known_relays::next_for(membership::member_table const& tab
     return found;
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -14,58 +14,57 @@
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace gossip {
+namespace gossip::detail {
 
-PEERKIT_DECL relaying::relaying(relay_limits const& chosen) noexcept : limits_{chosen} {}
+PEERKIT_DECL relay_server::relay_server(relay_limits const& chosen) noexcept : limits_{chosen} {}
 
-PEERKIT_DECL void relaying::set_willing(engine_context& node, bool willing) {
+PEERKIT_DECL void relay_server::set_willing(context node, bool willing) {
     willing_ = willing;
     if (!willing) end_each(node, [](leg const&) { return true; });
 }
 
-PEERKIT_DECL relaying::budgets& relaying::budgets_of(short_id key) {
+PEERKIT_DECL relay_server::budgets& relay_server::budgets_of(short_id key) {
     token_bucket const whole{limits_.bytes_per_second, limits_.bytes_per_second};
     return budgets_.try_emplace(key, budgets{{probe_bytes, probe_bytes}, whole, whole}).first->second;
 }
 
-PEERKIT_DECL void relaying::forget(engine_context& node, short_id key) {
+PEERKIT_DECL void relay_server::forget(context node, short_id key) {
     if (budgets_.empty() && legs_.empty()) return;
     budgets_.erase(key);
     end_each(node, [&](leg const& one) { return one.sender == key; });
 }
 
-PEERKIT_DECL void relaying::pass_on(engine_context& node, short_id sender, wire::detail::relayed_frame const& what,
-                                    byte_view packet) {
+PEERKIT_DECL void relay_server::pass_on(context node, short_id sender, wire::detail::relayed_frame const& what,
+                                        byte_view packet) {
     slot const to = node.table().find(what.receiver);
     if (!willing_ || to == no_slot || what.inner.sender != sender || what.receiver == sender)
         return node.refuse(gossip_error::not_relayed);
-    ip_endpoint const where = node.paths().members().direct_way(node, to);
+    ip_endpoint const where = node.paths().direct_path(node, to);
     // A member that leaves waits for confirmations.
-    if (!node.lives(to) && !node.paths().members().is_open(node, to, where))
-        return node.refuse(gossip_error::not_relayed);
-    auto const bytes = static_cast<std::uint32_t>(engine_context::around + packet.size());
+    if (!node.is_live(to) && !node.paths().is_open(node, to, where)) return node.refuse(gossip_error::not_relayed);
+    auto const bytes = static_cast<std::uint32_t>(transport::overhead + packet.size());
     budgets& left = budgets_of(sender);
     if (!(what.is_probe && left.probes.take(node.now(), bytes)) && !left.datagrams.take(node.now(), bytes))
         return node.refuse(gossip_error::relay_over_budget);
-    if (!node.paths().proven_at(node, to, where)) {
+    if (!node.paths().is_proven(node, to, where)) {
         node.refuse(gossip_error::address_unproven);
-        return node.ping_for_proof(to, where);
+        return node.transport().send_challenge(node, to, where);
     }
-    if (node.send_unchanged(where, to, packet)) node.counted().bytes_relayed += bytes;
+    if (node.transport().forward(node, where, to, packet)) node.counters().bytes_relayed += bytes;
 }
 
 // ---- Streams -------------------------------------------------------------------------------------------------------
 
-PEERKIT_DECL relaying::leg* relaying::find(stream_id id) noexcept {
+PEERKIT_DECL relay_server::leg* relay_server::find(stream_id id) noexcept {
     return legs_.find_if([&](leg const& one) { return one.id == id; });
 }
 
-PEERKIT_DECL void relaying::join(engine_context& node, stream_state const& s, short_id other) {
+PEERKIT_DECL void relay_server::join(context node, stream_state const& s, short_id other) {
     stream_id const id = s.id;
     short_id const sender = s.partner;
     bool const is_possible = willing_ && s.use == purpose::serve && !s.shared && !is_relayed(s.where) &&
-                             other != sender && node.lives(node.table().find(sender)) &&
-                             node.lives(node.table().find(other));
+                             other != sender && node.is_live(node.table().find(sender)) &&
+                             node.is_live(node.table().find(other));
     // The member has given up an earlier stream for the same purpose.
     end_each(node,
              [&](leg const& one) { return one.sender == sender && one.beyond == other && one.other == stream_id{}; });
@@ -79,7 +78,7 @@ PEERKIT_DECL void relaying::join(engine_context& node, stream_state const& s, sh
              .sender = sender,
              .beyond = other,
              .key_id = s.session.key_id(),
-             .deadline = node.now() + node.numbers().stream_timeout};
+             .deadline = node.now() + node.tunables().stream_timeout};
     node.connections().drop(node, id, std::nullopt, false);
     auto const waits_for_it = [&](leg const& one) {
         return one.sender == other && one.beyond == sender && one.other == stream_id{};
@@ -87,20 +86,20 @@ PEERKIT_DECL void relaying::join(engine_context& node, stream_state const& s, sh
     if (leg* const partner = legs_.find_if(waits_for_it)) {
         partner->other = id;
         made.other = partner->id;
-        ++node.counted().streams_relayed;
+        ++node.counters().streams_relayed;
     }
     legs_.push_back(std::move(made));
     node.paths().wake_at(node.now());
 }
 
-PEERKIT_DECL bool relaying::write(engine_context& node, leg const& from, byte_view frame) {
+PEERKIT_DECL bool relay_server::write(context node, leg const& from, byte_view frame) {
     if (!budgets_of(from.sender).streams.take(node.now(), static_cast<std::uint32_t>(frame.size()))) return false;
-    node.send_unchanged(from.other, frame);
-    node.counted().bytes_relayed += frame.size();
+    node.transport().forward(node, from.other, frame);
+    node.counters().bytes_relayed += frame.size();
     return true;
 }
 
-PEERKIT_DECL void relaying::on_frame(engine_context& node, stream_id id, byte_view frame) {
+PEERKIT_DECL void relay_server::on_frame(context node, stream_id id, byte_view frame) {
     leg* const from = find(id);
     if (from == nullptr) return;
     bool const is_joined = from->other != stream_id{};
@@ -109,7 +108,7 @@ PEERKIT_DECL void relaying::on_frame(engine_context& node, stream_id id, byte_vi
         node.refuse(gossip_error::stream_protocol);
         return end(node, id);
     }
-    if (is_joined) from->deadline = node.now() + 2 * node.numbers().stream_timeout;
+    if (is_joined) from->deadline = node.now() + 2 * node.tunables().stream_timeout;
     if (is_joined && from->waiting.empty() && write(node, *from, frame)) return;
     std::array<std::byte, wire::stream_prefix> length{};
     wire::write_stream_prefix(length, frame.size());
@@ -123,7 +122,7 @@ PEERKIT_DECL void relaying::on_frame(engine_context& node, stream_id id, byte_vi
     end(node, std::max_element(legs_.begin(), legs_.end(), is_shorter)->id);
 }
 
-PEERKIT_DECL bool relaying::release(engine_context& node, leg& from) {
+PEERKIT_DECL bool relay_server::release(context node, leg& from) {
     if (from.other == stream_id{} || from.waiting.empty()) return false;
     byte_view const rest = byte_view{from.waiting}.subspan(from.released);
     std::size_t const size = load_big<std::uint32_t>(rest.data());
@@ -135,9 +134,9 @@ PEERKIT_DECL bool relaying::release(engine_context& node, leg& from) {
     return true;
 }
 
-PEERKIT_DECL void relaying::on_closed(engine_context& node, stream_id id) { end(node, id, true); }
+PEERKIT_DECL void relay_server::on_closed(context node, stream_id id) { end(node, id, true); }
 
-PEERKIT_DECL void relaying::end(engine_context& node, stream_id id, bool is_closed) {
+PEERKIT_DECL void relay_server::end(context node, stream_id id, bool is_closed) {
     leg* const found = find(id);
     if (found == nullptr) return;
     stream_id const other = found->other;
@@ -147,7 +146,7 @@ PEERKIT_DECL void relaying::end(engine_context& node, stream_id id, bool is_clos
     end(node, other);
 }
 
-PEERKIT_DECL time_point relaying::tick(engine_context& node) {
+PEERKIT_DECL time_point relay_server::tick(context node) {
     // One frame of each stream in turn, so that the streams of a member share its budget.
     for (std::size_t idle = 0; waiting_ != 0 && idle < legs_.size();) {
         std::size_t const next = (turn_ + idle + 1) % legs_.size();
@@ -166,7 +165,7 @@ PEERKIT_DECL time_point relaying::tick(engine_context& node) {
     return next;
 }
 
-} // namespace gossip
+} // namespace gossip::detail
 PEERKIT_END_NAMESPACE
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::address_proofs.
+// Tests of gossip::detail::address_proofs.
 #include <peerkit/gossip/detail/connections/address_proofs.hpp>
 
 #include <doctest/doctest.h>
@@ -11,7 +11,7 @@ using namespace peerkit;
 using namespace std::chrono_literals;
 
 TEST_CASE("a nonce proves one address of one member, for a minute at least and two and a half at most") {
-    gossip::address_proofs const proofs{{1, 2}};
+    gossip::detail::address_proofs const proofs{{1, 2}};
     ip_endpoint const here{ip_address::v4(10, 0, 0, 1), 9000};
     time_point const asked{1000s};
     std::uint64_t const nonce = proofs.nonce(short_id{7}, here, asked);
@@ -22,5 +22,5 @@ TEST_CASE("a nonce proves one address of one member, for a minute at least and t
     CHECK_FALSE(proofs.proves(nonce, short_id{8}, here, asked));
     CHECK_FALSE(proofs.proves(nonce, short_id{7}, {here.address, 9001}, asked));
     CHECK_FALSE(proofs.proves(nonce, short_id{7}, {ip_address::v4(10, 0, 0, 2), 9000}, asked));
-    CHECK_FALSE(gossip::address_proofs{{1, 3}}.proves(nonce, short_id{7}, here, asked));
+    CHECK_FALSE(gossip::detail::address_proofs{{1, 3}}.proves(nonce, short_id{7}, here, asked));
 }

@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 
 using namespace peerkit;
-using gossip::pair_keys;
+using gossip::detail::pair_keys;
 
 namespace {
 
@@ -35,6 +35,6 @@ TEST_CASE("a row has the key it was given until that is forgotten") {
 
 TEST_CASE("wiping leaves zeros") {
     crypto::pair_key secret = key_of(9);
-    gossip::wipe(secret);
+    gossip::detail::wipe(secret);
     CHECK(secret == crypto::pair_key{});
 }

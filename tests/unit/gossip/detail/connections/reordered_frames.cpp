@@ -18,14 +18,14 @@ using namespace peerkit;
 using namespace tests;
 using namespace std::chrono_literals;
 using gossip::gossip_error;
-using gossip::late_frames;
+using gossip::detail::reordered_frames;
 
 namespace {
 
 constexpr short_id watched{7};
 
-late_frames watching_after(std::uint64_t counter) {
-    late_frames made;
+reordered_frames watching_after(std::uint64_t counter) {
+    reordered_frames made;
     made.watch(watched, {.session = 5, .highest = counter}, time_point{});
     return made;
 }
@@ -56,7 +56,7 @@ TEST_CASE("a frame is new once, if it is of the latest 4,096 and was sent after 
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         seeded_rng random{seed};
         std::uint64_t const first = random() % 10'000;
-        late_frames frames = watching_after(first);
+        reordered_frames frames = watching_after(first);
         std::set<std::uint64_t> noted{first};
         for (int i = 0; i < 3'000; ++i) {
             std::uint64_t const highest = *noted.rbegin(), reach = std::uint64_t{1} << random() % 14;
@@ -70,14 +70,14 @@ TEST_CASE("a frame is new once, if it is of the latest 4,096 and was sent after 
 }
 
 TEST_CASE("after a frame of a later run, no frame of the earlier run is new") {
-    late_frames frames = watching_after(100);
+    reordered_frames frames = watching_after(100);
     REQUIRE(frames.note(watched, 6, 10));
     CHECK_FALSE(frames.note(watched, 5, 200));
     CHECK(frames.note(watched, 6, 11));
 }
 
 TEST_CASE("each sender has a window of its own, and one that is not watched has none") {
-    late_frames frames = watching_after(0);
+    reordered_frames frames = watching_after(0);
     frames.watch(short_id{3}, {.session = 5}, time_point{});
     CHECK(frames.note(watched, 5, 1));
     CHECK(frames.note(short_id{3}, 5, 1));
@@ -85,7 +85,7 @@ TEST_CASE("each sender has a window of its own, and one that is not watched has 
 }
 
 TEST_CASE("a window ends 15 seconds after the latest watch") {
-    late_frames frames = watching_after(0);
+    reordered_frames frames = watching_after(0);
     frames.watch(watched, {}, time_point{10s});
     frames.expire(time_point{24s});
     CHECK_FALSE(frames.empty());

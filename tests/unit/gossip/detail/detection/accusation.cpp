@@ -13,14 +13,14 @@ using namespace std::chrono_literals;
 using gossip::accusation;
 using gossip::accusation_list;
 using gossip::finding;
-using gossip::jury;
+using gossip::detail::witness_set;
 
 namespace {
 
 short_id const subject{77};
 
 /// A jury of `size` members.
-jury jury_of(std::uint64_t size) {
+witness_set jury_of(std::uint64_t size) {
     membership::member_table table{100, 5};
     for (std::uint64_t i = 1; i <= size; ++i) {
         auto const bytes = tests::puppet{i}.record();
@@ -89,7 +89,7 @@ TEST_CASE("the second half of the jury is asked once, and only it") {
     CHECK(a.begun() == time_point{11s});
     CHECK_FALSE(a.repeated());
     auto const second = silent(a);
-    CHECK(second.size() == jury::most - accusation::bench);
+    CHECK(second.size() == witness_set::most - accusation::bench);
     for (short_id const one : second) CHECK(std::find(first.begin(), first.end(), one) == first.end());
     CHECK_FALSE(a.widen(time_point{12s}));
     accusation small = made(5);

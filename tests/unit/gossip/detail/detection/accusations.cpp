@@ -346,7 +346,7 @@ TEST_CASE("checks about strangers, about this node or beyond the cap are refused
     for (std::size_t i = 1; i < 80; ++i) {
         crowd.deliver(*crowd.members[0], [&](auto& packet) { packet.check(i, crowd.members[i]->key(), 1); });
     }
-    CHECK(crowd.refused(gossip_error::too_many_relays) == 79 - gossip::probe_list::most_per_asker);
+    CHECK(crowd.refused(gossip_error::too_many_relays) == 79 - gossip::detail::probe_list::most_per_asker);
 }
 
 TEST_CASE("answers nobody asked for change nothing") {
@@ -376,7 +376,7 @@ TEST_CASE("behind a silent member the next on the ring are tried at once") {
     for (puppet* p : s.members) s.silent.insert(p);
     s.pass(2900ms);
     CHECK(s->counters().inquiries >= 4);
-    CHECK(s->counters().inquiries <= 3 * gossip::probe_list::most_doubts);
+    CHECK(s->counters().inquiries <= 3 * gossip::detail::probe_list::most_doubts);
 }
 
 TEST_CASE(

@@ -1,14 +1,14 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::probe_list: limits, and which probe a nonce belongs to.
+// Tests of gossip::detail::probe_list: limits, and which probe a nonce belongs to.
 #include <peerkit/gossip/detail/detection/probe_list.hpp>
 
 #include <doctest/doctest.h>
 
 using namespace peerkit;
 using namespace std::chrono_literals;
-using gossip::probe_list;
-using gossip::probe_reason;
-using gossip::running_probe;
+using gossip::detail::probe_list;
+using gossip::detail::probe_reason;
+using gossip::detail::running_probe;
 
 namespace {
 
@@ -19,7 +19,7 @@ running_probe made(short_id asker, short_id subject, std::uint64_t nonce, time_p
     r.asker = asker;
     membership::address_book::endpoints where;
     where.where[where.size++] = {ip_address::v4(192, 0, 2, 1), 9000};
-    r.probe.begin(3, subject, nonce, where, gossip::hurried(gossip::full_plan(gossip::lan())), now);
+    r.probe.begin(3, subject, nonce, where, gossip::detail::hurried(gossip::full_plan(gossip::lan())), now);
     return r;
 }
 
@@ -27,7 +27,7 @@ running_probe made(short_id asker, short_id subject, std::uint64_t nonce, time_p
 
 TEST_CASE("a probe out of turn has three tries and two waves, and is over sooner than others") {
     for (auto const& t : {gossip::lan(), gossip::wan(), gossip::local()}) {
-        auto const p = gossip::hurried(gossip::full_plan(t));
+        auto const p = gossip::detail::hurried(gossip::full_plan(t));
         CHECK(p.tries == 3);
         CHECK(p.waves == 2);
         CHECK(p.helpers == 2);
@@ -36,7 +36,7 @@ TEST_CASE("a probe out of turn has three tries and two waves, and is over sooner
         CHECK(p.helpers_again < p.verdict_after);
         CHECK(p.verdict_after <= t.verdict_after);
     }
-    CHECK(gossip::hurried(gossip::full_plan(gossip::lan())).verdict_after == 780ms);
+    CHECK(gossip::detail::hurried(gossip::full_plan(gossip::lan())).verdict_after == 780ms);
 }
 
 TEST_CASE("a nonce leads to its probe, and to none when that is over") {

@@ -10,7 +10,7 @@
 #include "support/table_of_members.hpp"
 
 using namespace peerkit;
-using gossip::jury;
+using gossip::detail::witness_set;
 using membership::member_state;
 using world = tests::table_of_members;
 
@@ -19,36 +19,36 @@ TEST_CASE("every accuser draws the same jury, without itself and the subject") {
     short_id const subject = w.keys[9];
     std::set<short_id> all;
     for (std::size_t const accuser : {0U, 1U, 2U, 3U, 4U}) {
-        jury const j{w.table, w.keys[accuser], subject, 1'700'000'000'000'000};
-        REQUIRE(j.size() == jury::most);
+        witness_set const j{w.table, w.keys[accuser], subject, 1'700'000'000'000'000};
+        REQUIRE(j.size() == witness_set::most);
         for (std::size_t i = 0; i < j.size(); ++i) {
             CHECK(j[i] != subject);
             CHECK(j[i] != w.keys[accuser]);
             all.insert(j[i]);
         }
     }
-    CHECK(all.size() <= jury::most + 5);
+    CHECK(all.size() <= witness_set::most + 5);
 }
 
 TEST_CASE("a refutation does not draw another jury, another subject does; the dead do not sit") {
     world w{60};
-    jury const before{w.table, w.keys[0], w.keys[9], 0x600};
-    jury const after{w.table, w.keys[0], w.keys[9], 0x601};
-    jury const other{w.table, w.keys[0], w.keys[10], 0x600};
+    witness_set const before{w.table, w.keys[0], w.keys[9], 0x600};
+    witness_set const after{w.table, w.keys[0], w.keys[9], 0x601};
+    witness_set const other{w.table, w.keys[0], w.keys[10], 0x600};
     std::size_t same = 0;
-    for (std::size_t i = 0; i < jury::most; ++i) {
+    for (std::size_t i = 0; i < witness_set::most; ++i) {
         CHECK(before[i] == after[i]);
-        for (std::size_t k = 0; k < jury::most; ++k) same += before[i] == other[k] ? 1U : 0U;
+        for (std::size_t k = 0; k < witness_set::most; ++k) same += before[i] == other[k] ? 1U : 0U;
     }
     CHECK(same < 9);
     w.table.set_state(w.slot_of(before[0]), member_state::dead, time_point{});
-    jury const without{w.table, w.keys[0], w.keys[9], 0x600};
+    witness_set const without{w.table, w.keys[0], w.keys[9], 0x600};
     CHECK(without[0] == before[1]);
 }
 
 TEST_CASE("a small cluster has a small jury") {
     world const w{4};
-    CHECK(jury{w.table, w.keys[0], w.keys[1], 1}.size() == 2);
+    CHECK(witness_set{w.table, w.keys[0], w.keys[1], 1}.size() == 2);
     world const two{2};
-    CHECK(jury{two.table, two.keys[0], two.keys[1], 1}.size() == 0);
+    CHECK(witness_set{two.table, two.keys[0], two.keys[1], 1}.size() == 0);
 }

@@ -17,7 +17,7 @@ time_point const start{1h};
 } // namespace
 
 TEST_CASE("a suspected rival is asked once and forgotten without an answer") {
-    gossip::rival r;
+    gossip::detail::identity_conflict r;
     CHECK(r.next() == never);
     r.suspect(there, start);
     CHECK(r.next() == start);
@@ -33,7 +33,7 @@ TEST_CASE("a suspected rival is asked once and forgotten without an answer") {
 }
 
 TEST_CASE("only the answer to the last question proves a rival") {
-    gossip::rival r;
+    gossip::detail::identity_conflict r;
     CHECK_FALSE(r.answered(0, there));
     r.suspect(there, start);
     r.ask(5, start);
@@ -46,11 +46,11 @@ TEST_CASE("only the answer to the last question proves a rival") {
 }
 
 TEST_CASE("a proven rival is lost after four questions without an answer") {
-    gossip::rival r;
+    gossip::detail::identity_conflict r;
     r.suspect(there, start);
     r.ask(5, start);
     REQUIRE(r.answered(5, there));
-    for (unsigned i = 0; i < gossip::rival::patience; ++i) {
+    for (unsigned i = 0; i < gossip::detail::identity_conflict::patience; ++i) {
         CHECK_FALSE(r.lost());
         r.ask(6 + i, start);
     }

@@ -10,7 +10,7 @@
 
 using namespace peerkit;
 using namespace std::chrono_literals;
-using gossip::newcomers;
+using gossip::detail::newcomers;
 using enum newcomers::pace;
 
 namespace {

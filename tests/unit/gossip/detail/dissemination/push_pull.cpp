@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::exchanges: joining, what both sides send, and what the host is told.
+// Tests of gossip::detail::push_pull: joining, what both sides send, and what the host is told.
 #include <peerkit/gossip/detail/dissemination/push_pull.hpp>
 
 #include <doctest/doctest.h>

@@ -7,7 +7,7 @@
 #include <map>
 #include <random>
 
-using peerkit::gossip::number_window;
+using peerkit::gossip::detail::number_window;
 
 TEST_CASE("a number has the value that it was given until the window has passed it") {
     number_window all{1000};

@@ -35,7 +35,7 @@ struct some_relays : table_of_members {
         return all;
     }
 
-    gossip::known_relays known;
+    gossip::detail::known_relays known;
 };
 
 } // namespace

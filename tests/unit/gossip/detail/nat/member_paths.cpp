@@ -140,7 +140,7 @@ TEST_CASE("a direct path is used from its first answer on, until a router may ha
     CHECK(s.path(s.member).kind == path_kind::relayed);
     s.opens_direct_path();
     CHECK(s.path(s.member).where == outer_address(3));
-    s.sleep(gossip::member_paths::open_for);
+    s.sleep(gossip::detail::member_paths::open_for);
     s.tick();
     CHECK(s.path(s.member).kind == path_kind::relayed);
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::own_addresses: what others report is believed, told, announced, withdrawn or refused.
+// Tests of gossip::detail::own_addresses: what others report is believed, told, announced, withdrawn or refused.
 #include <peerkit/gossip/detail/nat/own_addresses.hpp>
 
 #include <doctest/doctest.h>

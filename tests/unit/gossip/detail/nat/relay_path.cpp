@@ -9,16 +9,16 @@
 using namespace peerkit;
 
 TEST_CASE("a way through a relay names that relay, and is no address that a member can announce") {
-    ip_endpoint const way = gossip::way_through(short_id{0xfedcba9876543210});
-    CHECK(gossip::is_relayed(way));
-    CHECK(gossip::relay_of(way) == short_id{0xfedcba9876543210});
+    ip_endpoint const way = gossip::detail::path_through(short_id{0xfedcba9876543210});
+    CHECK(gossip::detail::is_relayed(way));
+    CHECK(gossip::detail::relay_of(way) == short_id{0xfedcba9876543210});
     CHECK_FALSE(can_be_reached(way.address));
 }
 
 TEST_CASE("an ordinary address is no way through a relay") {
     for (char const* const text : {"10.0.0.1", "255.0.0.1", "2001:db8::1", "fe80::1"}) {
         ip_endpoint const where{ip_address::parse(text).value(), 1};
-        CHECK_FALSE(gossip::is_relayed(where));
-        CHECK(gossip::relay_of(where) == short_id{});
+        CHECK_FALSE(gossip::detail::is_relayed(where));
+        CHECK(gossip::detail::relay_of(where) == short_id{});
     }
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::probing: what the steps of a probe send.
+// Tests of gossip::detail::prober: what the steps of a probe send.
 #include <peerkit/gossip/detail/detection/prober.hpp>
 
 #include <doctest/doctest.h>
@@ -10,10 +10,10 @@
 
 using namespace peerkit;
 using namespace tests;
-using gossip::probe_reason;
 using gossip::probe_step;
-using gossip::probing;
-using gossip::running_probe;
+using gossip::detail::probe_reason;
+using gossip::detail::prober;
+using gossip::detail::running_probe;
 
 namespace {
 
@@ -22,7 +22,8 @@ struct probed : part_stage<> {
         subject = &add_member(1);
         use([&](auto& node) {
             auto const at = node.table().find(subject->key());
-            r.probe.begin(at, subject->key(), 99, node.paths().ways_to(node, at), node.plan_for(at), node.now());
+            r.probe.begin(at, subject->key(), 99, node.paths().candidate_paths(node, at),
+                          node.prober().plan_for(node, at), node.now());
         });
         forget();
     }
@@ -38,7 +39,7 @@ TEST_CASE("news travel with the first ping of an own probe only") {
         puppet& newcomer = s.add_member(2); // news
         s.forget();
         s.r.why = own ? probe_reason::turn : probe_reason::doubt;
-        s.use([&](auto& node) { probing::take_step(node, s.r, s.r.probe.due(node.now())); });
+        s.use([&](auto& node) { prober::take_step(node, s.r, s.r.probe.due(node.now())); });
         auto const sent = s.sent_to(*s.subject);
         REQUIRE(sent.size() == 1);
         CHECK(sent[0].find(message_type::ping) != nullptr);
@@ -50,7 +51,7 @@ TEST_CASE("helpers are asked for an indirect ping of the subject") {
     probed s;
     puppet& helper = s.add_member(2);
     s.forget();
-    s.use([&](auto& node) { probing::take_step(node, s.r, probe_step::ask); });
+    s.use([&](auto& node) { prober::take_step(node, s.r, probe_step::ask); });
     auto const sent = s.sent_to(helper);
     REQUIRE(sent.size() == 1);
     CHECK(sent[0].find(message_type::indirect_ping, s.subject->key()) != nullptr);
@@ -60,7 +61,7 @@ TEST_CASE("a round trip is measured by a datagram of the subject, not by a strea
     for (bool const over_stream : {true, false}) {
         probed s;
         s.polite = false;
-        s.use([&](auto& node) { node.probing().doubt(node, node.table().find(s.subject->key())); });
+        s.use([&](auto& node) { node.prober().doubt(node, node.table().find(s.subject->key())); });
         s.tick();
         std::uint64_t nonce = 0;
         for (auto const& datagram : s.sent_to(*s.subject)) {
@@ -71,7 +72,7 @@ TEST_CASE("a round trip is measured by a datagram of the subject, not by a strea
         s.use([&](auto& node) {
             gossip::detail::origin const from{.sender = s.subject->key(), .over_stream = over_stream};
             gossip::detail::reply answer;
-            CHECK(node.probing().on_ack(node, nonce, from, answer));
+            CHECK(node.prober().on_ack(node, nonce, from, answer));
         });
         CHECK(s->find(s.subject->id())->round_trip().has_value() != over_stream);
     }
