@@ -250,7 +250,7 @@ public:
     /// Calls `f(session, sequence, time_point sent)` for the broadcasts of this node that it still keeps.
     template <typename F>
     void for_each_own_broadcast(F&& f) const {
-        message_store const& kept = broadcasts_.kept();
+        message_store const& kept = broadcasts_.store();
         for (std::size_t i = 0; i < kept.size(); ++i) {
             if (kept[i].origin == key_) f(kept[i].session, kept[i].sequence, kept[i].since);
         }

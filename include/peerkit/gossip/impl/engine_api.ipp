@@ -32,28 +32,28 @@ PEERKIT_DECL result<void> engine_core::send_message(node_id const& to, std::stri
 PEERKIT_DECL result<request_id> engine_core::send_reliably(node_id const& to, std::string_view topic, byte_view payload,
                                                            duration timeout, time_point now, outbox& out) {
     enter(now, &out);
-    return send_request(detail::request_client::kind::confirmed, to, topic, payload, timeout);
+    return send_request(detail::request_client::kind::reliable_message, to, topic, payload, timeout);
 }
 
 PEERKIT_DECL result<request_id> engine_core::request(node_id const& to, std::string_view topic, byte_view payload,
                                                      duration timeout, time_point now, outbox& out) {
     enter(now, &out);
-    return send_request(detail::request_client::kind::answered, to, topic, payload, timeout);
+    return send_request(detail::request_client::kind::request, to, topic, payload, timeout);
 }
 
 PEERKIT_DECL result<request_id> engine_core::send_request(detail::request_client::kind what, node_id const& to,
                                                           std::string_view topic, byte_view payload, duration timeout) {
     check_keys();
-    auto const made = request_client_.begin(*this, what, to, topic, payload, timeout);
+    auto const made = request_client_.start(*this, what, to, topic, payload, timeout);
     if (!made || to != id_) return made;
     wire::request_view own;
     own.id = static_cast<std::uint64_t>(*made);
-    own.flags = what == detail::request_client::kind::confirmed ? wire::request_view::confirm_only : std::uint8_t{0};
+    own.flags = what == detail::request_client::kind::reliable_message ? wire::request_view::confirm_only : std::uint8_t{0};
     own.patience = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(timeout / std::chrono::milliseconds{1}, 1, limits::patience));
     own.topic = topic;
     own.payload = payload;
-    if (request_server_.on_own_request(*this, own)) return made;
+    if (request_server_.on_local_request(*this, own)) return made;
     request_client_.cancel(*this, *made);
     return fail(gossip_error::too_many_requests, 0, "requests");
 }

@@ -165,7 +165,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     }
     member_state const state = late ? member_state::dead : record.left() ? member_state::left : member_state::alive;
     slot const at = table_.insert(record, state, now());
-    broadcasts_.tallies().on_new_run(at);
+    broadcasts_.tallies().on_new_session(at);
     if (record.revoked()) find_successors();
     if (connections_.all().find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
         close_refused_streams();
@@ -201,10 +201,10 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     if (named || record.revoked()) find_successors();
     sources_known_.forget(at);
     if (!same_run) {
-        broadcasts_.tallies().on_new_run(at);
+        broadcasts_.tallies().on_new_session(at);
         transport_.keys().forget(at);
         table_[at].met = 0;
-        request_client_.on_gone(*this, table_[at].key); // the run that they were sent to is over
+        request_client_.on_member_gone(*this, table_[at].key); // the run that they were sent to is over
     }
     paths_.choose_address(table_[at]);
     paths_.on_record(*this, at, same_run);
@@ -302,7 +302,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     if (before == member_state::suspect) notify(event_kind::member_refuted, cause::refuted, at, from.sender);
     if (before >= member_state::dead) {
         row.reported = true;
-        broadcasts_.tallies().on_return(*this, at);
+        broadcasts_.tallies().on_recovery(*this, at);
         if (from.in_exchange && from.sender != row.key) push_pull_.on_newcomer();
         prober_.add(*this, at);
         forget_foreign(other_networks_, row.endpoint(), now());
@@ -420,7 +420,7 @@ PEERKIT_DECL void detail::engine_context::declare_dead(slot at, cause why, short
 PEERKIT_DECL void detail::engine_context::set_state(slot at, member_state state) noexcept {
     table_.set_state(at, state, now());
     if (table_[at].revoked()) find_successors();
-    if (state > member_state::suspect) request_client_.on_gone(*this, table_[at].key);
+    if (state > member_state::suspect) request_client_.on_member_gone(*this, table_[at].key);
     prober_.members_changed();
     if (traits_.detector.watch == watching::ring) {
         if (state == member_state::alive)

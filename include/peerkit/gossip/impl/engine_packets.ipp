@@ -175,9 +175,9 @@ PEERKIT_DECL void engine_core::follow_back(member& sender, std::uint64_t session
     crypto::replay_window const before{sender.window.session, std::min(sender.window.highest, counter_before)};
     if (!before.is_astray(session, counter)) return;
     if (before.session == session)
-        request_server_.begin_anew(sender.key);
+        request_server_.reset_client(sender.key);
     else
-        request_server_.begin_anew_if_after(sender.key, session);
+        request_server_.reset_client_if_after(sender.key, session);
     sender.window.restart(session, counter);
 }
 
@@ -384,7 +384,7 @@ PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endp
         prefetch(&suspicions_);
         updates_.expect();
         entries_.expect();
-        broadcasts_.expect();
+        broadcasts_.prefetch_deadlines();
         prefetch(&counters_);
         prober_.expect();
         accusations_.expect();

@@ -33,7 +33,7 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     session_ = first;
     entries_.begin(first);
     life_ = life::running;
-    broadcasts_.begin(now);
+    broadcasts_.on_start(now);
     last_received_ = now;
     prober_.begin(*this);
     digest_sync_.begin(*this);
@@ -66,7 +66,7 @@ void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
     last_received_ = saturating_add(last_received_, gap);
     suspicions_.postpone(gap);
     broadcasts_.postpone(gap);
-    request_server_.resume(now, now - awake);
+    request_server_.on_resume(now, now - awake);
     connections_.postpone(gap);
 }
 

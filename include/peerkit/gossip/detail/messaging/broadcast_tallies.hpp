@@ -23,16 +23,16 @@ namespace gossip::detail {
 class broadcast_tallies : component<transport> {
 public:
     /// Returns what names the present run of the member in a tally.
-    [[nodiscard]] PEERKIT_DECL static std::uint64_t run_of(member const& row) noexcept;
+    [[nodiscard]] PEERKIT_DECL static std::uint64_t session_tag(member const& row) noexcept;
 
     /// This node has made a broadcast.
     PEERKIT_DECL void on_sent(std::uint64_t session, std::uint64_t sequence) noexcept;
     /// A row has a new member, or a new run of its member. All later broadcasts are meant for that run.
-    void on_new_run(slot at) {
+    void on_new_session(slot at) {
         if (last_ != 0) receiver_at(at) = {.before = last_};
     }
     /// A member that was dead is alive again.
-    PEERKIT_DECL void on_return(const_context node, slot at);
+    PEERKIT_DECL void on_recovery(const_context node, slot at);
 
     /// Writes the tally for a member, if there is one and it fits. `to` may be `no_slot`.
     PEERKIT_DECL void write(const_context node, slot to, wire::packet_writer& packet) const noexcept;

@@ -52,12 +52,12 @@ class broadcasts
 public:
     /// The sequences of this node's broadcasts that are being sent differ by less than this. Members of release 0.1c
     /// and before do not accept a broadcast that is so far behind the newest.
-    static constexpr std::uint64_t most_apart = 256;
+    static constexpr std::uint64_t max_sequence_span = 256;
 
     PEERKIT_DECL broadcasts(tunables const& numbers, short_id self);
 
     /// The node starts: broadcasts sent before are not for it.
-    void begin(time_point now) noexcept { began_ = now; }
+    void on_start(time_point now) noexcept { began_ = now; }
 
     /// Signs a broadcast of this node, which goes out with the next tick. Gives its number, counted from 1.
     /// @par Errors those of `engine_core::broadcast`
@@ -76,7 +76,7 @@ public:
     /// The member that a stream could not connect to has connected itself: asks for them there.
     PEERKIT_DECL void on_connection(context node, stream_state& s);
     /// Another address of the same member is being dialled in place of `failed`.
-    PEERKIT_DECL void redialled(stream_id failed, stream_id next) noexcept;
+    PEERKIT_DECL void on_redial(stream_id failed, stream_id next) noexcept;
     /// The stream to a member has ended: what did not arrive can be fetched from others.
     PEERKIT_DECL void on_stream_ended(short_id partner, time_point now) noexcept;
 
@@ -87,7 +87,7 @@ public:
         return sent >= began_ && (windows_.fresh(sender, session, sequence) || windows_.stale(sender, session));
     }
     /// The broadcasts that are kept.
-    [[nodiscard]] message_store const& kept() const noexcept { return store_; }
+    [[nodiscard]] message_store const& store() const noexcept { return store_; }
     [[nodiscard]] broadcast_tallies& tallies() noexcept { return tallies_; }
 
     /// When `tick` is due.
@@ -109,7 +109,7 @@ public:
     /// The process did not run for so long.
     void postpone(duration by) noexcept { store_.postpone(by); }
     /// Loads ahead what most calls need.
-    void expect() const noexcept { prefetch(&next_send_, &next_offer_ + 1); }
+    void prefetch_deadlines() const noexcept { prefetch(&next_send_, &next_offer_ + 1); }
     /// 0, or the code of `message_windows` (61, 62) or `message_store` (63 to 65).
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 

@@ -39,14 +39,14 @@ public:
 
     /// How a request is sent and answered.
     enum class kind : std::uint8_t {
-        confirmed, ///< a message: the receiver confirms that its host has it
-        answered,  ///< a request: the receiver's host answers
+        reliable_message, ///< a message: the receiver confirms that its host has it
+        request, ///< a request: the receiver's host answers
     };
 
     // Of this node's host. Errors are those of the functions of `engine_core` with the same names.
     [[nodiscard]] PEERKIT_DECL result<void> send_message(context node, node_id const& to, std::string_view topic,
                                                          byte_view payload);
-    [[nodiscard]] PEERKIT_DECL result<request_id> begin(context node, kind what, node_id const& to,
+    [[nodiscard]] PEERKIT_DECL result<request_id> start(context node, kind what, node_id const& to,
                                                         std::string_view topic, byte_view payload, duration timeout);
     PEERKIT_DECL void cancel(context node, request_id which);
 
@@ -65,9 +65,9 @@ public:
     /// The same for a stream that carries nothing any more, and for answers that may be on it.
     PEERKIT_DECL void on_stream_stalled(context node, stream_state const& s);
     /// The connection with a member may have room for requests that wait.
-    PEERKIT_DECL void on_room(context node, short_id key);
+    PEERKIT_DECL void on_writable(context node, short_id key);
     /// The requests go over another stream instead.
-    PEERKIT_DECL void redialled(stream_id failed, stream_id next) noexcept;
+    PEERKIT_DECL void on_redial(stream_id failed, stream_id next) noexcept;
     /// Whether requests of this node wait for answers on the stream.
     [[nodiscard]] PEERKIT_DECL bool uses(stream_id stream) noexcept;
 
@@ -76,7 +76,7 @@ public:
     /// made.
     PEERKIT_DECL void on_unreachable(context node, short_id key);
     /// It is declared dead, has left, or was started again: requests to it fail at the next tick.
-    PEERKIT_DECL void on_gone(context node, short_id key);
+    PEERKIT_DECL void on_member_gone(context node, short_id key);
     /// It is not a member any more: requests to it fail.
     PEERKIT_DECL void forget(context node, short_id key, gossip_error why);
 

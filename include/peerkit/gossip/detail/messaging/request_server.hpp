@@ -42,7 +42,7 @@ public:
     [[nodiscard]] PEERKIT_DECL bool on_request(context node, byte_view body, origin const& from, stream_id stream,
                                                reply& answer);
     /// This node asks itself. False if there is no room for the request.
-    [[nodiscard]] PEERKIT_DECL bool on_own_request(context node, wire::request_view const& what);
+    [[nodiscard]] PEERKIT_DECL bool on_local_request(context node, wire::request_view const& what);
 
     /// The host answers, or refuses a request or a reliable message. @par Errors `not_running`, `no_such_request`
     [[nodiscard]] PEERKIT_DECL result<void> finish(context node, request_id which, wire::response_status status,
@@ -55,12 +55,12 @@ public:
     /// The request with this handle, while it waits for the host; otherwise null.
     [[nodiscard]] served_request const* find(request_id handle) const noexcept { return served_.find(handle); }
     /// This node did not run for so long. Requests have waited in its sockets meanwhile.
-    void resume(time_point now, duration slept) noexcept {
+    void on_resume(time_point now, duration slept) noexcept {
         backlog_until_ = now + backlog_time;
         slept_ = slept;
     }
     /// The connection with a member may have room for answers that wait.
-    PEERKIT_DECL void on_room(context node, short_id key);
+    PEERKIT_DECL void on_writable(context node, short_id key);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? served_.next_expiry() : ready_since_; }
@@ -74,11 +74,11 @@ public:
     /// A member is not known any more.
     void retire(short_id key, time_point now) { served_.retire(key, now); }
     /// A member continues from an earlier state, as a restored machine does: its numbers begin anew.
-    void begin_anew(short_id key) noexcept { served_.drop(key); }
+    void reset_client(short_id key) noexcept { served_.drop(key); }
     /// The same, if its requests so far came from a later run than `session`.
-    void begin_anew_if_after(short_id key, std::uint64_t session) noexcept {
+    void reset_client_if_after(short_id key, std::uint64_t session) noexcept {
         request_source const* const known = served_.source(key);
-        if (known != nullptr && known->session > session) begin_anew(key);
+        if (known != nullptr && known->session > session) reset_client(key);
     }
 
     /// 0, or the code of `served_requests` (66, 67).

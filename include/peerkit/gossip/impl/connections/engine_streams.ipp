@@ -146,8 +146,8 @@ PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) 
     next.beyond = refused.beyond;
     next.tried = refused.tried;
     next.nonce = refused.nonce;
-    if (refused.use == purpose::fetch) broadcasts_.redialled(refused.id, *made);
-    if (refused.use == purpose::request) request_client_.redialled(refused.id, *made);
+    if (refused.use == purpose::fetch) broadcasts_.on_redial(refused.id, *made);
+    if (refused.use == purpose::request) request_client_.on_redial(refused.id, *made);
     return true;
 }
 
@@ -166,7 +166,7 @@ PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
     slot const at = table_.find(failed.partner);
     bool const has_others = is_live(at) && (table_[at].several || table_[at].elsewhere);
     stream_id const next = has_others ? connections_.dial_member(*this, at, failed.use, failed.tried) : stream_id{};
-    if (failed.use == purpose::fetch) broadcasts_.redialled(failed.id, next);
+    if (failed.use == purpose::fetch) broadcasts_.on_redial(failed.id, next);
     if (failed.use != purpose::relay) return;
     if (next != stream_id{})
         connections_.find(next)->beyond = failed.beyond;
@@ -366,8 +366,8 @@ PEERKIT_DECL void engine_core::tick_streams() {
         stream_state& s = connections_.all()[i];
         if (s.flow.resume_at() <= now()) {
             s.flow.on_resumed();
-            request_client_.on_room(*this, s.partner);
-            request_server_.on_room(*this, s.partner);
+            request_client_.on_writable(*this, s.partner);
+            request_server_.on_writable(*this, s.partner);
         }
         if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
             if (!s.outdated) refuse(gossip_error::stream_timed_out);
@@ -404,8 +404,8 @@ PEERKIT_DECL void engine_core::share(stream_state& s) noexcept {
 PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_read) {
     s.flow.on_report(bytes_read, now());
     s.stalled = s.stalled && s.flow.overdue();
-    request_client_.on_room(*this, s.partner);
-    request_server_.on_room(*this, s.partner);
+    request_client_.on_writable(*this, s.partner);
+    request_server_.on_writable(*this, s.partner);
 }
 
 PEERKIT_DECL void engine_core::report_progress() {

@@ -13,7 +13,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL std::uint64_t broadcast_tallies::run_of(member const& row) noexcept {
+PEERKIT_DECL std::uint64_t broadcast_tallies::session_tag(member const& row) noexcept {
     byte_view const key = row.record().run_key();
     return key.size() < sizeof(std::uint64_t) ? 0 : load_big<std::uint64_t>(key.data());
 }
@@ -23,7 +23,7 @@ PEERKIT_DECL void broadcast_tallies::on_sent(std::uint64_t session, std::uint64_
     last_ = sequence;
 }
 
-PEERKIT_DECL void broadcast_tallies::on_return(const_context node, slot at) {
+PEERKIT_DECL void broadcast_tallies::on_recovery(const_context node, slot at) {
     if (last_ == 0 || receiver_at(at).before == last_) return;
     receiver_at(at).has_returned = true;
     next_ = std::min(next_, node.now() + node.tunables().offer_interval); // by then it has this node's record
@@ -32,7 +32,7 @@ PEERKIT_DECL void broadcast_tallies::on_return(const_context node, slot at) {
 PEERKIT_DECL void broadcast_tallies::write(const_context node, slot to, wire::packet_writer& packet) const noexcept {
     if (last_ == 0 || to == no_slot) return;
     std::uint64_t const before_run = to < receivers_.size() ? receivers_[to].before : 0;
-    wire::detail::tally{run_of(node.table()[to]), session_, std::max(before_session_, before_run), last_}.write(packet);
+    wire::detail::tally{session_tag(node.table()[to]), session_, std::max(before_session_, before_run), last_}.write(packet);
 }
 
 PEERKIT_DECL void broadcast_tallies::tick(context node) {

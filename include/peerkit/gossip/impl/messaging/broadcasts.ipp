@@ -58,7 +58,7 @@ PEERKIT_DECL result<std::uint64_t> broadcasts::send(context node, std::string_vi
 PEERKIT_DECL bool broadcasts::has_room(const_context node, std::size_t size, bool large) const noexcept {
     unsigned const limit = copies(node);
     std::uint64_t const next = sequence_ + 1;
-    return next - store_.lowest_spreading(node.now(), limit, next) < most_apart &&
+    return next - store_.lowest_spreading(node.now(), limit, next) < max_sequence_span &&
            store_.admits(node.self().key(), size, large, node.now(), limit);
 }
 
@@ -254,7 +254,7 @@ PEERKIT_DECL void broadcasts::on_tally(context node, byte_view body, origin cons
     auto const tally = wire::detail::tally::parse(body);
     if (!tally) return node.refuse_malformed();
     if (!from.proven() || node.sender_slot(from) == no_slot) return node.refuse(gossip_error::unknown_subject);
-    if (tally->run != broadcast_tallies::run_of(node.table()[node.self().own_slot()]))
+    if (tally->run != broadcast_tallies::session_tag(node.table()[node.self().own_slot()]))
         return node.refuse(gossip_error::stale);
     windows_.await(from.sender, tally->session, tally->before + 1, tally->last, node.now());
     arm_report(node);
@@ -478,7 +478,7 @@ PEERKIT_DECL void broadcasts::on_connection(context node, stream_state& s) {
     fetching_.erase(job);
 }
 
-PEERKIT_DECL void broadcasts::redialled(stream_id failed, stream_id next) noexcept {
+PEERKIT_DECL void broadcasts::on_redial(stream_id failed, stream_id next) noexcept {
     for (fetch_job& job : fetching_) {
         if (job.stream == failed) job.stream = next;
     }

@@ -63,7 +63,7 @@ PEERKIT_DECL result<void> request_client::send_message(context node, node_id con
     return {};
 }
 
-PEERKIT_DECL result<request_id> request_client::begin(context node, kind what, node_id const& to,
+PEERKIT_DECL result<request_id> request_client::start(context node, kind what, node_id const& to,
                                                       std::string_view topic, byte_view payload, duration timeout) {
     time_point const now = node.now();
     auto const at = receiver(node, to, topic, payload, limits::payload);
@@ -73,7 +73,7 @@ PEERKIT_DECL result<request_id> request_client::begin(context node, kind what, n
     pending_request& made = pending_.add(by, to, topic, payload);
     request_id const id = made.id;
     made.life = node.table()[*at].incarnation();
-    made.confirm_only = what == kind::confirmed;
+    made.confirm_only = what == kind::reliable_message;
     made.by_stream = payload.size() > limits::datagram_payload;
     made.deadline =
         now + std::clamp<duration>(timeout, std::chrono::milliseconds{1}, std::chrono::milliseconds{limits::patience});
@@ -206,7 +206,7 @@ PEERKIT_DECL void request_client::fail_all(context node) {
     pending_.for_each([&](pending_request& r) { give_up(node, r, gossip_error::not_running); });
 }
 
-PEERKIT_DECL void request_client::on_gone(context node, short_id key) {
+PEERKIT_DECL void request_client::on_member_gone(context node, short_id key) {
     pending_.for_each_to(key, [&](pending_request& r) {
         r.over = gossip_error::not_reachable;
         r.next = node.now();
@@ -220,7 +220,7 @@ PEERKIT_DECL void request_client::on_unreachable(context node, short_id key) {
     by->closed_until = node.now() + std::chrono::seconds{10};
     slot const at = node.table().find(key);
     bool const refuses_all = at == no_slot || by->failed_dials >= node.paths().dial_addresses(node, at).size;
-    if (refuses_all || !node.tunables().stream_fallback) return on_gone(node, key);
+    if (refuses_all || !node.tunables().stream_fallback) return on_member_gone(node, key);
     pending_.for_each_to(key, [&](pending_request& r) {
         if (r.unconfirmed || r.stream != stream_id{}) return;
         r.by_stream = true;
@@ -240,7 +240,7 @@ PEERKIT_DECL void request_client::note_ready(context node, short_id key) {
     if (ready_.empty() || ready_.back() != key) ready_.push_back(key);
 }
 
-PEERKIT_DECL void request_client::on_room(context node, short_id key) {
+PEERKIT_DECL void request_client::on_writable(context node, short_id key) {
     request_route const* const by = pending_.route(key);
     if (by != nullptr && !by->queued.empty()) note_ready(node, key);
 }
@@ -450,7 +450,7 @@ PEERKIT_DECL void request_client::on_stream_lost(context node, stream_state cons
     if (!opened && failed) {
         by->dial_again = node.now() + node.tunables().stream_timeout;
         if (by->failed_dials < 255) ++by->failed_dials;
-        if (closed && by->failed_dials >= node.paths().dial_addresses(node, to).size) return on_gone(node, s.partner);
+        if (closed && by->failed_dials >= node.paths().dial_addresses(node, to).size) return on_member_gone(node, s.partner);
         // If no program listens at the port any more, this is reported at once.
         node.transport().send(node, to, [&](wire::packet_writer& packet) {
             node.transport().write_challenge(node, to, node.paths().current_path(node, to), packet);
@@ -474,7 +474,7 @@ PEERKIT_DECL void request_client::on_stream_stalled(context node, stream_state c
     on_stream_lost(node, s, true);
 }
 
-PEERKIT_DECL void request_client::redialled(stream_id failed, stream_id next) noexcept {
+PEERKIT_DECL void request_client::on_redial(stream_id failed, stream_id next) noexcept {
     if (failed == stream_id{}) return;
     pending_.for_each([&](pending_request& r) {
         if (r.stream == failed) r.stream = next;

@@ -202,7 +202,7 @@ PEERKIT_DECL time_point request_server::deadline_of(request_id which) const noex
     return found == nullptr ? never : found->until - served_requests::grace;
 }
 
-PEERKIT_DECL bool request_server::on_own_request(context node, wire::request_view const& what) {
+PEERKIT_DECL bool request_server::on_local_request(context node, wire::request_view const& what) {
     request_source* const by = served_.source(node.self().key(), node.self().session(), true);
     if (by == nullptr) return false;
     // As if the request before had ended: this node does not ask itself twice.
@@ -262,7 +262,7 @@ PEERKIT_DECL result<void> request_server::defer_confirmation(request_id which) {
     return {};
 }
 
-PEERKIT_DECL void request_server::on_room(context node, short_id key) {
+PEERKIT_DECL void request_server::on_writable(context node, short_id key) {
     request_source const* const to = served_.source(key);
     if (to != nullptr && !to->queued.empty()) note_ready(node, key);
 }

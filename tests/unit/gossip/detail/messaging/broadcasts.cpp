@@ -166,7 +166,7 @@ TEST_CASE("nothing new is said that would make the others take something for hea
         said += say(1) ? 1U : 0U;
         s.advance(20ms);
     }
-    CHECK(said == gossip::detail::broadcasts::most_apart);
+    CHECK(said == gossip::detail::broadcasts::max_sequence_span);
     CHECK(s.fault == "");
 }
 
