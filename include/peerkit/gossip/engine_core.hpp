@@ -408,7 +408,7 @@ public:
     }
     /// Returns how many TCP connections this node may hold for other members; 0 if it is not a relay.
     [[nodiscard]] std::size_t most_relayed_streams() const noexcept {
-        return relay_server_.is_willing() ? options_.relay_limits.streams : 0U;
+        return relay_server_.is_enabled() ? options_.relay_limits.streams : 0U;
     }
     /// Returns the number of updates about members that are still being sent.
     [[nodiscard]] std::size_t queued() const noexcept { return updates_.size(); }
@@ -524,17 +524,18 @@ private:
     [[nodiscard]] PEERKIT_DECL bool claim_name(wire::record_view const& record, slot own);
 
     // impl/engine_locating.ipp
-    PEERKIT_DECL void displace(slot comer, origin const& from);
-    PEERKIT_DECL void note_shared(slot comer) noexcept;
-    PEERKIT_DECL void note_caller(wire::record_view const& record, wire::envelope const& head, ip_endpoint const& from);
-    PEERKIT_DECL void note_place(origin const& from) noexcept;
+    PEERKIT_DECL void suspect_displaced(slot comer, origin const& from);
+    PEERKIT_DECL void mark_shared_addresses(slot comer) noexcept;
+    PEERKIT_DECL void watch_for_address_conflict(wire::record_view const& record, wire::envelope const& head,
+                                                 ip_endpoint const& from);
+    PEERKIT_DECL void check_address_conflict(origin const& from) noexcept;
     /// The live member to which this node sends packets at that address; `no_slot` if there is none. Reads all members.
-    [[nodiscard]] PEERKIT_DECL slot reached_at(ip_endpoint const& where) const noexcept;
-    PEERKIT_DECL void answered_by_other(probe& p, origin const& from);
+    [[nodiscard]] PEERKIT_DECL slot find_by_path(ip_endpoint const& where) const noexcept;
+    PEERKIT_DECL void on_ack_from_other_node(probe& p, origin const& from);
 
     // impl/engine_relayed.ipp
     [[gnu::noinline]] PEERKIT_DECL void on_relayed(byte_span packet, origin const& from);
-    PEERKIT_DECL void pass_relay(stream_state& s);
+    PEERKIT_DECL void on_relay_handshake(stream_state& s);
     PEERKIT_DECL void on_tunnelled(stream_state& s, byte_view datagram);
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
     /// The record of another member is new.
@@ -592,7 +593,7 @@ private:
     contact_notes other_networks_;
     membership::forgotten forgotten_;
     detail::address_conflicts address_conflicts_;
-    bool watches_places_ = false; ///< `address_conflicts_` needs to see each packet's source
+    bool is_watching_addresses_ = false; ///< `address_conflicts_` needs to see each packet's source
     std::uint64_t removals_ = 0;
     time_point next_sweep_ = never;
     time_point next_contact_ = never; ///< of dead members

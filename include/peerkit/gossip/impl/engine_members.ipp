@@ -178,7 +178,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     ++news_;
     if (record.revoked()) updates_.add(*this, at);
     if (record.left()) return;
-    note_shared(at);
+    mark_shared_addresses(at);
     // The cluster that a newcomer joins has these records already.
     bool const is_news = joined_ || (from.sender == record.short_id() && !from.in_exchange);
     if (!from.introduced) updates_.add_newcomer(*this, at, is_news);
@@ -190,7 +190,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     if (from.in_exchange && from.sender != record.short_id()) push_pull_.on_newcomer();
     forget_foreign(other_networks_, table_[at].endpoint(), now());
     notify(event_kind::member_up, cause_of_update(from, record.short_id()), at, from.sender);
-    displace(at, from);
+    suspect_displaced(at, from);
 }
 
 PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record) {
@@ -285,7 +285,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     if (changed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
     suspicions_.stop(table_, at);
     bool const moved = replace(at, record);
-    if (row.several && row.proven == 0) note_shared(at);
+    if (row.several && row.proven == 0) mark_shared_addresses(at);
     note_name(at);
     ++news_;
     updates_.add(*this, at);
@@ -312,7 +312,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     }
     if (restarted && before <= member_state::suspect)
         notify(event_kind::member_restarted, cause_of_update(from, row.key), at, from.sender);
-    if (moved || before >= member_state::dead) displace(at, from);
+    if (moved || before >= member_state::dead) suspect_displaced(at, from);
 }
 
 PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin const& from, reply& answer) {

@@ -98,7 +98,7 @@ inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_p
     member& row = table_[sender];
     auto const source = sources_known_.find(sender, from, ping.incarnation);
     bool const is_usual = source && row.has_answered(*source) && row.state == member_state::alive &&
-                          !has_pending_updates() && updates_.next() == never && !watches_places_ && active();
+                          !has_pending_updates() && updates_.next() == never && !is_watching_addresses_ && active();
     // Without the hint g++ takes the rest for rare, and makes it small instead of fast.
     if (!is_usual || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
         return ping_outcome::unusual;
@@ -119,7 +119,7 @@ inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_p
 PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin const& source, std::size_t received) {
     contacts_.heard.note(source.row, now());
     transport_.on_datagram(received);
-    if (watches_places_) note_place(source);
+    if (is_watching_addresses_) check_address_conflict(source);
     if (paths_.uses_nat_traversal() || detail::is_relayed(source.source)) paths_.on_packet(*this, source);
     reply answer;
     answer.sender_was_alive = table_[source.row].state == member_state::alive;
@@ -229,7 +229,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case prove_to:
         answer.question = m.nonce;
         answer.question_of = m.subject;
-        own_relays_.on_missed(*this);
+        own_relays_.on_inbound_failure(*this);
         break;
     case proof_for: answer.proof = m.record; break;
     case announce: on_new_record(m.record, from, answer); break;
@@ -296,7 +296,7 @@ PEERKIT_DECL void engine_core::meet(std::uint64_t incarnation, origin const& fro
 PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from, reply& answer) {
     if (from.over_stream) {
         if (probe* const asked = prober_.find(m.nonce); asked != nullptr && from.sender != asked->subject_key())
-            return answered_by_other(*asked, from);
+            return on_ack_from_other_node(*asked, from);
     }
     answer.has_ack = true;
     if (prober_.on_ack(*this, m.nonce, from, answer)) return;

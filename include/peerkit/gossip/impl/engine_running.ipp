@@ -90,7 +90,7 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
         paths_.expire(now);
         reordered_frames_.expire(now);
         address_conflicts_.expire(now);
-        watches_places_ = !address_conflicts_.empty();
+        is_watching_addresses_ = !address_conflicts_.empty();
         digest_sync_.tick(*this);
     }
     if (broadcasts_.next() <= now) broadcasts_.tick(*this);
@@ -139,8 +139,8 @@ PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t in
         table_.replace(self_, *record);
     }
     paths_.on_own_record(table_[self_]);
-    if (places_.note(self_, table_[self_].record())) own_addresses_.moved();
-    relay_server_.set_willing(*this, table_[self_].record().has_capability(relay_capability));
+    if (places_.note(self_, table_[self_].record())) own_addresses_.on_addresses_changed();
+    relay_server_.set_enabled(*this, table_[self_].record().has_capability(relay_capability));
     note_name(self_);
     if (left) table_.set_state(self_, member_state::left, now());
     if (is_first)
@@ -158,7 +158,7 @@ PEERKIT_DECL result<void> engine_core::update(description changed, time_point no
     if (auto ok = check_addresses(changed); !ok) return ok;
     services_.number(options_.self.services, changed.services);
     changed.takes_compressed = options_.self.takes_compressed;
-    if (changed.addresses != options_.self.addresses) own_relays_.moved(*this);
+    if (changed.addresses != options_.self.addresses) own_relays_.on_addresses_changed(*this);
     std::swap(options_.self, changed);
     auto const minted = announce_self(incarnation_ + 1, false);
     if (!minted) std::swap(options_.self, changed);
@@ -203,7 +203,7 @@ PEERKIT_DECL void detail::engine_context::finish_leaving() {
            static_cast<std::uint32_t>(updates_.confirmed()));
     request_client_.fail_all(*this);
     while (!connections_.all().empty()) connections_.drop(*this, connections_.all().back().id, std::nullopt, true);
-    relay_server_.set_willing(*this, false);
+    relay_server_.set_enabled(*this, false);
     life_ = life::left;
 }
 

@@ -41,9 +41,9 @@ public:
 
     [[nodiscard]] bool empty() const noexcept { return places_.empty(); }
     /// `caller` calls from `where`, which `there` announces as well. True if both are there.
-    PEERKIT_DECL bool called(ip_endpoint const& where, node const& caller, node const& there, time_point now);
+    PEERKIT_DECL bool on_hello(ip_endpoint const& where, node const& caller, node const& there, time_point now);
     /// A packet of a member arrived from `where`. True if another one is there as well.
-    PEERKIT_DECL bool heard(ip_endpoint const& where, node const& by, time_point now) noexcept;
+    PEERKIT_DECL bool on_packet(ip_endpoint const& where, node const& by, time_point now) noexcept;
     [[nodiscard]] bool watches(ip_endpoint const& where) const noexcept { return find(where) != nullptr; }
     PEERKIT_DECL void expire(time_point now) noexcept;
     /// The two nodes whose packets arrived from there last.

@@ -23,7 +23,7 @@ class dial_backs : component<broadcasts, connection_table, known_relays, own_rel
 public:
     /// Requests or a fetch wait for a connection with a member. Unless the member is known to accept none, the caller's
     /// own dial gets one probe period first. Call it again while they wait.
-    PEERKIT_DECL void want(context node, slot at);
+    PEERKIT_DECL void request_connection(context node, slot at);
     /// A hidden member answers at an address of its own: a connection that goes through a relay may not have to.
     PEERKIT_DECL void on_direct_path(context node, slot at);
     /// A member asks this node in a datagram to connect to `target`: the member itself, or a relay.

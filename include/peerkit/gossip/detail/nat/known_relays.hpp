@@ -20,7 +20,7 @@ public:
     [[nodiscard]] PEERKIT_DECL bool contains(short_id key) const noexcept;
 
     /// The record of another member is new. Returns whether the member is a relay.
-    PEERKIT_DECL bool note(wire::record_view const& record);
+    PEERKIT_DECL bool on_record(wire::record_view const& record);
     PEERKIT_DECL void forget(short_id key) noexcept;
 
     /// The live relay that follows `after` in the order of `member`: the first one if `after` is zero, and zero behind

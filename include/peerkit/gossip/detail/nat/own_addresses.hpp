@@ -36,14 +36,14 @@ public:
     /// A member is not admitted any more: what it reported does not count.
     void forget(short_id by) noexcept { seen_.forget(by); }
     /// This node announces other addresses than before.
-    PEERKIT_DECL void moved() noexcept;
+    PEERKIT_DECL void on_addresses_changed() noexcept;
 
     /// Where several members see this node. None if they do not agree.
     [[nodiscard]] ip_endpoint observed(ip_family family) const noexcept { return seen_.believed(family); }
     /// Addresses of this host at which members see this node, and which it left out because it can announce no more.
-    [[nodiscard]] std::vector<ip_address> const& left_out() const noexcept { return left_out_; }
+    [[nodiscard]] std::vector<ip_address> const& omitted() const noexcept { return left_out_; }
     /// A member reported lately that it reaches this node at none of the addresses that it announces.
-    [[nodiscard]] PEERKIT_DECL bool unreached(time_point now) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_unreachable(time_point now) const noexcept;
     /// Signs the description of this node, with the address where others see it if that is wanted and there is room.
     [[nodiscard]] PEERKIT_DECL result<wire::record_view> sign(const_context node, std::uint64_t incarnation, bool left,
                                                               byte_span room) const;

@@ -33,25 +33,25 @@ public:
     /// What the record says; nothing if this node is not hidden.
     [[nodiscard]] std::optional<wire::detail::hidden_block> const& announced() const noexcept { return announced_; }
     /// Where a relay sees this node; empty without address translation.
-    [[nodiscard]] ip_endpoint const& seen_at() const noexcept { return seen_at_; }
+    [[nodiscard]] ip_endpoint const& observed_address() const noexcept { return seen_at_; }
 
     /// A member sees this node at an address that its machine does not have.
-    PEERKIT_DECL void on_translated(context node, ip_endpoint const& where, short_id by);
+    PEERKIT_DECL void on_nat_observed(context node, ip_endpoint const& where, short_id by);
     /// A member reaches this node at no address that it announces.
-    PEERKIT_DECL void on_unreached(context node);
+    PEERKIT_DECL void on_unreachable(context node);
     /// A member has asked a relay, a helper or this node itself for a way to this node.
-    PEERKIT_DECL void on_missed(context node);
+    PEERKIT_DECL void on_inbound_failure(context node);
     /// A member does not answer a probe. Perhaps this node is hidden, and has pinged only members that are hidden too.
     /// So it pings a relay, at most once in a period: the answer shows address translation.
-    PEERKIT_DECL void on_unanswered(context node);
+    PEERKIT_DECL void on_probe_timeout(context node);
     /// A relay is new.
     PEERKIT_DECL void on_new_relay(context node);
     /// A member has answered a ping that was sent to its address. Returns true if it is a relay of this node.
-    PEERKIT_DECL bool on_answer(context node, short_id from);
+    PEERKIT_DECL bool on_ack(context node, short_id from);
     /// A member has connected because this node asked for it.
     PEERKIT_DECL void on_dialled_back(context node, short_id from);
     /// This node has other addresses than before: the signs count only if they come again soon.
-    PEERKIT_DECL void moved(const_context node) noexcept;
+    PEERKIT_DECL void on_addresses_changed(const_context node) noexcept;
 
     /// Does what is due. Returns when to call it again.
     [[nodiscard]] PEERKIT_DECL time_point tick(context node);

@@ -31,16 +31,17 @@ public:
     PEERKIT_DECL explicit relay_server(relay_limits const& chosen) noexcept;
 
     /// Whether this node announces that it relays.
-    [[nodiscard]] bool is_willing() const noexcept { return willing_; }
+    [[nodiscard]] bool is_enabled() const noexcept { return willing_; }
     /// Streams that were joined end when the node is not willing any more.
-    PEERKIT_DECL void set_willing(context node, bool willing);
+    PEERKIT_DECL void set_enabled(context node, bool willing);
 
     /// Sends the packet of a member on to the receiver that it names.
-    PEERKIT_DECL void pass_on(context node, short_id sender, wire::detail::relayed_frame const& what, byte_view packet);
+    PEERKIT_DECL void forward_datagram(context node, short_id sender, wire::detail::relayed_frame const& what,
+                                       byte_view packet);
 
     /// The member of an accepted stream wants to be joined with another one. Takes the stream from the engine, or
     /// closes it.
-    PEERKIT_DECL void join(context node, stream_state const& s, short_id other);
+    PEERKIT_DECL void splice(context node, stream_state const& s, short_id other);
     /// Inputs of streams that the engine does not have.
     /// @{
     PEERKIT_DECL void on_frame(context node, stream_id id, byte_view frame);

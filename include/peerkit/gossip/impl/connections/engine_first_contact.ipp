@@ -136,7 +136,7 @@ PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const
     if (!admitted(record->id())) return refuse(gossip_error::not_admitted);
     bool const understood = shares_version(*record);
     if (!understood) refuse_version(*record, from);
-    note_caller(*record, head, from);
+    watch_for_address_conflict(*record, head, from);
     slot const before = table_.find(head.sender);
     bool const same_run = before != no_slot && equal(table_[before].record().run_key(), record->run_key());
     crypto::pair_key const* const known = same_run && understood ? transport_.pair_key(*this, before) : nullptr;

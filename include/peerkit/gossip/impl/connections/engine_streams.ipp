@@ -116,7 +116,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
     }
     short_id const meant = dialled_for(s);
     if (meant != short_id{} && meant != key) {
-        // The member may be at another of its addresses. A node that is not known yet is contacted (`displace`).
+        // The member may be at another of its addresses. A node that is not known yet is contacted (`suspect_displaced`).
         stream_state const failed = std::move(s);
         end(gossip_error::other_node_answers);
         if (at == no_slot && !detail::is_relayed(failed.where)) transport_.send_hello(*this, failed.where, no_slot);
@@ -213,7 +213,7 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
         used = request_client_.on_stream_opened(*this, s);
         used = dial_backs_.on_opened(*this, s) || used;
         break;
-    case purpose::relay: return pass_relay(s);
+    case purpose::relay: return on_relay_handshake(s);
     case purpose::tunnel: return tcp_fallback_.on_dialled(*this, s);
     case purpose::fetch: used = broadcasts_.on_stream_opened(*this, s); break;
     case purpose::probe:

@@ -65,7 +65,7 @@ PEERKIT_DECL void tcp_fallback::on_dialled(context node, stream_state& s) {
 
 PEERKIT_DECL bool tcp_fallback::accept(context node, stream_state& s) {
     bool const is_plain = s.use == purpose::serve && !s.shared && !s.exchanging && !is_relayed(s.where);
-    if (!is_plain || !node.relay_server().is_willing() || node.table().find(s.partner) == no_slot) return false;
+    if (!is_plain || !node.relay_server().is_enabled() || node.table().find(s.partner) == no_slot) return false;
     add(node, s, node.now());
     return true;
 }

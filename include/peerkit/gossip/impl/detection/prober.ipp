@@ -143,7 +143,8 @@ PEERKIT_DECL void prober::beat(context node) {
 /// Address translation lets in only packets from where this node has sent something lately. So the node asks something
 /// of the members that watch it on the ring, now and next.
 PEERKIT_DECL void prober::greet_watchers(context node) {
-    if (node.self().traits().detector.watch != watching::ring || !node.own_addresses().unreached(node.now())) return;
+    if (node.self().traits().detector.watch != watching::ring || !node.own_addresses().is_unreachable(node.now()))
+        return;
     for (std::uint32_t const ahead : {0U, 1U}) {
         slot const at = node.ring().predecessor(node.table(), node.self().key(), ahead);
         if (at != no_slot && can_doubt() && !doubts(node.table()[at].key)) doubt(node, at);
@@ -224,7 +225,7 @@ PEERKIT_DECL void prober::ask_helpers(context node, probe& p) {
         });
     }
     if (node.tunables().stream_fallback) dial(node, p);
-    node.own_relays().on_unanswered(node);
+    node.own_relays().on_probe_timeout(node);
     node.tcp_fallback().on_unanswered(node);
 }
 
@@ -236,7 +237,7 @@ PEERKIT_DECL void prober::dial(context node, probe& p) {
         wire::record_view const record = node.table()[at].record();
         announced_as const known = membership::announcement_of(record, way).as;
         return known == announced_as::address ||
-               (known == announced_as::nothing && node.relay_server().is_willing() && way.port != record.gossip_port());
+               (known == announced_as::nothing && node.relay_server().is_enabled() && way.port != record.gossip_port());
     };
     auto where = p.next_dial();
     while (where && (is_relayed(*where) || is_source_port(*where))) where = p.next_dial();

@@ -453,7 +453,7 @@ PEERKIT_DECL bool broadcasts::fetch_by_stream(context node, slot from, std::span
     std::copy_n(wanted.begin(), job.count, job.ranges.begin());
     fetching_.erase_if([&](fetch_job const& other) { return other.from == key; });
     fetching_.push_back(job);
-    node.dial_backs().want(node, from);
+    node.dial_backs().request_connection(node, from);
     return true;
 }
 

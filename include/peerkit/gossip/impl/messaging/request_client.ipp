@@ -388,7 +388,7 @@ PEERKIT_DECL void request_client::write_ended(request_route& by, wire::packet_wr
 /// Dials the member, unless that is under way. Each attempt takes the next of its addresses. The member may have to
 /// dial instead.
 PEERKIT_DECL stream_id request_client::dial(context node, request_route& by, slot to) {
-    if (!by.single) node.dial_backs().want(node, to);
+    if (!by.single) node.dial_backs().request_connection(node, to);
     for (stream_state const& s : node.connections().all()) {
         if (!by.single && s.use == purpose::request && s.partner == by.key && !s.session.proven() && s.works())
             return s.id;
@@ -450,7 +450,8 @@ PEERKIT_DECL void request_client::on_stream_lost(context node, stream_state cons
     if (!opened && failed) {
         by->dial_again = node.now() + node.tunables().stream_timeout;
         if (by->failed_dials < 255) ++by->failed_dials;
-        if (closed && by->failed_dials >= node.paths().dial_addresses(node, to).size) return on_member_gone(node, s.partner);
+        if (closed && by->failed_dials >= node.paths().dial_addresses(node, to).size)
+            return on_member_gone(node, s.partner);
         // If no program listens at the port any more, this is reported at once.
         node.transport().send(node, to, [&](wire::packet_writer& packet) {
             node.transport().write_challenge(node, to, node.paths().current_path(node, to), packet);

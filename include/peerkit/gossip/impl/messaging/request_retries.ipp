@@ -81,7 +81,7 @@ PEERKIT_DECL void request_client::repeat(context node, pending_request& r) {
     // The member may have to dial instead.
     slot const to = node.table().find(by.key);
     if (r.stream != stream_id{} && !by.single && to != no_slot && node.connections().shared_with(by.key) == nullptr)
-        node.dial_backs().want(node, to);
+        node.dial_backs().request_connection(node, to);
     r.repeated = true;
     r.tried(node.now());
 }

@@ -10,16 +10,16 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL bool address_conflicts::called(ip_endpoint const& where, node const& caller, node const& there,
-                                            time_point now) {
+PEERKIT_DECL bool address_conflicts::on_hello(ip_endpoint const& where, node const& caller, node const& there,
+                                              time_point now) {
     if (find(where) == nullptr) {
         if (places_.size() == most) places_.erase(places_.begin());
         places_.push_back({where, {there}, 0, now});
     }
-    return heard(where, caller, now);
+    return on_packet(where, caller, now);
 }
 
-PEERKIT_DECL bool address_conflicts::heard(ip_endpoint const& where, node const& by, time_point now) noexcept {
+PEERKIT_DECL bool address_conflicts::on_packet(ip_endpoint const& where, node const& by, time_point now) noexcept {
     place* const at = find(where);
     if (at == nullptr) return false;
     auto const known = std::find_if(at->nodes.begin(), at->nodes.end(), [&](node const& n) { return n.id == by.id; });

@@ -25,7 +25,7 @@ PEERKIT_DECL bool dial_backs::has(notes const& all, short_id key, time_point now
 
 // ---- Asking --------------------------------------------------------------------------------------------------------
 
-PEERKIT_DECL void dial_backs::want(context node, slot at) {
+PEERKIT_DECL void dial_backs::request_connection(context node, slot at) {
     time_point const now = node.now();
     short_id const key = node.table()[at].key;
     // Longer than a request waits for its next repetition.
@@ -102,7 +102,7 @@ PEERKIT_DECL void dial_backs::on_connect(context node, short_id target, origin c
     if (!node.is_live(at) || !node.self().active()) return node.refuse(gossip_error::not_reachable);
     if (target != from.sender && !node.relays().contains(target)) return node.refuse(gossip_error::not_relayed);
     // Members ask a relay to connect in order to test themselves.
-    if (!node.relay_server().is_willing()) node.own_relays().on_missed(node);
+    if (!node.relay_server().is_enabled()) node.own_relays().on_inbound_failure(node);
     if (has(connected_, from.sender, node.now())) return;
     if (!node.try_spend(from, dials_)) return node.refuse(gossip_error::too_many_streams);
     dial(node, at, target);

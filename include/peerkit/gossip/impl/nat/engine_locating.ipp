@@ -29,7 +29,7 @@ PEERKIT_DECL void engine_core::set_subnets(std::vector<ip_prefix> own) {
 PEERKIT_DECL std::span<ip_prefix const> engine_core::subnets() const noexcept { return paths_.subnets(); }
 
 PEERKIT_DECL std::vector<ip_address> engine_core::used_addresses() const {
-    std::vector<ip_address> used = own_addresses_.left_out();
+    std::vector<ip_address> used = own_addresses_.omitted();
     for (ip_family const family : {ip_family::v4, ip_family::v6})
         if (ip_endpoint const seen = observed(family)) used.push_back(seen.address);
     for (ip_prefix const& subnet : paths_.subnets()) {
@@ -48,7 +48,7 @@ PEERKIT_DECL void engine_core::reconsider_addresses() { paths_.reconsider_addres
 /// A member is new at an address. Another member that was known at the same addresses is suspected at once: it has
 /// failed, or has moved and then refutes from its new address. The few members that the new one contacts check this,
 /// and the others receive the suspicion. The same holds for a member that others report at the addresses of this node.
-PEERKIT_DECL void engine_core::displace(slot comer, origin const& from) {
+PEERKIT_DECL void engine_core::suspect_displaced(slot comer, origin const& from) {
     short_id const key = table_[comer].key;
     bool const itself = from.sender == key;
     auto const displaced = [&](slot at, slot by) {
@@ -65,29 +65,29 @@ PEERKIT_DECL void engine_core::displace(slot comer, origin const& from) {
 }
 
 /// A node calls. If another member is at its address, it may have been replaced, or two machines have that address.
-PEERKIT_DECL void engine_core::note_caller(wire::record_view const& record, wire::envelope const& head,
-                                           ip_endpoint const& from) {
+PEERKIT_DECL void engine_core::watch_for_address_conflict(wire::record_view const& record, wire::envelope const& head,
+                                                          ip_endpoint const& from) {
     slot const other = places_.other_at(table_, from, head.sender);
     if ((other == no_slot && !address_conflicts_.watches(from)) || !record.index_of(from)) return;
     using name = bounded_text<limits::name>;
     detail::address_conflicts::node const caller{head.sender, name::cut(record.name()), {head.session, head.counter}};
     detail::address_conflicts::node there{};
     if (other != no_slot) there = {table_[other].key, name::cut(table_[other].record().name())};
-    if (address_conflicts_.called(from, caller, there, now()))
+    if (address_conflicts_.on_hello(from, caller, there, now()))
         other_networks_.add(from, contact_error::double_address, now());
-    watches_places_ = true;
+    is_watching_addresses_ = true;
 }
 
 /// A packet of a member arrived while some address is watched.
-PEERKIT_DECL void engine_core::note_place(origin const& from) noexcept {
+PEERKIT_DECL void engine_core::check_address_conflict(origin const& from) noexcept {
     if (!address_conflicts_.watches(from.source)) return;
     auto const name = bounded_text<limits::name>::cut(table_[from.row].record().name());
-    if (address_conflicts_.heard(from.source, {from.sender, name}, now()))
+    if (address_conflicts_.on_packet(from.source, {from.sender, name}, now()))
         other_networks_.add(from.source, contact_error::double_address, now());
 }
 
 /// An endpoint that two members announce is used for neither, unless the member itself has answered there.
-PEERKIT_DECL void engine_core::note_shared(slot comer) noexcept {
+PEERKIT_DECL void engine_core::mark_shared_addresses(slot comer) noexcept {
     if (table_.with_several() == 0) return; // there is no other address to use
     places_.for_each_at_same(table_, comer, [&](slot at, ip_endpoint const& where) {
         if (at == self_) return; // the address book knows the addresses of this node
@@ -99,7 +99,7 @@ PEERKIT_DECL void engine_core::note_shared(slot comer) noexcept {
 PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
-    slot const at = reports_.take(now) ? reached_at(where) : no_slot;
+    slot const at = reports_.take(now) ? find_by_path(where) : no_slot;
     if (leaving()) {
         if (at != no_slot) updates_.on_unreachable(table_[at].key);
         return updates_.arm(*this);
@@ -109,7 +109,7 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
     if (at != no_slot && !has_other_path) request_client_.on_unreachable(*this, table_[at].key);
 }
 
-PEERKIT_DECL membership::slot engine_core::reached_at(ip_endpoint const& where) const noexcept {
+PEERKIT_DECL membership::slot engine_core::find_by_path(ip_endpoint const& where) const noexcept {
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
         if (row.used && at != self_ && row.state <= member_state::suspect && paths_.current_path(*this, at) == where)
@@ -119,8 +119,8 @@ PEERKIT_DECL membership::slot engine_core::reached_at(ip_endpoint const& where) 
 }
 
 /// Another node answers where the subject was dialled. The subject may be at another of its addresses. A node that is
-/// not known yet is contacted (`displace`).
-PEERKIT_DECL void engine_core::answered_by_other(probe& p, origin const& from) {
+/// not known yet is contacted (`suspect_displaced`).
+PEERKIT_DECL void engine_core::on_ack_from_other_node(probe& p, origin const& from) {
     refuse(gossip_error::unexpected_ack);
     if (sender_slot(from) == no_slot && !detail::is_relayed(from.source))
         transport_.send_hello(*this, from.source, no_slot);

@@ -24,7 +24,7 @@ void engine_core::on_relayed(byte_span packet, origin const& from) {
     paths_.on_packet(*this, from);
     auto const what = wire::detail::relayed_frame::parse(packet);
     if (!what || packet.size() > limits::packet) return refuse_malformed();
-    if (what->receiver != key_) return relay_server_.pass_on(*this, from.sender, *what, packet);
+    if (what->receiver != key_) return relay_server_.forward_datagram(*this, from.sender, *what, packet);
     if (!relays_.contains(from.sender)) return refuse(gossip_error::not_relayed);
     reordered_frames_.watch(from.sender, table_[from.row].window, now());
     short_id const sender = what->inner.sender;
@@ -46,7 +46,7 @@ void engine_core::on_relayed(byte_span packet, origin const& from) {
 
 /// A relay has proven itself: asks it for the member beyond. From here on the relay passes frames on, and the stream
 /// begins anew as one with that member. The member with the lower id counts as the one that dials.
-PEERKIT_DECL void engine_core::pass_relay(stream_state& s) {
+PEERKIT_DECL void engine_core::on_relay_handshake(stream_state& s) {
     transport_.send_frame(*this, s, [&](wire::packet_writer& packet) { packet.connect(s.beyond); });
     s = {.id = s.id,
          .use = key_ < s.beyond ? purpose::request : purpose::serve,
@@ -75,7 +75,7 @@ PEERKIT_DECL void engine_core::on_tunnelled(stream_state& s, byte_view datagram)
 /// Handles `connect` on a stream. True if the engine does not have the stream any more.
 PEERKIT_DECL bool engine_core::on_connect(stream_state& s, short_id target) {
     if (target != key_) {
-        relay_server_.join(*this, s, target);
+        relay_server_.splice(*this, s, target);
         return true;
     }
     if (!s.lasting || table_.find(s.partner) == no_slot) {

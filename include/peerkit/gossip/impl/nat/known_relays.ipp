@@ -17,7 +17,7 @@ PEERKIT_DECL bool known_relays::contains(short_id key) const noexcept {
     return relays_.find_if([&](relay const& one) { return one.key == key; }) != nullptr;
 }
 
-PEERKIT_DECL bool known_relays::note(wire::record_view const& record) {
+PEERKIT_DECL bool known_relays::on_record(wire::record_view const& record) {
     forget(record.short_id());
     if (!record.has_capability(relay_capability)) return false;
     relays_.push_back({record.short_id(), wire::detail::hidden_block::find(record.blocks()).has_value()});

@@ -179,7 +179,7 @@ PEERKIT_DECL void member_paths::on_use(context node, slot at) {
 PEERKIT_DECL void member_paths::on_packet(context node, origin const& from) {
     path* const p = find(from.row, node.now());
     if (is_relayed(from.source)) {
-        node.own_relays().on_missed(node);
+        node.own_relays().on_inbound_failure(node);
         // The sender has no direct path to this node, so there may be none in this direction either.
         if (p == nullptr) (void)follow(node, from.row);
         if (p != nullptr && p->silent_since) p->sure_until = {};
@@ -264,7 +264,7 @@ PEERKIT_DECL void member_paths::on_ping_me(context node, byte_view body, origin 
     ping_addresses(node, at, usable ? asked->seen_at : ip_endpoint{});
     if (asked->is_answer) return;
     node.transport().send(node, from.source, at, limits::packet, [&](wire::packet_writer& packet) {
-        wire::detail::ping_me{true, node.own_relays().seen_at()}.write(packet);
+        wire::detail::ping_me{true, node.own_relays().observed_address()}.write(packet);
     });
 }
 
@@ -310,9 +310,10 @@ PEERKIT_DECL void member_paths::search(context node, slot at, path& p) {
     p.search_at = never;
     p.search_again = node.now() + node.tunables().probe_period * (1 << p.searches);
     if (p.searches < most_doublings) ++p.searches;
-    node.transport().send(
-        node, node.paths().current_path(node, at), at, limits::packet,
-        [&](wire::packet_writer& packet) { wire::detail::ping_me{false, node.own_relays().seen_at()}.write(packet); });
+    node.transport().send(node, node.paths().current_path(node, at), at, limits::packet,
+                          [&](wire::packet_writer& packet) {
+                              wire::detail::ping_me{false, node.own_relays().observed_address()}.write(packet);
+                          });
 }
 
 PEERKIT_DECL void member_paths::ping_addresses(context node, slot at, ip_endpoint const& seen_at) {

@@ -26,7 +26,7 @@ PEERKIT_DECL void own_addresses::on_observed(context node, wire::message const& 
     if (!where || !observed_addresses::plausible(where.address, from.source.address))
         return node.refuse(gossip_error::implausible_address);
     if (node.paths().is_own(where.address)) return void(on_left_out(node, where, from));
-    if (!is_announced(node, where.address)) node.own_relays().on_translated(node, where, from.sender);
+    if (!is_announced(node, where.address)) node.own_relays().on_nat_observed(node, where, from.sender);
     if (seen_.note(where, from.sender, node.now())) adopt(node);
 }
 
@@ -61,7 +61,7 @@ PEERKIT_DECL void own_addresses::on_unreached(context node, ip_endpoint const& w
     if (node.table()[node.self().own_slot()].record().index_of(where)) return node.own_record().other_unreached();
     if (where.address.is_loopback()) return; // it is on this host, which has no other address now
     if (node.paths().is_own(where.address) && on_left_out(node, where, from)) return;
-    node.own_relays().on_unreached(node);
+    node.own_relays().on_unreachable(node);
     unreached_at_ = node.now();
     if (unreached_by_ == short_id{}) unreached_by_ = from.sender;
     if (unreached_told_ || (unreached_by_ == from.sender && node.table().reachable() > 2)) return;
@@ -112,12 +112,12 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, s
     return signed_record(node.self().config().self);
 }
 
-PEERKIT_DECL void own_addresses::moved() noexcept {
+PEERKIT_DECL void own_addresses::on_addresses_changed() noexcept {
     unreached_by_ = {};
     unreached_told_ = false;
 }
 
-PEERKIT_DECL bool own_addresses::unreached(time_point now) const noexcept {
+PEERKIT_DECL bool own_addresses::is_unreachable(time_point now) const noexcept {
     return unreached_at_ != time_point{} && now - unreached_at_ <= std::chrono::minutes{1};
 }
 

@@ -17,14 +17,14 @@ PEERKIT_DECL bool own_relays::is_hidden(const_context node) const noexcept {
     return refuses_connections_ || (node.now() < translated_until_ && matters);
 }
 
-PEERKIT_DECL void own_relays::on_translated(context node, ip_endpoint const& where, short_id by) {
+PEERKIT_DECL void own_relays::on_nat_observed(context node, ip_endpoint const& where, short_id by) {
     translated_until_ = node.now() + sign_lasts;
     if (!seen_at_ || node.relays().contains(by)) seen_at_ = where;
     if (node.tcp_fallback().is_udp_blocked()) seen_at_ = {}; // a TCP port is useless for hole punching
     wake_if_hidden(node);
 }
 
-PEERKIT_DECL void own_relays::on_unreached(context node) {
+PEERKIT_DECL void own_relays::on_unreachable(context node) {
     unreached_until_ = node.now() + sign_lasts;
     wake_if_hidden(node);
 }
@@ -39,13 +39,13 @@ PEERKIT_DECL void own_relays::on_new_relay(context node) {
         node.paths().wake_at(places_[0].next = node.now());
 }
 
-PEERKIT_DECL void own_relays::on_missed(context node) {
+PEERKIT_DECL void own_relays::on_inbound_failure(context node) {
     if (node.relays().empty() || announced_ || test_.relay != short_id{} || node.now() < test_.next) return;
     test_ = {next_relay(node)};
     if (test_.relay != short_id{}) node.paths().wake_at(node.now());
 }
 
-PEERKIT_DECL void own_relays::on_unanswered(context node) {
+PEERKIT_DECL void own_relays::on_probe_timeout(context node) {
     if (is_hidden(node) || node.now() < next_question_) return;
     short_id const relay = next_relay(node);
     if (relay == short_id{}) return;
@@ -54,7 +54,7 @@ PEERKIT_DECL void own_relays::on_unanswered(context node) {
     next_question_ = node.now() + node.tunables().probe_period;
 }
 
-PEERKIT_DECL bool own_relays::on_answer(context node, short_id from) {
+PEERKIT_DECL bool own_relays::on_ack(context node, short_id from) {
     if (from == test_.relay && test_.answers < test_questions) ++test_.answers;
     for (place& one : places_) {
         if (one.relay != from) continue;
@@ -73,7 +73,7 @@ PEERKIT_DECL void own_relays::on_dialled_back(context node, short_id from) {
     test_ = {.next = node.now() + sign_lasts};
 }
 
-PEERKIT_DECL void own_relays::moved(const_context node) noexcept {
+PEERKIT_DECL void own_relays::on_addresses_changed(const_context node) noexcept {
     translated_until_ = std::min(translated_until_, node.now() + 5 * node.tunables().probe_period);
     unreached_until_ = {};
     test_ = {};

@@ -89,7 +89,7 @@ PEERKIT_DECL void path_selector::on_probe_ack(context node, slot at, ip_endpoint
 }
 
 PEERKIT_DECL bool path_selector::is_seeking_relay(const_context node, slot at) noexcept {
-    return (!node.relays().empty() || node.relay_server().is_willing()) &&
+    return (!node.relays().empty() || node.relay_server().is_enabled()) &&
            node.now() - node.table()[at].since < 3 * node.tunables().probe_period;
 }
 
@@ -105,7 +105,7 @@ PEERKIT_DECL void path_selector::note_path(context node, slot at, ip_endpoint co
 PEERKIT_DECL void path_selector::on_challenge_ack(context node, slot at, ip_endpoint const& where) {
     addresses_.prove(node.table()[at], where);
     node.tcp_fallback().prefer_udp(node.table()[at].key);
-    if (!is_relayed(where) && node.own_relays().on_answer(node, node.table()[at].key) && !is_path_proven(node, at))
+    if (!is_relayed(where) && node.own_relays().on_ack(node, node.table()[at].key) && !is_path_proven(node, at))
         addresses_.answered(node.table()[at], where);
     member const& row = node.table()[at];
     bool const needs_no_address = members_.has_relay(node, at) || is_seeking_relay(node, at);
@@ -127,7 +127,7 @@ PEERKIT_DECL std::uint16_t path_selector::max_segment_size(const_context node, s
 }
 
 PEERKIT_DECL void path_selector::on_record(context node, slot at, bool same_session) {
-    if (node.relays().note(node.table()[at].record())) node.own_relays().on_new_relay(node);
+    if (node.relays().on_record(node.table()[at].record())) node.own_relays().on_new_relay(node);
     members_.on_record(node, at, same_session);
 }
 

@@ -18,7 +18,7 @@ namespace gossip::detail {
 
 PEERKIT_DECL relay_server::relay_server(relay_limits const& chosen) noexcept : limits_{chosen} {}
 
-PEERKIT_DECL void relay_server::set_willing(context node, bool willing) {
+PEERKIT_DECL void relay_server::set_enabled(context node, bool willing) {
     willing_ = willing;
     if (!willing) end_each(node, [](leg const&) { return true; });
 }
@@ -34,8 +34,8 @@ PEERKIT_DECL void relay_server::forget(context node, short_id key) {
     end_each(node, [&](leg const& one) { return one.sender == key; });
 }
 
-PEERKIT_DECL void relay_server::pass_on(context node, short_id sender, wire::detail::relayed_frame const& what,
-                                        byte_view packet) {
+PEERKIT_DECL void relay_server::forward_datagram(context node, short_id sender, wire::detail::relayed_frame const& what,
+                                                 byte_view packet) {
     slot const to = node.table().find(what.receiver);
     if (!willing_ || to == no_slot || what.inner.sender != sender || what.receiver == sender)
         return node.refuse(gossip_error::not_relayed);
@@ -59,7 +59,7 @@ PEERKIT_DECL relay_server::leg* relay_server::find(stream_id id) noexcept {
     return legs_.find_if([&](leg const& one) { return one.id == id; });
 }
 
-PEERKIT_DECL void relay_server::join(context node, stream_state const& s, short_id other) {
+PEERKIT_DECL void relay_server::splice(context node, stream_state const& s, short_id other) {
     stream_id const id = s.id;
     short_id const sender = s.partner;
     bool const is_possible = willing_ && s.use == purpose::serve && !s.shared && !is_relayed(s.where) &&

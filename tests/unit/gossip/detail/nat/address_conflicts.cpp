@@ -25,13 +25,13 @@ address_conflicts::node node(std::uint64_t id, std::string_view name = {}, std::
 TEST_CASE("two nodes that are heard from one address in turn are both there") {
     address_conflicts all;
     time_point now{1h};
-    CHECK_FALSE(all.heard(place, node(1), now));
+    CHECK_FALSE(all.on_packet(place, node(1), now));
     CHECK(all.empty()); // nobody has called from there while another member was there
-    CHECK_FALSE(all.called(place, node(2, "two", 1), node(1, "one"), now));
-    CHECK_FALSE(all.heard(place, node(1, "one"), now += 2s));
-    CHECK_FALSE(all.called(place, node(2, "two", 2), node(1, "one"), now += 2s));
-    CHECK_FALSE(all.heard({place.address, 9001}, node(1, "one"), now += 2s));
-    CHECK(all.heard(place, node(1, "one"), now));
+    CHECK_FALSE(all.on_hello(place, node(2, "two", 1), node(1, "one"), now));
+    CHECK_FALSE(all.on_packet(place, node(1, "one"), now += 2s));
+    CHECK_FALSE(all.on_hello(place, node(2, "two", 2), node(1, "one"), now += 2s));
+    CHECK_FALSE(all.on_packet({place.address, 9001}, node(1, "one"), now += 2s));
+    CHECK(all.on_packet(place, node(1, "one"), now));
     CHECK(all.nodes_at(place)[0].name.view() == "one");
     CHECK(all.nodes_at(place)[1].name.view() == "two");
     all.expire(now + address_conflicts::memory);
@@ -44,23 +44,23 @@ TEST_CASE("a node that is not heard again after another one was replaced, howeve
     time_point now{1h};
     for (std::uint64_t i = 2; i < 40; ++i) {
         for (int times = 0; times < 5; ++times)
-            CHECK_FALSE(all.called(place, node(i, "new", 1U + static_cast<unsigned>(times)), node(i - 1), now += 2s));
+            CHECK_FALSE(all.on_hello(place, node(i, "new", 1U + static_cast<unsigned>(times)), node(i - 1), now += 2s));
     }
     // It moved there and back, as an address that a cluster of two machines shares.
-    CHECK_FALSE(all.heard(place, node(38), now += 2s));
-    CHECK_FALSE(all.heard(place, node(39), now += 2s));
+    CHECK_FALSE(all.on_packet(place, node(38), now += 2s));
+    CHECK_FALSE(all.on_packet(place, node(39), now += 2s));
 }
 
 TEST_CASE("neither packets that overtake one another nor recordings make a second machine") {
     address_conflicts all;
     time_point now{1h};
-    CHECK_FALSE(all.called(place, node(2, "two", 7), node(1), now));
+    CHECK_FALSE(all.on_hello(place, node(2, "two", 7), node(1), now));
     for (int i = 0; i < 9; ++i) {
-        CHECK_FALSE(all.heard(place, node(1), now += 50ms));
-        CHECK_FALSE(all.heard(place, node(2), now += 50ms));
+        CHECK_FALSE(all.on_packet(place, node(1), now += 50ms));
+        CHECK_FALSE(all.on_packet(place, node(2), now += 50ms));
     }
     for (int i = 0; i < 9; ++i) {
-        CHECK_FALSE(all.heard(place, node(1), now += 2s));
-        CHECK_FALSE(all.called(place, node(2, "two", 7), node(1), now += 2s));
+        CHECK_FALSE(all.on_packet(place, node(1), now += 2s));
+        CHECK_FALSE(all.on_hello(place, node(2, "two", 7), node(1), now += 2s));
     }
 }

@@ -26,7 +26,7 @@ struct some_relays : table_of_members {
         puppet relay{seed};
         relay.self.capabilities = {std::string{gossip::relay_capability}};
         if (hidden) hide(relay);
-        REQUIRE(known.note(wire::record_view::trusted(relay.record())));
+        REQUIRE(known.on_record(wire::record_view::trusted(relay.record())));
     }
     [[nodiscard]] std::vector<short_id> order_of(short_id member) const {
         std::vector<short_id> all;
@@ -58,6 +58,6 @@ TEST_CASE("a hidden relay counts only while there is no other") {
     some_relays s{1};
     s.note(2, true);
     CHECK(s.order_of(s.keys[7]) == std::vector{s.keys[0]});
-    CHECK_FALSE(s.known.note(wire::record_view::trusted(puppet{1}.record())));
+    CHECK_FALSE(s.known.on_record(wire::record_view::trusted(puppet{1}.record())));
     CHECK(s.order_of(s.keys[7]) == std::vector{s.keys[1]});
 }
