@@ -81,7 +81,7 @@ PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now
     if (at == no_slot) return fail(gossip_error::unknown_subject, 0, "measure");
     if (table_[at].state > member_state::suspect) return fail(gossip_error::not_reachable, 0, "measure");
     enter(now, &out);
-    if (!prober_.measure(*this, at)) return fail(gossip_error::too_many_requests, 0, "measure");
+    if (!prober_.measure_rtt(*this, at)) return fail(gossip_error::too_many_requests, 0, "measure");
     return {};
 }
 

@@ -48,7 +48,8 @@ PEERKIT_DECL result<request_id> engine_core::send_request(detail::request_client
     if (!made || to != id_) return made;
     wire::request_view own;
     own.id = static_cast<std::uint64_t>(*made);
-    own.flags = what == detail::request_client::kind::reliable_message ? wire::request_view::confirm_only : std::uint8_t{0};
+    own.flags =
+        what == detail::request_client::kind::reliable_message ? wire::request_view::confirm_only : std::uint8_t{0};
     own.patience = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(timeout / std::chrono::milliseconds{1}, 1, limits::patience));
     own.topic = topic;
@@ -191,7 +192,7 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
         made.left_to_refute = std::max(running.deadline - now, duration::zero());
         made.confirmations = static_cast<std::uint8_t>(running.bounds.confirmations);
     }
-    made.probed_now = prober_.probes(row.key);
+    made.probed_now = prober_.is_periodic_target(row.key);
     member_view const seen = view(at, row);
     made.round_trip = seen.round_trip();
     if (auto const heard = seen.last_heard(now)) made.last_heard = now - *heard;

@@ -182,7 +182,7 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     // The cluster that a newcomer joins has these records already.
     bool const is_news = joined_ || (from.sender == record.short_id() && !from.in_exchange);
     if (!from.introduced) updates_.add_newcomer(*this, at, is_news);
-    prober_.add(*this, at);
+    prober_.add_member(*this, at);
     evidence_ = {};
     prober_.members_changed();
     if (traits_.detector.watch == watching::ring) ring_.came(at, table_[at].key, key_);
@@ -304,7 +304,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
         row.reported = true;
         broadcasts_.tallies().on_recovery(*this, at);
         if (from.in_exchange && from.sender != row.key) push_pull_.on_newcomer();
-        prober_.add(*this, at);
+        prober_.add_member(*this, at);
         forget_foreign(other_networks_, row.endpoint(), now());
         notify(event_kind::member_up, cause_of_update(from, row.key), at, from.sender);
     } else if (changed) {
@@ -363,11 +363,13 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
             return detail::was_cut_off(table_, journal_, accuser, now());
         };
         if (row.state == member_state::alive && std::ranges::all_of(accusers, was_cut_off)) {
-            if (prober_.probes(row.key) || accusations_.concerns(*this, row.key) || !prober_.can_doubt()) return;
+            if (prober_.is_periodic_target(row.key) || accusations_.is_investigating(*this, row.key) ||
+                !prober_.can_start_extra_probe())
+                return;
             transport_.send(*this, at, [&](wire::packet_writer& packet) {
                 (void)packet.accuse(wire::message_type::suspect, row.key, row.incarnation(), accusers);
             });
-            return prober_.doubt(*this, at);
+            return prober_.start_extra_probe(*this, at);
         }
         // The last pings give the member its chance to refute, wherever the news comes from.
         suspect(at, accusers, cause::accused);

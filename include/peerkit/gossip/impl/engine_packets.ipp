@@ -159,9 +159,9 @@ PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_when_asked(wire::
     auto messages = packet.messages();
     for (wire::message m; messages.next(m);) {
         if (m.type != wire::message_type::ack || m.nonce == 0) continue;
-        if (detail::running_probe const* const asked = prober_.awaiting(sender.key, m.nonce))
+        if (detail::running_probe const* const asked = prober_.find_awaiting(sender.key, m.nonce))
             return asked->counter_before;
-        if (accusations_.answers_look(*this, m, sender)) return accusations_.counter_before_look(sender);
+        if (accusations_.acks_final_probe(*this, m, sender)) return accusations_.counter_before_final_probe(sender);
         if (sender.window.session > session && transport_.acks_challenge(m.nonce, sender.key, from, now()))
             return sender.window.highest;
     }
@@ -262,7 +262,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         break;
     case check: prober_.on_check(*this, m, from, answer); break;
     case heard:
-    case unheard: accusations_.on_verdict(*this, m, from, answer); break;
+    case unheard: accusations_.on_witness_report(*this, m, from, answer); break;
     case wire::message_type::digest:
     case wire::message_type::listing:
     case wire::message_type::sums:
@@ -304,7 +304,7 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
     slot const at = sender_slot(from);
     bool const is_call = transport_.acks_hello(m.nonce, from.source, now());
     // A suspected member answers the last pings. The same packet refutes the accusation.
-    if (!is_call && at != no_slot && accusations_.answers_look(*this, m, table_[at])) {
+    if (!is_call && at != no_slot && accusations_.acks_final_probe(*this, m, table_[at])) {
         answer.answered = true;
         return suspicions_.answered(table_, at, now());
     }

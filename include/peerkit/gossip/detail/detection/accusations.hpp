@@ -45,18 +45,18 @@ public:
     PEERKIT_DECL void accuse(context node, slot at);
     /// A member on the ring does not answer, and with it the members behind it may have lost their watcher: probes the
     /// next two, and behind each of those that does not answer two more.
-    PEERKIT_DECL void walk_on(context node, short_id silent);
+    PEERKIT_DECL void probe_successors(context node, short_id silent);
     /// Whether this node accuses a member already, or is probing it for that.
-    [[nodiscard]] PEERKIT_DECL bool concerns(context node, short_id key) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool is_investigating(context node, short_id key) const noexcept;
 
     // Messages.
     /// A witness answers.
-    PEERKIT_DECL void on_verdict(context node, wire::message const& m, origin const& from, reply& answer);
+    PEERKIT_DECL void on_witness_report(context node, wire::message const& m, origin const& from, reply& answer);
     /// Whether a suspected member answers the last pings before it would be declared dead.
-    [[nodiscard]] PEERKIT_DECL bool answers_look(const_context node, wire::message const& ack,
-                                                 member const& sender) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool acks_final_probe(const_context node, wire::message const& ack,
+                                                     member const& sender) const noexcept;
     /// The counter of the latest frame that such a member had sent before the first of these pings.
-    [[nodiscard]] PEERKIT_DECL std::uint64_t counter_before_look(member const& sender) const noexcept;
+    [[nodiscard]] PEERKIT_DECL std::uint64_t counter_before_final_probe(member const& sender) const noexcept;
     /// When `tick` is due; suspicions have their own time.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     PEERKIT_DECL void tick(context node);

@@ -48,21 +48,25 @@ public:
     PEERKIT_DECL void tick(context node);
 
     /// A member is new: gives it a random place in what is left of this pass.
-    PEERKIT_DECL void add(context node, slot at);
+    PEERKIT_DECL void add_member(context node, slot at);
     /// The state of a member has changed.
     void members_changed() noexcept { watched_.stale(); }
     /// A member is not admitted any more: neither probed, nor helped with its probes.
     void forget(short_id key) noexcept { running_.forget(key); }
 
     /// Whether this is the member of this period.
-    [[nodiscard]] bool probes(short_id key) const noexcept { return running_.holds(probe_reason::turn, {}, key); }
+    [[nodiscard]] bool is_periodic_target(short_id key) const noexcept {
+        return running_.holds(probe_reason::turn, {}, key);
+    }
     /// Whether this node probes a member out of turn.
-    [[nodiscard]] bool doubts(short_id key) const noexcept { return running_.holds(probe_reason::doubt, {}, key); }
-    [[nodiscard]] bool can_doubt() const noexcept { return running_.room_for(probe_reason::doubt); }
+    [[nodiscard]] bool has_extra_probe(short_id key) const noexcept {
+        return running_.holds(probe_reason::doubt, {}, key);
+    }
+    [[nodiscard]] bool can_start_extra_probe() const noexcept { return running_.room_for(probe_reason::doubt); }
     /// Probes a member out of turn.
-    PEERKIT_DECL void doubt(context node, slot at);
+    PEERKIT_DECL void start_extra_probe(context node, slot at);
     /// Pings a member to learn its round trip time. False if too many others are being measured.
-    [[nodiscard]] PEERKIT_DECL bool measure(context node, slot at);
+    [[nodiscard]] PEERKIT_DECL bool measure_rtt(context node, slot at);
 
     /// The network reports that no program listens at `where`, which is the address of the member in row `at` if there
     /// is one. Anybody can forge such a report, so it only makes the node probe the member now.
@@ -74,7 +78,7 @@ public:
     /// The row of a probe's subject; `no_slot` if another member has the row by now.
     [[nodiscard]] PEERKIT_DECL static slot subject(const_context node, probe const& p) noexcept;
     /// Dials the next address of a probe's subject, until there is none.
-    PEERKIT_DECL static void dial(context node, probe& p);
+    PEERKIT_DECL static void dial_next_address(context node, probe& p);
 
     // Messages.
     /// True if a probe was waiting for it.
@@ -85,7 +89,7 @@ public:
     PEERKIT_DECL void on_check(context node, wire::message const& m, origin const& from, reply& answer);
     void on_heartbeat(short_id sender, time_point now) noexcept { watched_.heard(sender, now); }
     /// The probe that waits for this answer; null if there is none.
-    [[nodiscard]] PEERKIT_DECL running_probe const* awaiting(short_id sender, std::uint64_t nonce) const noexcept;
+    [[nodiscard]] PEERKIT_DECL running_probe const* find_awaiting(short_id sender, std::uint64_t nonce) const noexcept;
     /// The probe that a nonce belongs to; null if there is none.
     [[nodiscard]] PEERKIT_DECL probe* find(std::uint64_t nonce) noexcept;
 

@@ -159,7 +159,7 @@ PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
     if (failed.use == purpose::probe) {
         if (probe* const p = prober_.find(failed.nonce)) {
             if (!failed.session.began()) prober_.on_dial_refused(*p);
-            detail::prober::dial(*this, *p);
+            detail::prober::dial_next_address(*this, *p);
         }
     }
     if (failed.session.proven() || failed.tried == 0) return;

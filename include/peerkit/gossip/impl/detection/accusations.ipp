@@ -115,7 +115,8 @@ PEERKIT_DECL void accusations::tick_accusations(context node) {
     arm(node);
 }
 
-PEERKIT_DECL void accusations::on_verdict(context node, wire::message const& m, origin const& from, reply& answer) {
+PEERKIT_DECL void accusations::on_witness_report(context node, wire::message const& m, origin const& from,
+                                                 reply& answer) {
     accusation* const a = from.over_stream ? nullptr : list_.by_nonce(m.nonce);
     if (a == nullptr) return node.refuse(gossip_error::unexpected_ack);
     short_id const subject = a->subject();
@@ -140,8 +141,8 @@ PEERKIT_DECL void accusations::on_verdict(context node, wire::message const& m, 
     arm(node);
 }
 
-PEERKIT_DECL bool accusations::concerns(context node, short_id key) const noexcept {
-    return list_.contains(key) || node.prober().doubts(key);
+PEERKIT_DECL bool accusations::is_investigating(context node, short_id key) const noexcept {
+    return list_.contains(key) || node.prober().has_extra_probe(key);
 }
 
 PEERKIT_DECL void accusations::tick(context node) {
@@ -149,16 +150,16 @@ PEERKIT_DECL void accusations::tick(context node) {
     tick_suspicions(node);
 }
 
-PEERKIT_DECL void accusations::walk_on(context node, short_id silent) {
+PEERKIT_DECL void accusations::probe_successors(context node, short_id silent) {
     if (node.self().traits().detector.watch != watching::ring) return;
     std::uint64_t from = node.ring().distance(node.self().key(), silent);
-    for (int begun = 0; begun < 2 && node.prober().can_doubt();) {
+    for (int begun = 0; begun < 2 && node.prober().can_start_extra_probe();) {
         slot const at = node.ring().after(node.table(), node.self().key(), from);
         if (at == no_slot) return;
         short_id const key = node.table()[at].key;
         from = node.ring().distance(node.self().key(), key);
-        if (concerns(node, key) || node.prober().probes(key)) continue;
-        node.prober().doubt(node, at);
+        if (is_investigating(node, key) || node.prober().is_periodic_target(key)) continue;
+        node.prober().start_extra_probe(node, at);
         ++begun;
     }
 }
@@ -171,12 +172,12 @@ PEERKIT_DECL std::uint64_t accusations::look_nonce(const_context node, member co
     return ring_place(static_cast<short_id>(mixed + subject.incarnation()), answers) | 1U;
 }
 
-PEERKIT_DECL bool accusations::answers_look(const_context node, wire::message const& ack,
-                                            member const& sender) const noexcept {
+PEERKIT_DECL bool accusations::acks_final_probe(const_context node, wire::message const& ack,
+                                                member const& sender) const noexcept {
     return sender.state == member_state::suspect && look_secret_ != 0 && ack.nonce == look_nonce(node, sender);
 }
 
-PEERKIT_DECL std::uint64_t accusations::counter_before_look(member const& sender) const noexcept {
+PEERKIT_DECL std::uint64_t accusations::counter_before_final_probe(member const& sender) const noexcept {
     first_look const* const found =
         first_looks_.find_if([&](first_look const& one) { return one.subject == sender.key; });
     return found == nullptr ? sender.window.highest : found->counter_before;

@@ -68,11 +68,12 @@ PEERKIT_DECL void prober::look_around(context node) {
     if ((++periods_ & 1U) != 0) return;
     for (int tries = 0; tries < 4; ++tries) {
         slot const at = node.random_alive(node.self().key());
-        if (at == no_slot || node.table().with_several() == 0 || !node.table()[at].several || !can_doubt()) continue;
+        if (at == no_slot || node.table().with_several() == 0 || !node.table()[at].several || !can_start_extra_probe())
+            continue;
         member const& row = node.table()[at];
         if (row.proven != 0 && row.look == 0 && (node.draw() & 7U) != 0) continue;
-        if (node.accusations().concerns(node, row.key)) continue;
-        return doubt(node, at);
+        if (node.accusations().is_investigating(node, row.key)) continue;
+        return start_extra_probe(node, at);
     }
 }
 
@@ -81,7 +82,7 @@ PEERKIT_DECL void prober::look_around(context node) {
 PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {
     if (node.self().traits().detector.watch == watching::ring) {
         slot at = node.ring().successor(node.table(), node.self().key());
-        while (at != no_slot && node.accusations().concerns(node, node.table()[at].key))
+        while (at != no_slot && node.accusations().is_investigating(node, node.table()[at].key))
             at = node.ring().after(node.table(), node.self().key(),
                                    node.ring().distance(node.self().key(), node.table()[at].key));
         return at;
@@ -105,7 +106,7 @@ PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {
     return no_slot;
 }
 
-PEERKIT_DECL void prober::add(context node, slot at) {
+PEERKIT_DECL void prober::add_member(context node, slot at) {
     if (node.self().traits().detector.watch != watching::shuffled) return;
     // Members come faster than they are probed: the next pass is soon enough.
     if (order_.size() - order_at_ >= node.table().size()) return;
@@ -147,18 +148,19 @@ PEERKIT_DECL void prober::greet_watchers(context node) {
         return;
     for (std::uint32_t const ahead : {0U, 1U}) {
         slot const at = node.ring().predecessor(node.table(), node.self().key(), ahead);
-        if (at != no_slot && can_doubt() && !doubts(node.table()[at].key)) doubt(node, at);
+        if (at != no_slot && can_start_extra_probe() && !has_extra_probe(node.table()[at].key))
+            start_extra_probe(node, at);
     }
 }
 
-PEERKIT_DECL void prober::doubt(context node, slot at) {
+PEERKIT_DECL void prober::start_extra_probe(context node, slot at) {
     ++node.counters().inquiries;
     bool const look = node.paths().should_retry_better_address(node, at);
     start(node, at, {.why = probe_reason::doubt}, hurried(plan_for(node, at)),
           node.paths().candidate_paths(node, at, look));
 }
 
-PEERKIT_DECL bool prober::measure(context node, slot at) {
+PEERKIT_DECL bool prober::measure_rtt(context node, slot at) {
     if (!running_.room_for(probe_reason::measure)) return false;
     auto where = node.paths().candidate_paths(node, at);
     where.size = std::min<std::uint8_t>(where.size, 1);
@@ -170,9 +172,10 @@ PEERKIT_DECL bool prober::measure(context node, slot at) {
 PEERKIT_DECL void prober::on_unreachable(context node, slot at, ip_endpoint const& where) {
     if (at != no_slot) {
         member const& row = node.table()[at];
-        if (row.state == member_state::alive && !probes(row.key) && !node.accusations().concerns(node, row.key) &&
-            can_doubt() && take_report(node, row.key))
-            doubt(node, at);
+        if (row.state == member_state::alive && !is_periodic_target(row.key) &&
+            !node.accusations().is_investigating(node, row.key) && can_start_extra_probe() &&
+            take_report(node, row.key))
+            start_extra_probe(node, at);
     }
     for (std::size_t i = 0; i < running_.size(); ++i) {
         // The member that asked for a ping tries a stream itself.
@@ -224,12 +227,12 @@ PEERKIT_DECL void prober::ask_helpers(context node, probe& p) {
             node.updates().fill(node, packet);
         });
     }
-    if (node.tunables().stream_fallback) dial(node, p);
+    if (node.tunables().stream_fallback) dial_next_address(node, p);
     node.own_relays().on_probe_timeout(node);
     node.tcp_fallback().on_unanswered(node);
 }
 
-PEERKIT_DECL void prober::dial(context node, probe& p) {
+PEERKIT_DECL void prober::dial_next_address(context node, probe& p) {
     slot const at = subject(node, p);
     // Another port of an advertised address is only a source port. A relay also knows those of tunnels, at any address.
     auto const is_source_port = [&](ip_endpoint const& way) {
@@ -304,7 +307,7 @@ PEERKIT_DECL void prober::conclude(context node, running_probe const& over) {
         node.transport().require_handshake(node, at);
     }
     bool const sure = turn ? node.policies().probe_failed(over.probe.failure()) : node.policies().sound();
-    node.accusations().walk_on(node, node.table()[at].key);
+    node.accusations().probe_successors(node, node.table()[at].key);
     if (sure || node.self().is_isolated()) return node.accusations().accuse(node, at);
     if (turn) ++node.counters().probes_unsure;
 }
@@ -405,7 +408,7 @@ PEERKIT_DECL void prober::on_dial_refused(probe& p) noexcept {
     running_.refresh();
 }
 
-PEERKIT_DECL running_probe const* prober::awaiting(short_id sender, std::uint64_t nonce) const noexcept {
+PEERKIT_DECL running_probe const* prober::find_awaiting(short_id sender, std::uint64_t nonce) const noexcept {
     std::size_t const i = running_.find(sender, nonce);
     return i == running_.size() ? nullptr : &running_[i];
 }

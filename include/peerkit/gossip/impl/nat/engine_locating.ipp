@@ -124,7 +124,7 @@ PEERKIT_DECL void engine_core::on_ack_from_other_node(probe& p, origin const& fr
     refuse(gossip_error::unexpected_ack);
     if (sender_slot(from) == no_slot && !detail::is_relayed(from.source))
         transport_.send_hello(*this, from.source, no_slot);
-    detail::prober::dial(*this, p);
+    detail::prober::dial_next_address(*this, p);
 }
 
 /// A member answers over TCP only: tells the host once a minute, and on which side nothing arrives.

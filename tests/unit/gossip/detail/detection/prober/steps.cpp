@@ -61,7 +61,7 @@ TEST_CASE("a round trip is measured by a datagram of the subject, not by a strea
     for (bool const over_stream : {true, false}) {
         probed s;
         s.polite = false;
-        s.use([&](auto& node) { node.prober().doubt(node, node.table().find(s.subject->key())); });
+        s.use([&](auto& node) { node.prober().start_extra_probe(node, node.table().find(s.subject->key())); });
         s.tick();
         std::uint64_t nonce = 0;
         for (auto const& datagram : s.sent_to(*s.subject)) {
