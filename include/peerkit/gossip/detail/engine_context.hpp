@@ -46,6 +46,7 @@
 #include <peerkit/membership/detail/endpoint_index.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/membership/detail/slot_index.hpp>
+#include <peerkit/membership/detail/source_cache.hpp>
 #include <peerkit/membership/member_table.hpp>
 #include <peerkit/membership/suspicion.hpp>
 #include <peerkit/wire/record.hpp>
