@@ -144,7 +144,7 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> join(ip_endpoint const& where, time_point now, outbox& out);
     /// Returns true if an earlier `join` is still under way and makes another one at `where` needless.
     [[nodiscard]] bool is_joining(ip_endpoint const& where) const noexcept {
-        return detail::push_pull::is_needless(*this, where);
+        return detail::push_pull::is_redundant(*this, where);
     }
     /// Sends one datagram to the node at `where`. If it answers, this node joins its cluster. Does nothing if the host
     /// does not allow the address.
@@ -284,25 +284,25 @@ public:
     /// Calls `f(wire::entry_view)` for each entry of a member, in ascending order of the keys.
     template <typename F>
     void for_each_entry(node_id const& owner, F&& f) const {
-        if (slot const at = slot_of(owner); at != no_slot) entries_.held().for_each(at, {}, f);
+        if (slot const at = slot_of(owner); at != no_slot) entries_.store().for_each(at, {}, f);
     }
     /// Calls `f(wire::entry_view, bool of_this_run)` for each entry of this node, erased ones included.
     template <typename F>
     void for_each_own_entry(F&& f) const {
-        if (self_ != no_slot) entries_.held().for_each_with_erased(self_, f);
+        if (self_ != no_slot) entries_.store().for_each_with_erased(self_, f);
     }
     /// Calls `f(member_view const&, wire::entry_view)` for the entries of all members whose key begins with `prefix`.
     template <typename F>
     void for_each_entry_with(std::string_view prefix, F&& f) const {
-        if (entries_.held().empty()) return;
+        if (entries_.store().empty()) return;
         table_.for_each([&](slot at, member const& row) {
-            entries_.held().for_each(at, prefix, [&](wire::entry_view const& e) { f(view(at, row), e); });
+            entries_.store().for_each(at, prefix, [&](wire::entry_view const& e) { f(view(at, row), e); });
         });
     }
     /// Returns the number of entries of all members. Entries that were erased lately count as well.
-    [[nodiscard]] std::size_t entry_count() const noexcept { return entries_.held().size(); }
+    [[nodiscard]] std::size_t entry_count() const noexcept { return entries_.store().size(); }
     /// Returns how many bytes of memory they take.
-    [[nodiscard]] std::size_t entry_memory() const noexcept { return entries_.held().memory(); }
+    [[nodiscard]] std::size_t entry_memory() const noexcept { return entries_.store().memory(); }
 
     // Members and state.
 
@@ -400,7 +400,7 @@ public:
     /// Returns the two nodes at an address that two machines have, as text.
     [[nodiscard]] PEERKIT_DECL std::string nodes_at(ip_endpoint const& where) const;
     /// Returns what is known of another node that uses the identity of this one.
-    [[nodiscard]] gossip::rival const& rival() const noexcept { return own_record_.other(); }
+    [[nodiscard]] gossip::rival const& rival() const noexcept { return own_record_.conflict(); }
     /// Returns the MSS to set before connecting a stream, or 0 for the system's default. Small segments get through an
     /// MTU black hole.
     [[nodiscard]] std::uint16_t max_segment_size(stream_id stream) const noexcept {
@@ -447,7 +447,7 @@ private:
     PEERKIT_DECL void expect_notes(slot at) const noexcept;
 
     [[nodiscard]] bool has_pending_updates() const noexcept {
-        return !updates_.empty() || entries_.held().queued() != 0;
+        return !updates_.empty() || entries_.store().queued() != 0;
     }
 
     // impl/engine_packets.ipp

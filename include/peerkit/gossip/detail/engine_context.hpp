@@ -129,7 +129,7 @@ protected:
         return at != no_slot && table_[at].state <= member_state::suspect;
     }
     [[nodiscard]] member_view view(slot at, member const& row) const noexcept {
-        return {row, at == self_, &contacts_, at, paths_.observed_sources(), &entries_.held()};
+        return {row, at == self_, &contacts_, at, paths_.observed_sources(), &entries_.store()};
     }
     /// The RTT-based timeout for a member, or for a typical one with `no_slot`. At most one probe period.
     [[nodiscard]] duration response_timeout(slot at) const noexcept {

@@ -25,7 +25,7 @@ PEERKIT_DECL void engine_core::recheck_access(time_point now, outbox& out) {
 PEERKIT_DECL void engine_core::apply_access(bool ask_about_records) {
     if (!running()) return;
     drop_refused(ask_about_records);
-    updates_.arm(*this);
+    updates_.schedule(*this);
 }
 
 PEERKIT_DECL result<void> engine_core::ban(node_id const& id, time_point now, outbox& out) {
@@ -46,7 +46,7 @@ PEERKIT_DECL void engine_core::compare_with(node_id const& id, time_point now, o
     slot const at = active() && id != id_ ? slot_of(id) : no_slot;
     if (!is_live(at)) return;
     enter(now, &out);
-    digest_sync_.ask_early(*this, at);
+    digest_sync_.compare_early(*this, at);
 }
 
 PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point now, outbox& out) {
@@ -62,8 +62,8 @@ PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point
         transport_.send_hello(*this, paths_.current_path(*this, at), at);
     }
     force_out(at);
-    updates_.add(*this, at); // also if this node has never seen the member alive
-    updates_.arm(*this);
+    updates_.enqueue(*this, at); // also if this node has never seen the member alive
+    updates_.schedule(*this);
     return {};
 }
 

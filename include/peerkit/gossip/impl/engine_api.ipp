@@ -101,9 +101,9 @@ PEERKIT_DECL result<void> engine_core::erase(std::string_view key, time_point no
 PEERKIT_DECL std::optional<wire::entry_view> engine_core::get(node_id const& owner,
                                                               std::string_view key) const noexcept {
     slot const at = slot_of(owner);
-    auto const held = at == no_slot ? membership::entry_store::none : entries_.held().find(at, key);
-    if (held == membership::entry_store::none || entries_.held()[held].erased()) return std::nullopt;
-    return entries_.held()[held];
+    auto const held = at == no_slot ? membership::entry_store::none : entries_.store().find(at, key);
+    if (held == membership::entry_store::none || entries_.store()[held].erased()) return std::nullopt;
+    return entries_.store()[held];
 }
 
 PEERKIT_DECL result<crypto::signature> engine_core::sign_challenge(byte_view challenge, byte_view subject) const {

@@ -90,7 +90,7 @@ PEERKIT_DECL void engine_core::resolve_conflict(slot at, wire::record_view const
                 notify_if_alone();
             }
         }
-        updates_.add(*this, at);
+        updates_.enqueue(*this, at);
     }
     if (!copy && first_conflict(key.subject, key.incarnation))
         notify(event_kind::conflict, cause_of_update(from, key.subject), at, from.sender);
@@ -176,12 +176,12 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     if (late) return; // kept, contacted now and then, and not forwarded (`member::hearsay`)
     note_name(at);
     ++news_;
-    if (record.revoked()) updates_.add(*this, at);
+    if (record.revoked()) updates_.enqueue(*this, at);
     if (record.left()) return;
     mark_shared_addresses(at);
     // The cluster that a newcomer joins has these records already.
     bool const is_news = joined_ || (from.sender == record.short_id() && !from.in_exchange);
-    if (!from.introduced) updates_.add_newcomer(*this, at, is_news);
+    if (!from.introduced) updates_.enqueue_newcomer(*this, at, is_news);
     prober_.add_member(*this, at);
     evidence_ = {};
     prober_.members_changed();
@@ -265,7 +265,7 @@ PEERKIT_DECL result<void> engine_core::introduce_revocation(wire::record_view co
         resolve_conflict(at, record, from);
     else
         renew(at, record, from);
-    updates_.arm(*this);
+    updates_.schedule(*this);
     return {};
 }
 
@@ -288,7 +288,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     if (row.several && row.proven == 0) mark_shared_addresses(at);
     note_name(at);
     ++news_;
-    updates_.add(*this, at);
+    updates_.enqueue(*this, at);
     if (record.left()) {
         set_state(at, member_state::left);
         if (before <= member_state::suspect) {
@@ -322,7 +322,7 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
             return refuse(gossip_error::stale);
         }
         if (m.incarnation > incarnation_) {
-            if (m.type == wire::message_type::dead) own_record_.other_died(m.incarnation);
+            if (m.type == wire::message_type::dead) own_record_.on_clone_dead(m.incarnation);
             answer.want(key_, incarnation_);
             return refuse(gossip_error::unproven);
         }
@@ -388,12 +388,12 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
 /// Marks a dead member as one that will not come back, and sends that on.
 PEERKIT_DECL void engine_core::force_out(slot at) {
     table_[at].suspicion = member::forced_mark;
-    if (!table_[at].hearsay()) updates_.add(*this, at);
+    if (!table_[at].hearsay()) updates_.enqueue(*this, at);
 }
 
 PEERKIT_DECL void detail::engine_context::suspect(slot at, std::span<short_id const> accusers, cause why, short_id by) {
     if (table_[at].state == member_state::suspect) {
-        if (suspicions_.confirm(table_, at, accusers) != 0) updates_.add(*this, at);
+        if (suspicions_.confirm(table_, at, accusers) != 0) updates_.enqueue(*this, at);
         return;
     }
     if (suspicions_.full()) return refuse(gossip_error::too_many_suspicions);
@@ -402,7 +402,7 @@ PEERKIT_DECL void detail::engine_context::suspect(slot at, std::span<short_id co
     save_evidence(at);
     set_state(at, member_state::suspect);
     suspicions_.start(table_, at, accusers, bounds, now());
-    updates_.add(*this, at);
+    updates_.enqueue(*this, at);
     notify(event_kind::member_suspected, why, at, by == short_id{} ? accusers.front() : by);
 }
 
@@ -411,9 +411,9 @@ PEERKIT_DECL void detail::engine_context::declare_dead(slot at, cause why, short
     suspicions_.stop(table_, at);
     set_state(at, member_state::dead);
     accusation_confirmed(table_[at].key);
-    updates_.note_death(now());
+    updates_.on_death(now());
     digest_sync_.on_death(*this);
-    updates_.add(*this, at);
+    updates_.enqueue(*this, at);
     notify(event_kind::member_dead, why, at, by);
     notify_if_alone();
 }

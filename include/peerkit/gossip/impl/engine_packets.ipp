@@ -136,7 +136,7 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
     else if (!answer.empty())
         send_reply(answer, source);
     if (answer.contact_made && !answer.sender_was_alive) begin_exchange(source);
-    updates_.arm(*this);
+    updates_.schedule(*this);
 }
 
 /// The nonce of the ping in a packet, 0 without one; nothing if the packet answers a question.
@@ -267,7 +267,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case wire::message_type::listing:
     case wire::message_type::sums:
     case entry_marks:
-    case wire::message_type::pull: digest_sync_.note(*this, m, from, answer); break;
+    case wire::message_type::pull: digest_sync_.collect(*this, m, from, answer); break;
     case wire::message_type::connect: dial_backs_.on_connect(*this, m.subject, from); break;
     case ping_me: paths_.on_ping_me(*this, m.record, from); break;
     case relayed:
@@ -300,7 +300,7 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
     }
     answer.has_ack = true;
     if (prober_.on_ack(*this, m.nonce, from, answer)) return;
-    if (updates_.on_ack(m.nonce, from.sender)) return;
+    if (updates_.on_leave_ack(m.nonce, from.sender)) return;
     slot const at = sender_slot(from);
     bool const is_call = transport_.acks_hello(m.nonce, from.source, now());
     // A suspected member answers the last pings. The same packet refutes the accusation.
@@ -345,7 +345,7 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
         for (std::size_t i = 0; i < answer.announce_count; ++i)
             updates_.write_member(*this, answer.announces[i], packet);
         for (std::size_t i = 0; i < answer.entry_count; ++i) {
-            auto const& held = entries_.held();
+            auto const& held = entries_.store();
             if (held.holds(answer.entries[i])) (void)entries_.write(held[answer.entries[i]].bytes(), packet);
         }
         // It does not know this address of its own, or knows it only from other members.
@@ -359,7 +359,7 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
         if (sender != no_slot && !proven && !answer.has_ack && !answer.proof_asked)
             transport_.write_challenge(*this, sender, from.source, packet);
         // The sender of an ack has just got the news with the ping. Copies for it would be missing for others.
-        if (has_pending_updates() && (!answer.has_ack || updates_.size() > storm)) updates_.fill(*this, packet);
+        if (has_pending_updates() && (!answer.has_ack || updates_.size() > storm)) updates_.piggyback(*this, packet);
     });
 }
 
@@ -382,8 +382,8 @@ PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endp
         prefetch(&key_, &table_);
         table_.expect();
         prefetch(&suspicions_);
-        updates_.expect();
-        entries_.expect();
+        updates_.prefetch();
+        entries_.prefetch();
         broadcasts_.prefetch_deadlines();
         prefetch(&counters_);
         prober_.expect();
@@ -431,7 +431,7 @@ PEERKIT_DECL bool engine_core::is_held(byte_view record, bool in_exchange) noexc
     slot const same = table_.find_same(wire::record_view::trusted(record));
     if (same == no_slot) return false;
     ++counters_.duplicates;
-    if (!in_exchange && same != self_) updates_.repeated(*this, same);
+    if (!in_exchange && same != self_) updates_.on_duplicate(*this, same);
     return true;
 }
 

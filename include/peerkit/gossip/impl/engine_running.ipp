@@ -31,12 +31,12 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     run_ = wire::run_block{wire::spoken_versions.lowest, wire::spoken_versions.highest, *run}.encode();
     if (auto ok = announce_self(first, false); !ok) return ok;
     session_ = first;
-    entries_.begin(first);
+    entries_.start(first);
     life_ = life::running;
     broadcasts_.on_start(now);
     last_received_ = now;
     prober_.begin(*this);
-    digest_sync_.begin(*this);
+    digest_sync_.start(*this);
     next_contact_ = now + uniform(rng(), tuning().contact_period);
     next_sweep_ = now + tuning().tombstone_time / 16;
     return {};
@@ -74,7 +74,7 @@ PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
     if (!running()) return never;
     return std::min({prober_.next(), accusations_.next(), suspicions_.next(), updates_.next(), digest_sync_.next(),
                      active() ? next_contact_ : never, next_sweep_, connections_.next(), broadcasts_.next(),
-                     request_client_.next(), request_server_.next(), updates_.leave_by(), own_record_.next(),
+                     request_client_.next(), request_server_.next(), updates_.leave_deadline(), own_record_.next(),
                      paths_.next()});
 }
 
@@ -104,17 +104,17 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     }
     if (own_record_.next() <= now) own_record_.tick(*this);
     if (next_sweep_ <= now) tick_tombstones();
-    updates_.arm(*this);
+    updates_.schedule(*this);
     bool const left = updates_.next() <= now && updates_.tick(*this);
-    if (left || (leaving() && updates_.leave_by() <= now)) {
-        updates_.end(*this);
+    if (left || (leaving() && updates_.leave_deadline() <= now)) {
+        updates_.finish_leave(*this);
         finish_leaving();
     }
 }
 
 PEERKIT_DECL void engine_core::tick_tombstones() {
     next_sweep_ = now() + tuning().tombstone_time / 16;
-    entries_.expire(now() - tuning().tombstone_time, self_);
+    entries_.expire_tombstones(now() - tuning().tombstone_time, self_);
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
         if (!row.used || at == self_ || row.state < member_state::dead || row.revoked()) continue;
@@ -130,7 +130,7 @@ PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t in
     auto const record = own_addresses_.sign(*this, incarnation, left, room);
     if (!record) return fail(record.error());
     incarnation_ = incarnation;
-    own_record_.announced();
+    own_record_.on_announced();
     bool const is_first = self_ == no_slot;
     if (is_first) {
         self_ = table_.insert(*record, member_state::alive, now());
@@ -144,9 +144,9 @@ PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t in
     note_name(self_);
     if (left) table_.set_state(self_, member_state::left, now());
     if (is_first)
-        updates_.add_newcomer(*this, self_, true);
+        updates_.enqueue_newcomer(*this, self_, true);
     else
-        updates_.add(*this, self_);
+        updates_.enqueue(*this, self_);
     out().persist(record->size());
     return {};
 }
@@ -162,7 +162,7 @@ PEERKIT_DECL result<void> engine_core::update(description changed, time_point no
     std::swap(options_.self, changed);
     auto const minted = announce_self(incarnation_ + 1, false);
     if (!minted) std::swap(options_.self, changed);
-    updates_.arm(*this);
+    updates_.schedule(*this);
     return minted;
 }
 
@@ -185,22 +185,22 @@ PEERKIT_DECL void detail::engine_context::retire(wire::record_view const& revoca
     incarnation_ = revocation.incarnation();
     table_.replace(self_, revocation);
     table_.set_state(self_, member_state::left, now());
-    updates_.add(*this, self_);
+    updates_.enqueue(*this, self_);
     begin_leaving();
 }
 
 PEERKIT_DECL void detail::engine_context::begin_leaving() {
-    updates_.leave(*this);
+    updates_.begin_leave(*this);
     digest_sync_.stop();
     prober_.stop();
     accusations_.clear();
     if (table_.reachable() == 0) return finish_leaving();
-    updates_.arm(*this);
+    updates_.schedule(*this);
 }
 
 PEERKIT_DECL void detail::engine_context::finish_leaving() {
     notify(event_kind::self_left, table_[self_].revoked() ? cause::revoked : cause::requested, self_, key_,
-           static_cast<std::uint32_t>(updates_.confirmed()));
+           static_cast<std::uint32_t>(updates_.leave_acks()));
     request_client_.fail_all(*this);
     while (!connections_.all().empty()) connections_.drop(*this, connections_.all().back().id, std::nullopt, true);
     relay_server_.set_enabled(*this, false);

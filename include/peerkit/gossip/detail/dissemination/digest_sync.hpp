@@ -36,7 +36,7 @@ public:
         : own_{numbers.comparison_packets, numbers.comparison_packets}, others_{own_} {}
 
     /// The node starts.
-    PEERKIT_DECL void begin(context node) noexcept;
+    PEERKIT_DECL void start(context node) noexcept;
     /// The node leaves: no comparison begins any more.
     void stop() noexcept { next_ = never; }
 
@@ -45,30 +45,30 @@ public:
     PEERKIT_DECL void tick(context node);
 
     /// Asks a member whether it holds the same.
-    PEERKIT_DECL void ask(context node, slot at);
+    PEERKIT_DECL void compare_with(context node, slot at);
     /// Does so ahead of the schedule, at most once per `tunables::exchange_least`.
-    PEERKIT_DECL void ask_early(context node, slot at);
+    PEERKIT_DECL void compare_early(context node, slot at);
     /// Takes one message of a comparison out of a packet; the packet is answered as a whole by `on_comparison`.
-    PEERKIT_DECL static void note(context node, wire::message const& m, origin const& from, reply& answer) noexcept;
+    PEERKIT_DECL static void collect(context node, wire::message const& m, origin const& from, reply& answer) noexcept;
     /// A packet compares. `allowed` is how many bytes its sender may get, and falls by those that are sent. The first
     /// datagram begins with the proofs that `answer` holds.
     PEERKIT_DECL void on_comparison(context node, reply& answer, origin const& from, std::size_t& allowed);
 
     /// The same over a stream, where datagrams do not pass. The whole answer goes into `packet`, if there is any.
     /// @param own this node dialled the stream
-    PEERKIT_DECL void write_step(context node, reply& answer, origin const& from, bool own,
-                                 wire::packet_writer& packet);
+    PEERKIT_DECL void write_tcp_response(context node, reply& answer, origin const& from, bool own,
+                                         wire::packet_writer& packet);
     /// Writes the question whether the receiver holds the same.
-    PEERKIT_DECL static void write_question(const_context node, wire::packet_writer& packet) noexcept;
+    PEERKIT_DECL static void write_request(const_context node, wire::packet_writer& packet) noexcept;
     /// Exchanges everything over a stream with a member whose digest differs too much.
-    PEERKIT_DECL void exchange_whole(context node, slot who);
+    PEERKIT_DECL void start_push_pull(context node, slot who);
 
     /// Something was learnt from an exchange or a comparison, so there may be more to learn. After much news the next
     /// one comes at once, after a little news no later than this one did. A `whole` exchange costs too much for a
     /// little.
-    PEERKIT_DECL void sooner(context node, std::uint64_t learnt, bool whole) noexcept;
+    PEERKIT_DECL void adapt_interval(context node, std::uint64_t learnt, bool whole) noexcept;
     /// There is much to learn: the next comparison comes as soon as it may.
-    PEERKIT_DECL void hurry(context node) noexcept;
+    PEERKIT_DECL void expedite(context node) noexcept;
     /// This node dials a stream for an exchange.
     void on_dialled() noexcept { connects_ = false; }
     /// A stream that this node dialled is open.

@@ -38,7 +38,7 @@ public:
           verifies_{numbers.entry_verifies_per_second, numbers.entry_verifies_per_second * 10} {}
 
     /// The node starts: versions of this run are above its first incarnation.
-    void begin(std::uint64_t incarnation) noexcept { first_ = incarnation; }
+    void start(std::uint64_t incarnation) noexcept { first_ = incarnation; }
 
     // Of this node's host. Errors are those of the functions of `engine_core` with the same names.
     [[nodiscard]] PEERKIT_DECL result<void> put(context node, std::string_view key, byte_view value);
@@ -47,18 +47,18 @@ public:
     /// An entry arrived.
     PEERKIT_DECL void on_entry(context node, byte_view body, origin const& from, reply& answer);
     /// The same for an entry that the sender has signed itself. True if this node has that very entry now.
-    [[nodiscard]] PEERKIT_DECL bool take_from_owner(context node, byte_view body, origin const& from, reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool accept_from_owner(context node, byte_view body, origin const& from, reply& answer);
     /// Forgets the entries of a member.
     PEERKIT_DECL void forget(context node, slot owner) noexcept;
     /// Forgets entries of others that were erased before.
-    void expire(time_point before, slot self) noexcept { store_.expire(before, self); }
+    void expire_tombstones(time_point before, slot self) noexcept { store_.expire(before, self); }
 
     /// All entries that are held.
-    [[nodiscard]] store_type const& held() const noexcept { return store_; }
+    [[nodiscard]] store_type const& store() const noexcept { return store_; }
 
     // Packets.
     /// Writes entries that are still being sent, as far as they fit.
-    PEERKIT_DECL void fill(context node, wire::packet_writer& packet);
+    PEERKIT_DECL void piggyback(context node, wire::packet_writer& packet);
     /// Writes one entry; false if it does not fit.
     PEERKIT_DECL static bool write(byte_view bytes, wire::packet_writer& packet) noexcept;
     /// Writes which entries of a member are held: see `wire::entry_marks_view`.
@@ -70,7 +70,7 @@ public:
                                                                 std::uint64_t salt) noexcept;
 
     /// Loads ahead what most calls need.
-    void expect() const noexcept { store_.expect(); }
+    void prefetch() const noexcept { store_.expect(); }
     /// 0, or the code of `entry_store` (71 to 75), or 76: the member table has another sum.
     [[nodiscard]] PEERKIT_DECL int check_invariants(const_context node) const noexcept;
 

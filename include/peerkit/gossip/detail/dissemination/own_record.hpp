@@ -45,18 +45,18 @@ public:
     /// A member pings this node, so it does not look for this key elsewhere. In the first moments that may be chance.
     PEERKIT_DECL void on_ping(time_point now) noexcept;
     /// Members have declared another holder of the key dead, with this incarnation.
-    void other_died(std::uint64_t incarnation) noexcept { other_dead_ = incarnation; }
+    void on_clone_dead(std::uint64_t incarnation) noexcept { other_dead_ = incarnation; }
     /// A member holds the record of another holder of the key, and does not reach it.
-    PEERKIT_DECL void other_unreached() noexcept;
+    PEERKIT_DECL void on_clone_unreachable() noexcept;
     /// This node announces itself.
-    void announced() noexcept { yield_until_ = {}; }
+    void on_announced() noexcept { yield_until_ = {}; }
 
     /// The node is quiet because another one uses its key and has the better claim.
-    [[nodiscard]] bool yields(time_point now) const noexcept { return now < yield_until_; }
+    [[nodiscard]] bool is_yielding(time_point now) const noexcept { return now < yield_until_; }
     /// Reports another node with this node's key, at `where` if that is known; once in ten seconds.
     PEERKIT_DECL void notify_conflict(context node, ip_endpoint const& where = {});
     /// The other node, once it has proven that it has the key.
-    [[nodiscard]] identity_conflict const& other() const noexcept { return rival_; }
+    [[nodiscard]] identity_conflict const& conflict() const noexcept { return rival_; }
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return rival_.next(); }

@@ -36,23 +36,23 @@ public:
     /// Both sides have sent everything.
     PEERKIT_DECL static void finish(context node, stream_state const& s);
     /// The stream was lost before that.
-    PEERKIT_DECL static void lost(const_context node, stream_state const& s, error why);
+    PEERKIT_DECL static void on_connection_lost(const_context node, stream_state const& s, error why);
 
     /// A member came up because the other side of an exchange told of it.
     void on_newcomer() noexcept { ++newcomers_; }
     /// How many did so far.
-    [[nodiscard]] std::uint32_t newcomers() const noexcept { return newcomers_; }
+    [[nodiscard]] std::uint32_t newcomer_count() const noexcept { return newcomers_; }
 
     /// How far an exchange that this node dialled has come.
     enum class stage : std::uint8_t { none, dialled, connected, reading };
     /// Returns the stage of the furthest exchange that is not over: of all, or of those with `where`.
-    [[nodiscard]] PEERKIT_DECL static stage furthest(const_context node,
-                                                     std::optional<ip_endpoint> where = {}) noexcept;
+    [[nodiscard]] PEERKIT_DECL static stage furthest_stage(const_context node,
+                                                           std::optional<ip_endpoint> where = {}) noexcept;
     /// Whether everything is being exchanged over some stream, whichever side has dialled.
     [[nodiscard]] PEERKIT_DECL static bool any_connected(const_context node) noexcept;
     /// Whether another exchange with `where` would only bring what is coming already: this node is connected there for
     /// one, or is reading the answer of any member. In a large cluster that takes seconds.
-    [[nodiscard]] PEERKIT_DECL static bool is_needless(const_context node, ip_endpoint const& where) noexcept;
+    [[nodiscard]] PEERKIT_DECL static bool is_redundant(const_context node, ip_endpoint const& where) noexcept;
 
 private:
     /// Records and entries in one frame. The receiver checks all of them before its event loop does anything else.

@@ -32,49 +32,51 @@ namespace gossip::detail {
 class updates : component<broadcasts, digest_sync, entries, ring, suspicion_set, transport> {
 public:
     /// A member has changed.
-    PEERKIT_DECL void add(context node, slot at) noexcept;
+    PEERKIT_DECL void enqueue(context node, slot at) noexcept;
     /// A member is new; it may be this node. `is_news` is false if the rest of the cluster knows it already.
-    PEERKIT_DECL void add_newcomer(context node, slot at, bool is_news);
+    PEERKIT_DECL void enqueue_newcomer(context node, slot at, bool is_news);
     /// So many new members have come, or will come. If that makes a flood, the latest ones leave the queue, unless
     /// there is other news of them.
     PEERKIT_DECL newcomers::pace count_newcomers(context node, std::size_t count) noexcept;
     /// Another member sends the same update. While there is much news, that counts as a copy sent by this node.
-    PEERKIT_DECL void repeated(context node, slot at) noexcept;
+    PEERKIT_DECL void on_duplicate(context node, slot at) noexcept;
     PEERKIT_DECL void forget(context node, slot at) noexcept;
-    void note_death(time_point now) noexcept { last_death_ = now; }
+    void on_death(time_point now) noexcept { last_death_ = now; }
 
     [[nodiscard]] std::size_t size() const noexcept { return queue_.size(); }
     [[nodiscard]] bool empty() const noexcept { return queue_.empty(); }
     /// Writes updates of members and entries, as far as they fit.
-    PEERKIT_DECL void fill(context node, wire::packet_writer& packet);
+    PEERKIT_DECL void piggyback(context node, wire::packet_writer& packet);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     /// To be called when there may be news: sets `next`.
-    PEERKIT_DECL void arm(context node) noexcept;
+    PEERKIT_DECL void schedule(context node) noexcept;
     /// Sends one round of packets. True if this node was leaving and enough members know it.
     [[nodiscard]] PEERKIT_DECL bool tick(context node);
 
     /// This node leaves.
-    PEERKIT_DECL void leave(context node) noexcept;
+    PEERKIT_DECL void begin_leave(context node) noexcept;
     /// This node has left. If others leave at the same time, they get its leave message once more: one that missed it
     /// would wait for a confirmation of this node.
-    PEERKIT_DECL void end(context node);
+    PEERKIT_DECL void finish_leave(context node);
     /// When it leaves without waiting for further confirmations.
-    [[nodiscard]] time_point leave_by() const noexcept { return leave_by_; }
+    [[nodiscard]] time_point leave_deadline() const noexcept { return leave_by_; }
     /// True if a member confirms the leave message.
-    [[nodiscard]] bool on_ack(std::uint64_t nonce, short_id sender) noexcept { return farewell_.heard(nonce, sender); }
+    [[nodiscard]] bool on_leave_ack(std::uint64_t nonce, short_id sender) noexcept {
+        return farewell_.heard(nonce, sender);
+    }
     /// This node leaves, and the program of a member has ended: it cannot confirm the leave message.
     PEERKIT_DECL void on_unreachable(short_id key);
-    [[nodiscard]] std::size_t confirmed() const noexcept { return farewell_.confirmed(); }
+    [[nodiscard]] std::size_t leave_acks() const noexcept { return farewell_.confirmed(); }
 
     /// Loads ahead what most calls need.
-    void expect() const noexcept { queue_.expect(); }
+    void prefetch() const noexcept { queue_.expect(); }
     /// 0, or the code of `transmit_queue` (21 to 23).
     [[nodiscard]] PEERKIT_DECL int check_invariants(const_context node) const noexcept;
 
     /// How many times each update is transmitted: SWIM's lambda * log(n).
-    [[nodiscard]] PEERKIT_DECL static unsigned transmit_limit(const_context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL static unsigned retransmit_limit(const_context node) noexcept;
     /// Writes a member's latest update: its record, or the accusation against it. Returns false if it does not fit.
     [[nodiscard]] PEERKIT_DECL static bool write_update(const_context node, slot at, wire::packet_writer& packet);
     /// Writes a member's record together with any accusation, so that no receiver gets one without the other.

@@ -111,7 +111,7 @@ PEERKIT_DECL void connection_table::drop(context node, stream_id id, std::option
     if (s.use == purpose::fetch) node.broadcasts().on_stream_ended(s.partner, node.now());
     if (s.is_tunnel) node.tcp_fallback().on_closed(node, s);
     if (close) node.out().close_stream(id);
-    if (why) push_pull::lost(node, s, *why);
+    if (why) push_pull::on_connection_lost(node, s, *why);
 }
 
 PEERKIT_DECL bool connection_table::may_stay(const_context node, short_id key) const noexcept {

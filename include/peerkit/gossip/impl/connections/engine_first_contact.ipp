@@ -116,7 +116,7 @@ PEERKIT_DECL void engine_core::on_called_back(contact const& said, wire::envelop
         return;
     }
     last_received_ = now();
-    updates_.arm(*this);
+    updates_.schedule(*this);
     if (!was_alive) begin_exchange(from);
 }
 
@@ -178,9 +178,9 @@ PEERKIT_DECL void engine_core::on_call(contact const& said, wire::envelope const
         packet.ack(said.nonce, incarnation_, ring_.epoch());
         // It can refute that it is dead.
         if (table_[at].state != member_state::alive) (void)updates_.write_update(*this, at, packet);
-        updates_.fill(*this, packet);
+        updates_.piggyback(*this, packet);
     });
-    updates_.arm(*this);
+    updates_.schedule(*this);
 }
 
 /// A frame of a member counts as a replay, but may be new: the member goes on from an earlier session, or this node has
@@ -227,10 +227,10 @@ PEERKIT_DECL void engine_core::begin_exchange(origin const& with) {
     slot const met = table_.find(with.sender);
     if (met != no_slot && table_[met].state == member_state::alive &&
         exchange_opens(exchange_reason::contact) == exchange_opening::compare)
-        return digest_sync_.ask(*this, met);
+        return digest_sync_.compare_with(*this, met);
     exchange_at(with.source);
     // If the stream fails, a comparison will do.
-    if (!joined_) digest_sync_.hurry(*this);
+    if (!joined_) digest_sync_.expedite(*this);
 }
 
 /// Contacts a few dead members, so that partitions heal however long they lasted.
@@ -252,7 +252,7 @@ PEERKIT_DECL void engine_core::contact_dead() {
 }
 
 PEERKIT_DECL void engine_core::exchange_at(ip_endpoint const& where) {
-    if (detail::push_pull::furthest(*this, where) == detail::push_pull::stage::none && paths_.may_contact(where))
+    if (detail::push_pull::furthest_stage(*this, where) == detail::push_pull::stage::none && paths_.may_contact(where))
         (void)connections_.dial(*this, where, purpose::exchange, exchange_reason::contact);
 }
 

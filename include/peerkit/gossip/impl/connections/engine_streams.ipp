@@ -223,10 +223,10 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
             packet.ping(s.nonce, incarnation_, ring_.epoch());
             // Datagrams of this node may be refused, and with them its record.
             (void)updates_.write_update(*this, self_, packet);
-            updates_.fill(*this, packet);
+            updates_.piggyback(*this, packet);
             broadcasts_.write_offer(*this, packet);
             broadcasts_.tallies().write(*this, table_.find(s.partner), packet);
-            detail::digest_sync::write_question(*this, packet);
+            detail::digest_sync::write_request(*this, packet);
         });
         break;
     case purpose::serve: break;
@@ -265,7 +265,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     reply answer;
     bool done = false;
     short_id const partner = s->partner;
-    std::uint32_t const newcomers = push_pull_.newcomers();
+    std::uint32_t const newcomers = push_pull_.newcomer_count();
     last_refusal_.reset();
     byte_view datagram;
     for_each_message(*packet, [&](wire::message const& m, bool as_dead) {
@@ -279,7 +279,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     if (s->flow.paced()) connections_.arm(*this);
     if (!datagram.empty()) return on_tunnelled(*s, datagram);
     if (last_refusal_) s->refused = last_refusal_;
-    s->brought += push_pull_.newcomers() - newcomers;
+    s->brought += push_pull_.newcomer_count() - newcomers;
     // Two members that probe over a stream take turns until one of them has nothing to say.
     if (answer.compared)
         done = done || !answer_frame(*s, answer);
@@ -292,9 +292,9 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
         connections_.drop(*this, id, std::nullopt, true);
     }
     if (answer.compared && answer.compared->whole) {
-        if (slot const with = table_.find(partner); with != no_slot) digest_sync_.exchange_whole(*this, with);
+        if (slot const with = table_.find(partner); with != no_slot) digest_sync_.start_push_pull(*this, with);
     }
-    updates_.arm(*this);
+    updates_.schedule(*this);
 }
 
 /// Answers a frame that asks something or compares. False if there is nothing to say.
@@ -307,11 +307,11 @@ PEERKIT_DECL bool engine_core::answer_frame(stream_state& s, reply& answer) {
         }
         for (std::size_t i = 0; i < answer.announce_count; ++i)
             updates_.write_member(*this, answer.announces[i], packet);
-        if (!answer.empty()) updates_.fill(*this, packet);
+        if (!answer.empty()) updates_.piggyback(*this, packet);
         if (answer.ack_count != 0) broadcasts_.write_offer(*this, packet);
         if (answer.compared) {
             origin const from{s.where, s.partner, true};
-            digest_sync_.write_step(*this, answer, from, s.use != purpose::serve, packet);
+            digest_sync_.write_tcp_response(*this, answer, from, s.use != purpose::serve, packet);
         }
         said = !packet.empty();
     });

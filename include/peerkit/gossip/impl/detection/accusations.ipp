@@ -39,7 +39,7 @@ PEERKIT_DECL void accusations::ask_jury(context node, accusation const& a) {
         if (at == no_slot || node.table()[at].state != member_state::alive) return;
         node.transport().send(node, at, [&](wire::packet_writer& packet) {
             packet.check(a.nonce(), a.subject(), a.incarnation());
-            node.updates().fill(node, packet);
+            node.updates().piggyback(node, packet);
         });
     });
 }

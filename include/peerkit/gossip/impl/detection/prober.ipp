@@ -47,7 +47,7 @@ PEERKIT_DECL void prober::probe_next(context node) {
     // Periods are counted from where they should have begun, so that lateness does not add up.
     next_ = std::max(saturating_add(next_, node.policies().probe_interval(node.tunables())),
                      node.now() + node.tunables().probe_period / 2);
-    if (node.own_record().yields(node.now())) return; // no member answers a node whose key another one uses
+    if (node.own_record().is_yielding(node.now())) return; // no member answers a node whose key another one uses
     if (node.self().traits().detector.watch == watching::heartbeats) return beat(node);
     node.ring().count();
     greet_watchers(node);
@@ -129,7 +129,7 @@ PEERKIT_DECL void prober::beat(context node) {
         if (at == no_slot) return;
         node.transport().send(node, at, [&](wire::packet_writer& packet) {
             packet.heartbeat(node.self().incarnation(), node.ring().epoch());
-            node.updates().fill(node, packet);
+            node.updates().piggyback(node, packet);
         });
     });
     watched_.for_each_silent(node.tunables().probe_period * node.self().traits().silence, node.now(),
@@ -224,7 +224,7 @@ PEERKIT_DECL void prober::ask_helpers(context node, probe& p) {
         ++asked;
         node.transport().send(node, at, [&](wire::packet_writer& packet) {
             packet.indirect_ping(p.nonce(), p.subject_key());
-            node.updates().fill(node, packet);
+            node.updates().piggyback(node, packet);
         });
     }
     if (node.tunables().stream_fallback) dial_next_address(node, p);
@@ -263,7 +263,7 @@ PEERKIT_DECL void prober::send_ping(context node, slot to, ip_endpoint const& wh
                               if (node.table()[to].state != member_state::alive)
                                   (void)node.updates().write_update(node, to, packet);
                               // Not with repeated pings: an update counts as sent, and the member may not receive anything.
-                              if (with_news) node.updates().fill(node, packet);
+                              if (with_news) node.updates().piggyback(node, packet);
                           });
 }
 
@@ -323,7 +323,7 @@ PEERKIT_DECL void prober::report_outcome(context node, running_probe const& over
             (void)packet.proof_for(proof);
             if (!relays) return void(packet.heard(over.asked_nonce));
             packet.ack(over.asked_nonce, node.self().incarnation(), node.ring().epoch());
-            if (over.proven) node.updates().fill(node, packet);
+            if (over.proven) node.updates().piggyback(node, packet);
         });
 }
 

@@ -14,7 +14,7 @@ namespace gossip::detail {
 /// The next partner: a random alive member, if possible not the one before, and none that `partners_` leaves alone. A
 /// node whose key another one uses learns by nothing else which members are alive, so it also asks dead ones.
 PEERKIT_DECL membership::slot digest_sync::choose_partner(context node) noexcept {
-    for (int tries = node.own_record().yields(node.now()) ? 16 : 0; tries > 0; --tries) {
+    for (int tries = node.own_record().is_yielding(node.now()) ? 16 : 0; tries > 0; --tries) {
         slot const at = node.table().any(node.rng());
         if (at != node.self().own_slot() && node.table()[at].used && node.table()[at].state != member_state::left)
             return at;
@@ -31,13 +31,13 @@ PEERKIT_DECL std::size_t digest_sync::much_news(const_context node) noexcept {
     return 1 + node.table().reachable() / 100;
 }
 
-PEERKIT_DECL void digest_sync::ask_early(context node, slot at) {
+PEERKIT_DECL void digest_sync::compare_early(context node, slot at) {
     if (node.now() < next_early_) return;
     next_early_ = node.now() + node.tunables().exchange_least;
-    ask(node, at);
+    compare_with(node, at);
 }
 
-PEERKIT_DECL void digest_sync::ask(context node, slot at) {
+PEERKIT_DECL void digest_sync::compare_with(context node, slot at) {
     partners_.begin(node.table()[at].key, node.self().updates_accepted(), true);
     ++node.counters().comparisons;
     node.transport().send(node, at, [&](wire::packet_writer& packet) {
@@ -51,7 +51,8 @@ PEERKIT_DECL void digest_sync::write_head(const_context node, wire::packet_write
     packet.digest(kind, static_cast<std::uint32_t>(node.table().reachable()), node.table().digest().root(), salt);
 }
 
-PEERKIT_DECL void digest_sync::note(context node, wire::message const& m, origin const& from, reply& answer) noexcept {
+PEERKIT_DECL void digest_sync::collect(context node, wire::message const& m, origin const& from,
+                                       reply& answer) noexcept {
     // In an exchange over a stream.
     if (from.in_exchange && !answer.compared) return node.refuse(gossip_error::message_out_of_place);
     if (m.type == wire::message_type::digest) {
@@ -90,11 +91,11 @@ PEERKIT_DECL void digest_sync::take_step(context node, recipient& to, bool await
     std::size_t const members = std::max<std::size_t>(node.table().reachable(), theirs.members);
     if (is_behind(node, theirs.members)) {
         node.updates().count_newcomers(node, theirs.members - node.table().reachable());
-        hurry(node);
+        expedite(node);
     }
     // Records that a stream brings are not forwarded while this node has not joined.
     if (!node.self().joined() && node.table().reachable() > 1 && !push_pull::any_connected(node)) {
-        hurry(node);
+        expedite(node);
         node.notify_joined(cause::contacted, from.sender, from.source);
     }
 
@@ -136,7 +137,7 @@ PEERKIT_DECL void digest_sync::take_step(context node, recipient& to, bool await
     if (!theirs.listing.empty()) {
         auto const listing = wire::listing_view::parse(theirs.listing);
         if (!listing) return node.refuse_malformed();
-        compare_.sort_out(node.table(), node.entries().held(), *listing, theirs.salt);
+        compare_.sort_out(node.table(), node.entries().store(), *listing, theirs.salt);
         send_records(node, to);
     } else if (!theirs.pull.empty()) {
         auto const pull = wire::pull_view::parse(theirs.pull);
@@ -225,7 +226,7 @@ PEERKIT_DECL void digest_sync::send_listing(context node, wire::digest_kind kind
                     for (; next < found.size() && found[next].place == at; ++next) {
                         if (count < entries.size())
                             entries[count++] = membership::table_comparison::entry_of(
-                                node.table(), node.entries().held(), found[next].at, to.salt);
+                                node.table(), node.entries().store(), found[next].at, to.salt);
                     }
                     if (!body.add(ranges[at], std::span{entries}.first(count))) break;
                     row = next;
@@ -265,7 +266,7 @@ PEERKIT_DECL void digest_sync::send_records(context node, recipient& to) {
             }
             for (; told < tell.size() && packet.remaining() >= node.updates().member_size(node, tell[told]); ++told) {
                 slot const at = tell[told];
-                bool const has_entries = maps.held().count(at) != 0;
+                bool const has_entries = maps.store().count(at) != 0;
                 if (has_entries && (marks == most_marks ||
                                     packet.remaining() < node.updates().member_size(node, at) + maps.marks_size(at))) {
                     // Too large for one packet together: the entries are found missing the next time.
@@ -305,26 +306,26 @@ PEERKIT_DECL void digest_sync::send_entries(context node, byte_view body, std::u
     bool const other_record = marks->record() != maps.record_mark(node, at, salt);
     bool const tells = other_record && !row.hearsay();
     std::size_t shared = 0;
-    maps.held().for_each(at, {},
-                         [&](wire::entry_view const& e) { shared += marks->holds(store::mark(e, salt)) ? 1U : 0U; });
+    maps.store().for_each(at, {},
+                          [&](wire::entry_view const& e) { shared += marks->holds(store::mark(e, salt)) ? 1U : 0U; });
     bool const answers = marks->answer() && (other_record || shared < marks->size());
     auto next = store::none;
     auto const skip = [&] { // to the next one that the partner lacks
-        do next = maps.held().next(at, next);
+        do next = maps.store().next(at, next);
         while (next != store::none &&
-               (maps.held()[next].erased() || marks->holds(store::mark(maps.held()[next], salt))));
+               (maps.store()[next].erased() || marks->holds(store::mark(maps.store()[next], salt))));
         return next != store::none;
     };
     bool more = skip();
     for (bool first = true; more || (first && (tells || answers)); first = false) {
-        std::size_t const least = first && (tells || answers) ? 0 : maps.held()[next].bytes().size();
+        std::size_t const least = first && (tells || answers) ? 0 : maps.store()[next].bytes().size();
         constexpr std::size_t around = transport::overhead + wire::message_head + digest_size;
         if (to.allowed < around + least) return;
         bool const sent = send(node, wire::digest_kind::repair, to, [&](wire::packet_writer& packet) {
             if (first && tells && packet.remaining() >= node.updates().member_size(node, at))
                 node.updates().write_member(node, at, packet);
             if (first && answers) maps.write_marks(node, at, false, to.salt, packet);
-            for (; more && maps.write(maps.held()[next].bytes(), packet); more = skip())
+            for (; more && maps.write(maps.store()[next].bytes(), packet); more = skip())
                 ++node.counters().entries_repaired;
         });
         if (!sent) return;
@@ -348,7 +349,7 @@ PEERKIT_DECL bool digest_sync::catch_up(context node, std::size_t theirs, recipi
         // A partner that is far behind asks soon by itself: it may be receiving everything from another member right
         // now. More members may be like it, and know no other member that they could ask.
         if (!too_different(node, theirs)) return false;
-        hurry(node);
+        expedite(node);
         return true;
     }
     if (too_different(node, theirs) && need_whole(node, to)) return true;
@@ -367,19 +368,19 @@ PEERKIT_DECL bool digest_sync::need_whole(context node, recipient& to) {
         return true;
     }
     bool const connected = connects_;
-    exchange_whole(node, to.who);
+    start_push_pull(node, to.who);
     return connected;
 }
 
-PEERKIT_DECL void digest_sync::exchange_whole(context node, slot who) {
+PEERKIT_DECL void digest_sync::start_push_pull(context node, slot who) {
     time_point const now = node.now();
     if (now < next_whole_ || partners_.left_alone(node.table()[who].key, now)) return;
-    if (push_pull::is_needless(node, node.table()[who].endpoint())) return;
+    if (push_pull::is_redundant(node, node.table()[who].endpoint())) return;
     next_whole_ = now + node.tunables().exchange_least;
     (void)node.connections().dial_member(node, who, purpose::exchange, 0);
 }
 
-PEERKIT_DECL void digest_sync::sooner(context node, std::uint64_t learnt, bool whole) noexcept {
+PEERKIT_DECL void digest_sync::adapt_interval(context node, std::uint64_t learnt, bool whole) noexcept {
     bool const much = learnt > much_news(node);
     if (!much && (whole || learnt == 0 || hastened_)) return;
     gap_ = much ? node.tunables().exchange_least : std::max(node.tunables().exchange_least, gap_ / 2);
@@ -387,19 +388,19 @@ PEERKIT_DECL void digest_sync::sooner(context node, std::uint64_t learnt, bool w
     next_ = std::min(next_, node.now() + jitter(node.rng(), gap_, 40));
 }
 
-PEERKIT_DECL void digest_sync::hurry(context node) noexcept {
-    if (node.self().active()) sooner(node, ~std::uint64_t{0}, true);
+PEERKIT_DECL void digest_sync::expedite(context node) noexcept {
+    if (node.self().active()) adapt_interval(node, ~std::uint64_t{0}, true);
 }
 
 PEERKIT_DECL void digest_sync::on_death(context node) noexcept {
     ++deaths_;
     if (node.self().active() && node.table().count(member_state::suspect) == 0)
-        sooner(node, std::exchange(deaths_, 0U), true);
+        adapt_interval(node, std::exchange(deaths_, 0U), true);
 }
 
 PEERKIT_DECL void digest_sync::tick(context node) {
     time_point const now = node.now();
-    if (push_pull::furthest(node) >= push_pull::stage::connected) { // a comparison would only find what is coming
+    if (push_pull::furthest_stage(node) >= push_pull::stage::connected) { // a comparison would only find what is coming
         next_ = now + node.tunables().exchange_least;
         return;
     }
@@ -422,9 +423,9 @@ PEERKIT_DECL void digest_sync::tick(context node) {
     // one uses.
     // Members that are probed over streams compare over them as well.
     bool const by_stream = (partners_.unanswered() >= 3 && (by_stream_ == time_point{} || now - by_stream_ > period)) ||
-                           node.own_record().yields(node.now());
+                           node.own_record().is_yielding(node.now());
     if (node.policies().exchange_opens(exchange_reason::periodic) == exchange_opening::compare && !by_stream)
-        return ask(node, at);
+        return compare_with(node, at);
     partners_.begin(node.table()[at].key, node.self().updates_accepted(), false);
     (void)node.connections().dial_member(node, at, purpose::exchange, 0);
 }
@@ -433,11 +434,11 @@ PEERKIT_DECL void digest_sync::on_comparison(context node, reply& answer, origin
     bool const awaited = partners_.awaits(from.sender);
     recipient to{from.source, node.sender_slot(from), allowed, answer, from, awaited ? own_ : others_, node.draw()};
     take_step(node, to, awaited);
-    if (partners_.awaits(from.sender)) sooner(node, partners_.learnt(node.self().updates_accepted()), false);
+    if (partners_.awaits(from.sender)) adapt_interval(node, partners_.learnt(node.self().updates_accepted()), false);
 }
 
-PEERKIT_DECL void digest_sync::write_step(context node, reply& answer, origin const& from, bool own,
-                                          wire::packet_writer& packet) {
+PEERKIT_DECL void digest_sync::write_tcp_response(context node, reply& answer, origin const& from, bool own,
+                                                  wire::packet_writer& packet) {
     std::size_t allowed = packet.remaining();
     recipient to{from.source, node.sender_slot(from), allowed, answer, from, own ? own_ : others_, node.draw()};
     if (!node.try_spend(from, to.budget)) return node.refuse(gossip_error::comparison_over_budget);
@@ -445,12 +446,12 @@ PEERKIT_DECL void digest_sync::write_step(context node, reply& answer, origin co
     take_step(node, to, own);
 }
 
-PEERKIT_DECL void digest_sync::begin(context node) noexcept {
+PEERKIT_DECL void digest_sync::start(context node) noexcept {
     gap_ = node.tunables().exchange_least;
     next_ = node.now() + uniform(node.rng(), node.policies().exchange_period(node.tunables().exchange_period, 1));
 }
 
-PEERKIT_DECL void digest_sync::write_question(const_context node, wire::packet_writer& packet) noexcept {
+PEERKIT_DECL void digest_sync::write_request(const_context node, wire::packet_writer& packet) noexcept {
     write_head(node, packet, wire::digest_kind::ask, 0);
 }
 

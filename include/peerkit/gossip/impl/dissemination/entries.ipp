@@ -52,7 +52,7 @@ PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte
     store_.mark_own(at);
     store_.push(at);
     node.table().set_entries_sum(node.self().own_slot(), store_.sum(node.self().own_slot()));
-    node.updates().arm(node);
+    node.updates().schedule(node);
     return {};
 }
 
@@ -71,7 +71,7 @@ PEERKIT_DECL void entries::on_entry(context node, byte_view body, origin const& 
         ++node.counters().entries_repeated;
         // While there is much news, a copy from another member counts as sent: that member forwards it as well.
         if (!from.in_exchange && store_.queued() > storm)
-            store_.count(store_.find(owner, what->key()), node.updates().transmit_limit(node));
+            store_.count(store_.find(owner, what->key()), node.updates().retransmit_limit(node));
         return;
     }
     if (standing == older) {
@@ -95,7 +95,7 @@ PEERKIT_DECL void entries::on_entry(context node, byte_view body, origin const& 
     notify_change(node, *what, from, owner);
 }
 
-PEERKIT_DECL bool entries::take_from_owner(context node, byte_view body, origin const& from, reply& answer) {
+PEERKIT_DECL bool entries::accept_from_owner(context node, byte_view body, origin const& from, reply& answer) {
     auto const what = wire::entry_view::parse(body);
     slot const owner = node.sender_slot(from);
     if (!what || what->owner() != from.sender || owner == no_slot) return false;
@@ -210,9 +210,9 @@ PEERKIT_DECL bool entries::write(byte_view bytes, wire::packet_writer& packet) n
     return true;
 }
 
-PEERKIT_DECL void entries::fill(context node, wire::packet_writer& packet) {
+PEERKIT_DECL void entries::piggyback(context node, wire::packet_writer& packet) {
     if (store_.queued() == 0) return;
-    store_.fill(node.updates().transmit_limit(node), [&](byte_view bytes) { return write(bytes, packet); });
+    store_.fill(node.updates().retransmit_limit(node), [&](byte_view bytes) { return write(bytes, packet); });
 }
 
 PEERKIT_DECL std::size_t entries::marks_size(slot at) const noexcept {

@@ -137,14 +137,14 @@ PEERKIT_DECL void own_record::tick(context node) {
     if (!was_there || now >= yield_until_) return;
     yield_until_ = {};
     (void)node.announce_self(std::max(node.self().incarnation(), outbid_by_) + 1, false);
-    node.updates().arm(node);
+    node.updates().schedule(node);
 }
 
 PEERKIT_DECL void own_record::on_ping(time_point now) noexcept {
     if (now + yield_time - yield_until_ > std::chrono::seconds{10}) yield_until_ = {};
 }
 
-PEERKIT_DECL void own_record::other_unreached() noexcept {
+PEERKIT_DECL void own_record::on_clone_unreachable() noexcept {
     if (outbid_by_ != 0) other_dead_ = outbid_by_;
 }
 

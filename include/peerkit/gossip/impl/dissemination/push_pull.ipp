@@ -19,7 +19,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL push_pull::stage push_pull::furthest(const_context node, std::optional<ip_endpoint> where) noexcept {
+PEERKIT_DECL push_pull::stage push_pull::furthest_stage(const_context node, std::optional<ip_endpoint> where) noexcept {
     stage found = stage::none;
     for (stream_state const& s : node.connections().all()) {
         if (s.use != purpose::exchange || (where && s.where != *where)) continue;
@@ -30,12 +30,12 @@ PEERKIT_DECL push_pull::stage push_pull::furthest(const_context node, std::optio
 
 PEERKIT_DECL bool push_pull::any_connected(const_context node) noexcept {
     auto const& streams = node.connections().all();
-    return furthest(node) >= stage::connected ||
+    return furthest_stage(node) >= stage::connected ||
            std::any_of(streams.begin(), streams.end(), [](stream_state const& s) { return s.exchanging; });
 }
 
-PEERKIT_DECL bool push_pull::is_needless(const_context node, ip_endpoint const& where) noexcept {
-    return furthest(node) == stage::reading || furthest(node, where) >= stage::connected;
+PEERKIT_DECL bool push_pull::is_redundant(const_context node, ip_endpoint const& where) noexcept {
+    return furthest_stage(node) == stage::reading || furthest_stage(node, where) >= stage::connected;
 }
 
 PEERKIT_DECL void push_pull::begin(context node, stream_state& s) {
@@ -76,7 +76,7 @@ PEERKIT_DECL bool push_pull::on_end(context node, stream_state& s) {
 PEERKIT_DECL void push_pull::send_all(context node, stream_state& s, std::uint8_t flags) {
     using store = membership::entry_store;
     membership::member_table const& table = node.table();
-    store const& held = node.entries().held();
+    store const& held = node.entries().store();
     slot at = 0;
     store::id entry = store::none; // the last one sent of the row
     std::uint32_t announced = 0;
@@ -123,15 +123,15 @@ PEERKIT_DECL void push_pull::finish(context node, stream_state const& s) {
     std::size_t const alive = node.table().reachable();
     if (alive < 2 && s.use == purpose::exchange && s.reason == exchange_reason::join) {
         // The other side may not be admitted as a member; the refusal of its record says why.
-        return lost(node, s, error{s.refused.value_or(gossip_error::stream_refused), 0, "members"});
+        return on_connection_lost(node, s, error{s.refused.value_or(gossip_error::stream_refused), 0, "members"});
     }
     bool const first = !node.self().joined() && alive > 1;
     if (!first) {
         if (s.use == purpose::exchange)
-            node.digest_sync().sooner(node, node.self().updates_accepted() - s.news_before, true);
+            node.digest_sync().adapt_interval(node, node.self().updates_accepted() - s.news_before, true);
         return;
     }
-    node.digest_sync().hurry(node);
+    node.digest_sync().expedite(node);
     cause const why = s.reason == exchange_reason::join      ? cause::requested
                       : s.reason == exchange_reason::contact ? cause::contacted
                                                              : cause::scheduled;
@@ -139,7 +139,7 @@ PEERKIT_DECL void push_pull::finish(context node, stream_state const& s) {
 }
 
 /// Who asked to join is told that it failed.
-PEERKIT_DECL void push_pull::lost(const_context node, stream_state const& s, error why) {
+PEERKIT_DECL void push_pull::on_connection_lost(const_context node, stream_state const& s, error why) {
     if (s.use != purpose::exchange || s.reason != exchange_reason::join) return;
     event e = node.make_event(node.self().own_slot(), event_kind::join_failed, cause::requested, {}, s.where);
     e.what = why;

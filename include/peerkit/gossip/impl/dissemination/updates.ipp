@@ -9,15 +9,15 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL void updates::add(context node, slot at) noexcept { queue_.push(node.table(), at); }
+PEERKIT_DECL void updates::enqueue(context node, slot at) noexcept { queue_.push(node.table(), at); }
 
-PEERKIT_DECL void updates::add_newcomer(context node, slot at, bool is_news) {
+PEERKIT_DECL void updates::enqueue_newcomer(context node, slot at, bool is_news) {
     auto const pace = count_newcomers(node, 1);
     if (!is_news) return;
-    if (pace != newcomers::pace::few) node.digest_sync().hurry(node);
+    if (pace != newcomers::pace::few) node.digest_sync().expedite(node);
     if (pace == newcomers::pace::flood) return;
     newcomers_.remember(node.table()[at].record().key());
-    add(node, at);
+    enqueue(node, at);
 }
 
 PEERKIT_DECL newcomers::pace updates::count_newcomers(context node, std::size_t count) noexcept {
@@ -37,8 +37,8 @@ PEERKIT_DECL newcomers::pace updates::count_newcomers(context node, std::size_t 
     return pace;
 }
 
-PEERKIT_DECL void updates::repeated(context node, slot at) noexcept {
-    if (queue_.size() > storm) queue_.count(node.table(), at, transmit_limit(node));
+PEERKIT_DECL void updates::on_duplicate(context node, slot at) noexcept {
+    if (queue_.size() > storm) queue_.count(node.table(), at, retransmit_limit(node));
 }
 
 PEERKIT_DECL void updates::forget(context node, slot at) noexcept { queue_.remove(node.table(), at); }
@@ -47,23 +47,23 @@ PEERKIT_DECL int updates::check_invariants(const_context node) const noexcept {
     return queue_.check_invariants(node.table());
 }
 
-PEERKIT_DECL void updates::fill(context node, wire::packet_writer& packet) {
+PEERKIT_DECL void updates::piggyback(context node, wire::packet_writer& packet) {
     entries& maps = node.entries();
     // Members come first and entries fill the rest. In every fourth packet it is the other way round, so that much news
     // of one kind does not hold up the other.
-    bool const turned = maps.held().queued() != 0 && (++turn_ & 3U) == 0;
-    if (turned) maps.fill(node, packet);
+    bool const turned = maps.store().queued() != 0 && (++turn_ & 3U) == 0;
+    if (turned) maps.piggyback(node, packet);
     if (!queue_.empty()) {
-        queue_.fill(node.table(), transmit_limit(node), [&](slot at) {
+        queue_.fill(node.table(), retransmit_limit(node), [&](slot at) {
             // The leave message has a form of its own: `write_leave`.
             if (at == node.self().own_slot() && node.self().leaving()) return false;
             return write_update(node, at, packet);
         });
     }
-    if (!turned) maps.fill(node, packet);
+    if (!turned) maps.piggyback(node, packet);
 }
 
-PEERKIT_DECL void updates::arm(context node) noexcept {
+PEERKIT_DECL void updates::schedule(context node) noexcept {
     time_point const now = node.now();
     // There is no member left that could confirm the leave message.
     if (node.self().leaving() && confirming(node) == 0) leave_by_ = std::min(leave_by_, now);
@@ -71,19 +71,19 @@ PEERKIT_DECL void updates::arm(context node) noexcept {
         node.table().reachable() + (node.self().leaving() ? 1 : 0) > 1 ||
         (node.table().count(member_state::dead) != 0 && now - last_death_ < node.tunables().gossip_to_dead);
     // The leave message may have dropped out of the queue because the cluster has become smaller.
-    bool const has_news = !queue_.empty() || node.entries().held().queued() != 0 || node.self().leaving();
+    bool const has_news = !queue_.empty() || node.entries().store().queued() != 0 || node.self().leaving();
     if (!has_news || !has_receiver) {
         next_ = never;
         return;
     }
-    bool const fresh = queue_.has_fresh() || node.entries().held().has_fresh();
+    bool const fresh = queue_.has_fresh() || node.entries().store().has_fresh();
     next_ = std::max(now, last_ + (fresh ? node.tunables().eager_interval : node.tunables().gossip_interval));
 }
 
 PEERKIT_DECL bool updates::tick(context node) {
     last_ = node.now();
     std::array<slot, 5> receivers{};
-    for (std::size_t i = 0; i < node.tunables().fan_out && (!queue_.empty() || node.entries().held().queued() != 0);
+    for (std::size_t i = 0; i < node.tunables().fan_out && (!queue_.empty() || node.entries().store().queued() != 0);
          ++i) {
         slot const to = receiver(node);
         if (to == no_slot || std::find(receivers.data(), receivers.data() + i, to) != receivers.data() + i) {
@@ -95,10 +95,10 @@ PEERKIT_DECL bool updates::tick(context node) {
         node.transport().send(node, to, [&](wire::packet_writer& packet) {
             if (node.self().leaving()) write_leave(node, packet);
             packet.hold(user_data ? updates::reserved_share(packet) : 0);
-            fill(node, packet);
+            piggyback(node, packet);
             bool const too_large = packet.empty() && !queue_.empty(); // for all but a whole packet
             packet.release();
-            if (too_large) fill(node, packet);
+            if (too_large) piggyback(node, packet);
             if (user_data) node.broadcasts().fill(node, to, packet);
         });
     }
@@ -106,7 +106,7 @@ PEERKIT_DECL bool updates::tick(context node) {
         if (farewell_.enough(confirming(node))) return true;
         queue_.push(node.table(), node.self().own_slot()); // sent often enough, but not confirmed yet
     }
-    arm(node);
+    schedule(node);
     return false;
 }
 
@@ -127,7 +127,7 @@ PEERKIT_DECL membership::slot updates::receiver(context node) noexcept {
 PEERKIT_DECL void updates::write_leave(context node, wire::packet_writer& packet) {
     if (!write_update(node, node.self().own_slot(), packet)) return;
     packet.ping(farewell_.nonce(), node.self().incarnation(), node.ring().epoch());
-    queue_.count(node.table(), node.self().own_slot(), transmit_limit(node));
+    queue_.count(node.table(), node.self().own_slot(), retransmit_limit(node));
 }
 
 PEERKIT_DECL void updates::on_unreachable(short_id key) {
@@ -139,7 +139,7 @@ PEERKIT_DECL std::size_t updates::confirming(const_context node) const noexcept 
     return node.table().reachable() - static_cast<std::size_t>(std::count_if(ended_.begin(), ended_.end(), counts));
 }
 
-PEERKIT_DECL void updates::end(context node) {
+PEERKIT_DECL void updates::finish_leave(context node) {
     std::size_t const limit = node.table().count(member_state::left) == left_before_ ? 0 : storm;
     std::size_t sent = 0;
     for (slot at = 0; at < node.table().end() && sent < limit; ++at) {
@@ -153,14 +153,14 @@ PEERKIT_DECL void updates::end(context node) {
     }
 }
 
-PEERKIT_DECL void updates::leave(context node) noexcept {
+PEERKIT_DECL void updates::begin_leave(context node) noexcept {
     leave_by_ = node.now() + node.tunables().leave_patience;
     began_ = node.now();
     left_before_ = node.table().count(member_state::left);
     farewell_.begin(node.draw() | 1U);
 }
 
-PEERKIT_DECL unsigned updates::transmit_limit(const_context node) noexcept {
+PEERKIT_DECL unsigned updates::retransmit_limit(const_context node) noexcept {
     return std::min(membership::detail::max_transmits,
                     node.tunables().retransmit_factor * membership::decades(node.table().reachable()));
 }

@@ -27,7 +27,7 @@ PEERKIT_DECL broadcasts::broadcasts(tunables const& numbers, short_id self)
 /// offer.
 PEERKIT_DECL unsigned broadcasts::copies(const_context node) noexcept {
     auto const others = static_cast<unsigned>(std::clamp<std::size_t>(node.table().reachable(), 1, 1000)) - 1U;
-    return std::min(std::max<unsigned>(node.tunables().fan_out, (node.updates().transmit_limit(node) + 1) / 2),
+    return std::min(std::max<unsigned>(node.tunables().fan_out, (node.updates().retransmit_limit(node) + 1) / 2),
                     2 * others);
 }
 
@@ -122,7 +122,7 @@ PEERKIT_DECL void broadcasts::send_round(context node) {
                 fill(node, to, packet);
             }
             packet.release();
-            if (!packet.empty()) node.updates().fill(node, packet);
+            if (!packet.empty()) node.updates().piggyback(node, packet);
         });
     }
     next_send_ = store_.pending(limit) ? node.now() + node.tunables().message_interval : never;
@@ -278,7 +278,7 @@ PEERKIT_DECL void broadcasts::offer(context node) {
     if (slot const to = random_receiver(node, latest); to != no_slot) {
         node.transport().send(node, to, [&](wire::packet_writer& packet) {
             named = write_offer(node, packet);
-            node.updates().fill(node, packet);
+            node.updates().piggyback(node, packet);
         });
     }
     next_offer_ = now + jitter(node.rng(), offer_gap(node, named), 20);

@@ -181,7 +181,7 @@ PEERKIT_DECL void request_server::answer_flush(context node, byte_view payload, 
     if (!asked) return served_.answered(made, wire::response_status::refused, {});
     wire::flush_answer held;
     for (byte_view const entry : asked->entries) {
-        if (!node.entries().take_from_owner(node, entry, from, answer)) break;
+        if (!node.entries().accept_from_owner(node, entry, from, answer)) break;
         ++held.entries;
     }
     for (auto const& [sequence, age] : asked->broadcasts) {
@@ -190,7 +190,7 @@ PEERKIT_DECL void request_server::answer_flush(context node, byte_view payload, 
         ++held.broadcasts;
     }
     std::uint64_t sum = 0;
-    node.entries().held().for_each_with_erased(node.sender_slot(from), [&](wire::entry_view const& e, bool) {
+    node.entries().store().for_each_with_erased(node.sender_slot(from), [&](wire::entry_view const& e, bool) {
         if (e.version() >= asked->lowest_version) sum += e.signature_word();
     });
     held.same_sum = sum == asked->sum;

@@ -102,7 +102,7 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
     slot const at = reports_.take(now) ? find_by_path(where) : no_slot;
     if (leaving()) {
         if (at != no_slot) updates_.on_unreachable(table_[at].key);
-        return updates_.arm(*this);
+        return updates_.schedule(*this);
     }
     bool const has_other_path = at != no_slot && paths_.on_unreachable(*this, at);
     prober_.on_unreachable(*this, at, where);

@@ -58,7 +58,7 @@ PEERKIT_DECL void own_addresses::on_unreached(context node, ip_endpoint const& w
     if (node.sender_slot(from) == no_slot) return node.refuse(gossip_error::unknown_subject);
     // This node announces that address. The sender holds the record of another node with the same key, and does not
     // reach it.
-    if (node.table()[node.self().own_slot()].record().index_of(where)) return node.own_record().other_unreached();
+    if (node.table()[node.self().own_slot()].record().index_of(where)) return node.own_record().on_clone_unreachable();
     if (where.address.is_loopback()) return; // it is on this host, which has no other address now
     if (node.paths().is_own(where.address) && on_left_out(node, where, from)) return;
     node.own_relays().on_unreachable(node);

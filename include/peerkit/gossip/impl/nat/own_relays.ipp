@@ -169,7 +169,7 @@ PEERKIT_DECL void own_relays::announce(context node, bool hidden) {
         if (places_[i].answers) wanted->relays[i] = places_[i].relay;
         if (places_[i].relay != short_id{} && !places_[i].answers && places_[i].misses <= 1) return;
     }
-    if (wanted == announced_ || node.now() < next_announcement_ || node.own_record().yields(node.now())) return;
+    if (wanted == announced_ || node.now() < next_announcement_ || node.own_record().is_yielding(node.now())) return;
     next_announcement_ = node.now() + node.tunables().probe_period;
     announced_ = wanted;
     (void)node.announce_self(node.self().incarnation() + 1, false);
