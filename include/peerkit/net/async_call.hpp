@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Makes a function that ends with a callback an operation that takes any completion token.
+// Adapts a callback-based function to any completion token.
 #ifndef PEERKIT_NET_ASYNC_CALL_HPP
 #define PEERKIT_NET_ASYNC_CALL_HPP
 
@@ -40,38 +40,38 @@ struct completer_state {
 
 } // namespace detail
 
-/// Ends an operation of `async_call`. Copies stand for the same operation. If the last one is destroyed before any was
-/// called, the operation ends with `net_error::stopped`. Use it on the executor of the operation.
+/// Completes an `async_call` operation. Copies refer to the same operation, which fails with `net_error::stopped` if
+/// the last one is destroyed before any was called. Use it on the operation's executor.
 template <typename T>
 class completer {
 public:
-    /// Is made by `async_call`.
+    /// Used by `async_call`.
     explicit completer(std::shared_ptr<pending_operation> caller)
         : state_{std::make_shared<detail::completer_state>(std::move(caller))} {}
 
-    /// Has the caller's handler called soon, never within this call. Later calls do nothing.
+    /// Posts the completion handler, which never runs inside this call. Later calls do nothing.
     void operator()(result<T> outcome) const {
-        completion how;
+        completion erased;
         if (!outcome)
-            how.answer = fail(outcome.error());
+            erased.answer = fail(outcome.error());
         else if constexpr (!std::is_void_v<T>)
-            how.value = std::make_shared<T>(std::move(*outcome));
-        state_->caller->finish(std::move(how));
+            erased.value = std::make_shared<T>(std::move(*outcome));
+        state_->caller->finish(std::move(erased));
     }
-    /// Returns a function that returns false once the operation has ended, also because its caller has cancelled it.
-    /// Use that only while a copy of this object exists.
+    /// Returns a predicate that turns false once the operation has completed or been cancelled. It is valid only while
+    /// a copy of this object exists.
     [[nodiscard]] std::function<bool()> interest() const { return state_->interest(); }
 
 private:
     std::shared_ptr<detail::completer_state> state_;
 };
 
-/// Calls `begin(completer<T>)` on `executor`, and completes a token of the signature `void(result<T>)` with what that
-/// is called with. May be called on any thread. It costs less than `async_run`, because it needs no coroutine.
+/// Calls `begin(completer<T>)` on `executor`, and completes a token with the signature `void(result<T>)` when the
+/// completer is called. May be called on any thread. It needs no coroutine, so it is cheaper than `async_run`.
 ///
-/// Lazy tokens put off the start, so `begin` must own all that it uses. `T` is not `std::vector<std::byte>`.
+/// A lazy token defers the start, so `begin` must own everything it uses. `T` cannot be `std::vector<std::byte>`.
 ///
-/// `supported` names the cancellation types that end the operation. Pass `terminal` if it may leave side effects.
+/// `supported` lists the cancellation types to honour. Pass `terminal` if the operation may leave side effects.
 /// @par Example
 /// @code
 /// auto const count = [&](net::completer<std::size_t> const& done) { done(node.alive_count()); };

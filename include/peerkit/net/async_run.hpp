@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Makes a coroutine an operation that takes any completion token.
+// Adapts a coroutine to any completion token.
 #ifndef PEERKIT_NET_ASYNC_RUN_HPP
 #define PEERKIT_NET_ASYNC_RUN_HPP
 
@@ -17,14 +17,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Runs the coroutine that `make()` returns on `executor`, and completes a token with its result. `make` returns an
+/// Runs the coroutine returned by `make()` on `executor`, and completes a token with its result. `make` returns an
 /// `asio::awaitable<result<T>>`, and the token has the signature `void(result<T>)`. May be called on any thread.
 ///
-/// `make` is called on the thread that starts the operation, which lazy tokens put off. So it must own all that the
-/// coroutine uses, and must not throw. If the caller cancels the operation, it ends with `net_error::cancelled`, and
-/// the coroutine is cancelled. An exception of the coroutine leaves `run()`.
+/// `make` runs on the thread that starts the operation, which a lazy token defers, so it must own everything that the
+/// coroutine uses. It must not throw. Cancelling the operation cancels the coroutine and yields `net_error::cancelled`.
+/// An exception from the coroutine propagates out of `run()`.
 ///
-/// `supported` names the cancellation types that end the operation. Pass `terminal` if it may leave side effects.
+/// `supported` lists the cancellation types to honour. Pass `terminal` if the operation may leave side effects.
 /// @par Example
 /// @code
 /// auto const count = [&] { return node.measure({}, 1s); };
@@ -34,8 +34,8 @@ template <typename Make, typename Token>
 auto async_run(asio::any_io_executor const& executor, Make make, Token&& token,
                asio::cancellation_type supported = asio::cancellation_type::all) {
     using outcome = typename std::invoke_result_t<Make&>::value_type;
-    auto begin = [executor, make = std::move(make)](std::shared_ptr<pending_operation> const& caller) mutable {
-        detail::run_for_caller(executor, make(), caller);
+    auto begin = [executor, make = std::move(make)](std::shared_ptr<pending_operation> const& operation) mutable {
+        detail::run_as_operation(executor, make(), operation);
     };
     return start_operation<outcome>(executor, std::move(begin), std::forward<Token>(token), supported);
 }

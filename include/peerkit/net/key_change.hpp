@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Changes the network key of a whole cluster.
+// Rotates the network key of a whole cluster.
 #ifndef PEERKIT_NET_KEY_CHANGE_HPP
 #define PEERKIT_NET_KEY_CHANGE_HPP
 
@@ -24,12 +24,12 @@ namespace net {
 
 /// Settings for `change_network_key`.
 struct key_change_options {
-    /// How long to wait for members that are away, do not answer or refuse.
+    /// How long to wait for members that are down, unresponsive or refusing.
     duration patience = std::chrono::minutes{5};
     /// Called ten times a second with the progress. May be empty.
     std::function<void(peerkit::node::key_rotation const&)> on_progress{};
-    /// Called for members that are dead or have left. Returns false for one that never comes back, so that the change
-    /// does not wait for it. Empty: the change waits for all.
+    /// Called for each dead or departed member. Return false if it will never return, so that the rotation does not
+    /// wait for it. If empty, the rotation waits for all.
     std::function<bool(gossip::member_view const&)> may_return{};
 };
 
@@ -50,12 +50,12 @@ namespace detail {
     node_ref by, crypto::network_keys keys, key_change_options options);
 } // namespace detail
 
-/// Changes the network key of all members, without restarting them: first all members decrypt with both keys, then they
-/// encrypt with the new key, then they remove the old one. The other members must have `by` among their
-/// `node_config::key_operators`. Members with a `key_file` write the keys there.
+/// Rotates the network key without restarts, in three phases: all members accept both keys, then encrypt with the new
+/// one, then remove the old one. The other members must list `by` in `node_config::key_operators`. Members with a
+/// `key_file` save the keys there.
 ///
-/// Call it after `by` has joined, and run the coroutine on its executor. If it was interrupted, call it again with
-/// the same keys.
+/// Call it after `by` has joined, and run the coroutine on its executor. To resume an interrupted rotation, call it
+/// again with the same keys.
 /// @param keys `first` is the new key, `other` the old one
 /// @returns the outcome for each member
 /// @par Example

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Divides keys among the members of a cluster.
+// Sharding: assigns keys to a cluster's members by rendezvous hashing.
 #ifndef PEERKIT_NET_KEY_OWNERS_HPP
 #define PEERKIT_NET_KEY_OWNERS_HPP
 
@@ -43,67 +43,69 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// How often the owners of a key may handle one request.
+/// The delivery guarantee of a request to a key's owners.
 enum class handled : std::uint8_t {
-    at_most_once,  ///< the next owner is asked only if the one before has certainly not handled the request
-    at_least_once, ///< and also if the one before does not answer; for requests that may be repeated
+    at_most_once,  ///< fail over to the next owner only if the request was certainly not handled
+    at_least_once, ///< also fail over if an owner does not respond; for idempotent requests
 };
 
-/// The keys that have other owners because members came or went.
+/// Describes how ownership has shifted after a membership change.
 class moved_keys {
 public:
     /// Compares the owners before a change with those after it.
     moved_keys(rendezvous before, rendezvous now) : before_{std::move(before)}, now_{std::move(now)} {}
-    /// The same if some members have `returned`.
+    /// As above, where some members have `returned`.
     moved_keys(rendezvous before, rendezvous now, std::vector<node_id> returned)
         : before_{std::move(before)}, now_{std::move(now)}, returned_{std::move(returned)} {}
 
-    /// Returns the members that are among the first `count` owners of a key now, and may lack what belongs to it: they
-    /// were not among them before, or have `returned`.
+    /// Returns the members that are now among a key's first `count` owners but may lack its data, because they are new
+    /// owners or have `returned`.
     [[nodiscard]] std::vector<node_id> came(std::string_view key, std::size_t count = 1) const {
-        return only_in(now_.of(key, count), only_in(before_.of(key, count), returned_));
+        return without(now_.of(key, count), without(before_.of(key, count), returned_));
     }
-    /// Returns the members that have kept their keys, but were restarted, or were suspected and passed over.
+    /// Returns the members that kept their keys but may have missed writes, having restarted or been suspected.
     [[nodiscard]] std::vector<node_id> const& returned() const noexcept { return returned_; }
-    /// Returns the members that were among the first `count` owners of a key, and are not any more.
+    /// Returns the members that are no longer among a key's first `count` owners.
     [[nodiscard]] std::vector<node_id> went(std::string_view key, std::size_t count = 1) const {
-        return only_in(before_.of(key, count), now_.of(key, count));
+        return without(before_.of(key, count), now_.of(key, count));
     }
 
-    /// Returns this change and the one after it as one change.
+    /// Merges this change with the one that followed it.
     [[nodiscard]] moved_keys followed_by(moved_keys const& next) const {
-        std::vector<node_id> returned = only_in(returned_, next.returned_);
+        std::vector<node_id> returned = without(returned_, next.returned_);
         returned.insert(returned.end(), next.returned_.begin(), next.returned_.end());
         auto const all = [](rendezvous const& of) { return of.of({}, of.size()); };
-        for (node_id const& was_away : only_in(only_in(all(before_), all(now_)), returned))
+        // A member that left in this change and is back after the next one looks unchanged, but has missed writes.
+        for (node_id const& was_away : without(without(all(before_), all(now_)), returned))
             returned.push_back(was_away);
-        auto const gone = only_in(returned, all(next.now_));
-        return {before_, next.now_, only_in(std::move(returned), gone)};
+        auto const gone = without(returned, all(next.now_));
+        return {before_, next.now_, without(std::move(returned), gone)};
     }
 
 private:
-    [[nodiscard]] static std::vector<node_id> only_in(std::vector<node_id> these, std::vector<node_id> const& others) {
-        std::erase_if(these, [&](node_id const& id) { return std::ranges::find(others, id) != others.end(); });
-        return these;
+    [[nodiscard]] static std::vector<node_id> without(std::vector<node_id> ids, std::vector<node_id> const& excluded) {
+        std::erase_if(ids, [&](node_id const& id) { return std::ranges::find(excluded, id) != excluded.end(); });
+        return ids;
     }
 
     rendezvous before_, now_;
     std::vector<node_id> returned_;
 };
 
-/// The labels by which `key_owners` places keys. All members must name the same ones.
+/// The labels that `key_owners` uses for placement. They must be the same on all members.
 struct owner_options {
-    /// A member with the value 3 gets three times the keys of one with 1, and one with 0 gets none. A member whose
-    /// label is missing, or is not a number up to 100, has the weight 1.
+    /// A member with weight 3 gets three times as many keys as one with weight 1, and weight 0 gets none. The weight is
+    /// 1 if the label is missing or is not a number up to 100.
     std::string weight_label{};
-    /// The first owners of a key have different values as far as possible.
+    /// A key's first owners are spread across as many zones as possible.
     std::string zone_label{};
 };
 
-/// Says which members own a key, as `rendezvous` decides, and sends them requests. It follows the members of a node.
+/// Maps keys to members by rendezvous hashing, a form of consistent hashing, and routes requests to a key's owners. It
+/// tracks the node's member list.
 ///
-/// All members agree on the owners of a key as soon as they know the same members. While members come and go, two of
-/// them may name different owners for a moment, so the owner of a key has no lock on it.
+/// Members with the same member list agree on every key's owners. During a membership change they may briefly disagree,
+/// so ownership is not a lock.
 ///
 /// Call all functions on the node's executor. This object and its node may be moved and destroyed in any order. Once
 /// the node is destroyed, no key has an owner.
@@ -114,29 +116,29 @@ struct owner_options {
 /// @endcode
 class key_owners {
 public:
-    /// The type of the function that is called when keys have moved.
+    /// The handler type of `on_moved`.
     using moved_handler = std::function<void(moved_keys const&)>;
 
-    /// Divides all keys among the members that match a query. Its function `where`, if any, must decide by what
-    /// members announce and by their entries, so that all members decide alike.
+    /// Shards all keys across the members that match a query. Its `where` predicate, if any, must depend only on
+    /// members' announcements and entries, so that all members agree.
     explicit key_owners(node_base& of, gossip::member_query among = {}) : key_owners{of, std::move(among), {}} {}
-    /// Does the same with weights and zones. Without them, or if they are all equal, the owners are the same as above.
+    /// As above, with weights and zones. If those are absent or all equal, the owners are the same as above.
     key_owners(node_base& of, gossip::member_query among, owner_options by)
-        : members_{std::make_shared<followed>(of, std::move(among), std::move(by))},
-          events_{of.add_event_handler([to = members_.get()](gossip::event const& e) { to->on_event(e); })},
-          own_changes_{of.follow_self(*events_)}, closer_{[members = members_] { members->end_reports(); }} {}
-    /// Moves the object with its handler. The object moved from may only be destroyed or assigned to.
+        : members_{std::make_shared<owner_cache>(of, std::move(among), std::move(by))},
+          events_{of.add_event_handler([cache = members_.get()](gossip::event const& e) { cache->on_event(e); })},
+          own_changes_{of.follow_self(*events_)}, closer_{[members = members_] { members->clear_moved_handler(); }} {}
+    /// Moves the object with its handler. The moved-from object may only be destroyed or assigned to.
     /// @{
     key_owners(key_owners&&) noexcept = default;
     key_owners& operator=(key_owners&&) noexcept = default;
     /// @}
     ~key_owners() = default;
 
-    /// Returns the first `count` owners of a key. Suspected members come last, because they may not answer.
+    /// Returns the first `count` owners of a key. Suspected members come last, because they may not respond.
     [[nodiscard]] std::vector<node_id> of(std::string_view key, std::size_t count = 1) const {
         return members_->ranked().of(key, count);
     }
-    /// Returns false while the node has not joined: `of` names this node for every key then.
+    /// Returns false until the node has joined; until then, `of` returns this node for every key.
     /// @see node_base::knows_members
     [[nodiscard]] bool ready() const noexcept { return members_->node && members_->node->knows_members(); }
     /// Returns whether this node is among the first `count` owners of a key. False as long as it is not `ready`.
@@ -146,9 +148,9 @@ public:
         return std::ranges::find(owners, members_->node->id()) != owners.end();
     }
 
-    /// Sets the function that is called when members have come, gone or returned, so that the program can hand over
-    /// what belongs to the keys that moved. A member that is only suspected keeps its keys. Replaces the function set
-    /// before. Set `node_config::wait_for_room` if the function sends many messages.
+    /// Sets the handler that runs when members join, depart or return, so that the program can rebalance its data.
+    /// Suspicion alone moves no keys. Replaces any previous handler. Set `node_config::wait_for_room` if the handler
+    /// sends many messages.
     /// @par Example
     /// @code
     /// owners.on_moved([&](net::moved_keys const& moved) {
@@ -158,9 +160,9 @@ public:
     ///     }
     /// });
     /// @endcode
-    void on_moved(moved_handler handler) { members_->report_to(std::move(handler)); }
+    void on_moved(moved_handler handler) { members_->set_moved_handler(std::move(handler)); }
     /// Sets a coroutine. Changes that happen while it runs are merged into its next call. An exception stops the node
-    /// and leaves `run()`.
+    /// and propagates out of `run()`.
     template <detail::NotPlainHandler<moved_keys const&> Handler>
     void on_moved(Handler handler) {
         auto const coroutine = detail::to_coroutine_handler<moved_keys>(std::move(handler));
@@ -174,31 +176,31 @@ public:
         });
     }
 
-    /// Sends a request to the owner of a key, which may be this node, and returns its answer. If the owner does not
-    /// handle the request, because it is too busy, declines, or has gone, the next owner gets it, and so on for three
-    /// owners. The request waits until this object is `ready`, and until the node has room for it.
-    /// @param timeout for all of them together; with `at_least_once` each one gets an equal part of the time that is
-    /// left
+    /// Sends a request to a key's owner, which may be this node, and returns the response. If the owner is busy,
+    /// declines or is gone, the request fails over to the next, trying up to three owners. It first waits until this
+    /// object is `ready` and the node has a free request slot.
+    /// @param timeout for all attempts together; `at_least_once` divides the remaining time equally among them
     /// @par Errors
     /// `gossip_error::unknown_subject` if the key has no owner; `net_error::not_joined`; those of `node_base::request`,
     /// for the last owner that may have handled the request, or else for the last owner asked
     [[nodiscard]] asio::awaitable<result<std::vector<std::byte>>> request(std::string_view key, std::string_view topic,
                                                                           payload_view payload, duration timeout,
                                                                           handled often = handled::at_most_once) {
-        return ask(members_, std::string{key}, std::string{topic}, {payload.begin(), payload.end()}, timeout, often);
+        return request_with_failover(members_, std::string{key}, std::string{topic}, {payload.begin(), payload.end()},
+                                     timeout, often);
     }
-    /// Does the same for a completion token of the signature `void(result<std::vector<std::byte>>)`. May be called on
+    /// As above, for a completion token with the signature `void(result<std::vector<std::byte>>)`. May be called on
     /// any thread.
     template <typename Token>
     auto request(std::string_view key, std::string_view topic, payload_view payload, duration timeout, handled often,
                  Token&& token) {
         auto make = [members = members_, key = std::string{key}, topic = std::string{topic},
                      bytes = std::vector<std::byte>{payload.begin(), payload.end()}, timeout,
-                     often] { return ask(members, key, topic, bytes, timeout, often); };
+                     often] { return request_with_failover(members, key, topic, bytes, timeout, often); };
         return async_run(*members_->executor, std::move(make), std::forward<Token>(token),
                          asio::cancellation_type::terminal);
     }
-    /// Does the same with `handled::at_most_once`.
+    /// As above, with `handled::at_most_once`.
     template <typename Token>
         requires(!std::convertible_to<Token, handled>)
     auto request(std::string_view key, std::string_view topic, payload_view payload, duration timeout, Token&& token) {
@@ -206,45 +208,45 @@ public:
     }
 
 private:
-    class followed;
+    class owner_cache;
 
-    [[nodiscard]] static asio::awaitable<result<std::vector<std::byte>>> ask(std::shared_ptr<followed> members,
-                                                                             std::string key, std::string topic,
-                                                                             std::vector<std::byte> payload,
-                                                                             duration timeout, handled often) {
-        constexpr std::size_t most_owners = 3;
+    [[nodiscard]] static asio::awaitable<result<std::vector<std::byte>>> request_with_failover(
+        std::shared_ptr<owner_cache> members, std::string key, std::string topic, std::vector<std::byte> payload,
+        duration timeout, handled guarantee) {
+        constexpr std::size_t max_attempts = 3;
         detail::executor_clock const clock = members->clock;
-        time_point const end = saturating_add(clock.now(), timeout);
-        if (auto const known = co_await until_ready(members, end); !known) co_return fail(known.error());
-        result<std::vector<std::byte>> answer = fail(gossip::gossip_error::unknown_subject, 0, "key");
+        time_point const deadline = saturating_add(clock.now(), timeout);
+        if (auto const known = co_await wait_until_ready(members, deadline); !known) co_return fail(known.error());
+        result<std::vector<std::byte>> response = fail(gossip::gossip_error::unknown_subject, 0, "key");
         asio::cancellation_state const cancellation = co_await asio::this_coro::cancellation_state;
-        for (std::vector<node_id> asked; asked.size() < most_owners;) {
+        for (std::vector<node_id> tried; tried.size() < max_attempts;) {
             if (members->stop->stopped()) co_return fail(net_error::stopped); // the node may be destroyed
-            auto owners = members->ranked().of(key, most_owners); // anew, because members may have come meanwhile
-            std::erase_if(owners, [&](node_id const& id) { return std::ranges::find(asked, id) != asked.end(); });
+            auto owners = members->ranked().of(key, max_attempts);            // again, because members may have joined
+            std::erase_if(owners, [&](node_id const& id) { return std::ranges::find(tried, id) != tried.end(); });
             if (owners.empty()) break;
-            duration time = end - clock.now();
-            if (often == handled::at_least_once)
-                time /= static_cast<int>(std::min(owners.size(), most_owners - asked.size()));
-            asked.push_back(owners.front());
-            outgoing_request next{asked.back(), topic, payload, time};
+            duration attempt_timeout = deadline - clock.now();
+            if (guarantee == handled::at_least_once)
+                attempt_timeout /= static_cast<int>(std::min(owners.size(), max_attempts - tried.size()));
+            tried.push_back(owners.front());
+            outgoing_request next{tried.back(), topic, payload, attempt_timeout};
             next.waits = true;
             auto outcome = co_await members->node->request(std::move(next));
             if (outcome) co_return outcome;
             detail::ignore_weak_cancellation(cancellation);
             // A later refusal must not hide that an earlier owner may have handled the request.
-            if (is_unhandled(answer.error()) || !is_unhandled(outcome.error())) answer = outcome;
-            if (!may_go_on(outcome.error(), often) || clock.now() >= end) break;
+            if (is_unhandled(response.error()) || !is_unhandled(outcome.error())) response = outcome;
+            if (!may_fail_over(outcome.error(), guarantee) || clock.now() >= deadline) break;
         }
-        co_return answer;
+        co_return response;
     }
-    [[nodiscard]] static asio::awaitable<result<void>> until_ready(std::shared_ptr<followed> members, time_point end) {
+    [[nodiscard]] static asio::awaitable<result<void>> wait_until_ready(std::shared_ptr<owner_cache> members,
+                                                                        time_point deadline) {
         try {
             while (!members->stop->stopped() && members->node->running() && !members->node->knows_members()) {
-                if (members->clock.now() >= end) co_return fail(net_error::not_joined);
+                if (members->clock.now() >= deadline) co_return fail(net_error::not_joined);
                 co_await pause_for(members->node->executor(), members->stop, std::chrono::milliseconds{5});
             }
-        } catch (std::system_error const&) { // how Asio ends a coroutine that was cancelled
+        } catch (std::system_error const&) { // Asio throws this into a cancelled coroutine
             co_return fail(net_error::cancelled);
         }
         co_return result<void>{};
@@ -253,43 +255,47 @@ private:
         using enum gossip::gossip_error;
         return why == request_busy || why == request_refused || why == unknown_subject || why == too_many_requests;
     }
-    [[nodiscard]] static bool may_go_on(error const& why, handled often) noexcept {
+    [[nodiscard]] static bool may_fail_over(error const& why, handled guarantee) noexcept {
         using enum gossip::gossip_error;
         if (is_unhandled(why)) return true;
-        return often == handled::at_least_once && (why == not_reachable || why == no_path || why == request_timed_out ||
-                                                   why == request_answer_lost || why == not_admitted);
+        return guarantee == handled::at_least_once &&
+               (why == not_reachable || why == no_path || why == request_timed_out || why == request_answer_lost ||
+                why == not_admitted);
     }
 
-    /// The members among which the keys are divided. They are read again only after events that may have changed them.
-    class followed : public std::enable_shared_from_this<followed> {
+    /// A cache of the rendezvous rankings of the matching members. Events only mark it stale; the next lookup rebuilds
+    /// it.
+    class owner_cache : public std::enable_shared_from_this<owner_cache> {
     public:
-        followed(node_base& of, gossip::member_query which, owner_options by)
+        owner_cache(node_base& of, gossip::member_query query, owner_options options)
             : node{of.ref()}, executor{detail::copy_until_shutdown(of.executor())}, stop{of.stopping()},
-              clock{detail::executor_clock::of(of.executor())}, which_{std::move(which)}, by_{std::move(by)} {}
+              clock{detail::executor_clock::of(of.executor())}, query_{std::move(query)}, options_{std::move(options)} {
+        }
 
         void on_event(gossip::event const& e) {
             bool const entry =
                 e.kind == gossip::event_kind::entry_changed || e.kind == gossip::event_kind::entry_erased;
-            if (entry && which_.entry.empty() && !which_.where) return;
-            stale_ = true;
+            if (entry && query_.entry.empty() && !query_.where) return;
+            is_stale_ = true;
             if (on_moved_ && may_have_missed_keys(e.kind) && std::ranges::find(returned_, e.subject) == returned_.end())
                 returned_.push_back(e.subject);
-            if (!on_moved_ || std::exchange(reports_soon_, true)) return;
+            if (!on_moved_ || std::exchange(is_report_posted_, true)) return;
+            // Posted, so that a burst of events yields one report.
             detail::post_task(node->executor(), [weak = weak_from_this()] {
                 if (auto const self = weak.lock(); self && !self->stop->stopped()) self->report();
             });
         }
-        void report_to(moved_handler handler) {
-            look();
-            reported_ = all_;
+        void set_moved_handler(moved_handler handler) {
+            refresh();
+            reported_ = placement_;
             on_moved_ = std::move(handler);
         }
-        /// Requests that are under way keep this object.
-        void end_reports() noexcept { on_moved_ = nullptr; }
-        /// The suspected members are the last ones.
+        /// Needed because requests in flight keep this object alive after its `key_owners` is gone.
+        void clear_moved_handler() noexcept { on_moved_ = nullptr; }
+        /// Returns the ranking for requests, in which suspected members come last.
         [[nodiscard]] rendezvous const& ranked() {
-            look();
-            return now_;
+            refresh();
+            return ranked_;
         }
 
         node_ref node;
@@ -298,61 +304,63 @@ private:
         detail::executor_clock clock;
 
     private:
-        /// A member that has gone may be back before the next report, which then finds the same members.
+        /// Departures count too: the member may be back before the next report, which would then see no change.
         [[nodiscard]] static bool may_have_missed_keys(gossip::event_kind kind) noexcept {
             using enum gossip::event_kind;
             return kind == member_restarted || kind == member_refuted || kind == member_dead || kind == member_left ||
                    kind == member_removed;
         }
-        void look() {
+        void refresh() {
             if (!node) {
-                now_ = all_ = {};
+                ranked_ = placement_ = {};
                 return;
             }
-            if (!std::exchange(stale_, !node->running())) return;
-            which_.departed = false;
-            which_.unsuspected = false;
-            ids_ = node->ids(which_);
-            which_.unsuspected = true;
-            auto sure = node->ids(which_);
+            // A node that is not running raises no events, so the cache cannot be trusted to stay fresh.
+            if (!std::exchange(is_stale_, !node->running())) return;
+            query_.departed = false;
+            query_.unsuspected = false;
+            ids_ = node->ids(query_);
+            query_.unsuspected = true;
+            auto unsuspected = node->ids(query_);
             std::ranges::sort(ids_);
-            std::ranges::sort(sure);
-            now_ = all_ = {};
+            std::ranges::sort(unsuspected);
+            ranked_ = placement_ = {};
             for (node_id const& id : ids_) {
-                bool const has_labels = !by_.weight_label.empty() || !by_.zone_label.empty();
+                bool const has_labels = !options_.weight_label.empty() || !options_.zone_label.empty();
                 description const about = has_labels ? node->find(id)->about : description{};
-                std::uint32_t const weight = weight_in(about.label_value(by_.weight_label).value_or(""));
-                std::string_view const zone = about.label_value(by_.zone_label).value_or("");
-                all_.add(id, weight, zone);
-                now_.add(id, weight, zone, !std::ranges::binary_search(sure, id));
+                std::uint32_t const weight = parse_weight(about.label_value(options_.weight_label).value_or(""));
+                std::string_view const zone = about.label_value(options_.zone_label).value_or("");
+                placement_.add(id, weight, zone);
+                ranked_.add(id, weight, zone, !std::ranges::binary_search(unsuspected, id));
             }
         }
-        [[nodiscard]] static std::uint32_t weight_in(std::string_view label) noexcept {
+        [[nodiscard]] static std::uint32_t parse_weight(std::string_view label) noexcept {
             std::uint32_t weight = 0;
-            auto const [end, failed] = std::from_chars(label.data(), label.data() + label.size(), weight);
-            return failed == std::errc{} && end == label.data() + label.size() && weight <= 100 ? weight : 1;
+            auto const [last, failed] = std::from_chars(label.data(), label.data() + label.size(), weight);
+            return failed == std::errc{} && last == label.data() + label.size() && weight <= 100 ? weight : 1;
         }
         void report() {
-            reports_soon_ = false;
-            look();
+            is_report_posted_ = false;
+            refresh();
             std::erase_if(returned_, [&](node_id const& id) { return !std::ranges::binary_search(ids_, id); });
-            if (all_ == reported_ && returned_.empty()) return;
-            moved_keys const moved{std::exchange(reported_, all_), all_, std::exchange(returned_, {})};
-            auto const handler = on_moved_; // it may replace itself
+            if (placement_ == reported_ && returned_.empty()) return;
+            moved_keys const moved{std::exchange(reported_, placement_), placement_, std::exchange(returned_, {})};
+            auto const handler = on_moved_; // a copy, because the handler may replace itself
             if (handler) handler(moved);
         }
 
-        gossip::member_query which_;
-        owner_options by_;
-        std::vector<node_id> ids_;      ///< sorted
-        std::vector<node_id> returned_; ///< since the last report
-        rendezvous now_, all_, reported_;
+        gossip::member_query query_;
+        owner_options options_;
+        std::vector<node_id> ids_;        ///< sorted
+        std::vector<node_id> returned_;   ///< since the last report
+        rendezvous ranked_;               ///< with suspected members last
+        rendezvous placement_, reported_; ///< ignoring suspicion: the current one, and as of the last report
         moved_handler on_moved_;
-        bool stale_ = true;
-        bool reports_soon_ = false;
+        bool is_stale_ = true;
+        bool is_report_posted_ = false;
     };
 
-    std::shared_ptr<followed> members_;
+    std::shared_ptr<owner_cache> members_;
     event_listener events_, own_changes_;
     subscription closer_;
 };

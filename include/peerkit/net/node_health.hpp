@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The health of a node: the answers to GET /health and GET /ready of its API.
+// A node's health and readiness, as reported by GET /health and GET /ready.
 #ifndef PEERKIT_NET_NODE_HEALTH_HPP
 #define PEERKIT_NET_NODE_HEALTH_HPP
 
@@ -27,7 +27,7 @@ struct map_health {
     data::map_status status{};
 };
 
-/// The health of a node at one moment. `node_api::on_health` lets a program change it before it is sent.
+/// A snapshot of a node's health. `node_api::on_health` lets a program amend it before it is sent.
 struct node_health {
     bool well = false;     ///< the node runs and is not leaving
     std::string network{}; ///< name of the network; empty: not reported
@@ -37,13 +37,13 @@ struct node_health {
     std::vector<member_info> members{};
     std::vector<candidate_info> candidates{};
     memory_status memory{};
-    std::vector<std::string> troubles{};   ///< the problems that keep this node from others, as sentences
-    std::vector<std::string> hindrances{}; ///< those that will not end by themselves; if there are any, it is not ready
+    std::vector<std::string> troubles{};   ///< messages for the current connectivity problems
+    std::vector<std::string> hindrances{}; ///< those that will not clear by themselves; any makes the node unready
     std::vector<map_health> maps{};
     std::map<std::string, data::replication_status> replication{};  ///< of the partitioned maps, by name
     std::map<std::string, std::vector<std::string>> map_problems{}; ///< the `troubles` that concern each map
     std::map<std::string, data::map_overview> map_overviews{};      ///< by name
-    /// Set only while no other member is alive: why, as far as `troubles` does not say it; see `findings_besides`.
+    /// Set only while no other member is alive: the reasons that `troubles` does not cover. See `findings_besides`.
     std::optional<std::vector<std::string>> alone{};
 };
 

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A file with the ids of allowed or banned nodes, which is read again when it changes.
+// An allow list or deny list in a file, reloaded when it changes.
 #ifndef PEERKIT_NET_NODE_ID_FILE_HPP
 #define PEERKIT_NET_NODE_ID_FILE_HPP
 
@@ -18,9 +18,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// A file with one node id on each line; `#` begins a comment. While the file is missing or has a wrong line, the ids
-/// that were read before stay in use. To replace the whole file at once, write another file and rename it. A pipe is
-/// read once. Nodes read such files themselves if `node_config::allow_file` or `deny_file` is set.
+/// A file with one node id per line, in which `#` starts a comment. While the file is missing or invalid, the last good
+/// list stays in use. To replace it atomically, write another file and rename it. A pipe is read only once. A node
+/// manages such files itself if `node_config::allow_file` or `deny_file` is set.
 /// @par Example
 /// @code
 /// net::node_id_file banned{"/etc/db/banned", net::node_id_file::use::banned};
@@ -36,12 +36,12 @@ public:
         allowed, ///< only these nodes are admitted; a file without an id is an error
         banned,  ///< these nodes are not admitted
     };
-    /// The largest file that is read.
+    /// The maximum file size.
     static constexpr std::size_t max_bytes = std::size_t{16} << 20U;
-    /// How long the writer of a pipe may be silent. Until then `read` blocks.
+    /// How long `read` blocks on a pipe whose writer is silent.
     static constexpr int pipe_patience_ms = 10'000;
 
-    /// Makes an object for a file, without reading it.
+    /// Stores the path without reading the file.
     node_id_file(std::string path, use what) : path_{std::move(path)}, use_{what} {}
 
     /// Reads the file now. After an error `ids()` is unchanged, and `fault()` describes the error.
@@ -49,32 +49,32 @@ public:
     /// those of `parse_node_ids`; `core_error::empty` for a file of allowed nodes without an id;
     /// `discovery_error::unavailable` (position: errno); `discovery_error::too_large`
     [[nodiscard]] PEERKIT_DECL result<void> read();
-    /// Reads the file again if it has changed, and returns true if it did. Call it about once a second. A change is
-    /// read when the file was the same in two calls, because it may still be written before.
+    /// Rereads the file if it has changed, and returns true if so. Call it about once a second. To avoid half-written
+    /// files, a change is read only after two consecutive calls have seen the same file state.
     [[nodiscard]] PEERKIT_DECL bool follow();
 
     /// Returns the path of the file.
     [[nodiscard]] std::string const& path() const noexcept { return path_; }
     /// Returns what the ids are used for.
     [[nodiscard]] use used_for() const noexcept { return use_; }
-    /// Returns the ids that were read last without an error.
+    /// Returns the ids from the last successful read.
     [[nodiscard]] std::vector<node_id> const& ids() const noexcept { return ids_; }
     /// Returns the error of the latest `read`; none if it succeeded.
     [[nodiscard]] std::optional<error> const& trouble() const noexcept { return trouble_; }
-    /// Returns this error as a sentence that names the file and the line, and says what to write.
+    /// Returns that error as a message that names the file and line, and says how to fix it.
     [[nodiscard]] std::string const& fault() const noexcept { return fault_; }
 
 private:
-    [[nodiscard]] PEERKIT_DECL result<std::string> text() const;
-    [[nodiscard]] PEERKIT_DECL result<void> failed(error const& why, std::string sentence);
+    [[nodiscard]] PEERKIT_DECL result<std::string> read_contents() const;
+    [[nodiscard]] PEERKIT_DECL result<void> reject(error const& failure, std::string message);
 
     std::string path_;
     use use_;
     std::vector<node_id> ids_;
     std::optional<error> trouble_;
     std::string fault_;
-    std::optional<discovery::file_stamp> read_; ///< state of the file when it was read; none: it was not there
-    std::optional<discovery::file_stamp> seen_; ///< and when `follow` looked last
+    std::optional<discovery::file_stamp> read_stamp_; ///< at the last read; none if the file was missing
+    std::optional<discovery::file_stamp> seen_stamp_; ///< at the last call of `follow`
 };
 
 } // namespace net

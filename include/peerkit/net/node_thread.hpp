@@ -55,18 +55,18 @@ consteval bool ends_with_set_up() {
 
 } // namespace detail
 
-/// A node on a thread of its own. The program calls it from any thread, and needs no Asio. `net::node_thread` is the
-/// one for `net::node`.
+/// A node with its own thread and a blocking interface, for programs that do not use Asio. `net::node_thread` is the
+/// instance for `net::node`.
 ///
-/// Functions that ask the node wait for its answer. Events, notices and messages wait until the program calls `poll`,
-/// so its handlers run on the program's thread and need no locks:
-/// - a game calls `node.poll()` once a frame;
+/// Calls into the node block until it has answered. Events, notices and messages are queued until the program calls
+/// `poll`, so handlers run on the program's thread and need no locks:
+/// - a game calls `node.poll()` once per frame;
 /// - a program with `epoll`, `poll` or Qt waits until `descriptor()` is readable, and then calls `poll()`;
-/// - a program without a loop calls `node.poll(100ms)`.
+/// - a program without an event loop calls `node.poll(100ms)`.
 ///
-/// The destructor stops the node. Coroutines and timers that the program has started on the node's executor then have
-/// one second to end, and are destroyed after that. Maps, topics and owners may outlive it. Do not destroy it on the
-/// node's own thread.
+/// The destructor stops the node. The program's coroutines and timers on the node's executor then have one second to
+/// finish before they are destroyed. Maps, topics and owners may outlive this object. Do not destroy it on the node's
+/// own thread.
 ///
 /// @par Thread safety
 /// All functions may be called on any thread. If several threads call `poll`, message handlers run concurrently, while
@@ -87,7 +87,7 @@ class basic_node_thread {
                   "peerkit: basic_node_thread takes a node type, as in `basic_node_thread<basic_node<policies>>`");
 
 public:
-    /// A list of members that does not change any more.
+    /// An immutable snapshot of the member list.
     using member_list = std::shared_ptr<std::vector<member_info> const>;
 
     /// Creates a node on a new thread without starting it. Register handlers and open maps, then call `start()`, so
@@ -110,7 +110,7 @@ public:
     /// those of `node_base::start`
     [[nodiscard]] result<void> start() {
         return call([this](Node& n) {
-            runner_->follow();
+            runner_->start_collecting();
             return n.start();
         });
     }
@@ -134,7 +134,7 @@ public:
         else
             return launch(config, nullptr, arguments...);
     }
-    /// Does the same without policy objects.
+    /// As above, without policy objects.
     [[nodiscard]] static result<basic_node_thread> start(node_config config, std::function<void(Node&)> set_up) {
         return launch(config, std::move(set_up));
     }
@@ -167,7 +167,7 @@ public:
     }
     /// @endcond
 
-    /// Moves the handle; the thread keeps running. The object moved from may only be destroyed or assigned to.
+    /// Moves the handle; the thread keeps running. The moved-from object may only be destroyed or assigned to.
     basic_node_thread(basic_node_thread&&) noexcept = default;
     /// Stops this node as the destructor does, and takes over the other one.
     basic_node_thread& operator=(basic_node_thread&& from) noexcept {
@@ -179,8 +179,8 @@ public:
         if (runner_) runner_->shut_down();
     }
 
-    /// Calls `f(Node&)` on the node's thread, waits, and returns what `f` returns. If that is an `asio::awaitable<T>`,
-    /// waits for it as well, and returns the T. An exception of `f` reaches the caller.
+    /// Runs `f(Node&)` on the node's thread and returns its result, or rethrows its exception. If `f` returns an
+    /// `asio::awaitable<T>`, blocks until that completes and returns the `T`.
     /// @par Example
     /// @code
     /// auto const nearest = own_thread.call([](net::node& n) { return n.nearest(3); });
@@ -193,7 +193,7 @@ public:
 
     /// Waits until the node has joined another member.
     /// @par Errors
-    /// `net_error::not_joined` if the time is over; `net_error::stopped`
+    /// `net_error::not_joined` on timeout; `net_error::stopped`
     [[nodiscard]] result<void> wait_joined(duration timeout) {
         return runner_->call([&runner = *runner_, timeout] { return runner.wait_joined(timeout); });
     }
@@ -203,8 +203,8 @@ public:
     /// Returns the id of this node.
     [[nodiscard]] node_id const& id() const noexcept { return runner_->id(); }
 
-    /// The functions of the node with the same names; those that the node waits for block the caller. Unlike
-    /// `members`, the queries return the node's current state. The function of `edit` runs on the node's thread.
+    /// Blocking versions of the node's functions of the same names. Unlike `members`, the queries return the node's
+    /// current state. The function passed to `edit` runs on the node's thread.
     /// @{
     [[nodiscard]] bool ready() const {
         return runner_->call([&, &n = runner_->node()] { return n.ready(); });
@@ -253,8 +253,8 @@ public:
         call([](Node& n) { n.stop(); });
     }
 
-    /// Sets the function that `poll` calls for every event. If the program does not call `poll`, the oldest of 1,024
-    /// events are dropped, and the event `lagged` says how many.
+    /// Sets the handler that `poll` calls for every event. Up to 1,024 events are queued; beyond that, the oldest are
+    /// dropped and a `lagged` event says how many.
     void on_event(event_handler handler) { runner_->on_event(std::move(handler)); }
     /// @cond
     template <detail::NotPlainHandler<gossip::event const&> Handler>
@@ -280,9 +280,9 @@ public:
     }
     /// @endcond
     /// Sets the handler that `poll` calls for messages with this topic; see `node_base::on_message`. A reliable message
-    /// is confirmed when its handler has returned, and no handler begins after its sender has given up. If 1,024
-    /// messages wait already, the sender of a further request or reliable message gets `gossip_error::request_failed`.
-    /// Other messages are dropped then, and the event `lagged` with the reason `net_error::inbox_full` says how many.
+    /// is acknowledged once its handler returns, and no handler starts after its sender has timed out. Once 1,024
+    /// messages are queued, further requests and reliable messages fail with `gossip_error::request_failed`; other
+    /// messages are dropped, and counted in a `lagged` event with the reason `net_error::inbox_full`.
     /// @par Errors
     /// those of `wire::check_topic`
     template <typename Handler>
@@ -290,18 +290,18 @@ public:
         if (!topic.empty()) {
             if (auto ok = wire::check_topic(topic); !ok) return ok;
         }
-        relay(topic, std::move(handler));
+        set_polled_handler(topic, std::move(handler));
         return {};
     }
-    /// Does the same for a topic that is a literal. The compiler checks the topic, so this cannot fail.
+    /// Like `on_message`, for a literal topic. The topic is checked at compile time, so this cannot fail.
     template <typename Handler>
     void on_topic(literal_topic topic, Handler handler) {
-        relay(topic.text(), std::move(handler));
+        set_polled_handler(topic.text(), std::move(handler));
     }
 
-    /// Calls the handlers for the queued events, notices and messages, on the calling thread. Returns their number. An
-    /// exception of a handler that runs on the node's thread has stopped the node; it is thrown here.
-    /// @param patience how long to wait if there is nothing yet
+    /// Runs the handlers for the queued events, notices and messages on the calling thread, and returns their number.
+    /// Also rethrows any exception from a handler on the node's thread, which will have stopped the node.
+    /// @param patience how long to block if nothing is queued
     std::size_t poll(duration patience = duration::zero()) {
         auto const runner = runner_; // a handler may move or destroy this object
         return runner->poll(patience);
@@ -357,14 +357,14 @@ private:
         return basic_node_thread{nullptr};
     }
     template <typename Handler>
-    void relay(std::string_view topic, Handler handler) {
+    void set_polled_handler(std::string_view topic, Handler handler) {
         if constexpr (requires {
                           requires !gossip::TakesIncoming<Handler>;
                           requires MessageCoroutine<Handler>;
                       }) {
             detail::reject_handler<Handler, message>();
         } else if constexpr (gossip::check_message_handler<Handler>()) {
-            call([&](node_base& n) { n.handle(topic, runner_->relay(handler_of(std::move(handler)))); });
+            call([&](node_base& n) { n.set_handler(topic, runner_->defer_to_poll(handler_of(std::move(handler)))); });
         }
     }
 

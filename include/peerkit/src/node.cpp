@@ -21,8 +21,6 @@
 #include <peerkit/net/impl/io/unanswered_dials.ipp>
 #include <peerkit/net/impl/node/access_files.ipp>
 #include <peerkit/net/impl/node/address_advertiser.ipp>
-#include <peerkit/net/impl/node/backpressure_queue.ipp>
-#include <peerkit/net/impl/node/change_feed.ipp>
 #include <peerkit/net/impl/node/completion.ipp>
 #include <peerkit/net/impl/node/coroutine_operation.ipp>
 #include <peerkit/net/impl/node/discovery_runner.ipp>
@@ -34,7 +32,6 @@
 #include <peerkit/net/impl/node/inbox.ipp>
 #include <peerkit/net/impl/node/key_change.ipp>
 #include <peerkit/net/impl/node/key_keeper.ipp>
-#include <peerkit/net/impl/node/measure_members.ipp>
 #include <peerkit/net/impl/node/memory_keeper.ipp>
 #include <peerkit/net/impl/node/message.ipp>
 #include <peerkit/net/impl/node/message_handlers.ipp>
@@ -45,10 +42,7 @@
 #include <peerkit/net/impl/node/node_runtime.ipp>
 #include <peerkit/net/impl/node/read_config.ipp>
 #include <peerkit/net/impl/node/request_tracker.ipp>
-#include <peerkit/net/impl/node/response_dispatcher.ipp>
-#include <peerkit/net/impl/node/subscription_queue.ipp>
 #include <peerkit/net/impl/node/tcp_connections.ipp>
-#include <peerkit/net/impl/node/trust_watcher.ipp>
 #include <peerkit/net/node.hpp>
 
 PEERKIT_BEGIN_NAMESPACE

@@ -30,7 +30,7 @@ public:
         outbox().clear();
         ++turns;
     }
-    void carry_out_and_answer() override { carry_out(); }
+    void carry_out_and_complete() override { carry_out(); }
 
     int turns = 0;
 

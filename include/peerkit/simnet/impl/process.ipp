@@ -68,7 +68,7 @@ void process::receive(time_point now, gossip::outbox& out, Input const& input,
     auto const handle = [&] {
         if (context.stopped()) return;
         input(context.outbox());
-        context.carry_out_and_answer();
+        context.carry_out_and_complete();
     };
     turn(now, out, handle, closed);
 }

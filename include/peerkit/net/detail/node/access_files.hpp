@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The files of allowed and banned nodes that a running node follows.
+// Loads a node's allow list and deny list from files, and reloads them when they change.
 #ifndef PEERKIT_NET_DETAIL_NODE_ACCESS_FILES_HPP
 #define PEERKIT_NET_DETAIL_NODE_ACCESS_FILES_HPP
 
@@ -19,31 +19,31 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// The lists of allowed and banned nodes that are in files. Banned nodes of a file are added to those that the
-/// application has banned.
+/// Mirrors the allow file and the deny file into `gossip::access_lists`. The allow file replaces the allow list, while
+/// the deny file adds to the application's own bans. An invalid file leaves its previous contents in force.
 class access_files {
 public:
-    /// @param allowed, banned paths of the files; empty: none
+    /// @param allowed, banned file paths; empty if there is no such file
     access_files(std::string const& allowed, std::string const& banned)
         : allowed_{allowed, node_id_file::use::allowed}, banned_{banned, node_id_file::use::banned} {}
 
     [[nodiscard]] bool empty() const noexcept { return allowed_.path().empty() && banned_.path().empty(); }
-    /// Reads all files and puts their ids into `lists`. @par Errors those of `node_id_file::read`
+    /// Loads both files and applies them to `lists`. Fails as `node_id_file::read` does.
     [[nodiscard]] PEERKIT_DECL result<void> read(gossip::access_lists& lists);
-    /// Call this about once a second. Returns true if a file has changed and is valid; then call `update`. Calls `tell`
-    /// with a warning for each changed file that is not valid.
-    [[nodiscard]] PEERKIT_DECL bool follow(discovery::notice_handler const& tell);
-    /// Replaces the ids that the files had before by those that they have now.
+    /// Checks the files for changes; call it about once a second. Returns true if one has valid new contents, which
+    /// `update` then applies. Calls `warn` for each change that made a file invalid.
+    [[nodiscard]] PEERKIT_DECL bool poll(discovery::notice_handler const& warn);
+    /// Applies the files' current contents to `lists`, in place of their previous contents.
     PEERKIT_DECL void update(gossip::access_lists& lists);
 
 private:
     node_id_file allowed_;
     node_id_file banned_;
-    gossip::access_lists applied_; ///< bans the ids that `update` used last
+    gossip::access_lists file_bans_; ///< the deny file as of the last `update`
 };
 
-/// Returns the warning for a node that its own lists do not admit.
-[[nodiscard]] PEERKIT_DECL discovery::notice refuses_itself(node_id const& self);
+/// Returns the warning for a node that its own access lists exclude.
+[[nodiscard]] PEERKIT_DECL discovery::notice self_exclusion_warning(node_id const& self);
 
 } // namespace net::detail
 PEERKIT_END_NAMESPACE

@@ -15,17 +15,19 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// A value that one thread replaces, and that others read without a lock. `std::atomic<std::shared_ptr>` has a lock
-/// inside, and in libstdc++ 12 also a data race.
+/// Double buffering with per-slot reader counts, for one writer and any number of readers. The writer fills only the
+/// spare slot, once its readers have left. Readers never block, but retry if the slots flip under them.
+///
+/// `std::atomic<std::shared_ptr>` would take a lock, and has a data race in libstdc++ 12.
 template <typename T>
 class atomic_snapshot {
 public:
     [[nodiscard]] std::shared_ptr<T const> load() const noexcept {
         for (;;) {
-            std::size_t const at = current_;
-            ++readers_[at];
-            auto copy = current_ == at ? values_[at] : nullptr; // else the writer may be replacing it
-            --readers_[at];
+            std::size_t const slot = current_;
+            ++readers_[slot];
+            auto copy = current_ == slot ? values_[slot] : nullptr; // after a flip, the writer may be using this slot
+            --readers_[slot];
             if (copy) return copy;
         }
     }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The callers whose requests wait until their node has room for them.
+// Backpressure for outgoing requests: holds them until the node has a free request slot.
 #ifndef PEERKIT_NET_DETAIL_NODE_BACKPRESSURE_QUEUE_HPP
 #define PEERKIT_NET_DETAIL_NODE_BACKPRESSURE_QUEUE_HPP
 
@@ -26,85 +26,94 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// A send that gets no room in time fails with `too_many_requests`, so its caller knows that it was not handled.
+/// Adds operations, cancellation and timeouts to `send_queue`, which shares the request slots fairly among
+/// destinations. A request that times out here fails with `too_many_requests`, which tells its caller that it was never
+/// sent.
 class backpressure_queue {
 public:
-    using caller = std::shared_ptr<pending_operation>;
-    /// What a send counts for `node_config::max_waiting_bytes` besides its payload: about the memory that it takes.
+    using operation_ptr = std::shared_ptr<pending_operation>;
+    /// The approximate memory of a queued request besides its payload, charged to `node_config::max_waiting_bytes`.
     static constexpr std::size_t overhead = 512;
 
-    explicit backpressure_queue(std::size_t most_bytes) noexcept : queue_{most_bytes} {}
+    explicit backpressure_queue(std::size_t max_bytes) noexcept : queue_{max_bytes} {}
 
     [[nodiscard]] bool empty() const noexcept { return queue_.empty(); }
     [[nodiscard]] time_point next_deadline() const noexcept { return queue_.next_deadline(); }
-    /// Whether a send may begin without waiting, if the node has `free` places.
-    [[nodiscard]] bool may_begin(node_id const& to, caller const& by, std::size_t free) const {
-        return queue_.may_begin({to.short_id(), by->reserved_places}, free);
+    /// Returns whether a request may skip the queue, given the number of free slots.
+    [[nodiscard]] bool may_send(node_id const& to, operation_ptr const& operation, std::size_t free_slots) const {
+        return queue_.may_begin({to.short_id(), operation->reserved_slots}, free_slots);
     }
-    void append_callers(std::vector<caller>& to) const {
-        queue_.for_each([&](send const& one) { to.push_back(one.by); });
+    void append_operations(std::vector<operation_ptr>& out) const {
+        queue_.for_each([&](queued_request const& queued) { out.push_back(queued.operation); });
     }
 
-    /// Lets a send wait, or fails it if too many do. This object must stay until it has ended.
-    PEERKIT_DECL void add(outgoing_request what, caller by, time_point now);
+    /// Queues a request, or fails it if the queue is full. This object must outlive the operation's stay in the queue.
+    void push(outgoing_request request, operation_ptr operation, time_point now) {
+        std::size_t const bytes = request.payload.size() + overhead;
+        if (!queue_.fits(bytes))
+            return operation->finish({fail(gossip::gossip_error::too_many_requests, 0, "max_waiting_bytes")});
+        using std::chrono::milliseconds;
+        time_point const deadline =
+            now + std::clamp<duration>(request.timeout, milliseconds{1}, milliseconds{limits::patience});
+        short_id const to = request.to.short_id();
+        auto const ticket =
+            queue_.push({to, operation->reserved_slots}, bytes, deadline, {std::move(request), operation, deadline});
+        operation->on_cancel([this, ticket] { (void)queue_.take(ticket); });
+    }
 
-    /// Fails the sends whose time is over, and begins those for which there is room. `free()` returns the number of
-    /// free places. `begin(outgoing_request const&)` returns a `result<gossip::request_id>`, and `begun(id, caller)`
-    /// takes over the caller. Returns true if a send has begun.
-    template <typename Free, typename Begin, typename Begun>
-    bool go_on(time_point now, Free free, Begin begin, Begun begun) {
-        while (auto const late = queue_.expired(now))
-            queue_.take(*late).by->finish(
+    /// Fails the expired requests, and sends as many others as `free_slots()` allows. Returns true if it sent any.
+    /// @param send takes an `outgoing_request const&` and returns a `result<gossip::request_id>`
+    /// @param track takes the id and the operation of each request that was sent
+    template <typename FreeSlots, typename Send, typename Track>
+    bool advance(time_point now, FreeSlots free_slots, Send send, Track track) {
+        while (auto const expired = queue_.expired(now))
+            queue_.take(*expired).operation->finish(
                 {fail(gossip::gossip_error::too_many_requests, 0, "timed out in the send queue")});
-        bool any = false;
-        while (auto const next = queue_.next(free())) {
-            send& first = queue_.at(*next);
-            first.what.timeout = first.deadline - now;
-            auto const id = begin(first.what);
+        bool sent_any = false;
+        while (auto const next = queue_.next(free_slots())) {
+            queued_request& first = queue_.at(*next);
+            first.request.timeout = first.deadline - now; // time in the queue counts
+            auto const id = send(first.request);
             if (!id && id.error() == gossip::gossip_error::too_many_requests) break;
-            send const taken = queue_.take(*next);
+            queued_request const taken = queue_.take(*next);
             if (!id) {
-                taken.by->finish({fail(id.error())});
+                taken.operation->finish({fail(id.error())});
                 continue;
             }
-            on_begun(*id, taken.what.to, taken.by);
-            begun(*id, taken.by);
-            any = true;
+            on_sent(*id, taken.request.to, taken.operation);
+            track(*id, taken.operation);
+            sent_any = true;
         }
-        return any;
+        return sent_any;
     }
 
-    /// A send that would have waited has begun.
-    void on_begun(gossip::request_id id, node_id const& to, caller const& by) {
-        queue_.on_begun(under_way_.try_emplace(id, to.short_id(), by->reserved_places).first->second);
+    /// Charges a slot to the request's destination. Only requests that may queue are counted.
+    void on_sent(gossip::request_id id, node_id const& to, operation_ptr const& operation) {
+        queue_.on_begun(in_flight_.try_emplace(id, to.short_id(), operation->reserved_slots).first->second);
     }
-    /// Any request of the node has ended.
-    void on_ended(gossip::request_id id) {
-        if (under_way_.empty()) return;
-        if (auto const ended = under_way_.extract(id)) queue_.on_ended(ended.mapped());
+    /// Releases the request's slot, if `on_sent` has counted it.
+    void on_finished(gossip::request_id id) {
+        if (in_flight_.empty()) return;
+        if (auto const finished = in_flight_.extract(id)) queue_.on_ended(finished.mapped());
     }
-    /// The node stops.
+    /// Fails all queued requests with `net_error::stopped`.
     void stop() {
         while (!queue_.empty())
-            queue_.take(*queue_.expired(queue_.next_deadline())).by->finish({fail(net_error::stopped)});
+            queue_.take(*queue_.expired(queue_.next_deadline())).operation->finish({fail(net_error::stopped)});
     }
 
 private:
-    struct send {
-        outgoing_request what;
-        caller by;
+    struct queued_request {
+        outgoing_request request;
+        operation_ptr operation;
         time_point deadline;
     };
 
-    peerkit::node::detail::send_queue<send> queue_;
-    std::unordered_map<gossip::request_id, peerkit::node::detail::send_queue<send>::destination> under_way_;
+    peerkit::node::detail::send_queue<queued_request> queue_;
+    std::unordered_map<gossip::request_id, peerkit::node::detail::send_queue<queued_request>::destination> in_flight_;
 };
 
 } // namespace net::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/backpressure_queue.ipp>
-#endif
 
 #endif

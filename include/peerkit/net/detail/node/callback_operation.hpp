@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A request whose outcome goes to a function of the library.
+// A request whose outcome goes to one of the library's own callbacks.
 #ifndef PEERKIT_NET_DETAIL_NODE_CALLBACK_OPERATION_HPP
 #define PEERKIT_NET_DETAIL_NODE_CALLBACK_OPERATION_HPP
 
@@ -14,18 +14,18 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// A request whose outcome goes to a function. The node calls it directly, on its executor.
+/// A request operation that bypasses Asio's completion machinery: the callback runs inline, on the node's executor.
 class callback_operation final : public pending_operation {
 public:
     using handler = std::function<void(member_answer)>;
 
-    callback_operation(node_id const& to, handler take) : to_{to}, take_{std::move(take)} {}
+    callback_operation(node_id const& to, handler callback) : to_{to}, callback_{std::move(callback)} {}
 
 private:
-    void complete(completion how) override { take_({to_, std::move(how.answer)}); }
+    void complete(completion outcome) override { callback_({to_, std::move(outcome.answer)}); }
 
     node_id to_;
-    handler take_;
+    handler callback_;
 };
 
 } // namespace net::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Calls a function with batches of changed members.
+// Debounces membership events into batches of changes.
 #ifndef PEERKIT_NET_DETAIL_NODE_CHANGE_FEED_HPP
 #define PEERKIT_NET_DETAIL_NODE_CHANGE_FEED_HPP
 
@@ -22,42 +22,45 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// Calls a handler with batches of changed members, until `close`.
+/// Drives `gossip::member_changes` with a timer, and passes each due batch to a handler until `close`.
 class change_feed : public std::enable_shared_from_this<change_feed> {
 public:
     using handler = std::function<void(std::span<gossip::member_change const>)>; ///< `changes_handler`
 
-    change_feed(asio::any_io_executor const& executor, handler tell, gossip::member_changes::options const& chosen)
-        : timer_{executor}, tell_{std::move(tell)}, changes_{chosen} {}
+    change_feed(asio::any_io_executor const& executor, handler on_batch, gossip::member_changes::options const& options)
+        : timer_{executor}, on_batch_{std::move(on_batch)}, changes_{options} {}
 
-    void push(gossip::event const& e) {
-        changes_.add(e, timer_.now());
-        if (changes_.due() != never && !waiting_) wait();
+    void push(gossip::event const& event) {
+        changes_.add(event, timer_.now());
+        if (changes_.due() != never && !is_armed_) arm_timer();
     }
     void close() {
-        tell_ = nullptr;
+        on_batch_ = nullptr;
         timer_.cancel();
     }
 
 private:
-    void wait() {
-        waiting_ = true;
+    void arm_timer() {
+        is_armed_ = true;
         timer_.expires_at(changes_.due());
-        timer_.async_wait([self = shared_from_this()](asio::error_code) { self->look(); });
+        timer_.async_wait([self = shared_from_this()](asio::error_code) { self->on_timer(); });
     }
-    PEERKIT_DECL void look();
+    void on_timer() {
+        is_armed_ = false;
+        if (!on_batch_) return;
+        if (changes_.due() > timer_.now()) return arm_timer(); // later events have postponed the batch
+        auto const batch = changes_.take();
+        auto const on_batch = on_batch_; // a copy, because the handler may close this feed
+        if (!batch.empty()) on_batch(batch);
+    }
 
     node_timer timer_;
-    handler tell_;
+    handler on_batch_;
     gossip::member_changes changes_;
-    bool waiting_ = false;
+    bool is_armed_ = false;
 };
 
 } // namespace net
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/change_feed.ipp>
-#endif
 
 #endif

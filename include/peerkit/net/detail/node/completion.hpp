@@ -32,14 +32,15 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// How an operation ended.
+/// The type-erased outcome of an operation.
 struct completion {
-    result<std::vector<std::byte>> answer{}; ///< empty if the operation succeeded and has no answer
-    std::exception_ptr thrown{};             ///< by a handler of the host that the operation called
-    std::shared_ptr<void> value{};           ///< in place of the bytes of `answer`: the value of another `result`
+    result<std::vector<std::byte>> answer{}; ///< the error or the response; empty after a success without one
+    std::exception_ptr thrown{};             ///< by an application handler that ran during the operation
+    std::shared_ptr<void> value{};           ///< the value of a `result<T>` for any other `T`
 };
 
-/// An operation of a node that a caller waits for. The node uses it on its own executor.
+/// The node's side of an asynchronous operation, with the handler's type erased. It completes at most once, whichever
+/// of `finish` and `cancel` comes first. Use it on the node's executor.
 class pending_operation {
 public:
     pending_operation() = default;
@@ -47,31 +48,31 @@ public:
     pending_operation& operator=(pending_operation const&) = delete;
     virtual ~pending_operation() = default;
 
-    /// Has the caller's handler called soon, on that handler's executor. Later calls do nothing.
-    PEERKIT_DECL void finish(completion how);
-    /// Does the same, but calls the handler within this function if it belongs to the node's executor. For a node that
-    /// has nothing under way that the handler could disturb.
-    PEERKIT_DECL void finish_now(completion how);
+    /// Posts the completion handler to its executor. Later calls do nothing.
+    PEERKIT_DECL void finish(completion outcome);
+    /// Like `finish`, but invokes the handler inline if it runs on the node's executor. Use it only where the handler
+    /// may safely re-enter the node.
+    PEERKIT_DECL void finish_now(completion outcome);
     [[nodiscard]] bool finished() const noexcept { return finished_; }
 
-    /// `withdraw` is called once if the caller cancels the operation before it has finished.
-    PEERKIT_DECL void on_cancel(std::function<void()> withdraw);
+    /// Sets the function that abandons the work if the operation is cancelled before it finishes.
+    PEERKIT_DECL void on_cancel(std::function<void()> abandon);
     /// Finishes the operation with `net_error::cancelled`.
     PEERKIT_DECL void cancel();
 
-    std::size_t reserved_places = 0; ///< for a nested request, how many places it must leave to the others
+    std::size_t reserved_slots = 0; ///< request slots that a nested request must leave free
 
 private:
-    virtual void complete(completion how) = 0;
-    virtual void complete_now(completion how) { complete(std::move(how)); }
+    virtual void complete(completion outcome) = 0;
+    virtual void complete_now(completion outcome) { complete(std::move(outcome)); }
 
-    std::function<void()> withdraw_;
+    std::function<void()> abandon_;
     bool finished_ = false;
 };
 
 namespace detail {
 
-/// The handler of a cancellation slot. It cancels the operation on the node's executor, if it still exists then.
+/// A cancellation slot handler. It hops to the node's executor and cancels the operation if that still exists.
 struct cancel_operation {
     PEERKIT_DECL void operator()(asio::cancellation_type requested) const;
 
@@ -80,24 +81,24 @@ struct cancel_operation {
     asio::cancellation_type supported;
 };
 
-/// What a handler of the signature `void(Outcome)` is called with.
+/// Converts a `completion` to the argument of a handler with the signature `void(Outcome)`.
 template <typename Outcome>
-[[nodiscard]] Outcome outcome_of(completion&& how) {
+[[nodiscard]] Outcome outcome_of(completion&& outcome) {
     if constexpr (std::same_as<Outcome, completion>)
-        return std::move(how);
+        return std::move(outcome);
     else if constexpr (std::same_as<Outcome, std::exception_ptr>)
-        return std::move(how.thrown);
+        return std::move(outcome.thrown);
     else if constexpr (std::same_as<Outcome, result<void>>)
-        return how.answer ? result<void>{} : fail(how.answer.error());
+        return outcome.answer ? result<void>{} : fail(outcome.answer.error());
     else if constexpr (std::same_as<Outcome, result<std::vector<std::byte>>>)
-        return std::move(how.answer);
-    else if (!how.answer)
-        return fail(how.answer.error());
+        return std::move(outcome.answer);
+    else if (!outcome.answer)
+        return fail(outcome.answer.error());
     else
-        return std::move(*static_cast<typename Outcome::value_type*>(how.value.get()));
+        return std::move(*static_cast<typename Outcome::value_type*>(outcome.value.get()));
 }
 
-/// An operation with the caller's handler, which runs on an `Executor`.
+/// An operation that owns the caller's completion handler, which runs on an `Executor`.
 template <typename Outcome, typename Handler, typename Executor>
 class handled_operation final : public pending_operation {
 public:
@@ -116,7 +117,7 @@ public:
         if constexpr (may_be_local) {
             if (target == executor_) return;
         }
-        elsewhere_.emplace(target);
+        work_guard_.emplace(target);
     }
 
 private:
@@ -127,39 +128,40 @@ private:
         [[nodiscard]] allocator_type get_allocator() const noexcept { return asio::get_associated_allocator(handler); }
 
         void operator()() {
-            // The slot must not keep the node's executor any longer than the operation.
+            // The slot holds a copy of the node's executor, which must not outlive the operation.
             if (auto slot = asio::get_associated_cancellation_slot(handler); slot.is_connected()) slot.clear();
-            std::move(handler)(outcome_of<Outcome>(std::move(how)));
+            std::move(handler)(outcome_of<Outcome>(std::move(outcome)));
         }
 
         Handler handler;
-        completion how;
+        completion outcome;
     };
 
     /// Posts the handler, so that it runs neither within the initiating function nor within the node.
-    void complete(completion how) override {
-        invocation call{handler_.take(), std::move(how)};
+    void complete(completion outcome) override {
+        invocation call{handler_.take(), std::move(outcome)};
         if constexpr (may_be_local) {
-            if (!elsewhere_) return post_task(executor_, std::move(call)); // `any_io_executor` ignores allocators
+            if (!work_guard_) return post_task(executor_, std::move(call)); // `any_io_executor` ignores allocators
         }
         // NOLINTNEXTLINE(bugprone-unchecked-optional-access): set unless the handler is local
-        asio::post(executor_, asio::bind_executor(elsewhere_->get_executor(), std::move(call)));
-        elsewhere_.reset();
+        asio::post(executor_, asio::bind_executor(work_guard_->get_executor(), std::move(call)));
+        work_guard_.reset();
     }
-    void complete_now(completion how) override {
-        if (elsewhere_) return complete(std::move(how));
-        invocation{handler_.take(), std::move(how)}();
+    void complete_now(completion outcome) override {
+        if (work_guard_) return complete(std::move(outcome));
+        invocation{handler_.take(), std::move(outcome)}();
     }
 
     asio::any_io_executor executor_; ///< of the node
     stored_handler<Handler> handler_;
-    /// Keeps the handler's executor running if that is another one. The node's runs as long as the node does.
-    std::optional<asio::executor_work_guard<Executor>> elsewhere_;
+    /// Keeps the handler's executor running if it is not the node's, which runs as long as the node does.
+    std::optional<asio::executor_work_guard<Executor>> work_guard_;
 };
 
 using erased_completion = erased_handler<completion, 64>;
 
-/// The handler loses nothing as an `erased_completion`. That is true of callbacks and of Asio's coroutines.
+/// Erasing the handler's type loses none of its associated characteristics. True of callbacks and Asio's coroutines,
+/// which thus share one instantiation of `handled_operation`.
 template <typename Handler>
 concept Erasable = erased_completion::function_type::fits<Handler> &&
                    std::same_as<asio::associated_executor_t<Handler, asio::any_io_executor>, asio::any_io_executor> &&
@@ -179,8 +181,8 @@ template <typename Outcome, typename Handler>
     executor_type const target = asio::get_associated_executor(handler, executor);
     if constexpr (Erasable<Handler>) {
         asio::cancellation_slot const slot = asio::get_associated_cancellation_slot(handler);
-        auto convert = [typed = std::move(handler)](completion&& how) mutable {
-            std::move(typed)(outcome_of<Outcome>(std::move(how)));
+        auto convert = [typed = std::move(handler)](completion&& outcome) mutable {
+            std::move(typed)(outcome_of<Outcome>(std::move(outcome)));
         };
         return create_erased_operation({std::move(convert), slot}, target, executor, supported);
     } else {
@@ -189,7 +191,7 @@ template <typename Outcome, typename Handler>
     }
 }
 
-/// What `asio::async_initiate` calls with the handler that it made from the caller's token.
+/// The initiation function object for `asio::async_initiate`.
 template <typename Outcome, typename Begin>
 struct initiation {
     using executor_type = asio::any_io_executor;
@@ -205,7 +207,7 @@ struct initiation {
     asio::cancellation_type supported;
 };
 
-/// Asio has no special meaning for this token, and will call it as it is.
+/// The token has no `async_result` specialisation, so Asio treats it as a plain callback.
 template <typename Token, typename Outcome>
 concept CallbackToken = std::same_as<typename asio::async_result<Token, void(Outcome)>::completion_handler_type, Token>;
 template <typename Token, typename Outcome>
@@ -215,12 +217,12 @@ concept CoroutineToken = CallbackToken<Token, Outcome> && ReturnsAwaitable<Token
 
 } // namespace detail
 
-/// Starts an operation whose handler has the signature `void(Outcome)`: `std::exception_ptr` or a
-/// `result`. Returns what the completion token asks for, such as an `asio::awaitable`.
+/// Initiates an operation with the completion signature `void(Outcome)`, where `Outcome` is `std::exception_ptr` or a
+/// `result`. Returns whatever the token dictates, such as an `asio::awaitable`.
 ///
-/// `begin(std::shared_ptr<pending_operation>)` is called when the operation starts, which lazy tokens put off. It must
-/// own everything that it uses, must not throw, and may be called on any thread. The handler is never called within
-/// this function.
+/// The operation starts with a call to `begin(std::shared_ptr<pending_operation>)`, which a lazy token defers. `begin`
+/// must therefore own everything it uses. It must not throw, and may run on any thread. The handler is never invoked
+/// from within this function.
 /// @param supported the cancellation types that end the operation; only `terminal` if it may leave side effects
 template <typename Outcome, typename Begin, typename Token>
 auto start_operation(asio::any_io_executor executor, Begin begin, Token&& token,

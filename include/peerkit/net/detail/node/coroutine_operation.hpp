@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Runs a coroutine of a node for a caller with any completion token, on any thread.
+// Adapts a node's coroutines to arbitrary completion tokens.
 #ifndef PEERKIT_NET_DETAIL_NODE_COROUTINE_OPERATION_HPP
 #define PEERKIT_NET_DETAIL_NODE_COROUTINE_OPERATION_HPP
 
@@ -28,28 +28,29 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 template <typename T>
-asio::awaitable<void> finish_with(asio::awaitable<result<T>> work, std::shared_ptr<pending_operation> caller) {
+asio::awaitable<void> finish_with(asio::awaitable<result<T>> work, std::shared_ptr<pending_operation> operation) {
     result<T> outcome = co_await std::move(work);
     if (!outcome)
-        caller->finish({fail(outcome.error())});
+        operation->finish({fail(outcome.error())});
     else if constexpr (std::is_void_v<T>)
-        caller->finish({});
+        operation->finish({});
     else if constexpr (std::same_as<T, std::vector<std::byte>>)
-        caller->finish({std::move(outcome)});
+        operation->finish({std::move(outcome)});
     else
-        caller->finish({.value = std::make_shared<T>(std::move(*outcome))});
+        operation->finish({.value = std::make_shared<T>(std::move(*outcome))});
 }
 
-/// Spawns `work` on the node's executor, and cancels it if the caller cancels. An exception leaves `run()`.
+/// Spawns `work` on the node's executor, and cancels it if the operation is cancelled. Its exceptions propagate out of
+/// `run()`.
 PEERKIT_DECL void spawn_for(asio::any_io_executor const& executor, asio::awaitable<void> work,
-                            std::shared_ptr<pending_operation> caller);
+                            std::shared_ptr<pending_operation> operation);
 
-/// Runs a coroutine that has not begun on `executor`, and finishes `caller` with its result. May be called on any
-/// thread. The caller's signature is `void(result<T>)`.
+/// Runs an unstarted coroutine on `executor`, and completes `operation`, whose signature is `void(result<T>)`, with its
+/// result. May be called on any thread.
 template <typename T>
-void run_for_caller(asio::any_io_executor const& executor, asio::awaitable<result<T>> work,
-                    std::shared_ptr<pending_operation> const& caller) {
-    spawn_for(executor, finish_with(std::move(work), caller), caller);
+void run_as_operation(asio::any_io_executor const& executor, asio::awaitable<result<T>> work,
+                      std::shared_ptr<pending_operation> const& operation) {
+    spawn_for(executor, finish_with(std::move(work), operation), operation);
 }
 
 } // namespace net::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Runs a node's discovery strategy, and lets other nodes find this one.
+// Runs a node's discovery strategy, and publishes the node so that others can discover it.
 #ifndef PEERKIT_NET_DETAIL_NODE_DISCOVERY_RUNNER_HPP
 #define PEERKIT_NET_DETAIL_NODE_DISCOVERY_RUNNER_HPP
 
@@ -37,7 +37,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Connects the logic, which decides when to look for peers, with the driver that runs the strategy.
+/// Connects the core, which schedules discovery, to the `discovery_driver` that executes the strategy's effects. At
+/// most one run is in progress, and none starts once the node is leaving.
 class discovery_runner {
 public:
     struct options {
@@ -46,61 +47,61 @@ public:
         any_http_client http;        ///< empty: HTTP requests are `unsupported`
         local_link_maker local_link; ///< empty: no browsing, no publishing
     };
-    /// For so long strategies may withdraw what they have announced elsewhere, such as a registration.
-    static constexpr duration farewell_time = std::chrono::seconds{2};
+    /// How long a strategy may take to deregister when the node leaves.
+    static constexpr duration deregister_timeout = std::chrono::seconds{2};
 
-    PEERKIT_DECL discovery_runner(node_context& context, node_logger& notices, options from);
+    PEERKIT_DECL discovery_runner(node_context& context, node_logger& logger, options settings);
 
-    /// Lets strategies read and change this node's announcement. They may outlive the node for a moment.
-    /// @param store knows the registries of earlier runs; null: the node has none
-    PEERKIT_DECL void begin(std::shared_ptr<memory_keeper> store);
+    /// Gives strategies access to this node's announcement, through weak pointers because they may briefly outlive it.
+    /// @param store supplies the registries used before the last restart; null without a store
+    PEERKIT_DECL void start(std::shared_ptr<memory_keeper> store);
     /// @param listening as for `local_link::restrict_to`
     PEERKIT_DECL void open_local_link(ip_address const& listening);
 
-    /// Runs the strategy once, unless the node leaves. After a partial answer the logic may ask while the strategy is
-    /// still running; that search follows the current one.
+    /// Starts a discovery run. After a partial result the core may ask again while a run is still in progress; such
+    /// requests are coalesced into one follow-up run.
     void search() {
-        if (farewell_) return;
+        if (deregistered_) return;
         search_again_ = std::exchange(searching_, true);
         if (!search_again_) context_.spawn(run(context_.share(*this)));
     }
     [[nodiscard]] bool is_searching() const noexcept { return searching_; }
-    void find_host_name(ip_address const& address) { context_.spawn(resolve(context_.share(*this), address)); }
+    void reverse_lookup(ip_address const& address) { context_.spawn(resolve(context_.share(*this), address)); }
     [[nodiscard]] PEERKIT_DECL peerkit::node::discovery_report explain();
-    /// Logs why the node is alone, if it has been for a while and there is something new to say.
+    /// Logs why the node has no peers, once that has lasted a while and only if there are new findings.
     PEERKIT_DECL void log_if_alone();
 
     /// Tells the strategy and the local link that this node's announcement has changed.
     PEERKIT_DECL void on_announcement_changed();
-    /// Lets the strategy withdraw what it has announced, once. Returns the gate that opens when that has ended.
-    [[nodiscard]] PEERKIT_DECL std::shared_ptr<gate> say_farewell();
+    /// Has the strategy deregister, on the first call only. Returns a gate that opens when it has finished.
+    [[nodiscard]] PEERKIT_DECL std::shared_ptr<gate> deregister();
 
 private:
     using pointer = std::shared_ptr<discovery_runner>;
 
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> run(pointer self);
-    PEERKIT_DECL void on_partial_answer(std::vector<discovery::candidate> const& found);
-    /// Warns when candidates begin to be dropped, not with every answer.
+    PEERKIT_DECL void on_partial_result(std::vector<discovery::candidate> const& found);
+    /// Warns when the candidate table starts to overflow, rather than after every run.
     PEERKIT_DECL void warn_of_dropped(std::uint64_t dropped, std::size_t found);
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> resolve(pointer self, ip_address address);
-    [[nodiscard]] static asio::awaitable<void> withdraw(pointer self) {
-        at_exit const opens{[&] { self->farewell_->open(); }};
-        co_await self->driver_->say_farewell(self->strategy_, self->notices_.emitter(), farewell_time);
+    [[nodiscard]] static asio::awaitable<void> run_deregistration(pointer self) {
+        at_exit const on_exit{[&] { self->deregistered_->open(); }};
+        co_await self->driver_->say_farewell(self->strategy_, self->logger_.as_handler(), deregister_timeout);
     }
 
     node_context& context_;
-    node_logger& notices_;
+    node_logger& logger_;
     discovery::any_strategy strategy_;
     std::shared_ptr<discovery_driver> driver_;
     local_link_maker make_local_link_;
     std::shared_ptr<local_link> local_link_;
     std::shared_ptr<memory_keeper> store_;
-    std::shared_ptr<gate> farewell_; ///< exists once the node leaves
-    std::vector<discovery::candidate> last_answer_;
+    std::shared_ptr<gate> deregistered_; ///< non-null once the node is leaving
+    std::vector<discovery::candidate> last_result_;
     peerkit::node::detail::discovery_log log_;
     bool searching_ = false;
     bool search_again_ = false;
-    bool drops_candidates_ = false;
+    bool is_overflowing_ = false;
 };
 
 } // namespace net::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Passes a node's events to the functions and subscriptions of the application.
+// Fans a node's events out to the application's handlers and subscriptions.
 #ifndef PEERKIT_NET_DETAIL_NODE_EVENT_DISPATCHER_HPP
 #define PEERKIT_NET_DETAIL_NODE_EVENT_DISPATCHER_HPP
 
@@ -27,10 +27,12 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// All who follow the events of a node. `node_base` has the contract of each kind.
+/// Fans events out in two phases: `enqueue` feeds the asynchronous consumers, and `call_handlers` then runs the
+/// synchronous ones. A handler may add or remove handlers, or stop the node; none runs after a stop. `node_base`
+/// documents each kind of consumer.
 class event_dispatcher {
 public:
-    event_dispatcher(node_context& context, node_logger& notices) noexcept : context_{context}, notices_{notices} {}
+    event_dispatcher(node_context& context, node_logger& logger) noexcept : context_{context}, logger_{logger} {}
 
     void set_event_handler(event_handler handler) { event_handler_ = shared_handler(std::move(handler)); }
     void set_entry_handler(std::string_view prefix, entry_handler handler) { entries_.set(prefix, std::move(handler)); }
@@ -39,43 +41,44 @@ public:
     [[nodiscard]] event_listener add_self_listener(event_handler handler) {
         return add(self_listeners_, std::move(handler));
     }
-    [[nodiscard]] PEERKIT_DECL event_subscription subscribe(std::size_t most);
+    [[nodiscard]] PEERKIT_DECL event_subscription subscribe(std::size_t capacity);
 
-    /// Counts an event, and gives it to those who read it later. This calls no function of the application.
+    /// Counts an event and queues it for subscriptions and the change feed. Runs no application code.
     PEERKIT_DECL void enqueue(gossip::event const& event);
-    /// Calls the functions of the application with an event. The caller keeps the node alive.
+    /// Calls the listeners, the event handler and the entry handlers, in that order. The caller keeps the node alive.
     void call_handlers(gossip::event const& event) {
         call_each(listeners_, event);
         if (auto const handler = event_handler_; handler && !context_.stopped()) (*handler)(event);
         if (!context_.stopped()) call_entry_handlers(event);
     }
-    /// The application is about to change this node's description or entries. The caller keeps the node alive.
+    /// Tells the self listeners that this node's description or entries are about to change. The caller keeps the node
+    /// alive.
     PEERKIT_DECL void before_own_change(gossip::event_kind kind);
     [[nodiscard]] std::uint64_t count(gossip::event_kind kind) const noexcept {
         return counts_[static_cast<std::size_t>(kind)];
     }
 
-    /// Ends the subscriptions, because the node stops.
+    /// Closes the subscriptions and the change feed when the node stops.
     PEERKIT_DECL void close();
-    /// Destroys the functions of the application.
+    /// Destroys the application's handlers.
     PEERKIT_DECL void clear() noexcept;
 
 private:
     using listener_list = std::vector<std::weak_ptr<event_handler const>>;
 
-    [[nodiscard]] PEERKIT_DECL event_listener add(listener_list& to, event_handler handler);
+    [[nodiscard]] PEERKIT_DECL event_listener add(listener_list& listeners, event_handler handler);
     PEERKIT_DECL void call_each(listener_list& listeners, gossip::event const& event);
     void drop_expired(listener_list& listeners) const noexcept {
-        if (calls_under_way_ == 0) std::erase_if(listeners, [](auto const& weak) { return weak.expired(); });
+        if (dispatch_depth_ == 0) std::erase_if(listeners, [](auto const& weak) { return weak.expired(); });
     }
-    /// Of two versions that came together, only the last one is reported.
+    /// Skips an event that a newer version of the entry has already superseded.
     PEERKIT_DECL void call_entry_handlers(gossip::event const& event);
 
     node_context& context_;
-    node_logger& notices_;
+    node_logger& logger_;
     std::array<std::uint64_t, gossip::event_kind_count> counts_{}; ///< so far, by kind
     listener_list listeners_, self_listeners_;
-    unsigned calls_under_way_ = 0; ///< meanwhile, listeners keep their places in the lists
+    unsigned dispatch_depth_ = 0; ///< while nonzero, the lists are being iterated and must not shrink
     std::shared_ptr<event_handler const> event_handler_;
     entry_watch entries_;
     std::vector<std::weak_ptr<event_channel>> queues_;

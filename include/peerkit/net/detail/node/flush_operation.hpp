@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Waits until other members have what a node has accepted, also before it leaves.
+// Flush and graceful leave: waits until other members have confirmed everything that the node has accepted.
 #ifndef PEERKIT_NET_DETAIL_NODE_FLUSH_OPERATION_HPP
 #define PEERKIT_NET_DETAIL_NODE_FLUSH_OPERATION_HPP
 
@@ -34,48 +34,49 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Covers the requests, reliable messages, broadcasts, entries and backlogs that the node has when this object is made.
-/// Lives on the node's executor.
+/// A delivery barrier. It takes a snapshot of the node's outstanding requests, reliable messages, broadcasts, entries
+/// and backlogs, and polls until all are confirmed or the timeout expires. Use it on the node's executor.
 class flush_operation {
 public:
     /// @see node_base::flush
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> flush(std::shared_ptr<node_runtime> on,
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> flush(std::shared_ptr<node_runtime> runtime,
                                                                           duration timeout);
 
-    /// Delivers what the node has accepted, and then leaves. The node leaves even if the caller stops waiting for it.
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> leave(std::shared_ptr<node_runtime> on,
-                                                                  std::shared_ptr<pending_operation> caller);
+    /// Drains the node and then leaves the cluster, even if the caller cancels its wait.
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> leave(std::shared_ptr<node_runtime> runtime,
+                                                                  std::shared_ptr<pending_operation> operation);
 
-    flush_operation(std::shared_ptr<node_runtime> on, std::vector<backlog_count> backlogs)
-        : on_{std::move(on)}, spread_{on_->logic().engine(), on_->now()}, sends_{on_->requests().callers()},
-          backlogs_{std::move(backlogs)} {}
+    flush_operation(std::shared_ptr<node_runtime> runtime, std::vector<backlog_count> backlogs)
+        : runtime_{std::move(runtime)}, replication_{runtime_->logic().engine(), runtime_->now()},
+          sends_{runtime_->requests().operations()}, backlogs_{std::move(backlogs)} {}
     flush_operation(flush_operation const&) = delete;
     flush_operation& operator=(flush_operation const&) = delete;
-    /// Cancels the questions that are under way, so none of them calls this object later.
+    /// Cancels the confirmation requests in flight, whose callbacks refer to this object.
     ~flush_operation() {
-        for (auto const& one : questions_) one->cancel();
+        for (auto const& request : confirmations_) request->cancel();
     }
 
 private:
     using state = peerkit::node::detail::flush::state;
 
-    /// Further callers of `leave` wait for the first one.
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> deliver_once(std::shared_ptr<node_runtime> on);
+    /// Stops accepting new work and flushes. Concurrent calls wait for the first one.
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> drain(std::shared_ptr<node_runtime> runtime);
 
-    [[nodiscard]] PEERKIT_DECL static std::vector<backlog_count> backlogs_of(node_runtime& on, bool leaves);
-    [[nodiscard]] PEERKIT_DECL std::size_t backlog_left() const;
+    [[nodiscard]] PEERKIT_DECL static std::vector<backlog_count> collect_backlogs(node_runtime& runtime,
+                                                                                  bool is_leaving);
+    [[nodiscard]] PEERKIT_DECL std::size_t remaining_backlog() const;
 
-    [[nodiscard]] PEERKIT_DECL asio::awaitable<void> wait(duration timeout, bool leaves);
-    PEERKIT_DECL void ask(peerkit::node::detail::flush::request question);
+    [[nodiscard]] PEERKIT_DECL asio::awaitable<void> wait(duration timeout, bool is_leaving);
+    PEERKIT_DECL void request_confirmation(peerkit::node::detail::flush::request request);
 
-    /// How many items of each kind are not confirmed.
+    /// Returns the number of unconfirmed items of each kind, with the kind's name.
     [[nodiscard]] PEERKIT_DECL std::vector<std::pair<std::size_t, char const*>> unconfirmed(
         std::size_t failed_sends) const;
-    PEERKIT_DECL void report_what_is_left() const;
+    PEERKIT_DECL void warn_of_unconfirmed() const;
 
-    std::shared_ptr<node_runtime> on_;
-    peerkit::node::detail::flush spread_;
-    std::vector<std::shared_ptr<pending_operation>> sends_, questions_;
+    std::shared_ptr<node_runtime> runtime_;
+    peerkit::node::detail::flush replication_;
+    std::vector<std::shared_ptr<pending_operation>> sends_, confirmations_;
     std::vector<backlog_count> backlogs_;
 };
 

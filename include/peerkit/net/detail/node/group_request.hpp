@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Sends a request to many members.
+// Scatter-gather: sends one request to many members.
 #ifndef PEERKIT_NET_DETAIL_NODE_GROUP_REQUEST_HPP
 #define PEERKIT_NET_DETAIL_NODE_GROUP_REQUEST_HPP
 
@@ -29,45 +29,47 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Sends one request to each member of a group, some at a time, and collects what comes back. Lives on the node's
-/// executor.
+/// Scatter-gather with a sliding window: at most half of the node's request slots are in flight, and all requests share
+/// one deadline. The targets are fixed at the start, and the handler gets at most one outcome for each. Use it on the
+/// node's executor.
 class group_request {
 public:
-    /// Returns when all have answered or the timeout is over, or `take` has returned false.
-    /// @param what `to` does not matter, and `timeout` counts for all together
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> run(std::shared_ptr<node_runtime> on,
-                                                                        gossip::member_query which,
-                                                                        outgoing_request what, answer_handler take);
+    /// Completes once every target has responded or timed out, or `on_response` has returned false.
+    /// @param request its `to` is ignored, and its `timeout` covers the whole group
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> run(std::shared_ptr<node_runtime> runtime,
+                                                                        gossip::member_query query,
+                                                                        outgoing_request request,
+                                                                        answer_handler on_response);
 
-    /// Returns all answers.
+    /// Like `run`, but returns the outcomes in order of arrival.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<std::vector<member_answer>>> collect(
-        std::shared_ptr<node_runtime> on, gossip::member_query which, outgoing_request what);
+        std::shared_ptr<node_runtime> runtime, gossip::member_query query, outgoing_request request);
 
-    group_request(std::shared_ptr<node_runtime> on, outgoing_request what, answer_handler take)
-        : on_{std::move(on)}, what_{std::move(what)}, take_{std::move(take)},
-          deadline_{saturating_add(on_->now(), what_.timeout)}, over_{on_->executor()} {
-        what_.waits = true;
+    group_request(std::shared_ptr<node_runtime> runtime, outgoing_request request, answer_handler on_response)
+        : runtime_{std::move(runtime)}, request_{std::move(request)}, on_response_{std::move(on_response)},
+          deadline_{saturating_add(runtime_->now(), request_.timeout)}, done_{runtime_->executor()} {
+        request_.waits = true;
     }
 
-    /// Cancels the requests that are under way, so none of them calls this object later.
+    /// Cancels the requests in flight, whose callbacks refer to this object.
     ~group_request() {
-        over_.open();
-        for (auto const& one : under_way_) one->cancel();
+        done_.open();
+        for (auto const& operation : in_flight_) operation->cancel();
     }
 
 private:
-    PEERKIT_DECL void go_on();
-    PEERKIT_DECL void on_answer(member_answer got);
+    PEERKIT_DECL void fill_window();
+    PEERKIT_DECL void handle_response(member_answer response);
 
-    std::shared_ptr<node_runtime> on_;
-    outgoing_request what_;
-    answer_handler take_;
+    std::shared_ptr<node_runtime> runtime_;
+    outgoing_request request_;
+    answer_handler on_response_;
     time_point deadline_;
-    gate over_;
-    std::vector<node_id> to_;
-    std::size_t next_ = 0;
-    bool threw_ = false;
-    std::vector<std::shared_ptr<pending_operation>> under_way_;
+    gate done_;
+    std::vector<node_id> targets_;
+    std::size_t next_target_ = 0;
+    bool handler_threw_ = false;
+    std::vector<std::shared_ptr<pending_operation>> in_flight_;
 };
 
 } // namespace net::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The queue in which messages and events of a node wait for the thread of the application.
+// The queue that carries a node's events, notices and messages to the application's threads.
 #ifndef PEERKIT_NET_DETAIL_NODE_INBOX_HPP
 #define PEERKIT_NET_DETAIL_NODE_INBOX_HPP
 
@@ -60,13 +60,15 @@ private:
     std::shared_ptr<Handler const> handler_;
 };
 
-/// Events, notices and messages of a node that wait until the program takes them. Thread safe.
+/// A bounded multi-consumer queue from the node's thread to the threads that call `poll`. Handlers run without the lock
+/// held. On overflow it drops the oldest events and notices but rejects new messages, and reports each loss. Thread
+/// safe.
 class inbox : public std::enable_shared_from_this<inbox> {
 public:
-    /// The capacity for events, for notices and for messages.
-    static constexpr std::size_t most = 1024;
+    /// The limit for each of the three kinds: events, notices and messages.
+    static constexpr std::size_t capacity = 1024;
 
-    /// Keeps its calls in order and on one thread at a time, however many threads are in `take`.
+    /// Like an Asio strand: its calls run in order and on one thread at a time, however many threads poll.
     class strand {
         friend inbox;
         [[nodiscard]] bool is_free() const noexcept {
@@ -80,26 +82,25 @@ public:
     inbox& operator=(inbox const&) = delete;
     PEERKIT_DECL ~inbox();
 
-    /// Readable while something waits; not valid if the system has no descriptor left.
-    [[nodiscard]] sys::descriptor descriptor() const noexcept { return waiting_.get(); }
+    /// Readable while there is work to poll. Invalid if the process had run out of descriptors.
+    [[nodiscard]] sys::descriptor descriptor() const noexcept { return ready_flag_.get(); }
 
-    PEERKIT_DECL void push(gossip::event const& e);
+    PEERKIT_DECL void push(gossip::event const& event);
     PEERKIT_DECL void push(discovery::notice const& notice);
-    /// Sets the function that `take` calls for notices. Without one they stay queued, and do not count as work.
+    /// Sets the handler that `poll` calls for notices. Without one they stay queued, and do not count as work.
     PEERKIT_DECL void on_notice(discovery::notice_handler handler);
-    /// Ends one wait in `take`, now or later.
+    /// Wakes one blocking `poll`: a current one, or else the next.
     PEERKIT_DECL void interrupt();
     PEERKIT_DECL void push(std::function<void()> call, std::shared_ptr<strand> order = nullptr);
     /// Waits until no other thread is in one of the strand's calls.
     PEERKIT_DECL void wait_until_free(strand const& order);
-    /// Returns a handler for the node that has `handler` called by `take`.
-    /// @param node the executor of the node, on which the answers are sent
-    [[nodiscard]] PEERKIT_DECL message_handler relay(asio::any_io_executor node, message_handler handler);
+    /// Wraps `handler` in one for the node, which queues each message for `poll`.
+    /// @param node the node's executor, to which responses are posted
+    [[nodiscard]] PEERKIT_DECL message_handler defer_to_poll(asio::any_io_executor node, message_handler handler);
 
-    /// Calls what waits, and `tell` for each event. Returns how many there were.
-    /// @param patience how long to wait for the first one
-    PEERKIT_DECL std::size_t take(duration patience, std::function<void(gossip::event const&)> const& tell);
-    /// Drops everything.
+    /// Runs the queued work, passing events to `on_event`. Returns the number of calls made.
+    /// @param timeout how long to block if nothing is queued; capped at 24 hours
+    PEERKIT_DECL std::size_t poll(duration timeout, std::function<void(gossip::event const&)> const& on_event);
     PEERKIT_DECL void clear();
 
 private:
@@ -109,37 +110,38 @@ private:
     };
 
     [[nodiscard]] bool has_event() const noexcept {
-        return (dropped_ != 0 || !events_.empty()) && event_order_.is_free();
+        return (dropped_messages_ != 0 || !events_.empty()) && event_order_.is_free();
     }
     [[nodiscard]] bool has_notice() const noexcept { return on_notice_ && !notices_.empty() && event_order_.is_free(); }
     [[nodiscard]] PEERKIT_DECL std::deque<queued_call>::iterator next_call();
+    /// Makes one call with the mutex released, holding `order` if it is not null.
     template <typename Call>
     void run(std::unique_lock<std::mutex>& locked, strand* order, Call const& call);
 
-    class distant_host;
+    class host_proxy;
 
-    /// False if there is no room. A message whose sender does not learn that is counted.
-    [[nodiscard]] PEERKIT_DECL bool admits(gossip::delivery const& what);
+    /// Returns false if the queue is full, and counts the message as dropped unless its sender will get an error.
+    [[nodiscard]] PEERKIT_DECL bool try_admit(gossip::delivery const& delivery);
     [[nodiscard]] PEERKIT_DECL std::optional<gossip::event> next_event();
     [[nodiscard]] PEERKIT_DECL discovery::notice next_notice();
-    /// The number of calls that `take` would make.
+    /// Returns the number of calls that `poll` would make.
     [[nodiscard]] PEERKIT_DECL std::size_t size() const noexcept;
     [[nodiscard]] bool empty() const noexcept { return size() == 0; }
-    PEERKIT_DECL void wake();
-    PEERKIT_DECL void rest() noexcept;
+    PEERKIT_DECL void signal_ready();
+    PEERKIT_DECL void clear_ready() noexcept;
 
     std::mutex mutex_;
-    std::condition_variable arrived_, released_;
+    std::condition_variable work_arrived_, strand_released_;
     strand event_order_; ///< also for notices
-    gossip::event_queue events_{most};
+    gossip::event_queue events_{capacity};
     std::deque<queued_call> calls_;
-    std::uint32_t dropped_ = 0; ///< messages, since the last event that said so
+    std::uint32_t dropped_messages_ = 0; ///< since the last `lagged` event
     std::deque<discovery::notice> notices_;
     std::size_t dropped_notices_ = 0;
     std::shared_ptr<discovery::notice_handler const> on_notice_;
     std::size_t interrupts_ = 0;
-    sys::flag waiting_;
-    bool awake_ = false; ///< the descriptor is readable
+    sys::flag ready_flag_;
+    bool is_ready_ = false; ///< the descriptor is readable
 };
 
 } // namespace net::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What all parts of a running node work with: its executor, its logic, its outbox and its stop signal.
+// The state that all components of a running node share: executor, core, outbox and stop signal.
 #ifndef PEERKIT_NET_DETAIL_NODE_NODE_CONTEXT_HPP
 #define PEERKIT_NET_DETAIL_NODE_NODE_CONTEXT_HPP
 
@@ -27,17 +27,18 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Returns a function of the application in the form in which a node keeps it; null for an empty one. Its caller holds
-/// a copy of the pointer, because the function may replace itself.
+/// Wraps an application handler for storage; null if it is empty. Copy the pointer before each call, because the
+/// handler may replace itself.
 template <typename Handler>
-[[nodiscard]] std::shared_ptr<Handler const> shared_handler(Handler from) {
-    return from ? std::make_shared<Handler const>(std::move(from)) : nullptr;
+[[nodiscard]] std::shared_ptr<Handler const> shared_handler(Handler handler) {
+    return handler ? std::make_shared<Handler const>(std::move(handler)) : nullptr;
 }
 
-/// The base of `node_runtime`, whose parts hold a reference to it. Call all functions on the executor.
+/// The part of `node_runtime` that its components may use. The node's `logic` is its sans-I/O core, which does nothing
+/// itself but appends actions to the outbox. Call all functions on the node's executor.
 ///
-/// Any function of the application may stop or destroy the node. So code that calls one holds a `share` of the node,
-/// and asks `stopped` before it goes on.
+/// Any application handler may stop or destroy the node. Code that calls one must therefore hold a `share` of the node,
+/// and check `stopped` afterwards.
 class node_context : public std::enable_shared_from_this<node_context> {
 public:
     using logic_type = peerkit::node::node_core;
@@ -48,19 +49,18 @@ public:
     node_context& operator=(node_context const&) = delete;
     virtual ~node_context() = default;
 
-    /// Carries out all actions in the outbox. A handler of the application may call the node again; the actions that
-    /// this adds are carried out as well, after the earlier ones.
+    /// Executes the actions in the outbox, in order, including any that handlers add by re-entering the node.
     virtual void carry_out() = 0;
-    /// Does the same after input from the network, and then calls the callers whose answers it has brought.
-    virtual void carry_out_and_answer() = 0;
+    /// The variant for network input, which also invokes the completion handlers of the requests that it finished.
+    virtual void carry_out_and_complete() = 0;
 
-    /// Returns a pointer to a part of the node that keeps the whole node alive.
-    template <typename Part>
-    [[nodiscard]] std::shared_ptr<Part> share(Part& part) {
-        return {shared_from_this(), &part};
+    /// Returns an aliasing pointer to a component, which keeps the whole node alive.
+    template <typename Component>
+    [[nodiscard]] std::shared_ptr<Component> share(Component& component) {
+        return {shared_from_this(), &component};
     }
-    /// Runs code that may call a handler of the application or run out of memory. An exception stops the node before it
-    /// reaches the caller, which keeps the node alive.
+    /// Runs code that may throw, such as an application handler or an allocation. An exception stops the node and is
+    /// rethrown. The caller must keep the node alive.
     template <typename Call>
     decltype(auto) guarded(Call&& call) {
         try {
@@ -70,7 +70,7 @@ public:
             throw;
         }
     }
-    /// Returns `call(logic, now, outbox)`, after it has carried out the actions that the logic wants.
+    /// Invokes `call(logic, now, outbox)`, carries out the resulting actions, and returns the call's result.
     template <typename Call>
     auto call_logic(Call const& call) {
         auto const alive = shared_from_this();
@@ -79,13 +79,13 @@ public:
                 call(*logic_, now(), outbox_);
                 carry_out();
             } else {
-                auto answer = call(*logic_, now(), outbox_);
+                auto value = call(*logic_, now(), outbox_);
                 carry_out();
-                return answer;
+                return value;
             }
         });
     }
-    /// Does the same for the application, which gets an error if the node does not run.
+    /// `call_logic` for the public API: fails unless the node is running.
     template <typename Call>
     auto call_if_running(Call const& call) {
         using outcome = decltype(call_logic(call));
@@ -101,7 +101,7 @@ public:
     /// If the coroutine throws, the node stops and `run()` throws the exception.
     void spawn(asio::awaitable<void> work) { spawn_task(executor_, std::move(work), rethrow_in_run{stop_}); }
 
-    /// Ends everything immediately. The coroutines end as soon as the executor runs them.
+    /// Stops the node immediately. Its coroutines exit when they next run.
     void stop() {
         if (stopped()) return;
         auto const alive = shared_from_this();

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Passes a node's notices to the application: troubles, failed handlers and failed sends.
+// Passes a node's log messages (notices) to the application's handler.
 #ifndef PEERKIT_NET_DETAIL_NODE_NODE_LOGGER_HPP
 #define PEERKIT_NET_DETAIL_NODE_NODE_LOGGER_HPP
 
@@ -26,34 +26,35 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Returns the trouble with `refused` or `timed_out` as its cause where the error of the connection means that.
-[[nodiscard]] PEERKIT_DECL peerkit::node::trouble with_cause(peerkit::node::trouble from) noexcept;
+/// Maps a transport error to the `gossip::contact_error` that an operator can act on, where there is one.
+[[nodiscard]] PEERKIT_DECL peerkit::node::trouble classify_cause(peerkit::node::trouble problem) noexcept;
 
-/// Returns a warning whose `text` is the trouble as a sentence, and whose `what` is always a `gossip::contact_error`.
-[[nodiscard]] inline discovery::notice notice_of(peerkit::node::trouble const& from) {
-    bool const known = from.why.domain() == domain_of<gossip::contact_error>::get().name;
-    return {discovery::notice::severity::warning, known ? from.why : error{gossip::contact_error::not_connected},
-            from.message()};
+/// Returns a warning that describes the problem. Its `what` is always a `gossip::contact_error`.
+[[nodiscard]] inline discovery::notice to_warning(peerkit::node::trouble const& problem) {
+    bool const is_contact_error = problem.why.domain() == domain_of<gossip::contact_error>::get().name;
+    return {discovery::notice::severity::warning,
+            is_contact_error ? problem.why : error{gossip::contact_error::not_connected}, problem.message()};
 }
 
-/// Calls the function of `node_base::on_notice`, unless the node has stopped.
+/// Calls the handler set with `node_base::on_notice`, unless the node has stopped. Peers must not be able to flood the
+/// log, so connectivity problems are deduplicated, and handler and send failures are rate limited.
 class node_logger {
 public:
     explicit node_logger(node_context& context) noexcept : context_{context} {}
 
     void set_handler(discovery::notice_handler handler) { handler_ = shared_handler(std::move(handler)); }
     PEERKIT_DECL void emit(discovery::notice const& notice);
-    /// Returns `emit` as a function. Its caller keeps the node alive.
-    [[nodiscard]] discovery::notice_handler emitter() {
+    /// Returns `emit` as a function object, whose caller must keep the node alive.
+    [[nodiscard]] discovery::notice_handler as_handler() {
         return [this](discovery::notice const& notice) { emit(notice); };
     }
-    /// Emits a notice for each trouble that the logic has found since the last call, once for as long as it lasts.
-    PEERKIT_DECL void emit_new_troubles();
+    /// Logs the connectivity problems that the core has found since the last call, each once for as long as it lasts.
+    PEERKIT_DECL void emit_new_problems();
 
-    /// Calls a function of the application with data of another member. An exception becomes a notice that begins with
-    /// `name()`, and the result is false then.
+    /// Calls an application handler that processes remote data, and so must not be able to stop the node. If it throws,
+    /// logs the exception as a failure of `name()` and returns false.
     template <typename Name, typename Call>
-    bool contain(Name&& name, Call&& call) {
+    bool call_and_log_exception(Name&& name, Call&& call) {
         try {
             std::forward<Call>(call)();
             return true;
@@ -62,28 +63,28 @@ public:
             return false;
         }
     }
-    void on_handler_failed(std::string handler, std::string_view why) {
-        emit_seldom(failed_handlers_, {net_error::handler_failed, 0, "handler"}, std::move(handler), why);
+    void on_handler_failed(std::string handler, std::string_view reason) {
+        emit_rate_limited(failed_handlers_, {net_error::handler_failed, 0, "handler"}, std::move(handler), reason);
     }
-    void on_detached_send_failed(std::string const& topic, error const& why) {
-        emit_seldom(failed_sends_, {net_error::send_failed}, "a detached message on topic \"" + topic + '"',
-                    why.message());
+    void on_detached_send_failed(std::string const& topic, error const& reason) {
+        emit_rate_limited(failed_sends_, {net_error::send_failed}, "a detached message on topic \"" + topic + '"',
+                          reason.message());
     }
 
 private:
-    struct failure_count {
-        time_point next_notice = time_point::min();
-        std::uint64_t unreported = 0;
+    struct rate_limit {
+        time_point next_allowed = time_point::min();
+        std::uint64_t suppressed = 0;
     };
 
-    /// Other members decide how often something fails, so not every failure is worth a notice.
-    PEERKIT_DECL void emit_seldom(failure_count& failures, error kind, std::string subject, std::string_view why);
+    /// Logs at most one failure per ten seconds, with a count of those suppressed in between.
+    PEERKIT_DECL void emit_rate_limited(rate_limit& limit, error kind, std::string subject, std::string_view reason);
 
     node_context& context_;
     std::shared_ptr<discovery::notice_handler const> handler_;
-    time_point latest_trouble_{};
-    std::vector<peerkit::node::trouble> emitted_troubles_;
-    failure_count failed_handlers_, failed_sends_;
+    time_point last_problem_at_{};
+    std::vector<peerkit::node::trouble> logged_problems_;
+    rate_limit failed_handlers_, failed_sends_;
 };
 
 } // namespace net::detail

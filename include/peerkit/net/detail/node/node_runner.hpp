@@ -45,8 +45,9 @@ asio::awaitable<void> store_result(asio::awaitable<T> work, std::optional<T>* va
     value->emplace(co_await std::move(work));
 }
 
-/// Runs a node on a thread of its own, and blocking calls on that thread. It is shared with the maps, topics and
-/// owners, whose timers need the event loop until they are destroyed. Thread safe, except where noted.
+/// An active object: owns a node and its event loop thread, and runs blocking calls from other threads there. Maps,
+/// topics and owners share ownership of it, because their timers need the event loop until they are destroyed. Thread
+/// safe, except where noted.
 class node_runner {
 public:
     using member_list = std::shared_ptr<std::vector<member_info> const>;
@@ -56,15 +57,15 @@ public:
     node_runner& operator=(node_runner const&) = delete;
     PEERKIT_DECL ~node_runner();
 
-    /// Fails if the system has no descriptor left.
+    /// Fails if the process has run out of descriptors.
     [[nodiscard]] PEERKIT_DECL static result<std::shared_ptr<node_runner>> create();
     /// Takes over a node that was created on `executor()`, and starts the thread. Call it once, before any `call`.
     [[nodiscard]] PEERKIT_DECL result<void> launch(std::shared_ptr<node_base> node);
     /// Stops and destroys the node, and joins the thread.
     PEERKIT_DECL void shut_down();
 
-    /// Returns `function()`, which runs on the node's thread. If that is an `asio::awaitable<T>`, returns the `T`.
-    /// After `shut_down`, a plain function runs on the caller's thread, and one that would wait fails.
+    /// Runs `function()` on the node's thread and returns its result, awaiting it if it is an `asio::awaitable`. After
+    /// `shut_down`, a plain function runs on the caller's thread instead, and an asynchronous one fails.
     template <typename Function>
     auto call(Function const& function) {
         using returned = std::decay_t<decltype(function())>;
@@ -88,22 +89,22 @@ public:
             return *std::move(value); // NOLINT(bugprone-unchecked-optional-access): `run` has called the function
         }
     }
-    /// Turns the exception that is being handled into a notice about `name`.
-    PEERKIT_DECL void note_exception(std::string name);
-    /// Returns a handler for the node that has `handler` called by `poll`.
-    [[nodiscard]] PEERKIT_DECL message_handler relay(message_handler handler);
-    PEERKIT_DECL std::size_t poll(duration patience);
+    /// Logs the current exception as a failure of the handler `name`. Call it from a catch block.
+    PEERKIT_DECL void log_exception(std::string name);
+    /// Wraps `handler` in one for the node, which queues each message for `poll`.
+    [[nodiscard]] PEERKIT_DECL message_handler defer_to_poll(message_handler handler);
+    PEERKIT_DECL std::size_t poll(duration timeout);
 
     /// @name Only on the node's thread
     /// @{
-    /// Begins to collect events and members. Later calls do nothing.
-    PEERKIT_DECL void follow();
+    /// Starts feeding events to the inbox and publishing member snapshots. Later calls do nothing.
+    PEERKIT_DECL void start_collecting();
     /// Replaces the node's notice handler with one that feeds the inbox.
     PEERKIT_DECL void collect_notices();
     [[nodiscard]] PEERKIT_DECL asio::awaitable<result<void>> wait_joined(duration timeout) const;
     /// @}
 
-    /// Valid until `shut_down`. Use it on its own thread.
+    /// Valid until `shut_down`. Use the node only on its own thread.
     [[nodiscard]] node_base& node() const noexcept { return *node_; }
     [[nodiscard]] asio::any_io_executor const& executor() const noexcept { return executor_; }
     [[nodiscard]] bool is_own_thread() const noexcept { return thread_id_.load() == std::this_thread::get_id(); }
@@ -127,28 +128,30 @@ private:
     PEERKIT_DECL void run(borrowed<void> function);
     /// Does nothing after `shut_down`.
     PEERKIT_DECL void await(borrowed<asio::awaitable<void>> start);
-    PEERKIT_DECL void wait_for(std::future<void> outcome, lock until_posted);
-    PEERKIT_DECL void wait_for_turn();
+    /// Blocks until a posted call has finished. The lock, held while posting, is released first.
+    PEERKIT_DECL void wait_for(std::future<void> outcome, lock locked);
+    PEERKIT_DECL void sync_with_loop();
     PEERKIT_DECL void run_loop();
-    PEERKIT_DECL void copy_members();
-    PEERKIT_DECL void copy_members_within(std::chrono::milliseconds delay);
+    PEERKIT_DECL void publish_members();
+    /// Schedules a snapshot unless one is due sooner, so that a burst of changes costs a single copy.
+    PEERKIT_DECL void publish_members_within(std::chrono::milliseconds delay);
 
     event_loop loop_{1};
     asio::any_io_executor executor_ = loop_.get_executor();
     asio::executor_work_guard<asio::io_context::executor_type> work_{loop_.get_executor()};
-    asio::steady_timer refresh_{executor_};
-    steady::time_point copies_at_ = steady::time_point::max();
+    asio::steady_timer snapshot_timer_{executor_};
+    steady::time_point snapshot_due_ = steady::time_point::max();
     std::shared_ptr<detail::inbox> inbox_;
     std::shared_ptr<node_base> node_;
     node_id id_;
     event_listener events_;
     replaceable_handler<event_handler> on_event_;
     atomic_snapshot<std::vector<member_info>> members_;
-    std::optional<steady::time_point> ends_at_; ///< set by `shut_down`, on the node's thread
+    std::optional<steady::time_point> shutdown_deadline_; ///< set by `shut_down`, on the node's thread
     std::thread thread_;
     std::atomic<std::thread::id> thread_id_;
     std::recursive_mutex lifecycle_; ///< orders calls with `shut_down`, and serialises those after it
-    bool has_ended_ = false;
+    bool is_shut_down_ = false;
 };
 
 } // namespace net::detail

@@ -87,9 +87,9 @@ public:
     PEERKIT_DECL void abandon() noexcept;
 
     PEERKIT_DECL void carry_out() override;
-    void carry_out_and_answer() override {
-        bool const nested = carrying_out_ || requests_.is_answering(); // a handler polls the event loop
-        if (!nested) requests_.answer_after([this] { empty_outbox(); });
+    void carry_out_and_complete() override {
+        bool const nested = carrying_out_ || requests_.is_completing(); // a handler polls the event loop
+        if (!nested) requests_.complete_after([this] { empty_outbox(); });
         carry_out();
     }
     /// As `call_if_running`, for a call that gives the node something to deliver.

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A node's requests and reliable messages, from the call of the application to its result.
+// Tracks a node's outgoing requests and reliable messages, from the application's call to their completion.
 #ifndef PEERKIT_NET_DETAIL_NODE_REQUEST_TRACKER_HPP
 #define PEERKIT_NET_DETAIL_NODE_REQUEST_TRACKER_HPP
 
@@ -33,94 +33,97 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// The callers whose sends are under way, or wait for room. The engine repeats the sends and ends them.
+/// Connects the application's operations to the engine's requests; retransmission and timeouts are the engine's job.
+/// Each request in flight takes one of `tunables::max_requests` slots. Without a free slot, a request either fails or
+/// waits in the `backpressure_queue`. Every operation completes exactly once, at the latest in `stop`.
 class request_tracker {
 public:
-    using caller = std::shared_ptr<pending_operation>;
+    using operation_ptr = std::shared_ptr<pending_operation>;
 
-    request_tracker(node_context& context, node_logger& notices, bool wait_for_room, std::size_t max_waiting_bytes)
-        : context_{context}, notices_{notices}, wait_for_room_{wait_for_room}, waiting_{max_waiting_bytes} {}
+    request_tracker(node_context& context, node_logger& logger, bool wait_for_room, std::size_t max_waiting_bytes)
+        : context_{context}, logger_{logger}, wait_for_room_{wait_for_room}, queue_{max_waiting_bytes} {}
 
-    /// Begins a send of the application. May be called on any thread.
-    PEERKIT_DECL void begin(outgoing_request request, caller by);
-    /// Does the same for a send whose result the application does not read. A failure is counted and causes a notice.
-    PEERKIT_DECL void begin_detached(outgoing_request request);
-    /// Begins a request that the node makes for itself, also while it delivers before it leaves.
-    PEERKIT_DECL void begin_own(outgoing_request const& request, caller by);
-    /// The engine has ended a send.
-    PEERKIT_DECL void finish(gossip::delivery const& outcome, byte_view answer);
-    /// Fails all sends, because the node stops.
+    /// Submits a request or reliable message for the application. May be called on any thread.
+    PEERKIT_DECL void submit(outgoing_request request, operation_ptr operation);
+    /// Like `submit`, but fire-and-forget: a failure is counted and logged.
+    PEERKIT_DECL void submit_detached(outgoing_request request);
+    /// Sends one of the node's own requests, which bypasses the queue and is allowed while the node drains.
+    PEERKIT_DECL void submit_internal(outgoing_request const& request, operation_ptr operation);
+    /// Completes the operation of a request that the engine has finished.
+    PEERKIT_DECL void finish(gossip::delivery const& outcome, byte_view response);
+    /// Fails all operations with `net_error::stopped`.
     void stop() {
-        callers_.stop();
-        waiting_.stop();
+        responses_.stop();
+        queue_.stop();
     }
 
-    /// Calls `work()`, then the callers whose sends it has finished, and begins the sends that these make.
+    /// Runs `work()`, invokes the handlers of the requests that it finished, and sends their follow-ups as one batch.
     template <typename Work>
-    void answer_after(Work&& work) {
-        auto& made = callers_.answer_after(context_.executor(), std::forward<Work>(work));
-        if (made.empty()) return;
+    void complete_after(Work&& work) {
+        auto& follow_ups = responses_.complete_after(context_.executor(), std::forward<Work>(work));
+        if (follow_ups.empty()) return;
         time_point const now = context_.now();
-        for (auto& one : made) send_or_wait(std::move(one.what), std::move(one.by), now);
-        made.clear();
+        for (auto& next : follow_ups) send_or_queue(std::move(next.request), std::move(next.operation), now);
+        follow_ups.clear();
+        // The engine transmits on its tick. Ticking now saves a trip through the event loop.
         if (!context_.stopped() && context_.logic().next_deadline() <= now)
             context_.logic().on_tick(now, context_.outbox());
     }
-    /// Whether this thread is within a caller that `answer_after` has called.
-    [[nodiscard]] bool is_answering() noexcept { return callers_.collecting() != nullptr; }
+    /// Returns whether this thread is inside a handler that `complete_after` has invoked.
+    [[nodiscard]] bool is_completing() noexcept { return responses_.follow_up_batch() != nullptr; }
 
     /// Counts the sends in flight, including those that have yet to reach the engine.
-    [[nodiscard]] std::size_t in_flight() const noexcept { return callers_.size() + unstarted_; }
-    [[nodiscard]] bool any_waits() const noexcept { return !waiting_.empty(); }
-    /// Returns when the first send that waits for room runs out of time.
-    [[nodiscard]] time_point next_deadline() const noexcept { return waiting_.next_deadline(); }
-    /// Begins the sends that wait, as far as there is room. Returns true if that has added actions to the outbox.
-    [[nodiscard]] PEERKIT_DECL bool begin_waiting();
+    [[nodiscard]] std::size_t in_flight() const noexcept { return responses_.size() + unstarted_; }
+    [[nodiscard]] bool has_queued() const noexcept { return !queue_.empty(); }
+    /// Returns when the first queued request times out.
+    [[nodiscard]] time_point next_deadline() const noexcept { return queue_.next_deadline(); }
+    /// Moves queued requests into free slots. Returns true if it sent any, which may have added actions to the outbox.
+    [[nodiscard]] PEERKIT_DECL bool send_queued();
 
-    /// Returns the callers of all sends that are under way, or wait for room.
-    [[nodiscard]] PEERKIT_DECL std::vector<caller> callers() const;
-    /// Returns how many detached sends had failed when the latest flush ended.
-    [[nodiscard]] std::uint64_t detached_failures_flushed() const noexcept { return failures_flushed_; }
-    /// A flush ends. Returns that number.
-    [[nodiscard]] std::uint64_t flush_detached_failures() noexcept {
-        return failures_flushed_ = context_.counters()->detached_failures;
+    /// Returns the operations of all requests that are in flight or queued.
+    [[nodiscard]] PEERKIT_DECL std::vector<operation_ptr> operations() const;
+    /// Returns how many detached sends had failed when the last flush ended.
+    [[nodiscard]] std::uint64_t reported_failures() const noexcept { return reported_failures_; }
+    /// Called at the end of a flush. Returns the new value of `reported_failures`.
+    [[nodiscard]] std::uint64_t mark_failures_reported() noexcept {
+        return reported_failures_ = context_.counters()->detached_failures;
     }
-    /// Open when the node has delivered what it could before it leaves; null before that has begun.
-    [[nodiscard]] std::shared_ptr<gate> last_delivery() const noexcept { return last_delivery_; }
-    /// From now on the node accepts nothing new from the application.
-    [[nodiscard]] std::shared_ptr<gate> begin_last_delivery() {
-        return last_delivery_ = std::make_shared<gate>(context_.executor());
+    /// Opens once a leaving node has delivered what it could. Null until `begin_drain`.
+    [[nodiscard]] std::shared_ptr<gate> drain_gate() const noexcept { return drain_gate_; }
+    /// Rejects all new work from the application, and returns the `drain_gate`.
+    [[nodiscard]] std::shared_ptr<gate> begin_drain() {
+        return drain_gate_ = std::make_shared<gate>(context_.executor());
     }
     [[nodiscard]] result<void> check_accepting() const noexcept {
-        if (last_delivery_ && !context_.stopped()) return fail(gossip::gossip_error::not_running, 0, "leave");
+        if (drain_gate_ && !context_.stopped()) return fail(gossip::gossip_error::not_running, 0, "leave");
         return context_.check_running();
     }
 
 private:
-    PEERKIT_DECL void send_or_wait(outgoing_request request, caller by, time_point now);
+    PEERKIT_DECL void send_or_queue(outgoing_request request, operation_ptr operation, time_point now);
     [[nodiscard]] PEERKIT_DECL result<gossip::request_id> send(outgoing_request const& request, time_point now);
-    void await_result(gossip::request_id id, caller by) {
-        by->on_cancel([this, id] { cancel(id); }); // `stop` finishes the caller before this object goes
-        callers_.add(id, std::move(by));
+    void track(gossip::request_id id, operation_ptr operation) {
+        operation->on_cancel([this, id] { cancel(id); }); // safe: `stop` finishes the operation first
+        responses_.add(id, std::move(operation));
     }
     void cancel(gossip::request_id id) {
-        callers_.erase(id);
-        waiting_.on_ended(id);
+        responses_.erase(id);
+        queue_.on_finished(id);
         context_.call_logic([&](auto& logic, time_point, gossip::outbox& out) { logic.cancel_request(id, out); });
     }
-    [[nodiscard]] std::size_t free_places() const noexcept {
-        std::size_t const most = context_.tunables().max_requests;
-        return most - std::min(callers_.size(), most);
+    [[nodiscard]] std::size_t free_slots() const noexcept {
+        std::size_t const slots = context_.tunables().max_requests;
+        return slots - std::min(responses_.size(), slots);
     }
 
     node_context& context_;
-    node_logger& notices_;
-    response_dispatcher callers_;
-    std::atomic<std::size_t> unstarted_{0};
+    node_logger& logger_;
+    response_dispatcher responses_;
+    std::atomic<std::size_t> unstarted_{0}; ///< submitted, but not yet sent or queued
     bool wait_for_room_;
-    backpressure_queue waiting_;
-    std::uint64_t failures_flushed_ = 0;
-    std::shared_ptr<gate> last_delivery_;
+    backpressure_queue queue_;
+    std::uint64_t reported_failures_ = 0;
+    std::shared_ptr<gate> drain_gate_;
 };
 
 } // namespace net::detail

@@ -1,11 +1,12 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The callers that wait for the outcomes of their requests, and when their handlers are called.
+// Matches responses to the operations that await them, and batches their completion handlers.
 #ifndef PEERKIT_NET_DETAIL_NODE_RESPONSE_DISPATCHER_HPP
 #define PEERKIT_NET_DETAIL_NODE_RESPONSE_DISPATCHER_HPP
 
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
+#include <peerkit/net/detail/io/tasks.hpp>
 #include <peerkit/net/detail/node/completion.hpp>
 #include <peerkit/net/error.hpp>
 #include <peerkit/net/message.hpp>
@@ -22,74 +23,96 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Each handler that is posted makes Asio ask the system for events once more. A request and its answer would need two.
-/// So answers from the network are held until the node has handled its input, and their handlers are then called
-/// directly. Requests that these handlers make are collected, and the node begins them when the last one has returned.
+/// Maps the ids of requests in flight to their operations, and completes those without posting where that is safe.
+///
+/// Every posted handler costs Asio another reactor poll, and a round trip would need two. So responses from the network
+/// are deferred until the node has processed its input, and their handlers are then invoked inline. Follow-up requests
+/// from those handlers are collected, and sent together after the last one returns.
 class response_dispatcher {
 public:
-    using caller = std::shared_ptr<pending_operation>;
-    struct new_request {
-        outgoing_request what;
-        caller by;
+    using operation_ptr = std::shared_ptr<pending_operation>;
+    struct follow_up {
+        outgoing_request request;
+        operation_ptr operation;
     };
 
-    void add(gossip::request_id id, caller by) { waiting_.emplace(id, std::move(by)); }
-    [[nodiscard]] std::size_t size() const noexcept { return waiting_.size(); }
-    void append_callers(std::vector<caller>& to) const {
-        for (auto const& [id, by] : waiting_) to.push_back(by);
+    void add(gossip::request_id id, operation_ptr operation) { in_flight_.emplace(id, std::move(operation)); }
+    [[nodiscard]] std::size_t size() const noexcept { return in_flight_.size(); }
+    void append_operations(std::vector<operation_ptr>& out) const {
+        for (auto const& [id, operation] : in_flight_) out.push_back(operation);
     }
-    void erase(gossip::request_id id) { waiting_.erase(id); }
-    /// Does nothing if the caller has cancelled the request.
-    PEERKIT_DECL void finish(gossip::request_id id, completion how);
+    void erase(gossip::request_id id) { in_flight_.erase(id); }
+    /// Completes a request's operation, unless it was cancelled.
+    void finish(gossip::request_id id, completion outcome) {
+        auto const found = in_flight_.find(id);
+        if (found == in_flight_.end()) return;
+        operation_ptr operation = std::move(found->second);
+        in_flight_.erase(found);
+        if (is_deferring_)
+            deferred_.push_back({std::move(operation), std::move(outcome)});
+        else
+            operation->finish(std::move(outcome));
+    }
     void stop() {
-        for (auto const& [id, by] : std::exchange(waiting_, {})) by->finish({fail(net_error::stopped)});
+        for (auto const& [id, operation] : std::exchange(in_flight_, {})) operation->finish({fail(net_error::stopped)});
     }
 
-    /// Calls `work()`, and then the handlers of the requests that it has finished. Returns the requests that these have
-    /// made; they stay valid until the next call. An exception of a handler leaves `run()` of the executor later.
+    /// Runs `work()`, and then the handlers of the requests that it finished. Returns their follow-up requests, which
+    /// stay valid until the next call. A handler's exception is rethrown later, from the executor's `run()`.
     template <typename Work>
-    [[nodiscard]] std::vector<new_request>& answer_after(asio::any_io_executor const& executor, Work&& work) {
+    [[nodiscard]] std::vector<follow_up>& complete_after(asio::any_io_executor const& executor, Work&& work) {
         try {
-            holding_ = true;
+            is_deferring_ = true;
             std::forward<Work>(work)();
-            holding_ = false;
+            is_deferring_ = false;
         } catch (...) {
-            holding_ = false;
-            for (outcome& one : std::exchange(held_, {})) one.by->finish(std::move(one.how));
+            is_deferring_ = false;
+            // Post the responses that have already arrived, so that they are not lost.
+            for (finished_request& entry : std::exchange(deferred_, {}))
+                entry.operation->finish(std::move(entry.outcome));
             throw;
         }
-        collected_.clear();
-        for (outcome& one : held_) call(one, executor);
-        held_.clear();
-        return collected_;
+        follow_ups_.clear();
+        for (finished_request& entry : deferred_) invoke(entry, executor);
+        deferred_.clear();
+        return follow_ups_;
     }
-    /// Returns where a request goes that is made now; null unless this thread is within a handler that `answer_after`
-    /// has called. May be called on any thread.
-    [[nodiscard]] std::vector<new_request>* collecting() noexcept { return calling() == this ? &collected_ : nullptr; }
+    /// Returns the batch for follow-up requests, or null unless this thread is inside a handler that `complete_after`
+    /// has invoked. May be called on any thread.
+    [[nodiscard]] std::vector<follow_up>* follow_up_batch() noexcept {
+        return current() == this ? &follow_ups_ : nullptr;
+    }
 
 private:
-    struct outcome {
-        caller by;
-        completion how;
+    struct finished_request {
+        operation_ptr operation;
+        completion outcome;
     };
 
-    [[nodiscard]] static response_dispatcher*& calling() noexcept {
+    [[nodiscard]] static response_dispatcher*& current() noexcept {
         thread_local response_dispatcher* on_this_thread = nullptr;
         return on_this_thread;
     }
-    PEERKIT_DECL void call(outcome& one, asio::any_io_executor const& executor);
+    void invoke(finished_request& entry, asio::any_io_executor const& executor) {
+        response_dispatcher* const outer = std::exchange(current(), this);
+        std::exception_ptr thrown;
+        try {
+            entry.operation->finish_now(std::move(entry.outcome));
+        } catch (...) {
+            thrown = std::current_exception();
+        }
+        current() = outer;
+        // Rethrowing here would stop the node and skip the remaining handlers.
+        if (thrown) post_task(executor, [thrown] { std::rethrow_exception(thrown); });
+    }
 
-    std::unordered_map<gossip::request_id, caller> waiting_;
-    std::vector<outcome> held_;
-    std::vector<new_request> collected_;
-    bool holding_ = false;
+    std::unordered_map<gossip::request_id, operation_ptr> in_flight_;
+    std::vector<finished_request> deferred_;
+    std::vector<follow_up> follow_ups_;
+    bool is_deferring_ = false;
 };
 
 } // namespace net::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/response_dispatcher.ipp>
-#endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The notice that replaces the calls that a slow handler has missed.
+// The warning that stands in for the calls that a slow handler has missed.
 #ifndef PEERKIT_NET_DETAIL_NODE_SLOW_HANDLER_WARNING_HPP
 #define PEERKIT_NET_DETAIL_NODE_SLOW_HANDLER_WARNING_HPP
 

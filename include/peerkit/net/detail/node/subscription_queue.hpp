@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The queue in which events wait for one subscription.
+// The queue behind one event subscription.
 #ifndef PEERKIT_NET_DETAIL_NODE_SUBSCRIPTION_QUEUE_HPP
 #define PEERKIT_NET_DETAIL_NODE_SUBSCRIPTION_QUEUE_HPP
 
@@ -22,14 +22,15 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-/// The node's part of an `event_subscription`. Call all functions on the node's executor.
+/// The node's end of an `event_subscription`: a bounded queue, with a timer as its condition variable. Call all
+/// functions on the node's executor.
 class event_channel {
 public:
-    event_channel(asio::any_io_executor const& executor, std::size_t most)
-        : executor_{executor}, timer_{executor}, queue_{most} {}
+    event_channel(asio::any_io_executor const& executor, std::size_t capacity)
+        : executor_{executor}, timer_{executor}, queue_{capacity} {}
 
-    void push(gossip::event const& e) {
-        queue_.push(e);
+    void push(gossip::event const& event) {
+        queue_.push(event);
         timer_.cancel();
     }
     void close() {
@@ -37,9 +38,14 @@ public:
         timer_.cancel();
     }
     [[nodiscard]] asio::any_io_executor const& executor() const noexcept { return executor_; }
-    /// Waits for the next event. Returns none after `close`, when all events were read.
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<std::optional<gossip::event>> next(
-        std::shared_ptr<event_channel> self);
+    /// Waits for the next event. Returns none once the channel is closed and drained.
+    [[nodiscard]] static asio::awaitable<std::optional<gossip::event>> next(std::shared_ptr<event_channel> self) {
+        asio::error_code ignored;
+        while (self->queue_.empty() && !self->closed_) {
+            co_await self->timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+        }
+        co_return self->queue_.pop();
+    }
 
 private:
     asio::any_io_executor executor_;
@@ -50,9 +56,5 @@ private:
 
 } // namespace net
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/subscription_queue.ipp>
-#endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Opens, accepts and closes a node's TCP connections, and passes their frames to its logic.
+// Dials, accepts and closes a node's TCP connections, and passes their frames to the core.
 #ifndef PEERKIT_NET_DETAIL_NODE_TCP_CONNECTIONS_HPP
 #define PEERKIT_NET_DETAIL_NODE_TCP_CONNECTIONS_HPP
 
@@ -36,7 +36,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// A TCP connection for each stream that the logic knows. The logic decides when one is opened or closed.
+/// Maps each of the core's `stream_id`s to a TCP socket. The core decides when to dial and close; it hears through
+/// `on_stream_closed` only of connections that it did not close itself.
 class tcp_connections {
 public:
     tcp_connections(node_context& context, address_advertiser& addresses, port_pair& sockets)
@@ -44,13 +45,13 @@ public:
 
     void listen() { context_.spawn(accept_loop(context_.share(*this))); }
     PEERKIT_DECL void open(gossip::stream_id id, ip_endpoint const& to);
-    /// @param more whether another frame for the same stream follows; they are then written together
+    /// @param more true if another frame for this connection follows, so that both go out in one write
     void send(gossip::stream_id id, byte_view frame, bool more) {
-        auto const found = connections_.find(id); // a stream that has just ended is reported by its own coroutine
+        auto const found = connections_.find(id); // a closed connection is reported by its coroutine
         if (found != connections_.end() && found->second.stream) found->second.stream->send(frame, more);
     }
     PEERKIT_DECL void close(gossip::stream_id id);
-    /// The node stops. Its stop signal closes the sockets.
+    /// Forgets all connections. The node's stop signal closes their sockets.
     void stop() noexcept { connections_.clear(); }
 
 private:
@@ -58,28 +59,28 @@ private:
     using pointer = std::shared_ptr<tcp_connections>;
 
     struct connection {
-        std::shared_ptr<tcp::socket> dialling; ///< null once it is connected
-        std::shared_ptr<framed_stream> stream; ///< null until then
+        std::shared_ptr<tcp::socket> dialling; ///< null once connected
+        std::shared_ptr<framed_stream> stream; ///< null while dialling
     };
 
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> dial(pointer self, gossip::stream_id id, ip_endpoint to,
                                                                  std::shared_ptr<tcp::socket> socket);
-    /// Opens a socket, so that `to` sees the address that this node is bound to or advertises, and not another one.
-    [[nodiscard]] PEERKIT_DECL asio::error_code prepare(tcp::socket& socket, ip_endpoint const& to,
-                                                        sys::packet_info const& route) const;
+    /// Opens the socket and binds its source address, so that `to` sees the one this node listens on or advertises.
+    [[nodiscard]] PEERKIT_DECL asio::error_code open_socket(tcp::socket& socket, ip_endpoint const& to,
+                                                            sys::packet_info const& route) const;
 
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> accept_loop(pointer self);
     PEERKIT_DECL void accept(tcp::socket socket);
 
     [[nodiscard]] PEERKIT_DECL std::shared_ptr<framed_stream> add(gossip::stream_id id, tcp::socket socket);
-    /// Reads frames until the stream ends.
-    /// @param dialled empty for a connection that was accepted
+    /// Reads frames until the connection closes.
+    /// @param dialled empty for an inbound connection
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> serve(pointer self, gossip::stream_id id,
                                                                   std::shared_ptr<framed_stream> stream,
                                                                   ip_endpoint dialled);
-    void on_closed(gossip::stream_id id, std::optional<error> const& why) {
+    void on_closed(gossip::stream_id id, std::optional<error> const& reason) {
         connections_.erase(id);
-        context_.logic().on_stream_closed(id, why, context_.now(), context_.outbox());
+        context_.logic().on_stream_closed(id, reason, context_.now(), context_.outbox());
         context_.carry_out();
     }
 

@@ -23,30 +23,31 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// What decides who may be a member: the lists of allowed and banned nodes, and the network keys.
+/// Owns what decides who may be a member: the access lists and the network keys. Polls their files once a second and
+/// applies any changes.
 class trust_watcher {
 public:
     struct options {
-        gossip::access_lists access{}; ///< for the start
-        access_files files{{}, {}};    ///< followed from then on
+        gossip::access_lists access{}; ///< the initial lists
+        access_files files{{}, {}};    ///< watched for later changes
         key_keeper keys{nullptr, {}, {}};
     };
 
-    trust_watcher(node_context& context, node_logger& notices, options from)
-        : context_{context}, notices_{notices}, first_access_{std::move(from.access)}, files_{std::move(from.files)},
-          keys_{std::move(from.keys)} {}
+    trust_watcher(node_context& context, node_logger& logger, options settings)
+        : context_{context}, logger_{logger}, initial_access_{std::move(settings.access)},
+          files_{std::move(settings.files)}, keys_{std::move(settings.keys)} {}
 
-    /// Gives the logic, which has just started, the lists of the configuration.
-    void apply_first_access() {
-        if (!first_access_.admits_all()) set_access(std::exchange(first_access_, {}));
+    /// Installs the configured access lists. Call it right after starting the core.
+    void apply_initial_access() {
+        if (!initial_access_.admits_all()) set_access(std::exchange(initial_access_, {}));
     }
-    void follow_files() {
-        if (!files_.empty() || keys_.has_file()) context_.spawn(follow(context_.share(*this)));
+    void watch_files() {
+        if (!files_.empty() || keys_.has_file()) context_.spawn(watch(context_.share(*this)));
     }
-    /// Returns the answer to a member's request to show or change the network keys. The caller keeps the node alive.
+    /// Handles a member's request to list or change the network keys. The caller keeps the node alive.
     [[nodiscard]] asio::awaitable<std::vector<std::byte>> answer_key_request(node_id const& from,
                                                                              std::vector<std::byte> request) {
-        return keys_.answer(context_.executor(), context_.stopping(), from, std::move(request), notices_.emitter());
+        return keys_.answer(context_.executor(), context_.stopping(), from, std::move(request), logger_.as_handler());
     }
     [[nodiscard]] key_keeper& keys() noexcept { return keys_; }
 
@@ -54,22 +55,36 @@ private:
     void set_access(gossip::access_lists lists) {
         bool const admits_itself = lists.admits(context_.logic().id());
         context_.logic().set_access(std::move(lists), context_.now(), context_.outbox());
-        if (!admits_itself) notices_.emit(refuses_itself(context_.logic().id()));
+        if (!admits_itself) logger_.emit(self_exclusion_warning(context_.logic().id()));
     }
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> follow(std::shared_ptr<trust_watcher> self);
+    [[nodiscard]] static asio::awaitable<void> watch(std::shared_ptr<trust_watcher> self) {
+        node_context& context = self->context_;
+        auto const emit = self->logger_.as_handler();
+        for (;;) {
+            co_await pause_for(context.executor(), context.stopping(), std::chrono::seconds{1});
+            if (context.stopped()) co_return;
+            self->keys_.follow([&](discovery::notice const& change) {
+                // The tick closes the connections of a removed key.
+                context.call_logic([](auto& logic, time_point now, gossip::outbox& out) { logic.on_tick(now, out); });
+                emit(change);
+            });
+            if (context.stopped()) co_return;
+            if (!self->files_.poll(emit) || context.stopped()) continue;
+            gossip::access_lists lists = context.logic().engine().access();
+            self->files_.update(lists);
+            self->set_access(std::move(lists));
+            context.carry_out();
+        }
+    }
 
     node_context& context_;
-    node_logger& notices_;
-    gossip::access_lists first_access_;
+    node_logger& logger_;
+    gossip::access_lists initial_access_;
     access_files files_;
     key_keeper keys_;
 };
 
 } // namespace net::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/trust_watcher.ipp>
-#endif
 
 #endif

@@ -84,7 +84,7 @@ public:
     [[nodiscard]] poll_queue make_poll_queue() const { return poll_queue{thread_}; }
     /// Returns a function that turns the exception that is being handled into a notice about `name`.
     [[nodiscard]] std::function<void()> exception_reporter(std::string name) const {
-        return [&thread = *thread_, name = std::move(name)] { thread.note_exception(name); };
+        return [&thread = *thread_, name = std::move(name)] { thread.log_exception(name); };
     }
 
     /// Returns a subscription that calls `end`, ends `inner` on the node's thread, and waits for a running handler.

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/node/access_files.hpp.
+// Reloads the access files and merges them with the application's bans.
 #ifndef PEERKIT_NET_IMPL_NODE_ACCESS_FILES_IPP
 #define PEERKIT_NET_IMPL_NODE_ACCESS_FILES_IPP
 
@@ -11,18 +11,18 @@ namespace net::detail {
 PEERKIT_DECL result<void> access_files::read(gossip::access_lists& lists) {
     for (node_id_file* const file : {&allowed_, &banned_}) {
         if (file->path().empty()) continue;
-        if (auto const done = file->read(); !done) return done;
+        if (auto const loaded = file->read(); !loaded) return loaded;
     }
     update(lists);
     return {};
 }
 
-PEERKIT_DECL bool access_files::follow(discovery::notice_handler const& tell) {
+PEERKIT_DECL bool access_files::poll(discovery::notice_handler const& warn) {
     bool changed = false;
     for (node_id_file* const file : {&allowed_, &banned_}) {
         if (file->path().empty() || !file->follow()) continue;
-        if (auto const& why = file->trouble())
-            tell({discovery::notice::severity::warning, *why, file->fault() + "; keeping the previous list", true});
+        if (auto const& failure = file->trouble())
+            warn({discovery::notice::severity::warning, *failure, file->fault() + "; keeping the previous list", true});
         else
             changed = true;
     }
@@ -34,13 +34,13 @@ PEERKIT_DECL void access_files::update(gossip::access_lists& lists) {
     if (banned_.path().empty()) return;
     std::vector<node_id> ids = banned_.ids();
     for (node_id const& id : lists.banned()) {
-        if (applied_.admits(id)) ids.push_back(id); // the application has banned it
+        if (file_bans_.admits(id)) ids.push_back(id); // not from the file, so banned by the application
     }
     lists.set_banned(std::move(ids));
-    applied_.set_banned(banned_.ids());
+    file_bans_.set_banned(banned_.ids());
 }
 
-PEERKIT_DECL discovery::notice refuses_itself(node_id const& self) {
+PEERKIT_DECL discovery::notice self_exclusion_warning(node_id const& self) {
     return {discovery::notice::severity::warning, gossip::gossip_error::not_admitted,
             "this node's access lists do not admit its own id, " + self.to_string() +
                 "; members with the same lists will ignore it",

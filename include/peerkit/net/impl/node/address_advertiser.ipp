@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/node/address_advertiser.hpp.
+// Address selection, including link-local addresses.
 #ifndef PEERKIT_NET_IMPL_NODE_ADDRESS_ADVERTISER_IPP
 #define PEERKIT_NET_IMPL_NODE_ADDRESS_ADVERTISER_IPP
 
@@ -11,37 +11,37 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-PEERKIT_DECL void address_advertiser::on_interfaces(result<std::vector<interface_address>> const& now) {
-    if (!now) return notices_.emit({discovery::notice::severity::warning, now.error(), "interfaces"});
+PEERKIT_DECL void address_advertiser::on_interfaces(result<std::vector<interface_address>> const& interfaces) {
+    if (!interfaces) return logger_.emit({discovery::notice::severity::warning, interfaces.error(), "interfaces"});
     std::vector<ip_address> own;
-    for (interface_address const& one : *now) own.push_back(one.address);
-    auto subnets = own_subnets(*now, options_.family);
+    for (interface_address const& nic : *interfaces) own.push_back(nic.address);
+    auto subnets = own_subnets(*interfaces, options_.family);
     bool const reachable = !subnets.empty();
     std::erase_if(link_local_, [&](ip_address const& a) { return std::find(own.begin(), own.end(), a) == own.end(); });
-    auto const& announced = context_.logic().engine().self().addresses;
-    bool const set_by_application = !options_.advertises_interfaces || announced != options_.advertised;
-    options_.routes->set_interfaces(*now, set_by_application ? announced : std::span<typed_address const>{});
+    auto const& current = context_.logic().engine().self().addresses;
+    bool const set_by_application = !options_.advertises_interfaces || current != options_.advertised;
+    options_.routes->set_interfaces(*interfaces, set_by_application ? current : std::span<typed_address const>{});
     context_.logic().moved(std::move(subnets), std::move(own));
     if (!options_.advertises_interfaces) return;
-    auto chosen = choose(*now);
-    // While other machines do not reach this one, they have nothing better than its old addresses.
-    bool const worse = (reachable_ && !reachable) || (!only_loopback(chosen_) && only_loopback(chosen));
-    if (!chosen.empty() && !worse && chosen != chosen_) {
+    auto selected = select_addresses(*interfaces);
+    // While the machine is offline, its old addresses remain the peers' best guess, so keep them.
+    bool const is_worse = (reachable_ && !reachable) || (!only_loopback(selected_) && only_loopback(selected));
+    if (!selected.empty() && !is_worse && selected != selected_) {
         reachable_ = reachable;
-        chosen_ = std::move(chosen);
+        selected_ = std::move(selected);
     }
-    announce();
+    advertise();
 }
 
-PEERKIT_DECL bool address_advertiser::refresh(ip_address const& other) {
-    bool const announced_loopback = announces_loopback_;
-    if (options_.interfaces || announced_loopback) on_interfaces(list_interfaces());
-    if (other.is_link_local() && !context_.stopped()) {
-        while (ip_address const own = next_link_local(other)) link_local_.insert(link_local_.begin(), own);
-        if (options_.advertises_interfaces) announce();
-        if (has_new_link_problem(other)) warn_of_link_problem(other);
+PEERKIT_DECL bool address_advertiser::refresh(ip_address const& peer) {
+    bool const was_loopback = advertises_loopback_;
+    if (options_.interfaces || was_loopback) on_interfaces(list_interfaces());
+    if (peer.is_link_local() && !context_.stopped()) {
+        while (ip_address const own = next_link_local(peer)) link_local_.insert(link_local_.begin(), own);
+        if (options_.advertises_interfaces) advertise();
+        if (has_new_link_problem(peer)) warn_of_link_problem(peer);
     }
-    return announced_loopback != announces_loopback_ || context_.stopped();
+    return was_loopback != advertises_loopback_ || context_.stopped();
 }
 
 PEERKIT_DECL ip_address address_advertiser::next_link_local(ip_address const& peer) const noexcept {
@@ -50,7 +50,7 @@ PEERKIT_DECL ip_address address_advertiser::next_link_local(ip_address const& pe
     bool const needs_zone = routes.needs_zone(peer);
     std::uint32_t const zone = needs_zone ? routes.find({peer, 0}, peer_routes::clock::now()).nic : 0;
     // Until a reply shows the peer's link, one guess is better than loopback.
-    if (needs_zone && zone == 0 && !(announces_loopback_ && link_local_.empty())) return {};
+    if (needs_zone && zone == 0 && !(advertises_loopback_ && link_local_.empty())) return {};
     for (sys::packet_info const& own : routes.link_local()) {
         if (own.local.family() != peer.family() || (zone != 0 && own.nic != zone)) continue;
         if (options_.family != ip_family::none && options_.family != peer.family()) continue;
@@ -68,7 +68,7 @@ PEERKIT_DECL bool address_advertiser::has_new_link_problem(ip_address const& pee
         if (link != 0 && link != own.nic) return peer.family() == ip_family::v4;
         link = own.nic;
     }
-    return link == 0;
+    return link == 0; // no link-local address of the peer's family
 }
 
 PEERKIT_DECL void address_advertiser::warn_of_link_problem(ip_address const& peer) {
@@ -83,39 +83,41 @@ PEERKIT_DECL void address_advertiser::warn_of_link_problem(ip_address const& pee
                               (peer.family() == ip_family::v4 ? "IPv4" : "IPv6") +
                               " link-local address; add one to the interface that leads to the peer, and do not bind "
                               "the node to another address";
-    notices_.emit({discovery::notice::severity::warning, net_error::no_address, std::move(text), true});
+    logger_.emit({discovery::notice::severity::warning, net_error::no_address, std::move(text), true});
 }
 
-PEERKIT_DECL std::vector<typed_address> address_advertiser::choose(std::vector<interface_address> from) const {
-    auto chosen = choose_addresses(from, options_.family);
-    if (chosen.size() < limits::addresses) return chosen;
+PEERKIT_DECL std::vector<typed_address> address_advertiser::select_addresses(
+    std::vector<interface_address> interfaces) const {
+    auto selected = choose_addresses(interfaces, options_.family);
+    if (selected.size() < limits::addresses) return selected;
     std::vector<ip_address> const used = context_.logic().engine().used_addresses();
-    for (interface_address& one : from)
-        one.outgoing = one.outgoing || std::find(used.begin(), used.end(), one.address) != used.end();
-    return choose_addresses(from, options_.family);
+    for (interface_address& nic : interfaces)
+        nic.outgoing = nic.outgoing || std::find(used.begin(), used.end(), nic.address) != used.end();
+    return choose_addresses(interfaces, options_.family);
 }
 
-PEERKIT_DECL void address_advertiser::announce() {
-    std::vector<typed_address> chosen = chosen_;
+PEERKIT_DECL void address_advertiser::advertise() {
+    std::vector<typed_address> selected = selected_;
     if (!link_local_.empty()) {
-        if (only_loopback(chosen)) chosen.clear();
-        if (chosen.size() == limits::addresses) chosen.pop_back();
+        // Make room for at least the newest link-local address.
+        if (only_loopback(selected)) selected.clear();
+        if (selected.size() == limits::addresses) selected.pop_back();
     }
     for (ip_address const& own : link_local_) {
         typed_address const address{own, 0, kind_of(own)};
-        bool const listed = std::find(chosen.begin(), chosen.end(), address) != chosen.end();
-        if (!listed && chosen.size() < limits::addresses) chosen.push_back(address);
+        bool const listed = std::find(selected.begin(), selected.end(), address) != selected.end();
+        if (!listed && selected.size() < limits::addresses) selected.push_back(address);
     }
-    if (chosen == options_.advertised || (!announces_loopback_ && only_loopback(chosen))) return;
+    if (selected == options_.advertised || (!advertises_loopback_ && only_loopback(selected))) return;
     description changed = context_.logic().engine().self();
     bool const set_by_application = changed.addresses != options_.advertised;
-    options_.advertised = std::move(chosen);
-    announces_loopback_ = only_loopback(options_.advertised);
+    options_.advertised = std::move(selected);
+    advertises_loopback_ = only_loopback(options_.advertised);
     if (set_by_application) return;
     changed.addresses = options_.advertised;
-    if (auto const done = context_.logic().update(std::move(changed), context_.now(), context_.outbox()); !done)
-        notices_.emit({discovery::notice::severity::warning, done.error(),
-                       "cannot announce the new addresses after an interface change"});
+    if (auto const updated = context_.logic().update(std::move(changed), context_.now(), context_.outbox()); !updated)
+        logger_.emit({discovery::notice::severity::warning, updated.error(),
+                      "cannot announce the new addresses after an interface change"});
     context_.carry_out();
 }
 

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/node/completion.hpp.
+// The parts of an operation that do not depend on the handler's type.
 #ifndef PEERKIT_NET_IMPL_NODE_COMPLETION_IPP
 #define PEERKIT_NET_IMPL_NODE_COMPLETION_IPP
 
@@ -8,26 +8,26 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
-PEERKIT_DECL void pending_operation::finish(completion how) {
+PEERKIT_DECL void pending_operation::finish(completion outcome) {
     if (std::exchange(finished_, true)) return;
-    withdraw_ = nullptr;
-    complete(std::move(how));
+    abandon_ = nullptr;
+    complete(std::move(outcome));
 }
 
-PEERKIT_DECL void pending_operation::finish_now(completion how) {
+PEERKIT_DECL void pending_operation::finish_now(completion outcome) {
     if (std::exchange(finished_, true)) return;
-    withdraw_ = nullptr;
-    complete_now(std::move(how));
+    abandon_ = nullptr;
+    complete_now(std::move(outcome));
 }
 
-PEERKIT_DECL void pending_operation::on_cancel(std::function<void()> withdraw) {
-    if (!finished_) withdraw_ = std::move(withdraw);
+PEERKIT_DECL void pending_operation::on_cancel(std::function<void()> abandon) {
+    if (!finished_) abandon_ = std::move(abandon);
 }
 
 PEERKIT_DECL void pending_operation::cancel() {
-    auto const withdraw = std::exchange(withdraw_, nullptr);
+    auto const abandon = std::exchange(abandon_, nullptr);
     finish({fail(net_error::cancelled)});
-    if (withdraw) withdraw();
+    if (abandon) abandon();
 }
 
 namespace detail {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/node/discovery_runner.hpp.
+// Discovery runs, announcements and deregistration.
 #ifndef PEERKIT_NET_IMPL_NODE_DISCOVERY_RUNNER_IPP
 #define PEERKIT_NET_IMPL_NODE_DISCOVERY_RUNNER_IPP
 
@@ -9,29 +9,29 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-PEERKIT_DECL discovery_runner::discovery_runner(node_context& context, node_logger& notices, options from)
-    : context_{context}, notices_{notices}, strategy_{std::move(from.strategy)},
-      make_local_link_{std::move(from.local_link)} {
-    driver_ = from.resolver
-                  ? std::make_shared<discovery_driver>(context.executor(), context.stopping(), std::move(from.resolver))
-                  : std::make_shared<discovery_driver>(context.executor(), context.stopping());
-    driver_->request_with(std::move(from.http));
+PEERKIT_DECL discovery_runner::discovery_runner(node_context& context, node_logger& logger, options settings)
+    : context_{context}, logger_{logger}, strategy_{std::move(settings.strategy)},
+      make_local_link_{std::move(settings.local_link)} {
+    driver_ = settings.resolver ? std::make_shared<discovery_driver>(context.executor(), context.stopping(),
+                                                                     std::move(settings.resolver))
+                                : std::make_shared<discovery_driver>(context.executor(), context.stopping());
+    driver_->request_with(std::move(settings.http));
 }
 
-PEERKIT_DECL void discovery_runner::begin(std::shared_ptr<memory_keeper> store) {
+PEERKIT_DECL void discovery_runner::start(std::shared_ptr<memory_keeper> store) {
     store_ = std::move(store);
     std::weak_ptr<discovery_runner> const weak = context_.share(*this);
-    auto const gone = [] { return fail(discovery::discovery_error::unavailable, 0, "announcement"); };
-    auto read = [weak, gone](discovery::read_announcement const& what) -> result<discovery::announcement> {
+    auto const unavailable = [] { return fail(discovery::discovery_error::unavailable, 0, "announcement"); };
+    auto read = [weak, unavailable](discovery::read_announcement const& request) -> result<discovery::announcement> {
         auto const self = weak.lock();
-        if (!self || self->context_.stopped()) return gone();
-        auto made = peerkit::node::read_own_announcement(self->context_.logic(), what);
-        if (made && self->store_) self->store_->add_registries(made->registries);
-        return made;
+        if (!self || self->context_.stopped()) return unavailable();
+        auto announcement = peerkit::node::read_own_announcement(self->context_.logic(), request);
+        if (announcement && self->store_) self->store_->add_registries(announcement->registries);
+        return announcement;
     };
-    auto name_registry = [weak, gone](std::string_view registry) -> result<void> {
+    auto name_registry = [weak, unavailable](std::string_view registry) -> result<void> {
         auto const self = weak.lock();
-        if (!self || self->context_.stopped()) return gone();
+        if (!self || self->context_.stopped()) return unavailable();
         return self->context_.call_logic([&](auto& logic, time_point now, gossip::outbox& out) {
             return peerkit::node::announce_registry(logic, registry, now, out);
         });
@@ -55,43 +55,43 @@ PEERKIT_DECL void discovery_runner::open_local_link(ip_address const& listening)
 PEERKIT_DECL void discovery_runner::on_announcement_changed() {
     driver_->announcement_changed();
     if (!local_link_) return;
-    if (auto const done = local_link_->publish(context_.logic().id(), context_.logic().engine().self()); !done)
-        notices_.emit({discovery::notice::severity::warning, done.error(), "cannot advertise this node over mDNS"});
+    if (auto const sent = local_link_->publish(context_.logic().id(), context_.logic().engine().self()); !sent)
+        logger_.emit({discovery::notice::severity::warning, sent.error(), "cannot advertise this node over mDNS"});
 }
 
-PEERKIT_DECL std::shared_ptr<gate> discovery_runner::say_farewell() {
-    if (farewell_) return farewell_;
-    farewell_ = std::make_shared<gate>(context_.executor());
-    context_.spawn(withdraw(context_.share(*this)));
-    return farewell_;
+PEERKIT_DECL std::shared_ptr<gate> discovery_runner::deregister() {
+    if (deregistered_) return deregistered_;
+    deregistered_ = std::make_shared<gate>(context_.executor());
+    context_.spawn(run_deregistration(context_.share(*this)));
+    return deregistered_;
 }
 
 PEERKIT_DECL asio::awaitable<void> discovery_runner::run(pointer self) {
     node_context& context = self->context_;
     ++context.counters()->discovery_runs;
     self->driver_->unwatch();
-    partial_answer_handler const on_partial = [self](auto const& found) { self->on_partial_answer(found); };
+    partial_answer_handler const on_partial = [self](auto const& found) { self->on_partial_result(found); };
     discovery::notice_handler const on_notice = [self](discovery::notice const& notice) {
-        if (self->log_.add(notice)) self->notices_.emit(notice);
+        if (self->log_.add(notice)) self->logger_.emit(notice);
     };
     self->strategy_.set_candidate_check(
         [&context](discovery::candidate const& found) { return context.logic().status_of(found); });
     self->log_.begin_run(context.now());
-    discovery_end end = co_await self->driver_->run(self->strategy_, on_notice, on_partial);
+    discovery_end outcome = co_await self->driver_->run(self->strategy_, on_notice, on_partial);
     self->searching_ = false;
-    if (context.stopped() || self->farewell_) co_return;
-    self->log_.end_run(self->strategy_, end.answer, context.now());
-    self->driver_->watch(std::move(end.watches), [self] {
+    if (context.stopped() || self->deregistered_) co_return;
+    self->log_.end_run(self->strategy_, outcome.answer, context.now());
+    self->driver_->watch(std::move(outcome.watches), [self] {
         self->context_.call_logic(
             [](auto& logic, time_point now, gossip::outbox& out) { logic.on_discovery_hint(now, out); });
     });
-    if (end.answer) {
+    if (outcome.answer) {
         std::uint64_t const before = context.logic().candidates_dropped();
-        context.logic().on_candidates(*end.answer, context.now(), context.outbox());
-        self->warn_of_dropped(context.logic().candidates_dropped() - before, end.answer->size());
-        self->last_answer_ = std::move(*end.answer);
+        context.logic().on_candidates(*outcome.answer, context.now(), context.outbox());
+        self->warn_of_dropped(context.logic().candidates_dropped() - before, outcome.answer->size());
+        self->last_result_ = std::move(*outcome.answer);
     } else {
-        context.logic().on_discovery_failed(end.answer.error(), context.now(), context.outbox());
+        context.logic().on_discovery_failed(outcome.answer.error(), context.now(), context.outbox());
     }
     if (self->search_again_) context.logic().on_discovery_hint(context.now(), context.outbox());
     context.carry_out();
@@ -100,34 +100,35 @@ PEERKIT_DECL asio::awaitable<void> discovery_runner::run(pointer self) {
 PEERKIT_DECL peerkit::node::discovery_report discovery_runner::explain() {
     peerkit::node::discovery_report report = context_.logic().explain_discovery(context_.now());
     for (peerkit::node::candidate_report& candidate : report.candidates) {
-        if (candidate.why) candidate.why = with_cause({candidate.address, *candidate.why}).why;
+        if (candidate.why) candidate.why = classify_cause({candidate.address, *candidate.why}).why;
     }
     log_.complete(report, strategy_);
     return report;
 }
 
 PEERKIT_DECL void discovery_runner::log_if_alone() {
-    if (farewell_ || !log_.is_explanation_due(context_.logic().alive_count() < 2, context_.now())) return;
-    for (discovery::notice const& notice : log_.new_findings(explain())) notices_.emit(notice);
+    if (deregistered_ || !log_.is_explanation_due(context_.logic().alive_count() < 2, context_.now())) return;
+    for (discovery::notice const& notice : log_.new_findings(explain())) logger_.emit(notice);
 }
 
-PEERKIT_DECL void discovery_runner::on_partial_answer(std::vector<discovery::candidate> const& found) {
-    if (context_.stopped() || farewell_) return;
-    auto const extended = discovery::detail::extend_answer(last_answer_, found);
+PEERKIT_DECL void discovery_runner::on_partial_result(std::vector<discovery::candidate> const& found) {
+    if (context_.stopped() || deregistered_) return;
+    // The core takes each result as the full list, so keep the candidates of the last complete run.
+    auto const extended = discovery::detail::extend_answer(last_result_, found);
     if (extended.empty()) return;
     context_.logic().on_candidates(extended, context_.now(), context_.outbox());
     context_.carry_out();
 }
 
 PEERKIT_DECL void discovery_runner::warn_of_dropped(std::uint64_t dropped, std::size_t found) {
-    bool const dropped_before = std::exchange(drops_candidates_, dropped != 0);
-    if (dropped == 0 || dropped_before) return;
-    notices_.emit({discovery::notice::severity::warning,
-                   {discovery::discovery_error::left_out, dropped, "candidates"},
-                   "discovery found " + std::to_string(found) + " machines and dropped " + std::to_string(dropped) +
-                       "; the limit is " + std::to_string(context_.logic().candidates().bounds().candidates) +
-                       " (max_candidates), so narrow the search or raise it",
-                   true});
+    bool const was_overflowing = std::exchange(is_overflowing_, dropped != 0);
+    if (dropped == 0 || was_overflowing) return;
+    logger_.emit({discovery::notice::severity::warning,
+                  {discovery::discovery_error::left_out, dropped, "candidates"},
+                  "discovery found " + std::to_string(found) + " machines and dropped " + std::to_string(dropped) +
+                      "; the limit is " + std::to_string(context_.logic().candidates().bounds().candidates) +
+                      " (max_candidates), so narrow the search or raise it",
+                  true});
 }
 
 PEERKIT_DECL asio::awaitable<void> discovery_runner::resolve(pointer self, ip_address address) {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/node/event_dispatcher.hpp.
+// Event fan-out, safe against handlers that re-enter the node.
 #ifndef PEERKIT_NET_IMPL_NODE_EVENT_DISPATCHER_IPP
 #define PEERKIT_NET_IMPL_NODE_EVENT_DISPATCHER_IPP
 
@@ -10,7 +10,7 @@ namespace net::detail {
 
 PEERKIT_DECL void event_dispatcher::set_changes_handler(changes_handler handler,
                                                         gossip::member_changes::options const& options) {
-    if (auto const before = std::exchange(changes_, nullptr)) before->close();
+    if (auto const previous = std::exchange(changes_, nullptr)) previous->close();
     if (!handler) return;
     auto guarded = [stop = context_.stopping(),
                     handler = std::move(handler)](std::span<gossip::member_change const> batch) {
@@ -19,8 +19,8 @@ PEERKIT_DECL void event_dispatcher::set_changes_handler(changes_handler handler,
     changes_ = std::make_shared<change_feed>(context_.executor(), std::move(guarded), options);
 }
 
-PEERKIT_DECL event_subscription event_dispatcher::subscribe(std::size_t most) {
-    auto const queue = std::make_shared<event_channel>(context_.executor(), most);
+PEERKIT_DECL event_subscription event_dispatcher::subscribe(std::size_t capacity) {
+    auto const queue = std::make_shared<event_channel>(context_.executor(), capacity);
     if (context_.stopped())
         queue->close();
     else
@@ -61,17 +61,17 @@ PEERKIT_DECL void event_dispatcher::clear() noexcept {
     self_listeners_.clear();
 }
 
-PEERKIT_DECL event_listener event_dispatcher::add(listener_list& to, event_handler handler) {
-    drop_expired(to);
+PEERKIT_DECL event_listener event_dispatcher::add(listener_list& listeners, event_handler handler) {
+    drop_expired(listeners);
     auto listener = shared_handler(std::move(handler));
-    if (listener) to.push_back(listener);
+    if (listener) listeners.push_back(listener);
     return listener;
 }
 
 PEERKIT_DECL void event_dispatcher::call_each(listener_list& listeners, gossip::event const& event) {
-    ++calls_under_way_;
-    at_exit const ends{[&] {
-        --calls_under_way_;
+    ++dispatch_depth_;
+    at_exit const on_exit{[&] {
+        --dispatch_depth_;
         drop_expired(listeners);
     }};
     for (std::size_t i = 0; i < listeners.size() && !context_.stopped(); ++i) { // a listener may add others
@@ -82,14 +82,14 @@ PEERKIT_DECL void event_dispatcher::call_each(listener_list& listeners, gossip::
 PEERKIT_DECL void event_dispatcher::call_entry_handlers(gossip::event const& event) {
     bool const erased = event.kind == gossip::event_kind::entry_erased;
     if (entries_.empty() || (!erased && event.kind != gossip::event_kind::entry_changed)) return;
-    auto const held = context_.logic().get(event.subject, event.key.view());
-    if (erased ? held.has_value() : !held || held->version() != event.version) return;
-    std::vector<std::byte> value; // a copy: the handler may change what is held
-    if (held) value.assign(held->value().begin(), held->value().end());
+    auto const entry = context_.logic().get(event.subject, event.key.view());
+    if (erased ? entry.has_value() : !entry || entry->version() != event.version) return;
+    std::vector<std::byte> value; // a copy, because the handler may modify the entry table
+    if (entry) value.assign(entry->value().begin(), entry->value().end());
     entry_change const change{event.subject, event.key.view(), value, event.version, erased};
     entries_.for_each_handler(change.key, context_.stopping().get(), [&](entry_handler const& handler) {
-        notices_.contain([&] { return "the handler for entry \"" + std::string{change.key} + '"'; },
-                         [&] { handler(change); });
+        logger_.call_and_log_exception([&] { return "the handler for entry \"" + std::string{change.key} + '"'; },
+                                       [&] { handler(change); });
     });
 }
 

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/node_base.hpp.
+// Assembles a node from its configuration, and forwards the public interface to `node_runtime`.
 #ifndef PEERKIT_NET_IMPL_NODE_NODE_BASE_IPP
 #define PEERKIT_NET_IMPL_NODE_NODE_BASE_IPP
 
@@ -47,24 +47,24 @@ PEERKIT_NODE_DECL std::string host_label() {
 
 namespace detail {
 
-/// Port 0 means the port of the earlier run, if it is free: peers that remember this node try it first.
+/// With port 0, reuses the port from before the restart if it is free, because peers that remember this node try it.
 inline result<port_pair> open_sockets(asio::any_io_executor const& executor, listen_options listen,
-                                      std::uint16_t earlier) {
-    if (listen.port != 0 || earlier == 0) return port_pair::open(executor, listen);
-    listen.port = earlier;
-    if (auto again = port_pair::open(executor, listen)) return again;
+                                      std::uint16_t previous_port) {
+    if (listen.port != 0 || previous_port == 0) return port_pair::open(executor, listen);
+    listen.port = previous_port;
+    if (auto reopened = port_pair::open(executor, listen)) return reopened;
     listen.port = 0;
     return port_pair::open(executor, listen);
 }
-inline void complete(description& self, std::uint16_t gossip_port, std::vector<typed_address> const& advertised) {
+inline void fill_defaults(description& self, std::uint16_t gossip_port, std::vector<typed_address> const& advertised) {
     if (self.name.empty()) self.name = host_label();
     self.gossip_port = gossip_port;
     if (self.addresses.empty()) self.addresses = advertised;
 }
-[[nodiscard]] inline entry_info copy_of(wire::entry_view const& e, node_id const& owner) {
+[[nodiscard]] inline entry_info to_info(wire::entry_view const& e, node_id const& owner) {
     return {owner, std::string{e.key()}, {e.value().begin(), e.value().end()}, e.version()};
 }
-[[nodiscard]] inline member_info copy_of(gossip::member_view const& m, gossip::engine_core const& engine,
+[[nodiscard]] inline member_info to_info(gossip::member_view const& m, gossip::engine_core const& engine,
                                          time_point now) {
     member_info copy;
     copy.id = m.id();
@@ -75,7 +75,7 @@ inline void complete(description& self, std::uint16_t gossip_port, std::vector<t
     copy.endpoint = m.endpoint();
     copy.in_state = now - m.since();
     copy.is_self = m.is_self();
-    if (auto const trip = m.round_trip()) copy.round_trip = trip->smoothed;
+    if (auto const rtt = m.round_trip()) copy.round_trip = rtt->smoothed;
     if (auto const heard = m.last_heard(now)) copy.heard_since = now - *heard;
     copy.path = *engine.path_to(m.short_id());
     return copy;
@@ -127,6 +127,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     if (!generator) return fail(generator.error());
     detail::access_files access{config.allow_file, config.deny_file};
     if (auto const read = access.read(config.access); !read) return read;
+    // The store is read before the sockets are opened, because it supplies the previous port.
     auto memory = open_memory(std::move(config.store), self, network, verify);
     if (!memory) return fail(memory.error());
     config.listen.streams_only = static_cast<bool>(config.datagrams);
@@ -141,22 +142,22 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     if (config.self.name.empty()) config.self.name = memory->earlier.name;
 
     ip_address const& bound = listening.address;
-    ip_family const only = sockets && sockets->dual() ? ip_family::none : bound.family();
+    ip_family const family = sockets && sockets->dual() ? ip_family::none : bound.family();
     std::vector<interface_address> interfaces;
     if (bound.is_unspecified()) {
         auto listed = list_interfaces();
         if (!listed) return fail(listed.error());
         interfaces = std::move(*listed);
     }
-    bool const chosen_here = config.self.addresses.empty();
+    bool const auto_addresses = config.self.addresses.empty();
     std::vector<typed_address> advertised = config.self.addresses;
-    if (chosen_here) {
-        auto chosen = advertised_addresses(bound, only);
+    if (auto_addresses) {
+        auto chosen = advertised_addresses(bound, family);
         if (!chosen) return fail(chosen.error());
         advertised = std::move(*chosen);
     }
     gossip_port_ = listening.port;
-    detail::complete(config.self, gossip_port_, advertised);
+    detail::fill_defaults(config.self, gossip_port_, advertised);
     if (config.relay) config.self.capabilities.emplace_back(gossip::relay_capability);
 
     peerkit::node::node_options options;
@@ -175,19 +176,19 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     options.may_dial = std::move(config.may_dial);
     options.own.port = gossip_port_;
     if (!bound.is_unspecified()) options.own.addresses = {bound};
-    options.own.any_loopback = bound.is_unspecified() && only != ip_family::v6;
-    for (interface_address const& one : interfaces) options.own.addresses.push_back(one.address);
-    options.subnets = own_subnets(interfaces, only);
+    options.own.any_loopback = bound.is_unspecified() && family != ip_family::v6;
+    for (interface_address const& nic : interfaces) options.own.addresses.push_back(nic.address);
+    options.subnets = own_subnets(interfaces, family);
     bool const watch = bound.is_unspecified() && config.follow_interfaces;
     options.recorder = config.recorder;
     auto [logic, ring] = make(std::move(options));
-    config.key_operators.push_back(self); // for `change_network_key`, which treats all members alike
+    config.key_operators.push_back(self); // so that `change_network_key` can treat this node like any member
     key_keeper keys{ring, std::move(config.key_file), std::move(config.key_operators)};
-    detail::address_advertiser::options addresses{.advertised = std::move(advertised), .family = only};
+    detail::address_advertiser::options addresses{.advertised = std::move(advertised), .family = family};
     *addresses.routes = detail::peer_routes::for_socket(
-        bound, interfaces, chosen_here ? std::span<typed_address const>{} : addresses.advertised);
+        bound, interfaces, auto_addresses ? std::span<typed_address const>{} : addresses.advertised);
     if (watch) addresses.interfaces = std::move(interfaces);
-    addresses.advertises_interfaces = watch && chosen_here;
+    addresses.advertises_interfaces = watch && auto_addresses;
     node_runtime::options parts{
         .sockets = std::move(sockets),
         .local = listening,
@@ -296,7 +297,7 @@ PEERKIT_NODE_DECL entry_handler node_base::queue_entries(std::string_view prefix
 }
 
 PEERKIT_NODE_DECL result<void> node_base::update(description changed) {
-    detail::complete(changed, gossip_port_, advertised());
+    detail::fill_defaults(changed, gossip_port_, advertised());
     auto const alive = runtime_; // a listener may destroy the node
     alive->events().before_own_change(gossip::event_kind::member_updated);
     return alive->call_if_running(
@@ -320,25 +321,25 @@ PEERKIT_NODE_DECL result<void> node_base::send_message(node_id const& to, std::s
 PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::send_reliably(node_id to, std::string topic,
                                                                          std::vector<std::byte> payload,
                                                                          duration timeout) {
-    return ask<result<void>>({to, std::move(topic), std::move(payload), timeout, true}, asio::use_awaitable);
+    return async_request<result<void>>({to, std::move(topic), std::move(payload), timeout, true}, asio::use_awaitable);
 }
 
 PEERKIT_NODE_DECL asio::awaitable<result<std::vector<std::byte>>> node_base::request(node_id to, std::string topic,
                                                                                      std::vector<std::byte> payload,
                                                                                      duration timeout) {
-    return ask<result<std::vector<std::byte>>>({to, std::move(topic), std::move(payload), timeout, false},
-                                               asio::use_awaitable);
+    return async_request<result<std::vector<std::byte>>>({to, std::move(topic), std::move(payload), timeout, false},
+                                                         asio::use_awaitable);
 }
 
 PEERKIT_NODE_DECL asio::awaitable<result<std::vector<member_answer>>> node_base::request_all(
     gossip::query_argument which, std::string_view topic, payload_view payload, duration timeout) {
-    return detail::group_request::collect(runtime_, which.copy(), request_to({}, topic, payload, timeout, false));
+    return detail::group_request::collect(runtime_, which.copy(), make_request({}, topic, payload, timeout, false));
 }
 
 PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::request_each(gossip::query_argument which,
                                                                         std::string_view topic, payload_view payload,
                                                                         duration timeout, answer_handler take) {
-    return detail::group_request::run(runtime_, which.copy(), request_to({}, topic, payload, timeout, false),
+    return detail::group_request::run(runtime_, which.copy(), make_request({}, topic, payload, timeout, false),
                                       std::move(take));
 }
 
@@ -425,7 +426,7 @@ PEERKIT_NODE_DECL std::vector<member_info> node_base::members() const {
     std::vector<member_info> copies;
     time_point const now = runtime_->now();
     runtime_->logic().for_each_member(
-        [&](gossip::member_view const& m) { copies.push_back(detail::copy_of(m, runtime_->logic().engine(), now)); });
+        [&](gossip::member_view const& m) { copies.push_back(detail::to_info(m, runtime_->logic().engine(), now)); });
     return copies;
 }
 
@@ -433,7 +434,7 @@ PEERKIT_NODE_DECL std::vector<member_info> node_base::members(gossip::member_que
     std::vector<member_info> copies;
     time_point const now = runtime_->now();
     runtime_->logic().for_each_member(which, [&](gossip::member_view const& m) {
-        copies.push_back(detail::copy_of(m, runtime_->logic().engine(), now));
+        copies.push_back(detail::to_info(m, runtime_->logic().engine(), now));
     });
     return copies;
 }
@@ -449,7 +450,7 @@ PEERKIT_NODE_DECL std::vector<member_info> node_base::nearest(std::size_t count,
     std::vector<member_info> copies;
     time_point const now = runtime_->now();
     runtime_->logic().for_each_nearest(count, which, [&](gossip::member_view const& m) {
-        copies.push_back(detail::copy_of(m, runtime_->logic().engine(), now));
+        copies.push_back(detail::to_info(m, runtime_->logic().engine(), now));
     });
     return copies;
 }
@@ -462,27 +463,27 @@ PEERKIT_NODE_DECL asio::awaitable<result<std::size_t>> node_base::measure(gossip
 PEERKIT_NODE_DECL std::optional<member_info> node_base::find(node_id const& id) const {
     auto const found = runtime_->logic().find(id);
     if (!found) return std::nullopt;
-    return detail::copy_of(*found, runtime_->logic().engine(), runtime_->now());
+    return detail::to_info(*found, runtime_->logic().engine(), runtime_->now());
 }
 
 PEERKIT_NODE_DECL std::optional<std::vector<std::byte>> node_base::get(node_id const& owner,
                                                                        std::string_view key) const {
-    auto const held = runtime_->logic().get(owner, key);
-    if (!held) return std::nullopt;
-    return std::vector<std::byte>{held->value().begin(), held->value().end()};
+    auto const entry = runtime_->logic().get(owner, key);
+    if (!entry) return std::nullopt;
+    return std::vector<std::byte>{entry->value().begin(), entry->value().end()};
 }
 
 PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries(node_id const& owner) const {
     std::vector<entry_info> copies;
     runtime_->logic().for_each_entry(owner,
-                                     [&](wire::entry_view const& e) { copies.push_back(detail::copy_of(e, owner)); });
+                                     [&](wire::entry_view const& e) { copies.push_back(detail::to_info(e, owner)); });
     return copies;
 }
 
 PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries_with(std::string_view prefix) const {
     std::vector<entry_info> copies;
     runtime_->logic().for_each_entry_with(prefix, [&](gossip::member_view const& m, wire::entry_view const& e) {
-        copies.push_back(detail::copy_of(e, m.id()));
+        copies.push_back(detail::to_info(e, m.id()));
     });
     return copies;
 }
@@ -506,7 +507,7 @@ PEERKIT_NODE_DECL std::vector<candidate_info> node_base::candidates() const {
     std::vector<candidate_info> copies;
     runtime_->logic().for_each_candidate([&](peerkit::node::known_candidate const& c) {
         candidate_info copy{c.display_name(), c.id, {}, c.sources, c.last.what, c.last.why};
-        for (auto const& place : c.places) copy.addresses.push_back(place.where);
+        for (auto const& address : c.places) copy.addresses.push_back(address.where);
         copies.push_back(std::move(copy));
     });
     return copies;
@@ -514,8 +515,9 @@ PEERKIT_NODE_DECL std::vector<candidate_info> node_base::candidates() const {
 
 PEERKIT_NODE_DECL std::vector<peerkit::node::trouble> node_base::troubles() const {
     std::vector<peerkit::node::trouble> copies;
-    runtime_->logic().for_each_trouble(
-        runtime_->now(), [&](peerkit::node::trouble const& one) { copies.push_back(detail::with_cause(one)); });
+    runtime_->logic().for_each_trouble(runtime_->now(), [&](peerkit::node::trouble const& problem) {
+        copies.push_back(detail::classify_cause(problem));
+    });
     for (auto const& weak : runtime_->trouble_sources()) {
         if (auto const source = weak.lock()) std::ranges::move((*source)(), std::back_inserter(copies));
     }
@@ -582,19 +584,19 @@ PEERKIT_NODE_DECL node_base::executor_type const& node_base::get_executor() cons
 
 PEERKIT_NODE_DECL sys::socket_handle node_base::datagram_handle() { return runtime_->datagram_handle(); }
 
-PEERKIT_NODE_DECL outgoing_request node_base::request_to(node_id const& to, std::string_view topic, byte_view payload,
-                                                         duration timeout, bool confirm_only) {
+PEERKIT_NODE_DECL outgoing_request node_base::make_request(node_id const& to, std::string_view topic, byte_view payload,
+                                                           duration timeout, bool confirm_only) {
     return {to, std::string{topic}, {payload.begin(), payload.end()}, timeout, confirm_only};
 }
 
-PEERKIT_NODE_DECL void node_base::end() noexcept {
+PEERKIT_NODE_DECL void node_base::release() noexcept {
     if (auto const location = std::move(location_)) *location = nullptr;
     if (auto const alive = std::move(runtime_)) alive->abandon();
 }
 
-PEERKIT_NODE_DECL void node_base::begin(runtime_pointer const& on, outgoing_request what,
-                                        std::shared_ptr<pending_operation> caller) {
-    on->requests().begin(std::move(what), std::move(caller));
+PEERKIT_NODE_DECL void node_base::start_request(runtime_pointer const& runtime, outgoing_request outgoing,
+                                                std::shared_ptr<pending_operation> operation) {
+    runtime->requests().submit(std::move(outgoing), std::move(operation));
 }
 
 PEERKIT_NODE_DECL std::size_t node_base::spare_requests() const noexcept {
@@ -605,44 +607,48 @@ PEERKIT_NODE_DECL std::size_t node_base::spare_requests() const noexcept {
 PEERKIT_NODE_DECL void node_base::request_nested(outgoing_request request,
                                                  std::function<void(result<std::vector<std::byte>>)> on_response) {
     request.waits = true;
-    auto start = [on = runtime_, request = std::move(request),
-                  reserve = logic_core().engine().numbers().max_requests / 4](auto caller) mutable {
-        caller->reserved_places = reserve;
-        begin(on, std::move(request), std::move(caller));
+    auto start = [runtime = runtime_, request = std::move(request),
+                  reserve = logic_core().engine().numbers().max_requests / 4](auto operation) mutable {
+        operation->reserved_slots = reserve;
+        start_request(runtime, std::move(request), std::move(operation));
     };
     start_operation<result<std::vector<std::byte>>>(executor(), std::move(start), std::move(on_response),
                                                     asio::cancellation_type::terminal);
 }
 
-PEERKIT_NODE_DECL void node_base::begin_detached(outgoing_request what) {
-    runtime_->requests().begin_detached(std::move(what));
+PEERKIT_NODE_DECL void node_base::send_detached(outgoing_request outgoing) {
+    runtime_->requests().submit_detached(std::move(outgoing));
 }
 
-PEERKIT_NODE_DECL void node_base::begin_all(runtime_pointer const& on, gossip::member_query which,
-                                            outgoing_request what, std::shared_ptr<pending_operation> const& caller) {
-    detail::run_for_caller(on->executor(), detail::group_request::collect(on, std::move(which), std::move(what)),
-                           caller);
+PEERKIT_NODE_DECL void node_base::start_request_all(runtime_pointer const& runtime, gossip::member_query query,
+                                                    outgoing_request outgoing,
+                                                    std::shared_ptr<pending_operation> const& operation) {
+    detail::run_as_operation(runtime->executor(),
+                             detail::group_request::collect(runtime, std::move(query), std::move(outgoing)), operation);
 }
 
-PEERKIT_NODE_DECL void node_base::begin_each(runtime_pointer const& on, gossip::member_query which,
-                                             outgoing_request what, answer_handler take,
-                                             std::shared_ptr<pending_operation> const& caller) {
-    answer_handler until_cancelled = [caller, take = std::move(take)](member_answer got) {
-        return !caller->finished() && take(std::move(got));
+PEERKIT_NODE_DECL void node_base::start_request_each(runtime_pointer const& runtime, gossip::member_query query,
+                                                     outgoing_request outgoing, answer_handler on_response,
+                                                     std::shared_ptr<pending_operation> const& operation) {
+    // A cancelled operation completes before its coroutine exits, and the handler must not run in between.
+    answer_handler until_cancelled = [operation, on_response = std::move(on_response)](member_answer response) {
+        return !operation->finished() && on_response(std::move(response));
     };
-    detail::run_for_caller(
-        on->executor(), detail::group_request::run(on, std::move(which), std::move(what), std::move(until_cancelled)),
-        caller);
+    detail::run_as_operation(
+        runtime->executor(),
+        detail::group_request::run(runtime, std::move(query), std::move(outgoing), std::move(until_cancelled)),
+        operation);
 }
 
-PEERKIT_NODE_DECL void node_base::begin_measuring(runtime_pointer const& on, gossip::member_query which,
-                                                  duration timeout, std::shared_ptr<pending_operation> const& caller) {
-    detail::run_for_caller(on->executor(), detail::measure_members(on, std::move(which), timeout), caller);
+PEERKIT_NODE_DECL void node_base::start_measure(runtime_pointer const& runtime, gossip::member_query query,
+                                                duration timeout, std::shared_ptr<pending_operation> const& operation) {
+    detail::run_as_operation(runtime->executor(), detail::measure_members(runtime, std::move(query), timeout),
+                             operation);
 }
 
-PEERKIT_NODE_DECL void node_base::begin_flushing(runtime_pointer const& on, duration timeout,
-                                                 std::shared_ptr<pending_operation> const& caller) {
-    detail::run_for_caller(on->executor(), detail::flush_operation::flush(on, timeout), caller);
+PEERKIT_NODE_DECL void node_base::start_flush(runtime_pointer const& runtime, duration timeout,
+                                              std::shared_ptr<pending_operation> const& operation) {
+    detail::run_as_operation(runtime->executor(), detail::flush_operation::flush(runtime, timeout), operation);
 }
 
 PEERKIT_NODE_DECL void node_base::spawn(asio::awaitable<void> what) { runtime_->spawn(std::move(what)); }
@@ -651,22 +657,24 @@ PEERKIT_NODE_DECL void node_base::notify(discovery::notice const& what) { runtim
 
 PEERKIT_NODE_DECL void node_base::contain(std::string const& name, std::function<void()> const& call) {
     auto const alive = runtime_; // the call may destroy the node
-    alive->notices().contain([&] { return name; }, call);
+    alive->notices().call_and_log_exception([&] { return name; }, call);
 }
 
-PEERKIT_NODE_DECL void node_base::begin_joining(runtime_pointer const& on, std::shared_ptr<pending_operation> caller) {
-    on->spawn(node_runtime::await_join(on, std::move(caller)));
+PEERKIT_NODE_DECL void node_base::start_join_wait(runtime_pointer const& runtime,
+                                                  std::shared_ptr<pending_operation> operation) {
+    runtime->spawn(node_runtime::await_join(runtime, std::move(operation)));
 }
 
-PEERKIT_NODE_DECL void node_base::begin_leaving(runtime_pointer const& on, std::shared_ptr<pending_operation> caller) {
-    on->spawn(detail::flush_operation::leave(on, std::move(caller)));
+PEERKIT_NODE_DECL void node_base::start_leave(runtime_pointer const& runtime,
+                                              std::shared_ptr<pending_operation> operation) {
+    runtime->spawn(detail::flush_operation::leave(runtime, std::move(operation)));
 }
 
-PEERKIT_NODE_DECL void node_base::handle(std::string_view topic, message_handler handler) {
+PEERKIT_NODE_DECL void node_base::set_handler(std::string_view topic, message_handler handler) {
     runtime_->handlers().set(topic, std::move(handler));
 }
 
-PEERKIT_NODE_DECL void node_base::handle(topics_handler handler) { runtime_->handlers().set(std::move(handler)); }
+PEERKIT_NODE_DECL void node_base::set_handler(topics_handler handler) { runtime_->handlers().set(std::move(handler)); }
 
 PEERKIT_NODE_DECL result<void> node_base::check_running() const noexcept { return runtime_->check_running(); }
 
@@ -685,10 +693,10 @@ PEERKIT_NODE_DECL bool node_base::has_handler(std::string_view topic) const { re
 PEERKIT_NODE_DECL void node_base::remove_handler(std::string_view topic) { runtime_->handlers().remove(topic); }
 
 PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_backlog(backlog_source source) {
-    auto made = std::make_shared<backlog_source>(std::move(source));
+    auto shared = std::make_shared<backlog_source>(std::move(source));
     std::erase_if(runtime_->backlog_sources(), [](auto const& weak) { return weak.expired(); });
-    runtime_->backlog_sources().push_back(made);
-    return made;
+    runtime_->backlog_sources().push_back(shared);
+    return shared;
 }
 
 PEERKIT_NODE_DECL void node_base::postpone_leave() noexcept { runtime_->on_backlog_progress(); }
@@ -708,7 +716,7 @@ PEERKIT_NODE_DECL std::shared_ptr<stop_state> const& node_base::stopping() const
 
 PEERKIT_NODE_DECL node_base& node_base::operator=(node_base&& from) noexcept {
     if (this != &from) {
-        end();
+        release();
         runtime_ = std::move(from.runtime_);
         gossip_port_ = from.gossip_port_;
         location_ = std::move(from.location_);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/node/node_logger.hpp.
+// Deduplication and rate limiting of log messages.
 #ifndef PEERKIT_NET_IMPL_NODE_NODE_LOGGER_IPP
 #define PEERKIT_NET_IMPL_NODE_NODE_LOGGER_IPP
 
@@ -10,15 +10,15 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-PEERKIT_DECL peerkit::node::trouble with_cause(peerkit::node::trouble from) noexcept {
+PEERKIT_DECL peerkit::node::trouble classify_cause(peerkit::node::trouble problem) noexcept {
     using gossip::contact_error;
-    if (from.why == net_error::dial_failed && from.why.position() == ECONNREFUSED)
-        from.why = contact_error::refused;
-    else if (from.why == net_error::dial_timed_out || from.why == gossip::gossip_error::stream_timed_out)
-        from.why = contact_error::timed_out;
-    else if (from.why == gossip::gossip_error::stream_refused)
-        from.why = contact_error::closed_unanswered;
-    return from;
+    if (problem.why == net_error::dial_failed && problem.why.position() == ECONNREFUSED)
+        problem.why = contact_error::refused;
+    else if (problem.why == net_error::dial_timed_out || problem.why == gossip::gossip_error::stream_timed_out)
+        problem.why = contact_error::timed_out;
+    else if (problem.why == gossip::gossip_error::stream_refused)
+        problem.why = contact_error::closed_unanswered;
+    return problem;
 }
 
 PEERKIT_DECL void node_logger::emit(discovery::notice const& notice) {
@@ -28,34 +28,35 @@ PEERKIT_DECL void node_logger::emit(discovery::notice const& notice) {
     context_.guarded([&] { (*handler)(notice); });
 }
 
-PEERKIT_DECL void node_logger::emit_new_troubles() {
-    if (context_.logic().last_trouble() <= latest_trouble_) return;
-    time_point const before = std::exchange(latest_trouble_, context_.logic().last_trouble());
-    std::vector<peerkit::node::trouble> fresh;
-    auto const emitted = std::exchange(emitted_troubles_, {});
-    context_.logic().for_each_trouble(context_.now(), [&](peerkit::node::trouble const& trouble) {
-        bool const is_due = trouble.reported > before;
-        // The count starts again if a trouble ends and comes back.
-        bool const continues = std::any_of(emitted.begin(), emitted.end(), [&](peerkit::node::trouble const& earlier) {
-            return earlier.where == trouble.where && earlier.why == trouble.why &&
-                   (!is_due || earlier.times < trouble.times);
+PEERKIT_DECL void node_logger::emit_new_problems() {
+    if (context_.logic().last_trouble() <= last_problem_at_) return;
+    time_point const last_check = std::exchange(last_problem_at_, context_.logic().last_trouble());
+    std::vector<peerkit::node::trouble> new_problems;
+    auto const logged = std::exchange(logged_problems_, {});
+    context_.logic().for_each_trouble(context_.now(), [&](peerkit::node::trouble const& problem) {
+        bool const is_recent = problem.reported > last_check;
+        // `times` restarts when a problem clears and recurs, so only a higher count means the same episode.
+        bool const is_ongoing = std::any_of(logged.begin(), logged.end(), [&](peerkit::node::trouble const& earlier) {
+            return earlier.where == problem.where && earlier.why == problem.why &&
+                   (!is_recent || earlier.times < problem.times);
         });
-        if (is_due || continues) emitted_troubles_.push_back(trouble);
-        if (is_due && !continues) fresh.push_back(with_cause(trouble));
+        if (is_recent || is_ongoing) logged_problems_.push_back(problem);
+        if (is_recent && !is_ongoing) new_problems.push_back(classify_cause(problem));
     });
-    for (peerkit::node::trouble const& trouble : fresh) emit(notice_of(trouble));
+    // Only after the iteration, because the handler may re-enter the core.
+    for (peerkit::node::trouble const& problem : new_problems) emit(to_warning(problem));
 }
 
-PEERKIT_DECL void node_logger::emit_seldom(failure_count& failures, error kind, std::string subject,
-                                           std::string_view why) {
-    ++failures.unreported;
+PEERKIT_DECL void node_logger::emit_rate_limited(rate_limit& limit, error kind, std::string subject,
+                                                 std::string_view reason) {
+    ++limit.suppressed;
     time_point const now = context_.now();
-    if (now < failures.next_notice) return;
-    failures.next_notice = now + std::chrono::seconds{10};
+    if (now < limit.next_allowed) return;
+    limit.next_allowed = now + std::chrono::seconds{10};
     subject += " failed";
-    if (std::uint64_t const more = std::exchange(failures.unreported, 0) - 1; more != 0)
-        subject += " (and " + std::to_string(more) + " more times since the last report)";
-    emit({discovery::notice::severity::warning, kind, subject.append(": ").append(why), true});
+    if (std::uint64_t const skipped = std::exchange(limit.suppressed, 0) - 1; skipped != 0)
+        subject += " (and " + std::to_string(skipped) + " more times since the last report)";
+    emit({discovery::notice::severity::warning, kind, subject.append(": ").append(reason), true});
 }
 
 } // namespace net::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/detail/node/node_runner.hpp.
+// The node's thread, and blocking calls into it.
 #ifndef PEERKIT_NET_IMPL_NODE_NODE_RUNNER_IPP
 #define PEERKIT_NET_IMPL_NODE_NODE_RUNNER_IPP
 
@@ -47,14 +47,15 @@ PEERKIT_DECL void node_runner::shut_down() {
     if (thread_.joinable()) {
         post_task(executor_, [this] {
             node_->stop();
-            refresh_.cancel();
+            snapshot_timer_.cancel();
             work_.reset();
-            ends_at_ = steady::now() + std::chrono::seconds{1};
+            // Cancelled operations, and the application's own coroutines, get a second to finish.
+            shutdown_deadline_ = steady::now() + std::chrono::seconds{1};
             loop_.stop();
         });
         thread_.join();
     }
-    has_ended_ = true;
+    is_shut_down_ = true;
     inbox_->clear();
     inbox_->on_notice(nullptr);
     on_event_.set(nullptr);
@@ -66,7 +67,7 @@ PEERKIT_DECL void node_runner::shut_down() {
 PEERKIT_DECL void node_runner::run(borrowed<void> function) {
     if (is_own_thread()) return function();
     lock locked{lifecycle_};
-    if (has_ended_) return function();
+    if (is_shut_down_) return function();
     std::promise<void> promise;
     auto outcome = promise.get_future();
     post_task(executor_, [&function, done = std::move(promise)]() mutable {
@@ -83,7 +84,7 @@ PEERKIT_DECL void node_runner::run(borrowed<void> function) {
 PEERKIT_DECL void node_runner::await(borrowed<asio::awaitable<void>> start) {
     if (is_own_thread()) throw std::system_error{std::make_error_code(std::errc::resource_deadlock_would_occur)};
     lock locked{lifecycle_};
-    if (has_ended_) return;
+    if (is_shut_down_) return;
     std::promise<void> promise;
     auto outcome = promise.get_future();
     post_task(executor_, [this, &start, pending = std::move(promise)]() mutable {
@@ -103,41 +104,41 @@ PEERKIT_DECL void node_runner::await(borrowed<asio::awaitable<void>> start) {
     wait_for(std::move(outcome), std::move(locked));
 }
 
-PEERKIT_DECL void node_runner::wait_for(std::future<void> outcome, lock until_posted) {
-    until_posted.unlock();
+PEERKIT_DECL void node_runner::wait_for(std::future<void> outcome, lock locked) {
+    locked.unlock();
     try {
         outcome.get();
     } catch (...) {
-        wait_for_turn();
+        sync_with_loop();
         throw;
     }
 }
 
-// After this the node's thread has let go of an exception that it has passed on. ThreadSanitizer does not see how the
-// standard library counts the owners of an exception, and reports a race if two threads share one.
-PEERKIT_DECL void node_runner::wait_for_turn() {
+// Waits until the node's thread has dropped its reference to an exception that it passed on. ThreadSanitizer cannot see
+// the standard library's reference counting, and reports a race if two threads share an exception.
+PEERKIT_DECL void node_runner::sync_with_loop() {
     lock locked{lifecycle_};
-    if (has_ended_) return;
+    if (is_shut_down_) return;
     std::promise<void> promise;
-    auto const turn = promise.get_future();
+    auto const synced = promise.get_future();
     post_task(executor_, [reached = std::move(promise)]() mutable { reached.set_value(); });
     locked.unlock();
-    turn.wait();
+    synced.wait();
 }
 
-PEERKIT_DECL void node_runner::note_exception(std::string name) {
-    post_task(executor_, [this, handler = std::move(name), why = caught_exception()] {
-        node_->contain(handler, [&] { throw std::runtime_error{why}; });
+PEERKIT_DECL void node_runner::log_exception(std::string name) {
+    post_task(executor_, [this, handler = std::move(name), reason = caught_exception()] {
+        node_->contain(handler, [&] { throw std::runtime_error{reason}; });
     });
 }
 
-PEERKIT_DECL message_handler node_runner::relay(message_handler handler) {
-    return inbox_->relay(executor_, std::move(handler));
+PEERKIT_DECL message_handler node_runner::defer_to_poll(message_handler handler) {
+    return inbox_->defer_to_poll(executor_, std::move(handler));
 }
 
-PEERKIT_DECL std::size_t node_runner::poll(duration patience) {
-    return inbox_->take(patience, [this](gossip::event const& e) {
-        if (auto const handler = on_event_.get()) (*handler)(e);
+PEERKIT_DECL std::size_t node_runner::poll(duration timeout) {
+    return inbox_->poll(timeout, [this](gossip::event const& event) {
+        if (auto const handler = on_event_.get()) (*handler)(event);
     });
 }
 
@@ -147,24 +148,25 @@ PEERKIT_DECL void node_runner::run_loop() {
     for (;;) {
         std::exception_ptr thrown;
         try {
-            if (!ends_at_) loop_.run();
+            if (!shutdown_deadline_) loop_.run();
             loop_.restart();
-            if (ends_at_) return void(loop_.run_until(*ends_at_));
+            if (shutdown_deadline_) return void(loop_.run_until(*shutdown_deadline_));
         } catch (...) {
             thrown = std::current_exception();
         }
+        // Nobody could catch it on this thread, so `poll` rethrows it.
         if (thrown) inbox_->push([failure = std::move(thrown)] { std::rethrow_exception(failure); });
     }
 }
 
-PEERKIT_DECL void node_runner::follow() {
+PEERKIT_DECL void node_runner::start_collecting() {
     if (events_) return;
-    events_ = node_->add_event_handler([this](gossip::event const& e) {
-        inbox_->push(e);
-        if (e.kind == gossip::event_kind::joined) copy_members(); // before `wait_joined` returns
-        if (e.kind <= gossip::event_kind::member_removed) copy_members_within(std::chrono::milliseconds{20});
+    events_ = node_->add_event_handler([this](gossip::event const& event) {
+        inbox_->push(event);
+        if (event.kind == gossip::event_kind::joined) publish_members(); // before `wait_joined` returns
+        if (event.kind <= gossip::event_kind::member_removed) publish_members_within(std::chrono::milliseconds{20});
     });
-    copy_members_within(std::chrono::milliseconds{0});
+    publish_members_within(std::chrono::milliseconds{0});
 }
 
 PEERKIT_DECL void node_runner::collect_notices() {
@@ -180,21 +182,21 @@ PEERKIT_DECL asio::awaitable<result<void>> node_runner::wait_joined(duration tim
     co_return joined;
 }
 
-PEERKIT_DECL void node_runner::copy_members() {
+PEERKIT_DECL void node_runner::publish_members() {
     members_.store(std::make_shared<std::vector<member_info> const>(node_->members()));
 }
 
-// Many changes share a copy.
-PEERKIT_DECL void node_runner::copy_members_within(std::chrono::milliseconds delay) {
-    auto const at = steady::now() + delay;
-    if (copies_at_ <= at) return;
-    copies_at_ = at;
-    refresh_.expires_at(at);
-    refresh_.async_wait([this](asio::error_code cancelled) {
+PEERKIT_DECL void node_runner::publish_members_within(std::chrono::milliseconds delay) {
+    auto const due = steady::now() + delay;
+    if (snapshot_due_ <= due) return;
+    snapshot_due_ = due;
+    snapshot_timer_.expires_at(due);
+    snapshot_timer_.async_wait([this](asio::error_code cancelled) {
         if (cancelled) return;
-        copies_at_ = steady::time_point::max();
-        copy_members();
-        if (node_->running()) copy_members_within(std::chrono::seconds{1});
+        snapshot_due_ = steady::time_point::max();
+        publish_members();
+        // RTTs and ages change without any event.
+        if (node_->running()) publish_members_within(std::chrono::seconds{1});
     });
 }
 

@@ -49,7 +49,7 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::leave(std::shared_ptr<node_runt
     if (self->running()) {
         if (!self->left_) self->left_ = std::make_shared<gate>(self->executor());
         auto const left = self->left_;
-        auto const said_farewell = self->search_.say_farewell();
+        auto const said_farewell = self->search_.deregister();
         // The engine's own patience ends in an event, too; this is for the case that it does not come.
         duration const patience =
             saturating_add(time_point{}, self->tunables().leave_patience).time_since_epoch() + std::chrono::seconds{1};
@@ -88,22 +88,22 @@ PEERKIT_DECL void node_runtime::abandon() noexcept {
 PEERKIT_DECL void node_runtime::carry_out() {
     if (carrying_out_) return;
     empty_outbox();
-    while (requests_.any_waits() && requests_.begin_waiting()) empty_outbox();
+    while (requests_.has_queued() && requests_.send_queued()) empty_outbox();
     if (stopped()) return;
     set_timer();
-    notices_.emit_new_troubles();
+    notices_.emit_new_problems();
 }
 
 PEERKIT_DECL result<void> node_runtime::begin() {
     if (auto const done = logic().start(now(), outbox()); !done) return done;
     set_started();
-    search_.begin(store_);
+    search_.start(store_);
     if (store_) begin_storing();
-    trust_.apply_first_access();
+    trust_.apply_initial_access();
     if (stopped()) return {}; // by a handler that was given a notice
     search_.open_local_link(sockets_ && sockets_->dual() ? ip_address{} : local_.address);
-    addresses_.begin();
-    trust_.follow_files();
+    addresses_.start();
+    trust_.watch_files();
     wait_until(next_deadline());
     carry_out();
     return {};
@@ -118,7 +118,7 @@ PEERKIT_DECL void node_runtime::begin_storing() {
     auto on_written = [this] {
         call_logic([](logic_type& kept, time_point at, gossip::outbox& out) { kept.on_kept(at, out); });
     };
-    store_->begin(std::move(state), notices_.emitter(), std::move(on_written));
+    store_->begin(std::move(state), notices_.as_handler(), std::move(on_written));
 }
 
 PEERKIT_DECL void node_runtime::end() {
@@ -157,7 +157,7 @@ PEERKIT_DECL void node_runtime::on_datagrams(std::span<arrived_datagram const> a
         logic().expect_following(bytes_at(i + 1), bytes_at(i + 2));
         logic().on_datagram(arrived[i].bytes, arrived[i].from, at, outbox());
     }
-    carry_out_and_answer();
+    carry_out_and_complete();
 }
 
 PEERKIT_DECL void node_runtime::set_timer() {
@@ -233,7 +233,7 @@ PEERKIT_DECL void node_runtime::carry_out_action(std::size_t index) {
     case close_stream: return connections_->close(action.stream);
     case gossip::action_kind::listen: return this->listen();
     case run_discovery: return search_.search();
-    case resolve_address: return search_.find_host_name(action.to.address);
+    case resolve_address: return search_.reverse_lookup(action.to.address);
     case persist: return on_own_record(action.bytes);
     case notify: return emit_event(*action.what);
     case deliver: return dispatch_message(*action.message, action.bytes);
