@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of operations that end with a callback.
+// Tests of adapting callback-based functions to completion tokens.
 #include <peerkit/net/async_call.hpp>
 
 #include <asio/bind_cancellation_slot.hpp>
@@ -15,7 +15,7 @@ using peerkit::net::async_call;
 using peerkit::net::completer;
 using peerkit::net::net_error;
 
-TEST_CASE("an operation gets the first value of its completer") {
+TEST_CASE("an operation completes with the first value passed to its completer") {
     asio::io_context loop;
     std::vector<result<int>> got;
     auto const begin = [](completer<int> const& done) {
@@ -27,10 +27,10 @@ TEST_CASE("an operation gets the first value of its completer") {
     CHECK(got == std::vector<result<int>>{7});
 }
 
-TEST_CASE("an operation whose completer is dropped ends as stopped") {
+TEST_CASE("dropping the completer fails the operation with net_error::stopped") {
     asio::io_context loop;
     result<void> got;
-    async_call<void>(loop.get_executor(), [](completer<void> const&) {}, [&](result<void> how) { got = how; });
+    async_call<void>(loop.get_executor(), [](completer<void> const&) {}, [&](result<void> outcome) { got = outcome; });
     loop.run();
     CHECK(got.error() == net_error::stopped);
 }
@@ -42,7 +42,7 @@ TEST_CASE("a completer knows that its operation was cancelled") {
     result<void> got;
     async_call<void>(
         loop.get_executor(), [&](completer<void> const& done) { kept = done; },
-        asio::bind_cancellation_slot(signal.slot(), [&](result<void> how) { got = how; }));
+        asio::bind_cancellation_slot(signal.slot(), [&](result<void> outcome) { got = outcome; }));
     loop.run();
     REQUIRE(kept->interest()());
     signal.emit(asio::cancellation_type::terminal);

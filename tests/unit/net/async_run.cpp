@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of coroutines of the application as operations with a completion token.
+// Tests of adapting coroutines to completion tokens.
 #include <peerkit/net/async_run.hpp>
 
 #include "unit/net/support.hpp"
@@ -29,7 +29,7 @@ asio::awaitable<result<int>> seven_after(std::chrono::milliseconds time) {
 
 } // namespace
 
-TEST_CASE("the result of a coroutine reaches a completion token") {
+TEST_CASE("a coroutine's result reaches the completion token") {
     asio::io_context loop;
     result<int> got = 0;
     async_run(loop.get_executor(), [] { return seven_after(1ms); }, [&](result<int> value) { got = value; });
@@ -37,7 +37,7 @@ TEST_CASE("the result of a coroutine reaches a completion token") {
     CHECK(got == 7);
 }
 
-TEST_CASE("a coroutine that its caller cancels ends, and the caller gets an error") {
+TEST_CASE("cancelling the operation ends the coroutine and yields net_error::cancelled") {
     asio::io_context loop;
     asio::cancellation_signal cancel;
     result<int> got = 0;

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of changing the network key of nodes on loopback sockets.
+// Tests of network key rotation on loopback sockets.
 #include <peerkit/net/key_change.hpp>
 
 #include <peerkit/crypto/key_file.hpp>
@@ -27,24 +27,24 @@ using outcome = key_rotation::outcome;
 
 namespace {
 
-/// Runs a change to its end. @returns none if it failed
-std::optional<key_rotation> change(asio::io_context& loop, peerkit::net::node_base& at, network_keys keys) {
+/// Runs a rotation to completion. Returns none if it failed.
+std::optional<key_rotation> change(asio::io_context& loop, peerkit::net::node_base& initiator, network_keys keys) {
     std::optional<peerkit::result<key_rotation>> got;
-    spawn_on(loop, peerkit::net::change_network_key(at, std::move(keys), {.patience = 20s, .on_progress = {}}),
-             [&](std::exception_ptr, peerkit::result<key_rotation> how) { got.emplace(std::move(how)); });
+    spawn_on(loop, peerkit::net::change_network_key(initiator, std::move(keys), {.patience = 20s, .on_progress = {}}),
+             [&](std::exception_ptr, peerkit::result<key_rotation> finished) { got.emplace(std::move(finished)); });
     REQUIRE(eventually(loop, [&] { return got.has_value(); }));
     return *got ? std::optional{**got} : std::nullopt;
 }
 
-std::size_t count(key_rotation const& change, outcome what) {
+std::size_t count(key_rotation const& change, outcome wanted) {
     std::size_t sum = 0;
-    change.for_each([&](peerkit::node_id const&, outcome is) { sum += is == what ? 1U : 0U; });
+    change.for_each([&](peerkit::node_id const&, outcome actual) { sum += actual == wanted ? 1U : 0U; });
     return sum;
 }
 
 } // namespace
 
-TEST_CASE("one call changes the key of all members and of their files, and a recording can be replayed without it") {
+TEST_CASE("a rotation updates all members and their key files, and keeps the key out of recordings") {
     scratch_directory const scratch;
     asio::io_context loop;
     node a = make(loop.get_executor(), quick("a"));
@@ -85,8 +85,8 @@ TEST_CASE("one call changes the key of all members and of their files, and a rec
     std::array<std::byte, 32> key;
     for (std::size_t i = 0; i < key.size(); ++i) key[i] = static_cast<std::byte>(9 + i);
     std::string const digits = peerkit::to_hex(key);
-    auto const has = [&](peerkit::byte_view what) {
-        return std::search(recording.begin(), recording.end(), what.begin(), what.end()) != recording.end();
+    auto const has = [&](peerkit::byte_view wanted) {
+        return std::search(recording.begin(), recording.end(), wanted.begin(), wanted.end()) != recording.end();
     };
     CHECK(has(peerkit::as_bytes("peerkit/keys")));
     CHECK_FALSE(has(key));
@@ -99,7 +99,7 @@ TEST_CASE("one call changes the key of all members and of their files, and a rec
     CHECK_FALSE(replay->difference());
 }
 
-TEST_CASE("a node that is no key operator changes nothing, not even its own key") {
+TEST_CASE("a node that is not a key operator changes nothing, not even its own key") {
     asio::io_context loop;
     node a = make(loop.get_executor(), quick("a"));
     node b = make(loop.get_executor(), quick("b", {a.local()}));
@@ -113,7 +113,7 @@ TEST_CASE("a node that is no key operator changes nothing, not even its own key"
     CHECK(a.keys().key_count() == 1);
 }
 
-TEST_CASE("a change at a node that does not run fails") {
+TEST_CASE("a rotation fails on a node that is not running") {
     asio::io_context loop;
     node a = make(loop.get_executor(), quick("a"));
     CHECK_FALSE(change(loop, a, {test_key(9), test_key()}));

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of keys that are divided among the members of a cluster.
+// Tests of sharding keys across a cluster's members.
 #include <peerkit/net/key_owners.hpp>
 
 #include "unit/net/nodes.hpp"
@@ -49,9 +49,9 @@ struct cluster {
     node& with(node_id const& id) {
         return *std::find_if(nodes.begin(), nodes.end(), [&](node const& n) { return n.id() == id; });
     }
-    answer ask(std::string_view key, peerkit::duration timeout, handled often = handled::at_most_once) {
+    answer ask(std::string_view key, peerkit::duration timeout, handled guarantee = handled::at_most_once) {
         std::optional<answer> got;
-        spawn_on(loop, owners[3]->request(key, "who", key, timeout, often),
+        spawn_on(loop, owners[3]->request(key, "who", key, timeout, guarantee),
                  [&](std::exception_ptr, answer a) { got = std::move(a); });
         REQUIRE(eventually(loop, [&] { return got.has_value(); }));
         return *got;
@@ -64,7 +64,7 @@ struct cluster {
 
 } // namespace
 
-TEST_CASE("all members agree on the owner of a key, and its request is answered there") {
+TEST_CASE("all members agree on a key's owner, which handles its requests") {
     cluster c;
     c.answer_with_names();
     for (std::string const key : {"a", "b", "c", "d"}) {
@@ -78,7 +78,7 @@ TEST_CASE("all members agree on the owner of a key, and its request is answered 
     }
 }
 
-TEST_CASE("the next owner answers if the first one declines") {
+TEST_CASE("a request fails over to the next owner if the first declines") {
     cluster c;
     c.answer_with_names();
     auto const owners = c.owners[3]->of("key", 2);
@@ -91,7 +91,7 @@ TEST_CASE("the next owner answers if the first one declines") {
     CHECK(peerkit::as_text(*got) == c.with(owners[1]).self().name);
 }
 
-TEST_CASE("an owner that does not answer is passed over only if the request may run twice") {
+TEST_CASE("a request fails over from a silent owner only with at_least_once") {
     cluster c;
     c.answer_with_names();
     auto const owners = c.owners[3]->of("key", 2);
@@ -103,13 +103,13 @@ TEST_CASE("an owner that does not answer is passed over only if the request may 
     }));
 }
 
-TEST_CASE("a request that one owner may have handled is not reported as refused because the others decline") {
+TEST_CASE("later refusals do not hide that an owner may have handled the request") {
     cluster c;
     c.with(c.owners[3]->of("key")[0]).on_topic("who", [](incoming const&) {});
     CHECK(c.ask("key", 600ms, handled::at_least_once).error() == gossip_error::request_timed_out);
 }
 
-TEST_CASE("a program learns which members own a key after another one has gone") {
+TEST_CASE("on_moved reports a key's new owners after a member dies") {
     cluster c;
     auto const owners = c.owners[3]->of("key", 3);
     std::vector<node_id> came, went;
@@ -127,7 +127,7 @@ TEST_CASE("a program learns which members own a key after another one has gone")
     CHECK(calls == 1);
 }
 
-TEST_CASE("a suspected member is the last owner, and its keys have not moved") {
+TEST_CASE("a suspected member ranks last, but its keys do not move") {
     cluster c;
     auto const owners = c.owners[3]->of("key", 3);
     std::vector<node_id> then;
@@ -142,7 +142,7 @@ TEST_CASE("a suspected member is the last owner, and its keys have not moved") {
     CHECK(moved == 0);
 }
 
-TEST_CASE("a key without owners is an error at once") {
+TEST_CASE("a request for a key without owners fails immediately") {
     asio::io_context loop;
     node alone = make(loop.get_executor(), quick("alone"));
     REQUIRE(alone.start());
@@ -155,7 +155,7 @@ TEST_CASE("a key without owners is an error at once") {
     CHECK(got->error() == gossip_error::unknown_subject);
 }
 
-TEST_CASE("a node that gives up its role owns no key any more, and learns that its keys have moved") {
+TEST_CASE("a node that drops its role loses its keys and is told that they moved") {
     cluster s;
     bool moved = false;
     s.owners[0]->on_moved([&](peerkit::net::moved_keys const&) { moved = true; });
@@ -165,7 +165,7 @@ TEST_CASE("a node that gives up its role owns no key any more, and learns that i
     CHECK(eventually(s.loop, [&] { return moved; }));
 }
 
-TEST_CASE("owners that are selected by an entry follow the entries, those of their own node as well") {
+TEST_CASE("owners selected by an entry track entry changes, including their own node's") {
     cluster s;
     key_owners const ready{s.nodes[0], {.entry = "ready"}};
     REQUIRE(ready.of("key").empty());
@@ -177,7 +177,7 @@ TEST_CASE("owners that are selected by an entry follow the entries, those of the
     CHECK(ready.of("key", 3) == std::vector{s.nodes[1].id()});
 }
 
-TEST_CASE("a request goes on to an owner that came while the first one had it") {
+TEST_CASE("a request can fail over to an owner that joined while it was in flight") {
     cluster s;
     key_owners ready{s.nodes[3], {.entry = "ready"}};
     std::optional<peerkit::gossip::request_id> waiting;
@@ -196,7 +196,7 @@ TEST_CASE("a request goes on to an owner that came while the first one had it") 
     CHECK(peerkit::as_text(**got) == "second");
 }
 
-TEST_CASE("a node that starts owns no key before it has joined, and its requests wait for that") {
+TEST_CASE("a starting node owns no keys, and holds its requests, until it has joined") {
     cluster s;
     s.answer_with_names();
     node_config config = quick("new", {s.nodes[0].local()});
@@ -213,7 +213,7 @@ TEST_CASE("a node that starts owns no key before it has joined, and its requests
     CHECK(peerkit::as_text(**got) == s.with(s.owners[0]->of("key").front()).self().name);
 }
 
-TEST_CASE("a node whose peers do not answer owns all keys after a while") {
+TEST_CASE("a node whose peers never respond eventually owns all keys") {
     asio::io_context loop;
     node const silent = make(loop.get_executor(), quick("silent"));
     node alone = make(loop.get_executor(), quick("alone", {silent.local()}));
@@ -225,7 +225,7 @@ TEST_CASE("a node whose peers do not answer owns all keys after a while") {
     CHECK(got->error() == peerkit::net::net_error::not_joined);
 }
 
-TEST_CASE("the keys of a member that was restarted before it was missed are handed to it again") {
+TEST_CASE("a member that restarts before it is declared dead gets its keys again") {
     asio::io_context loop;
     scratch_directory const folder;
     node_config tolerant = quick("a");
@@ -251,7 +251,7 @@ TEST_CASE("the keys of a member that was restarted before it was missed are hand
     CHECK(a.count(event_kind::member_restarted) == 1);
 }
 
-TEST_CASE("the keys of a member that left and came back while this node was busy are handed to it again") {
+TEST_CASE("a member that leaves and rejoins while this node is busy gets its keys again") {
     asio::io_context busy_loop, loop;
     scratch_directory const folder;
     node a = make(busy_loop.get_executor(), quick("a"));
@@ -285,7 +285,7 @@ TEST_CASE("the keys of a member that left and came back while this node was busy
     CHECK(run_both_until([&] { return has_come; })); // both changes wait in the socket of `a`
 }
 
-TEST_CASE("a member that has returned has come for the keys that it owns, and has not gone") {
+TEST_CASE("a returned member counts as new for the keys it owns, and not as departed") {
     peerkit::rendezvous all;
     for (unsigned char const first : std::array<unsigned char, 2>{1, 2}) all.add(node_id{{std::byte{first}}});
     auto const order = all.of("key", 2);
@@ -295,7 +295,7 @@ TEST_CASE("a member that has returned has come for the keys that it owns, and ha
     CHECK(moved.went("key", 2).empty());
 }
 
-TEST_CASE("owners follow the labels for weight and zone") {
+TEST_CASE("placement respects the weight and zone labels") {
     cluster s;
     key_owners labelled{s.nodes[3], {}, {.weight_label = "weight", .zone_label = "zone"}};
     for (std::size_t i = 0; i < 4; ++i) {

@@ -41,7 +41,7 @@ TEST_CASE("code that takes a node_base works with sealed and open nodes") {
     CHECK(runs_out(loop, 10s));
 }
 
-TEST_CASE("a node that one member bans stays with the others, and comes back once it is unbanned") {
+TEST_CASE("a ban affects only the member that set it, and unban lets the node rejoin") {
     three_nodes s;
     REQUIRE(s.a.ban(s.c.id()));
     CHECK(names(s.a) == names_list{"a", "b"});
@@ -54,7 +54,7 @@ TEST_CASE("a node that one member bans stays with the others, and comes back onc
     CHECK(eventually(s.loop, [&] { return s.a.alive_count() == 3 && s.c.alive_count() == 3; }));
 }
 
-TEST_CASE("a request fails at once when its receiver is banned") {
+TEST_CASE("a request fails immediately when its receiver is banned") {
     three_nodes s;
     std::optional<peerkit::result<std::vector<std::byte>>> got;
     bool received = false;
@@ -67,17 +67,17 @@ TEST_CASE("a request fails at once when its receiver is banned") {
     CHECK(got->error() == peerkit::gossip::gossip_error::not_admitted);
 }
 
-TEST_CASE("a node is not made if its list of allowed nodes cannot be used") {
+TEST_CASE("creating a node fails if its allow file is unreadable") {
     asio::io_context loop;
     tests::scratch_directory const scratch;
     node_config config = quick("a");
     config.allow_file = scratch.path("missing");
-    auto const made = node::create(loop.get_executor(), std::move(config));
-    REQUIRE_FALSE(made);
-    CHECK(made.error().system_code() == std::errc::no_such_file_or_directory);
+    auto const created = node::create(loop.get_executor(), std::move(config));
+    REQUIRE_FALSE(created);
+    CHECK(created.error().system_code() == std::errc::no_such_file_or_directory);
 }
 
-TEST_CASE("a member that no longer runs is removed everywhere when one member forces it to leave") {
+TEST_CASE("force_leave removes a stopped member from the whole cluster") {
     three_nodes s;
     s.c.stop();
     REQUIRE(s.a.force_leave(s.c.id()));
@@ -86,13 +86,13 @@ TEST_CASE("a member that no longer runs is removed everywhere when one member fo
     CHECK(s.a.force_leave(s.a.id()).error() == peerkit::gossip::contact_error::is_this_node);
 }
 
-TEST_CASE("the function of edit need not return anything") {
+TEST_CASE("edit accepts a function that returns nothing") {
     three_nodes s;
     REQUIRE(s.b.edit([](peerkit::description& self) { self.roles = {"worker"}; }));
     CHECK(eventually(s.loop, [&] { return s.a.ids({.role = "worker"}) == std::vector{s.b.id()}; }));
 }
 
-TEST_CASE("a query selects members by the key or the value of an entry") {
+TEST_CASE("a query selects members by an entry's key or value") {
     three_nodes s;
     REQUIRE(s.a.put("shard/7", "a=b"));
     REQUIRE(s.b.put("shard/7", ""));
@@ -104,7 +104,7 @@ TEST_CASE("a query selects members by the key or the value of an entry") {
     CHECK(s.a.ids({.entry = "shard/7=a=b"}).empty());
 }
 
-TEST_CASE("the stop signal of a node outlives the node") {
+TEST_CASE("a node's stop signal outlives the node") {
     asio::io_context loop;
     std::optional<node> alone = make(loop.get_executor(), quick("alone"));
     auto const stop = alone->stopping();
@@ -114,7 +114,7 @@ TEST_CASE("the stop signal of a node outlives the node") {
     CHECK(stop->stopped());
 }
 
-TEST_CASE("a function that the node contains may throw, which becomes a notice with its name") {
+TEST_CASE("contain turns an exception into a notice that names the function") {
     three_nodes s;
     std::string text;
     s.a.on_notice([&](peerkit::discovery::notice const& notice) { text = notice.text; });
@@ -123,14 +123,15 @@ TEST_CASE("a function that the node contains may throw, which becomes a notice w
     CHECK(s.a.check_running());
 }
 
-TEST_CASE("single requests can wait for room in a node whose other requests do not") {
+TEST_CASE("individual requests can opt in to queueing for a slot") {
     three_nodes s;
     s.b.on_topic("echo", [](peerkit::gossip::incoming const& m) { return std::string{m.text()}; });
-    peerkit::net::outgoing_request const question{.to = s.b.id(), .topic = "echo", .timeout = 1min, .waits = true};
+    peerkit::net::outgoing_request const queued_request{
+        .to = s.b.id(), .topic = "echo", .timeout = 1min, .waits = true};
     int ended = 0;
     int answered = 0;
     for (int i = 0; i < 1000; ++i) {
-        s.a.request(question, [&](auto const& answer) {
+        s.a.request(queued_request, [&](auto const& answer) {
             ++ended;
             if (answer) ++answered;
         });
@@ -139,7 +140,7 @@ TEST_CASE("single requests can wait for room in a node whose other requests do n
     CHECK(answered == 1000);
 }
 
-TEST_CASE("all members know the run of a node by one number") {
+TEST_CASE("all members agree on a node's session id") {
     three_nodes s;
     REQUIRE(s.a.run_of(s.a.id()));
     CHECK(s.b.run_of(s.a.id()) == s.a.run_of(s.a.id()));

@@ -12,27 +12,27 @@
 
 using namespace net_test;
 
-TEST_CASE("a node that runs is well and ready, and one that has stopped is not well") {
+TEST_CASE("a running node is healthy and ready, and a stopped one is unhealthy") {
     asio::io_context loop;
-    node of = make(loop.get_executor(), quick("a"));
-    REQUIRE(of.start());
-    auto const now = peerkit::net::health_of(of);
+    node host = make(loop.get_executor(), quick("a"));
+    REQUIRE(host.start());
+    auto const now = peerkit::net::health_of(host);
     CHECK(now.well);
     std::string const text = to_json(now);
-    CHECK(text.starts_with(R"({"status":"ok","id":")" + of.id().to_string() + R"(","name":"a",)"));
+    CHECK(text.starts_with(R"({"status":"ok","id":")" + host.id().to_string() + R"(","name":"a",)"));
     CHECK(text.find(R"("counts":{"alive":1,"suspect":0,"dead":0,"left":0})") != std::string::npos);
     CHECK(peerkit::net::readiness_json(now) == R"({"ready":true,"reasons":[]})");
-    of.stop();
-    CHECK_FALSE(peerkit::net::health_of(of).well);
+    host.stop();
+    CHECK_FALSE(peerkit::net::health_of(host).well);
 }
 
-TEST_CASE("a trouble that only another setting ends is a reason against readiness") {
+TEST_CASE("a configuration problem makes the node unready") {
     peerkit::net::node_health health;
     health.hindrances = {"another network key"};
     CHECK(peerkit::net::readiness_json(health) == R"({"ready":false,"reasons":["another network key"]})");
 }
 
-TEST_CASE("a node that is alone lists its sources, and nothing if it only waits to be contacted") {
+TEST_CASE("an isolated node lists its discovery sources, or nothing if it only waits to be contacted") {
     asio::io_context loop;
     node_config without_source = quick("b");
     without_source.discovery = peerkit::discovery::any_strategy{};
@@ -47,7 +47,7 @@ TEST_CASE("a node that is alone lists its sources, and nothing if it only waits 
     CHECK(to_json(peerkit::net::health_of(waiting)).find(R"("alone")") == std::string::npos);
 }
 
-TEST_CASE("findings leave out the candidates that a trouble is about") {
+TEST_CASE("findings omit the candidates that a reported problem already covers") {
     using peerkit::gossip::contact_error;
     peerkit::ip_endpoint const seed{peerkit::ip_address::v4(192, 0, 2, 1), 9000};
     peerkit::ip_endpoint const phone{peerkit::ip_address::v4(192, 0, 2, 2), 9000};

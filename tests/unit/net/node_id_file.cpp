@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of files that say which nodes may be members.
+// Tests of files that list allowed or banned node ids.
 #include <peerkit/net/node_id_file.hpp>
 
 #include "support/scratch_directory.hpp"
@@ -19,48 +19,48 @@ using peerkit::net::node_id_file;
 
 namespace {
 
-std::string const one(64, '1'), two(64, '2');
+std::string const first_id(64, '1'), second_id(64, '2');
 
 } // namespace
 
-TEST_CASE("a change counts once the file has stayed the same between two looks") {
+TEST_CASE("a change is read once two consecutive polls have seen it") {
     tests::scratch_directory const scratch;
-    scratch.write("allow", one);
+    scratch.write("allow", first_id);
     node_id_file file{scratch.path("allow"), node_id_file::use::allowed};
     REQUIRE(file.read());
     CHECK(file.ids().size() == 1);
     CHECK_FALSE(file.follow());
-    scratch.write("allow", one + "\n" + two);
+    scratch.write("allow", first_id + "\n" + second_id);
     CHECK_FALSE(file.follow());
-    scratch.write("allow", one + "\n" + two + "\n# still being written\n");
+    scratch.write("allow", first_id + "\n" + second_id + "\n# still being written\n");
     CHECK_FALSE(file.follow());
     CHECK(file.follow());
     CHECK(file.ids().size() == 2);
     CHECK_FALSE(file.follow());
 }
 
-TEST_CASE("while a file is gone or has a wrong line the last good list stays, and one sentence says what is wrong") {
+TEST_CASE("a missing or invalid file keeps the last good list and explains the error") {
     tests::scratch_directory const scratch;
     std::string const path = scratch.path("allow");
-    scratch.write("allow", one);
+    scratch.write("allow", first_id);
     node_id_file file{path, node_id_file::use::allowed};
     REQUIRE(file.read());
     auto const follows = [&] { return !file.follow() && file.follow() && !file.follow(); };
-    scratch.write("allow", two + "\ndb1\n");
+    scratch.write("allow", second_id + "\ndb1\n");
     CHECK(follows());
     CHECK(file.fault() == path + ":2: \"db1\": write one node id (64 hexadecimal digits) per line");
     std::filesystem::remove(path);
     CHECK(follows());
     CHECK(file.fault() == path + ": No such file or directory");
     CHECK(*file.trouble() == peerkit::discovery::discovery_error::unavailable);
-    CHECK(file.ids().front().to_string() == one);
-    scratch.write("allow", two);
+    CHECK(file.ids().front().to_string() == first_id);
+    scratch.write("allow", second_id);
     CHECK(follows());
     CHECK_FALSE(file.trouble());
-    CHECK(file.ids().front().to_string() == two);
+    CHECK(file.ids().front().to_string() == second_id);
 }
 
-TEST_CASE("a list without any id is a mistake for allowed nodes, and no ban") {
+TEST_CASE("an empty allow list is an error, but an empty ban list is not") {
     tests::scratch_directory const scratch;
     scratch.write("list", "# nobody\n");
     node_id_file allowed{scratch.path("list"), node_id_file::use::allowed};
@@ -71,7 +71,7 @@ TEST_CASE("a list without any id is a mistake for allowed nodes, and no ban") {
     CHECK(banned.read());
 }
 
-TEST_CASE("a file that is too large or no regular file is refused") {
+TEST_CASE("an oversized file or a directory is rejected") {
     tests::scratch_directory const scratch;
     node_id_file directory{scratch.path(), node_id_file::use::banned};
     CHECK_FALSE(directory.read());
@@ -83,20 +83,20 @@ TEST_CASE("a file that is too large or no regular file is refused") {
     CHECK(read.error() == peerkit::discovery::discovery_error::too_large);
 }
 
-TEST_CASE("a list that was saved as UTF-16 is named as such") {
+TEST_CASE("a UTF-16 file is reported as such") {
     tests::scratch_directory const scratch;
     std::string text = "\xff\xfe";
-    for (char const c : one) text.append({c, '\0'});
+    for (char const c : first_id) text.append({c, '\0'});
     scratch.write("allow", text);
     node_id_file file{scratch.path("allow"), node_id_file::use::allowed};
     CHECK_FALSE(file.read());
     CHECK(file.fault() == scratch.path("allow") + ": it is UTF-16: save it as UTF-8");
 }
 
-TEST_CASE("a list from a pipe is read once, for all parts of the program") {
+TEST_CASE("a pipe is read once and shared by all its readers") {
     std::array<int, 2> ends{};
     REQUIRE(::pipe(ends.data()) == 0);
-    REQUIRE(::write(ends[1], one.data(), one.size()) == 64);
+    REQUIRE(::write(ends[1], first_id.data(), first_id.size()) == 64);
     ::close(ends[1]);
     for (int part = 0; part < 2; ++part) {
         node_id_file file{"/dev/fd/" + std::to_string(ends[0]), node_id_file::use::allowed};

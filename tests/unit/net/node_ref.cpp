@@ -63,7 +63,7 @@ struct services {
 
 } // namespace
 
-TEST_CASE("a node_ref follows its node until that is overwritten") {
+TEST_CASE("a node_ref follows its node through moves until the node is overwritten") {
     asio::io_context loop;
     node first = started_node(loop);
     net::node_ref const ref = first.ref();
@@ -123,7 +123,7 @@ TEST_CASE("move assignment between shared maps of one name keeps the node in the
     CHECK(host.get(host.id(), "s"));
 }
 
-TEST_CASE("a node, its maps and their suspended watchers can end in every order") {
+TEST_CASE("a node, its maps and their suspended watchers can be destroyed in any order") {
     std::array<std::size_t, 4> order{0, 1, 2, 3};
     for (bool more = true; more; more = std::ranges::next_permutation(order).found) {
         asio::io_context loop;

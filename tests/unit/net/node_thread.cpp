@@ -25,7 +25,7 @@ using peerkit::as_text;
 using peerkit::gossip::gossip_error;
 using peerkit::gossip::incoming;
 
-TEST_CASE("a program on another thread reads the members and calls them, and waits for answers") {
+TEST_CASE("blocking requests from another thread return their responses") {
     pair_of_threads s;
     s.b.call([](node& n) { REQUIRE(n.on_message("echo", [](incoming const& m) { return std::string{m.text()}; })); });
     auto const answer = s.a.request(s.b.id(), "echo", "hello");
@@ -36,7 +36,7 @@ TEST_CASE("a program on another thread reads the members and calls them, and wai
     CHECK(s.a.call([](node& n) { return n.request_all({}, "echo", "x", 20s); }).value().size() == 2);
 }
 
-TEST_CASE("handlers of events and messages run on the thread that polls") {
+TEST_CASE("event and message handlers run on the polling thread") {
     pair_of_threads s;
     std::vector<std::thread::id> threads;
     REQUIRE(s.b.on_message("work", [&](incoming const& m) {
@@ -55,7 +55,7 @@ TEST_CASE("handlers of events and messages run on the thread that polls") {
     for (std::thread::id const id : threads) CHECK(id == std::this_thread::get_id());
 }
 
-TEST_CASE("a handler that throws while the program polls fails only its request") {
+TEST_CASE("a polled handler that throws fails only its own request") {
     pair_of_threads s;
     REQUIRE(s.b.on_message("work", [](incoming const&) -> std::string { throw std::runtime_error{"no disk"}; }));
     auto answer = std::async(std::launch::async, [&] { return s.a.request(s.b.id(), "work", "x"); });
@@ -63,32 +63,32 @@ TEST_CASE("a handler that throws while the program polls fails only its request"
     CHECK(answer.get().error() == gossip_error::request_failed);
 }
 
-TEST_CASE("the descriptor is readable while something waits for the program") {
-    node_thread one = start_thread(quick("one"));
-    ::pollfd waits{one.descriptor(), POLLIN, 0};
+TEST_CASE("the descriptor is readable while there is work to poll") {
+    node_thread host = start_thread(quick("one"));
+    ::pollfd waits{host.descriptor(), POLLIN, 0};
     CHECK(::poll(&waits, 1, 30'000) == 1); // the events of the start
     // Discovery can add an event at any time.
-    CHECK(polled_until({&one}, [&] { return ::poll(&waits, 1, 0) == 0 && one.poll() == 0; }));
+    CHECK(polled_until({&host}, [&] { return ::poll(&waits, 1, 0) == 0 && host.poll() == 0; }));
 }
 
-TEST_CASE("messages that the program does not take fail at their sender, or are counted in an event") {
-    node_thread one = start_thread(quick("one"));
+TEST_CASE("on inbox overflow, messages fail at their sender or are counted in a lagged event") {
+    node_thread host = start_thread(quick("one"));
     std::size_t handled = 0, dropped = 0;
-    REQUIRE(one.on_message("work", [&](incoming const&) { ++handled; }));
-    one.on_event([&](event const& e) {
+    REQUIRE(host.on_message("work", [&](incoming const&) { ++handled; }));
+    host.on_event([&](event const& e) {
         if (e.kind == event_kind::lagged && e.what && *e.what == peerkit::net::net_error::inbox_full)
             dropped += e.count;
     });
-    one.call([](node& n) {
+    host.call([](node& n) {
         for (int i = 0; i < 2000; ++i) (void)n.send_message(n.id(), "work", "");
     });
-    CHECK(one.send_reliably(one.id(), "work", "").error() == gossip_error::request_failed);
-    while (one.poll() != 0) {}
-    CHECK(handled == peerkit::net::detail::inbox::most);
+    CHECK(host.send_reliably(host.id(), "work", "").error() == gossip_error::request_failed);
+    while (host.poll() != 0) {}
+    CHECK(handled == peerkit::net::detail::inbox::capacity);
     CHECK(handled + dropped == 2000);
 }
 
-TEST_CASE("a reliable message ends as its handler does while the program polls") {
+TEST_CASE("a reliable message succeeds or fails with its polled handler") {
     pair_of_threads s;
     REQUIRE(s.b.on_message("save", [](incoming const& m) {
         if (m.text() == "large") throw std::runtime_error{"no disk"};
@@ -104,7 +104,7 @@ TEST_CASE("a reliable message ends as its handler does while the program polls")
     CHECK(failed.error() == gossip_error::request_failed);
 }
 
-TEST_CASE("the destructor ends a coroutine of the program that would run for ever") {
+TEST_CASE("the destructor destroys an application coroutine that never ends") {
     auto const held = std::make_shared<int>();
     start_thread(quick("one")).call([&](node& n) {
         auto const periodic = [](std::shared_ptr<int>) -> asio::awaitable<void> {
@@ -118,19 +118,20 @@ TEST_CASE("the destructor ends a coroutine of the program that would run for eve
     CHECK(held.use_count() == 1);
 }
 
-TEST_CASE("the exception of a handler on the node's thread reaches the thread that polls") {
-    node_thread one = start_thread(quick("one"));
-    one.call([](node& n) { asio::post(n.executor(), [] { throw std::runtime_error{"no disk"}; }); });
-    CHECK_THROWS_WITH(polled_until({&one}, [] { return false; }), "no disk");
+TEST_CASE("an exception on the node's thread is rethrown by poll") {
+    node_thread host = start_thread(quick("one"));
+    host.call([](node& n) { asio::post(n.executor(), [] { throw std::runtime_error{"no disk"}; }); });
+    CHECK_THROWS_WITH(polled_until({&host}, [] { return false; }), "no disk");
 }
 
-TEST_CASE("the exception of a called function reaches its caller, also if the function returns an awaitable") {
-    node_thread one = start_thread(quick("one"));
-    CHECK_THROWS_WITH(one.call([](node&) -> int { throw std::runtime_error{"no disk"}; }), "no disk");
-    CHECK_THROWS_WITH(one.call([](node&) -> asio::awaitable<void> { throw std::runtime_error{"no disk"}; }), "no disk");
+TEST_CASE("call rethrows its function's exception, even if the function returns an awaitable") {
+    node_thread host = start_thread(quick("one"));
+    CHECK_THROWS_WITH(host.call([](node&) -> int { throw std::runtime_error{"no disk"}; }), "no disk");
+    CHECK_THROWS_WITH(host.call([](node&) -> asio::awaitable<void> { throw std::runtime_error{"no disk"}; }),
+                      "no disk");
 }
 
-TEST_CASE("a node that cannot be made or started is an error, and leaves no thread") {
+TEST_CASE("a failure to create or start a node is returned and leaves no thread behind") {
     auto config = quick("one");
     config.key.reset();
     CHECK(node_thread::start(std::move(config)).error() == peerkit::net::net_error::no_key);
@@ -139,7 +140,7 @@ TEST_CASE("a node that cannot be made or started is an error, and leaves no thre
     CHECK_FALSE(node_thread::start(std::move(config)));
 }
 
-TEST_CASE("a node leaves when the program says so") {
+TEST_CASE("leave announces the departure and stops the node") {
     pair_of_threads s;
     s.a.leave();
     CHECK(becomes_true([&] {
@@ -159,24 +160,24 @@ TEST_CASE("wait_joined fails if the node finds no member in time") {
     CHECK(start_thread(quick("alone")).wait_joined(10ms).error() == peerkit::net::net_error::not_joined);
 }
 
-TEST_CASE("a program on another thread waits until its entries have arrived") {
+TEST_CASE("flush blocks until the entries have arrived") {
     pair_of_threads s;
     REQUIRE(s.a.put("key", "value"));
     CHECK(s.a.flush(1min));
     CHECK(s.b.call([&](node& n) { return n.get(s.a.id(), "key"); }));
 }
 
-TEST_CASE("poll does not begin a request whose sender has given up") {
+TEST_CASE("poll skips a request whose sender has timed out") {
     pair_of_threads s;
-    std::vector<std::string> begun;
-    s.a.on_topic("job", [&](incoming const& m) { begun.emplace_back(m.text()); });
+    std::vector<std::string> started;
+    s.a.on_topic("job", [&](incoming const& m) { started.emplace_back(m.text()); });
     REQUIRE(s.a.request(s.a.id(), "job", "late", 10ms).error() == gossip_error::request_timed_out);
     REQUIRE(s.b.broadcast("job", "last"));
-    REQUIRE(polled_until({&s.a}, [&] { return !begun.empty(); }));
-    CHECK(begun.front() == "last");
+    REQUIRE(polled_until({&s.a}, [&] { return !started.empty(); }));
+    CHECK(started.front() == "last");
 }
 
-TEST_CASE("ranges of uint8_t and char are payloads and answers") {
+TEST_CASE("ranges of uint8_t and char work as payloads and responses") {
     auto host = peerkit::net::node_thread::start(quick("a"), [](node& n) {
                     n.on_topic("echo", [](peerkit::gossip::incoming const& m) {
                         return std::vector<std::uint8_t>(m.text().begin(), m.text().end());

@@ -108,7 +108,7 @@ public:
     }
     /// Node 2 gets ten times as many messages as may wait for `poll`. It sends them itself, so the network loses none.
     void flood_inbox() {
-        for (std::size_t i = 0; i < 10 * peerkit::net::detail::inbox::most; ++i) {
+        for (std::size_t i = 0; i < 10 * peerkit::net::detail::inbox::capacity; ++i) {
             if (polled.call([](node& n) { return n.send_message(n.id(), "note", "").has_value(); }))
                 ++history.inbox_arrived;
         }

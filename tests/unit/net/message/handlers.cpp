@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the form in which a node keeps handlers of messages, without a node.
+// Tests of the type-erased message handlers, without a node.
 #include <peerkit/net/message.hpp>
 
 #include "unit/net/support.hpp"
@@ -37,42 +37,42 @@ struct recording_host final : handler_host {
     std::vector<std::string> answers, failures;
 };
 
-delivery const question{.kind = delivery_kind::request, .request = request_id{7}};
+delivery const request_delivery{.kind = delivery_kind::request, .request = request_id{7}};
 delivery const message_only{.kind = delivery_kind::message};
 
 } // namespace
 
-TEST_CASE("what a function returns answers a request and no other message") {
+TEST_CASE("a handler's return value is sent only in response to a request") {
     auto const host = std::make_shared<recording_host>();
     message_handler const echo = handler_of([](incoming const& m) { return std::string{m.text()}; });
-    echo(host, {question, as_bytes("a")});
+    echo(host, {request_delivery, as_bytes("a")});
     echo(host, {message_only, as_bytes("b")});
     CHECK(host->answers == std::vector<std::string>{"7 a"});
 }
 
-TEST_CASE("an exception in a handler does not leave it") {
+TEST_CASE("a handler's exception is caught and reported to its host") {
     auto const host = std::make_shared<recording_host>();
-    handler_of([](incoming const&) { throw std::runtime_error{"why"}; })(host, {question, {}});
+    handler_of([](incoming const&) { throw std::runtime_error{"why"}; })(host, {request_delivery, {}});
     handler_of([](incoming const&) -> std::string { throw 5; })(host, {message_only, {}});
     CHECK(host->answers.empty());
     CHECK(host->failures == std::vector<std::string>{"7 why", "0 an exception of unknown type"});
 }
 
-TEST_CASE("a result without an error answers the request, with nothing if it has no value") {
+TEST_CASE("a successful result is the response, which is empty for result<void>") {
     auto const host = std::make_shared<recording_host>();
-    handler_of([](incoming const&) -> peerkit::result<std::string> { return "a"; })(host, {question, {}});
-    handler_of([](incoming const&) -> peerkit::result<void> { return {}; })(host, {question, {}});
+    handler_of([](incoming const&) -> peerkit::result<std::string> { return "a"; })(host, {request_delivery, {}});
+    handler_of([](incoming const&) -> peerkit::result<void> { return {}; })(host, {request_delivery, {}});
     CHECK(host->answers == std::vector<std::string>{"7 a", "7 "});
     CHECK(host->failures.empty());
 }
 
-TEST_CASE("a coroutine keeps its own copy of a message, and its result answers the request") {
+TEST_CASE("a coroutine gets its own copy of the message, and its result is the response") {
     auto const host = std::make_shared<recording_host>();
     message_handler const echo =
         handler_of([](message m) -> asio::awaitable<std::string> { co_return std::string{m.text()}; });
     {
         std::string const gone = "early";
-        echo(host, {question, as_bytes(gone)});
+        echo(host, {request_delivery, as_bytes(gone)});
     }
     CHECK(host->answers.empty());
     host->loop.run();

@@ -69,7 +69,7 @@ TEST_CASE("a node_thread sends a datagram") {
     CHECK(polled_until({&s.b}, [&] { return received == "hello"; }));
 }
 
-TEST_CASE("a node_thread is not ready while it has a lasting trouble") {
+TEST_CASE("a node_thread is unready while it has a lasting problem") {
     node_thread first = start_thread(quick("first"));
     CHECK(first.ready());
     auto config = quick("stranger", {first.call([](node& n) { return n.local(); })});
@@ -89,7 +89,7 @@ TEST_CASE("stopping a node_thread fails blocked and later calls") {
     CHECK(host.put("key", "value").error() == net_error::stopped);
 }
 
-TEST_CASE("the exception of a polled message handler becomes a notice on the polling thread") {
+TEST_CASE("an exception in a polled message handler becomes a notice on the polling thread") {
     node_thread host = start_thread(quick("host"));
     host.on_topic("save", [](incoming const&) { throw std::runtime_error{"no disk"}; });
     std::string text;
@@ -119,7 +119,7 @@ TEST_CASE("notices are kept until there is a handler, and only then count as wor
     CHECK_FALSE(is_readable(host));
 }
 
-TEST_CASE("the oldest notices are replaced by one that counts them") {
+TEST_CASE("on overflow, one notice replaces the oldest notices and counts them") {
     node_thread host = idle_thread();
     std::vector<notice> notices;
     host.on_notice([&](notice const& n) { notices.push_back(n); });
@@ -143,7 +143,7 @@ TEST_CASE("a notice handler on the node's thread is kept until on_notice replace
     CHECK(polled == 2);
 }
 
-TEST_CASE("interrupt ends one wait in poll, whether that has begun or not") {
+TEST_CASE("interrupt wakes one blocking poll, whether or not it has started") {
     node_thread host = idle_thread();
     auto waiting = std::async(std::launch::async, [&] { return host.poll(2 * patience); });
     CHECK(waiting.wait_for(20ms) == std::future_status::timeout);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of lists of allowed and banned nodes that follow files.
+// Tests of reloading the allow and deny files.
 #include <peerkit/net/detail/node/access_files.hpp>
 
 #include "support/scratch_directory.hpp"
@@ -18,17 +18,17 @@ namespace {
 node_id number(char digit) { return *node_id::parse(std::string(64, digit)); }
 std::string line(char digit) { return std::string(64, digit) + "\n"; }
 
-/// Looks until a change counts.
-bool follow(access_files& files, std::vector<std::string>& told) {
-    auto const tell = [&](discovery::notice const& one) { told.push_back(to_string(one)); };
-    bool changed = files.follow(tell);
-    changed |= files.follow(tell);
+/// Polls twice, which is what it takes for a change to be read.
+bool reload(access_files& files, std::vector<std::string>& warnings) {
+    auto const warn = [&](discovery::notice const& warning) { warnings.push_back(to_string(warning)); };
+    bool changed = files.poll(warn);
+    changed |= files.poll(warn);
     return changed;
 }
 
 } // namespace
 
-TEST_CASE("a changed file takes back what it said before, and no ban of the host") {
+TEST_CASE("reloading a file replaces its old ids but keeps the application's bans") {
     tests::scratch_directory const scratch;
     scratch.write("allow", line('1') + line('2'));
     scratch.write("deny", line('3') + line('4'));
@@ -40,30 +40,30 @@ TEST_CASE("a changed file takes back what it said before, and no ban of the host
     CHECK(lists.banned().size() == 3);
     scratch.write("allow", line('1') + line('2') + line('3'));
     scratch.write("deny", line('4') + line('6'));
-    std::vector<std::string> told;
-    REQUIRE(follow(files, told));
+    std::vector<std::string> warnings;
+    REQUIRE(reload(files, warnings));
     files.update(lists);
-    CHECK(told.empty());
+    CHECK(warnings.empty());
     CHECK(lists.admits(number('3')));
     CHECK(std::vector<node_id>{lists.banned().begin(), lists.banned().end()} ==
           std::vector{number('4'), number('5'), number('6')});
 }
 
-TEST_CASE("a wrong line changes nothing, and is reported once") {
+TEST_CASE("an invalid line changes nothing and is reported once") {
     tests::scratch_directory const scratch;
     scratch.write("deny", line('1'));
     access_files files{"", scratch.path("deny")};
     access_lists lists;
     REQUIRE(files.read(lists));
     scratch.write("deny", "who\n");
-    std::vector<std::string> told;
-    CHECK_FALSE(follow(files, told));
-    CHECK_FALSE(follow(files, told));
-    REQUIRE(told.size() == 1);
-    CHECK(told[0].ends_with("per line; keeping the previous list"));
+    std::vector<std::string> warnings;
+    CHECK_FALSE(reload(files, warnings));
+    CHECK_FALSE(reload(files, warnings));
+    REQUIRE(warnings.size() == 1);
+    CHECK(warnings[0].ends_with("per line; keeping the previous list"));
 }
 
-TEST_CASE("without names there are no files, and a missing one is an error at the start") {
+TEST_CASE("empty paths mean no files, and a missing file fails the first read") {
     access_lists lists;
     access_files none{"", ""};
     CHECK(none.empty());

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Which addresses a node announces after the interfaces of its machine have changed.
+// Tests of which addresses a node advertises after its interfaces change.
 #include <peerkit/net/detail/node/address_advertiser.hpp>
 
 #include "unit/net/bare_context.hpp"
@@ -19,19 +19,19 @@ std::vector<interface_address> machine_with(ip_address address) {
     return {{.address = address, .interface = "eth0", .prefix_length = 24}};
 }
 
-/// A node that has chosen its addresses when the machine had one.
-struct following_node {
-    explicit following_node(ip_address first)
+/// A node that started on a machine with a single address.
+struct advertising_node {
+    explicit advertising_node(ip_address first)
         : context{std::make_shared<bare_context>(loop, choose_addresses(machine_with(first)))},
           addresses{
-              *context, notices, {.advertised = choose_addresses(machine_with(first)), .advertises_interfaces = true}} {
+              *context, logger, {.advertised = choose_addresses(machine_with(first)), .advertises_interfaces = true}} {
         context->start();
     }
     [[nodiscard]] ip_address announced() const { return context->logic().engine().self().addresses.at(0).address; }
 
     asio::io_context loop;
     std::shared_ptr<bare_context> context;
-    peerkit::net::detail::node_logger notices{*context};
+    peerkit::net::detail::node_logger logger{*context};
     peerkit::net::detail::address_advertiser addresses;
 };
 
@@ -41,28 +41,28 @@ constexpr ip_address at_work = ip_address::v4(198, 51, 100, 1);
 
 } // namespace
 
-TEST_CASE("a node announces the new address of its machine") {
-    following_node s{at_home};
+TEST_CASE("a node advertises its machine's new address") {
+    advertising_node s{at_home};
     s.addresses.on_interfaces(machine_with(at_work));
     CHECK(s.announced() == at_work);
 }
 
 TEST_CASE("a node keeps its old address while its machine has only loopback") {
-    following_node s{at_home};
+    advertising_node s{at_home};
     s.addresses.on_interfaces(machine_with(loopback));
     CHECK(s.announced() == at_home);
 }
 
-TEST_CASE("a node that began with loopback announces the first other address") {
-    following_node s{loopback};
-    REQUIRE(s.addresses.announces_loopback());
+TEST_CASE("a node that started with loopback advertises the first real address") {
+    advertising_node s{loopback};
+    REQUIRE(s.addresses.advertises_loopback());
     s.addresses.on_interfaces(machine_with(at_home));
-    CHECK_FALSE(s.addresses.announces_loopback());
+    CHECK_FALSE(s.addresses.advertises_loopback());
     CHECK(s.announced() == at_home);
 }
 
-TEST_CASE("addresses that the application has set stay when the machine gets another one") {
-    following_node s{at_home};
+TEST_CASE("an interface change does not overwrite addresses set by the application") {
+    advertising_node s{at_home};
     peerkit::description own = s.context->logic().engine().self();
     own.addresses = {{ip_address::v4(203, 0, 113, 1)}};
     REQUIRE(s.context->logic().update(own, s.context->now(), s.context->outbox()));

@@ -8,7 +8,7 @@
 #include <thread>
 #include <utility>
 
-TEST_CASE("a reader of a published value keeps the one that it has read") {
+TEST_CASE("a loaded snapshot is unaffected by later stores") {
     peerkit::net::detail::atomic_snapshot<int> value;
     auto const before = value.load();
     value.store(std::make_shared<int const>(7));
@@ -16,7 +16,7 @@ TEST_CASE("a reader of a published value keeps the one that it has read") {
     CHECK(*value.load() == 7);
 }
 
-TEST_CASE("a reader on another thread gets published values in the order in which they were stored") {
+TEST_CASE("a reader on another thread sees snapshots in the order they were stored") {
     constexpr int last = 20'000;
     peerkit::net::detail::atomic_snapshot<int> value;
     std::jthread const writer{[&] {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of requests and reliable messages that wait for room in their node.
+// Tests of requests and reliable messages that wait for a free request slot.
 #include <peerkit/net/detail/node/backpressure_queue.hpp>
 
 #include <peerkit/net/key_owners.hpp>
@@ -27,9 +27,9 @@ namespace {
 
 using outcome = std::optional<result<void>>;
 
-node_config with_places(std::size_t places, bool waits = true) {
+node_config with_slots(std::size_t slots, bool waits = true) {
     node_config config = quick("a");
-    config.tunables.max_requests = places;
+    config.tunables.max_requests = slots;
     config.wait_for_room = waits;
     return config;
 }
@@ -47,7 +47,7 @@ struct pair_of_nodes {
         for (node* n : {&a, &b}) REQUIRE(n->start());
         REQUIRE(eventually(loop, [&] { return a.alive_count() + b.alive_count() == 4; }));
     }
-    void occupy_a_place() {
+    void occupy_a_slot() {
         a.request(b.id(), "hang", "", 60s, [](auto const&) {});
     }
     void send(outcome& sent, peerkit::duration timeout = 60s) {
@@ -62,8 +62,8 @@ struct pair_of_nodes {
 
 } // namespace
 
-TEST_CASE("ten times as many sends as may be under way all arrive, each once") {
-    pair_of_nodes s{with_places(256)};
+TEST_CASE("ten times more sends than there are slots all arrive exactly once") {
+    pair_of_nodes s{with_slots(256)};
     std::size_t confirmed = 0;
     for (int i = 0; i < 2'560; ++i)
         s.a.send_reliably(s.b.id(), "keep", std::to_string(i), 60s, [&](result<void> r) { confirmed += r ? 1U : 0U; });
@@ -72,25 +72,25 @@ TEST_CASE("ten times as many sends as may be under way all arrive, each once") {
     CHECK(std::set<std::string>{s.kept.begin(), s.kept.end()}.size() == 2'560);
 }
 
-TEST_CASE("a send that gets no room fails as not handled") {
-    node_config config = with_places(1);
+TEST_CASE("a send that gets no slot fails as unhandled") {
+    node_config config = with_slots(1);
     peerkit::duration timeout = 60s;
-    SUBCASE("in its time") { timeout = 20ms; }
-    SUBCASE("in the memory for those that wait") {
+    SUBCASE("because it times out") { timeout = 20ms; }
+    SUBCASE("because the queue is full") {
         config.max_waiting_bytes = peerkit::net::detail::backpressure_queue::overhead;
     }
-    SUBCASE("and may not wait") { config.wait_for_room = false; }
+    SUBCASE("because queueing is off") { config.wait_for_room = false; }
     pair_of_nodes s{std::move(config)};
-    s.occupy_a_place();
+    s.occupy_a_slot();
     outcome sent;
     s.send(sent, timeout);
     CHECK(s.error_of(sent) == gossip_error::too_many_requests);
     CHECK(s.kept.empty());
 }
 
-TEST_CASE("a send that waits ends when its node stops") {
-    pair_of_nodes s{with_places(1)};
-    s.occupy_a_place();
+TEST_CASE("a queued send fails when its node stops") {
+    pair_of_nodes s{with_slots(1)};
+    s.occupy_a_slot();
     outcome sent;
     s.send(sent);
     run_ready(s.loop);
@@ -98,8 +98,8 @@ TEST_CASE("a send that waits ends when its node stops") {
     CHECK(s.error_of(sent) == net_error::stopped);
 }
 
-TEST_CASE("a cancelled send leaves the queue, and a cancelled request gives its place to the next") {
-    pair_of_nodes s{with_places(1)};
+TEST_CASE("a cancelled send leaves the queue, and a cancelled request frees its slot") {
+    pair_of_nodes s{with_slots(1)};
     asio::cancellation_signal of_request, of_send;
     outcome cancelled, next;
     s.a.request(s.b.id(), "hang", "", 60s, asio::bind_cancellation_slot(of_request.slot(), [](auto const&) {}));
@@ -114,8 +114,8 @@ TEST_CASE("a cancelled send leaves the queue, and a cancelled request gives its 
     CHECK(s.kept == std::multiset<std::string>{"x"});
 }
 
-TEST_CASE("requests to groups and to owners wait, also if many run together") {
-    pair_of_nodes s{with_places(4, false)};
+TEST_CASE("group and owner requests are always queued, even if many run at once") {
+    pair_of_nodes s{with_slots(4, false)};
     peerkit::net::key_owners owners{s.a, {.name = "b"}};
     int answered = 0;
     for (int i = 0; i < 40; ++i) {
@@ -127,8 +127,8 @@ TEST_CASE("requests to groups and to owners wait, also if many run together") {
     CHECK(eventually(s.loop, [&] { return answered == 80; }));
 }
 
-TEST_CASE("detached sends that fail are counted, and the first causes a notice") {
-    pair_of_nodes s{with_places(256)};
+TEST_CASE("failed detached sends are counted, and the first is logged") {
+    pair_of_nodes s{with_slots(256)};
     std::vector<std::string> notices;
     s.a.on_notice([&](peerkit::discovery::notice const& n) {
         if (n.what == net_error::send_failed) notices.push_back(to_string(n));

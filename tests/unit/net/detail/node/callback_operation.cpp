@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of a request whose outcome goes to a function.
+// Tests of a request that completes through a plain callback.
 #include <peerkit/net/detail/node/callback_operation.hpp>
 
 #include <doctest/doctest.h>
@@ -8,7 +8,7 @@
 
 using namespace peerkit;
 
-TEST_CASE("the function of a request to a member gets its first outcome only") {
+TEST_CASE("the callback gets only the first outcome") {
     std::vector<net::member_answer> outcomes;
     net::detail::callback_operation request{node_id{},
                                             [&](net::member_answer const& outcome) { outcomes.push_back(outcome); }};

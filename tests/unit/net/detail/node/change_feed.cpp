@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 using peerkit::gossip::event_kind;
 using peerkit::net::change_feed;
 
-TEST_CASE("a feed calls its handler once for several changes, and not after it was closed") {
+TEST_CASE("a feed batches several changes into one call, and makes none once closed") {
     asio::io_context loop;
     std::vector<std::size_t> batches;
     auto const feed = std::make_shared<change_feed>(

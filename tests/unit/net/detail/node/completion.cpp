@@ -35,21 +35,21 @@ using blob = std::vector<std::byte>;
 
 namespace {
 
-/// Starts an operation that finishes at once with an answer of three bytes.
+/// Starts an operation that immediately finishes with a three-byte response.
 template <typename Token>
-auto ask(asio::io_context& loop, Token&& token) {
+auto start_immediate(asio::io_context& loop, Token&& token) {
     return start_operation<result<blob>>(
         loop.get_executor(), [](auto caller) { caller->finish({blob(3)}); }, std::forward<Token>(token));
 }
 
-/// Starts an operation that only a cancellation ends, and counts how often it is withdrawn.
+/// Starts an operation that only cancellation ends, and counts how often its work is abandoned.
 template <typename Token>
-auto wait(asio::io_context& loop, int& withdrawn, Token&& token) {
+auto start_blocked(asio::io_context& loop, int& abandoned, Token&& token) {
     return start_operation<result<void>>(
         loop.get_executor(),
-        [&withdrawn](std::shared_ptr<pending_operation> const& caller) {
+        [&abandoned](std::shared_ptr<pending_operation> const& caller) {
             // Holds the operation, as a node does.
-            caller->on_cancel([&withdrawn, caller] { ++withdrawn; });
+            caller->on_cancel([&abandoned, caller] { ++abandoned; });
         },
         std::forward<Token>(token));
 }
@@ -60,20 +60,20 @@ TEST_CASE("an operation takes callbacks, futures, coroutines, deferred and detac
     asio::io_context loop;
     std::size_t size = 0;
     auto const handler = [&](result<blob> answer) { size += answer->size(); };
-    ask(loop, handler);
+    start_immediate(loop, handler);
     CHECK(runs_out(loop));
     CHECK(size == 3);
 
-    std::future<result<blob>> later = ask(loop, asio::use_future);
+    std::future<result<blob>> later = start_immediate(loop, asio::use_future);
     CHECK(runs_out(loop));
     CHECK(later.get()->size() == 3);
 
-    asio::awaitable<result<blob>> lazy = ask(loop, asio::use_awaitable);
+    asio::awaitable<result<blob>> lazy = start_immediate(loop, asio::use_awaitable);
     CHECK(finish(loop, std::move(lazy))->size() == 3);
 
-    auto put_off = ask(loop, deferred);
-    std::move(put_off)(handler);
-    ask(loop, asio::detached);
+    auto pending = start_immediate(loop, deferred);
+    std::move(pending)(handler);
+    start_immediate(loop, asio::detached);
     CHECK(runs_out(loop));
     CHECK(size == 6);
 }
@@ -82,14 +82,14 @@ TEST_CASE("a completion handler is not called within the initiating function") {
     asio::io_context loop;
     bool called = false;
     post_to(loop, [&] {
-        ask(loop, [&](result<blob> const&) { called = true; });
+        start_immediate(loop, [&](result<blob> const&) { called = true; });
         CHECK_FALSE(called);
     });
     CHECK(runs_out(loop));
     CHECK(called);
 }
 
-TEST_CASE("a completion handler runs on its associated executor, which runs until then") {
+TEST_CASE("a completion handler runs on its associated executor, and keeps it running meanwhile") {
     asio::io_context loop, other;
     std::thread::id where;
     std::shared_ptr<pending_operation> held;
@@ -112,12 +112,13 @@ TEST_CASE("a completion handler runs on its associated executor, which runs unti
     CHECK(where == expected);
 }
 
-TEST_CASE("a cancelled operation ends with net_error::cancelled and is withdrawn once") {
+TEST_CASE("a cancelled operation fails with net_error::cancelled and abandons its work once") {
     asio::io_context loop;
     asio::cancellation_signal signal;
-    int withdrawn = 0;
+    int abandoned = 0;
     std::vector<result<void>> ended;
-    wait(loop, withdrawn, asio::bind_cancellation_slot(signal.slot(), [&](result<void> how) { ended.push_back(how); }));
+    start_blocked(loop, abandoned,
+                  asio::bind_cancellation_slot(signal.slot(), [&](result<void> outcome) { ended.push_back(outcome); }));
     run_ready(loop);
     CHECK(ended.empty());
     signal.emit(asio::cancellation_type::terminal);
@@ -125,41 +126,41 @@ TEST_CASE("a cancelled operation ends with net_error::cancelled and is withdrawn
     CHECK(runs_out(loop));
     REQUIRE(ended.size() == 1);
     CHECK(ended[0].error() == net_error::cancelled);
-    CHECK(withdrawn == 1);
+    CHECK(abandoned == 1);
     signal.emit(asio::cancellation_type::terminal); // the operation has left the slot
     CHECK(runs_out(loop));
-    CHECK(withdrawn == 1);
+    CHECK(abandoned == 1);
 }
 
-TEST_CASE("an operation that has finished is not withdrawn by a late cancellation") {
+TEST_CASE("cancelling a finished operation has no effect") {
     asio::io_context loop;
     asio::cancellation_signal signal;
-    int withdrawn = 0;
+    int abandoned = 0;
     std::vector<result<void>> ended;
     start_operation<result<void>>(
         loop.get_executor(),
         [&](std::shared_ptr<pending_operation> const& caller) {
-            caller->on_cancel([&] { ++withdrawn; });
+            caller->on_cancel([&] { ++abandoned; });
             caller->finish({});
             caller->finish({peerkit::fail(net_error::stopped)});
         },
-        asio::bind_cancellation_slot(signal.slot(), [&](result<void> how) { ended.push_back(how); }));
+        asio::bind_cancellation_slot(signal.slot(), [&](result<void> outcome) { ended.push_back(outcome); }));
     signal.emit(asio::cancellation_type::terminal);
     CHECK(runs_out(loop));
     REQUIRE(ended.size() == 1);
     CHECK(ended[0].has_value());
-    CHECK(withdrawn == 0);
+    CHECK(abandoned == 0);
 }
 
 TEST_CASE("a handler that is too large to be type-erased is called and can be cancelled") {
     asio::io_context loop;
     asio::cancellation_signal signal;
-    int withdrawn = 0;
+    int abandoned = 0;
     int seen = 0;
-    auto const handler = [&seen, large = std::array<int, 100>{7}](result<void> const& how) {
-        seen = how ? 0 : large[0];
+    auto const handler = [&seen, large = std::array<int, 100>{7}](result<void> const& outcome) {
+        seen = outcome ? 0 : large[0];
     };
-    wait(loop, withdrawn, asio::bind_cancellation_slot(signal.slot(), handler));
+    start_blocked(loop, abandoned, asio::bind_cancellation_slot(signal.slot(), handler));
     signal.emit(asio::cancellation_type::terminal);
     CHECK(runs_out(loop));
     CHECK(seen == 7);

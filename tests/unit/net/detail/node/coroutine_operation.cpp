@@ -32,7 +32,7 @@ struct answering_nodes : three_nodes {
             n->on_topic("silent", [this](incoming const& m) { open_requests.push_back(m.what.request); });
         }
     }
-    /// Begins an operation on another thread, and runs the loop until it has ended.
+    /// Starts an operation on another thread, and runs the loop until it completes.
     template <typename Begin>
     auto from_another_thread(Begin begin) {
         auto later = std::async(std::launch::async, begin).get();
@@ -53,9 +53,9 @@ TEST_CASE("request_all takes a completion token on any thread") {
 TEST_CASE("request_each takes a completion token on any thread") {
     answering_nodes s;
     std::string names;
-    auto const take = [&](member_answer const& got) { return !names.append(got.text()).empty(); };
+    auto const on_response = [&](member_answer const& got) { return !names.append(got.text()).empty(); };
     CHECK(s.from_another_thread(
-        [&] { return s.a.request_each({.name = "b"}, "name", "", 1min, take, asio::use_future); }));
+        [&] { return s.a.request_each({.name = "b"}, "name", "", 1min, on_response, asio::use_future); }));
     CHECK(names == "b");
 }
 
@@ -64,14 +64,14 @@ TEST_CASE("measure takes a completion token on any thread") {
     CHECK(s.from_another_thread([&] { return s.a.measure({}, 1min, asio::use_future); }).value() == 0);
 }
 
-TEST_CASE("a request to the owner of a key takes a completion token on any thread") {
+TEST_CASE("a request to a key's owner takes a completion token on any thread") {
     answering_nodes s;
     peerkit::net::key_owners owners{s.a, {.name = "c"}};
     auto const got = s.from_another_thread([&] { return owners.request("key", "name", "", 1min, asio::use_future); });
     CHECK(peerkit::as_text(got.value()) == "c");
 }
 
-TEST_CASE("a deferred request to a group owns its arguments") {
+TEST_CASE("a deferred group request owns its arguments") {
     answering_nodes s;
     auto later = s.a.request_all({.name = std::string(40, 'x') + ",b"}, std::string{"name"}, "", 1min, deferred);
     std::optional<result<std::vector<member_answer>>> got;
@@ -80,27 +80,28 @@ TEST_CASE("a deferred request to a group owns its arguments") {
     CHECK(got->value().at(0).text() == "b");
 }
 
-TEST_CASE("a cancelled request to a group ends, and hands out no further answer") {
+TEST_CASE("a cancelled group request delivers no further responses") {
     answering_nodes s;
     asio::cancellation_signal signal;
     std::optional<result<void>> done;
     int answers = 0;
     s.a.request_each(
         {.name = "a"}, "silent", "", 1min, [&](member_answer const&) { return ++answers != 0; },
-        asio::bind_cancellation_slot(signal.slot(), [&](result<void> how) { done = how; }));
+        asio::bind_cancellation_slot(signal.slot(), [&](result<void> outcome) { done = outcome; }));
     REQUIRE(eventually(s.loop, [&] { return !s.open_requests.empty(); }));
     signal.emit(asio::cancellation_type::terminal);
-    // The cancellation is posted. The node answers itself directly behind it, before the coroutine has ended.
+    // The cancellation is posted, and the response follows right behind it, before the coroutine has exited.
     post_to(s.loop, [&] { CHECK(s.a.respond(s.open_requests[0], "late")); });
     REQUIRE(s.from_another_thread([&] { return s.a.request(s.b.id(), "name", "", 1min, asio::use_future); }));
     CHECK(done.value().error() == net_error::cancelled);
     CHECK(answers == 0);
 }
 
-TEST_CASE("a request to a group ends when its node is destroyed") {
+TEST_CASE("a group request fails when its node is destroyed") {
     answering_nodes s;
     std::optional<result<std::vector<member_answer>>> got;
-    s.a.request_all({}, "silent", "", 1min, [&](result<std::vector<member_answer>> how) { got = std::move(how); });
+    s.a.request_all({}, "silent", "", 1min,
+                    [&](result<std::vector<member_answer>> outcome) { got = std::move(outcome); });
     REQUIRE(eventually(s.loop, [&] { return s.open_requests.size() == 3; }));
     s.a = make(s.loop.get_executor(), quick("next"));
     REQUIRE(eventually(s.loop, [&] { return got.has_value(); }));

@@ -20,7 +20,7 @@ using names_list = std::vector<std::string>;
 
 namespace {
 
-/// A strategy that asks for one thing that takes for ever.
+/// A strategy that requests one effect that never completes.
 struct endless {
     peerkit::discovery::effect what;
     [[nodiscard]] std::string_view name() const noexcept { return "endless"; }
@@ -36,11 +36,11 @@ struct announcer_log {
     int runs = 0;
     std::vector<peerkit::discovery::announcement> read;
     int farewells = 0;
-    bool said = false;
-    bool silent = false; ///< the farewell is never answered
+    bool deregistered = false;
+    bool silent = false; ///< the farewell never completes
 };
 
-/// Says which registry it uses, reads what the node announces then, and watches that. Reads it again to say farewell.
+/// Names its registry, then reads and watches the node's announcement. Its farewell waits for a timer.
 struct announcer {
     announcer_log* log;
 
@@ -49,15 +49,15 @@ struct announcer {
         ++log->runs;
         return peerkit::discovery::step::ask(peerkit::discovery::use_registry{"registry.example:8000"}, 1);
     }
-    [[nodiscard]] peerkit::discovery::step resume(peerkit::discovery::ticket which, peerkit::discovery::outcome got,
+    [[nodiscard]] peerkit::discovery::step resume(peerkit::discovery::ticket id, peerkit::discovery::outcome got,
                                                   peerkit::time_point) {
         using namespace peerkit::discovery;
-        if (which == 1) {
+        if (id == 1) {
             CHECK(std::get_if<elapsed>(&got) != nullptr);
             return step::ask(read_announcement{std::vector<std::byte>(32)}, 2);
         }
-        if (which == 3) {
-            log->said = std::get_if<elapsed>(&got) != nullptr;
+        if (id == 3) {
+            log->deregistered = std::get_if<elapsed>(&got) != nullptr;
             return step::found({});
         }
         auto const* const read = std::get_if<announcement>(&got);
@@ -75,7 +75,7 @@ struct announcer {
 
 } // namespace
 
-TEST_CASE("a stop during discovery, whatever it waits for, leaves nothing to wait for") {
+TEST_CASE("stopping a node cancels whichever effect its discovery is waiting for") {
     scratch_directory const scratch;
     asio::io_context loop;
     peerkit::discovery::run_command command;
@@ -110,7 +110,7 @@ TEST_CASE("a stop during discovery, whatever it waits for, leaves nothing to wai
     CHECK(runs_out(loop, 10s));
 }
 
-TEST_CASE("strategies read the node's announcement, name its registry to the others, and see it change") {
+TEST_CASE("a strategy can read and watch the node's announcement, and advertise its registry") {
     asio::io_context loop;
     announcer_log log;
     node b = make(loop.get_executor(), quick("b"));
@@ -144,7 +144,7 @@ TEST_CASE("strategies read the node's announcement, name its registry to the oth
     CHECK(log.read.back().registries == names_list{"[2001:db8::1]:8000"});
 }
 
-TEST_CASE("discovery says farewell when the node leaves, once, and not for longer than it may") {
+TEST_CASE("a leaving node deregisters once, within a time limit") {
     asio::io_context loop;
     for (bool const silent : {false, true}) {
         announcer_log log;
@@ -161,10 +161,10 @@ TEST_CASE("discovery says farewell when the node leaves, once, and not for longe
         REQUIRE(runs_out(loop));
         CHECK(ended == 2);
         CHECK(log.farewells == 1);
-        CHECK(log.said == !silent);
+        CHECK(log.deregistered == !silent);
         if (silent) CHECK(steady::now() - began >= 1900ms);
     }
-    // A stop says nothing, and a stop in the middle of a farewell ends it.
+    // Stopping the node aborts a farewell in progress.
     announcer_log log;
     log.silent = true;
     node_config config = quick("a");
@@ -180,7 +180,7 @@ TEST_CASE("discovery says farewell when the node leaves, once, and not for longe
     CHECK(loop.stopped()); // no timer is left
 }
 
-TEST_CASE("a run of discovery that has not ended is abandoned when the node leaves") {
+TEST_CASE("leaving abandons a discovery run in progress") {
     struct stuck {
         int* farewells;
         bool* resumed;
@@ -188,9 +188,9 @@ TEST_CASE("a run of discovery that has not ended is abandoned when the node leav
         [[nodiscard]] peerkit::discovery::step begin(peerkit::time_point now) {
             return peerkit::discovery::step::ask(peerkit::discovery::wait_until{now + 100ms}, 1);
         }
-        [[nodiscard]] peerkit::discovery::step resume(peerkit::discovery::ticket which,
-                                                      peerkit::discovery::outcome const&, peerkit::time_point) {
-            if (which == 1) *resumed = true;
+        [[nodiscard]] peerkit::discovery::step resume(peerkit::discovery::ticket id, peerkit::discovery::outcome const&,
+                                                      peerkit::time_point) {
+            if (id == 1) *resumed = true;
             return peerkit::discovery::step::found({});
         }
         [[nodiscard]] peerkit::discovery::step farewell(peerkit::time_point now) {
@@ -212,7 +212,7 @@ TEST_CASE("a run of discovery that has not ended is abandoned when the node leav
     CHECK_FALSE(resumed);
 }
 
-TEST_CASE("found machines that a node has no room for are told of once") {
+TEST_CASE("an overflow of the candidate table is logged once") {
     /// Finds sockets of this test, which never answer.
     struct crowd {
         std::vector<peerkit::ip_endpoint> where;
@@ -242,15 +242,15 @@ TEST_CASE("found machines that a node has no room for are told of once") {
     config.schedule.max_candidates = 3;
     config.schedule.max_strangers = 1;
     node a = make(loop.get_executor(), std::move(config));
-    std::vector<std::string> told;
+    std::vector<std::string> warnings;
     a.on_notice([&](peerkit::discovery::notice const& n) {
-        if (n.what == peerkit::discovery::discovery_error::left_out) told.push_back(to_string(n));
+        if (n.what == peerkit::discovery::discovery_error::left_out) warnings.push_back(to_string(n));
     });
     REQUIRE(a.start());
     CHECK(eventually(loop, [&] { return a.sockets().discovery_runs > 2; }));
-    REQUIRE(told.size() == 1);
+    REQUIRE(warnings.size() == 1);
     CHECK(
-        told[0] ==
+        warnings[0] ==
         "discovery found 5 machines and dropped 2; the limit is 3 (max_candidates), so narrow the search or raise it");
     a.stop();
     CHECK(runs_out(loop, 10s));

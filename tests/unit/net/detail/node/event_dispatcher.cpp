@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Who is called with a node's events, and in which order.
+// Tests of which handlers get a node's events, and in what order.
 #include <peerkit/net/detail/node/event_dispatcher.hpp>
 
 #include "unit/net/nodes.hpp"
@@ -13,7 +13,7 @@
 
 using namespace net_test;
 
-TEST_CASE("every function that was added for events is called, until its listener is destroyed") {
+TEST_CASE("listeners run in order until they are destroyed") {
     three_nodes s;
     std::string order;
     s.a.on_event([&](event const&) { order += '3'; });
@@ -30,7 +30,7 @@ TEST_CASE("every function that was added for events is called, until its listene
     CHECK(order.substr(0, 2) == "23");
 }
 
-TEST_CASE("a listener that adds another one while an earlier one is gone does not make the node skip any") {
+TEST_CASE("no listener is skipped when one is added after another has expired") {
     three_nodes s;
     std::string order;
     auto gone = s.a.follow_self([](event const&) {});
@@ -43,7 +43,7 @@ TEST_CASE("a listener that adds another one while an earlier one is gone does no
     CHECK(order == "12");
 }
 
-TEST_CASE("a function that follows its own node is called before each change of description and entries") {
+TEST_CASE("a self listener runs before each change to the description or entries") {
     three_nodes s;
     std::vector<event_kind> kinds;
     std::vector<bool> had_entry;
@@ -59,14 +59,14 @@ TEST_CASE("a function that follows its own node is called before each change of 
     CHECK(had_entry == std::vector{false, true, false});
 }
 
-TEST_CASE("an exception of a function that follows its own node stops the node and reaches the caller") {
+TEST_CASE("an exception in a self listener stops the node and reaches the caller") {
     three_nodes s;
     auto const follows = s.a.follow_self([](event const&) { throw std::runtime_error{"careless"}; });
     CHECK_THROWS_AS((void)s.a.put("key", "value"), std::runtime_error);
     CHECK_FALSE(s.a.running());
 }
 
-TEST_CASE("a function that follows its own node may destroy it") {
+TEST_CASE("a self listener may destroy its node") {
     asio::io_context loop;
     auto alone = std::make_unique<node>(make(loop.get_executor(), quick("alone")));
     REQUIRE(alone->start());

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of flush, and of what a node delivers before it leaves.
+// Tests of flush, and of draining a node before it leaves.
 #include <peerkit/net/detail/node/flush_operation.hpp>
 
 #include "unit/net/nodes.hpp"
@@ -21,8 +21,8 @@ namespace {
 
 /// A node that has joined one other.
 struct sender_and_member {
-    explicit sender_and_member(peerkit::duration leave_patience = 30s)
-        : sender{make(loop.get_executor(), configured(leave_patience))} {
+    explicit sender_and_member(peerkit::duration leave_timeout = 30s)
+        : sender{make(loop.get_executor(), configured(leave_timeout))} {
         member.on_topic("count", [this](incoming const&) { ++received; });
         member.on_topic("silent", [](incoming const&) {});
         sender.on_notice([this](peerkit::discovery::notice const& n) {
@@ -32,14 +32,14 @@ struct sender_and_member {
         REQUIRE(sender.start());
         REQUIRE(eventually(loop, [&] { return sender.alive_count() + member.alive_count() == 4; }));
     }
-    [[nodiscard]] node_config configured(peerkit::duration leave_patience) const {
+    [[nodiscard]] node_config configured(peerkit::duration leave_timeout) const {
         node_config config = quick("sender", {member.local()});
         config.wait_for_room = true;
-        config.tunables.leave_patience = leave_patience;
+        config.tunables.leave_patience = leave_timeout;
         return config;
     }
 
-    void accept_much() {
+    void queue_lots_of_work() {
         for (int i = 0; i < 200; ++i) REQUIRE(sender.put("key" + std::to_string(i), std::string(100, 'v')));
         for (int i = 0; i < 100; ++i) REQUIRE(sender.broadcast("count", std::string(800, 'b')));
         for (int i = 0; i < 2'560; ++i) sender.send_reliably(member.id(), "count", "", 1min, asio::detached);
@@ -47,7 +47,7 @@ struct sender_and_member {
     [[nodiscard]] bool member_has_all() const { return member.entries(sender.id()).size() == 200 && received == 2'660; }
     result<void> flush(peerkit::duration timeout) {
         std::optional<result<void>> done;
-        sender.flush(timeout, [&](result<void> how) { done = how; });
+        sender.flush(timeout, [&](result<void> outcome) { done = outcome; });
         REQUIRE(eventually(loop, [&] { return done.has_value(); }));
         return *done;
     }
@@ -65,22 +65,22 @@ struct sender_and_member {
 
 } // namespace
 
-TEST_CASE("a flush ends when entries, broadcasts and waiting messages have arrived") {
+TEST_CASE("a flush completes once entries, broadcasts and queued messages have arrived") {
     sender_and_member s;
-    s.accept_much();
+    s.queue_lots_of_work();
     CHECK(s.flush(1min));
     CHECK(s.member_has_all());
 }
 
 TEST_CASE("a node delivers what it has accepted before it leaves") {
     sender_and_member s;
-    s.accept_much();
+    s.queue_lots_of_work();
     s.leave();
     CHECK(s.member_has_all());
     CHECK(s.notices.empty());
 }
 
-TEST_CASE("a flush fails once for detached messages that have failed") {
+TEST_CASE("only the next flush reports failed detached messages") {
     sender_and_member s;
     for (int i = 0; i < 3; ++i) s.sender.send_reliably(s.member.id(), "unknown", "", 1min, asio::detached);
     auto const done = s.flush(1min);
@@ -89,7 +89,7 @@ TEST_CASE("a flush fails once for detached messages that have failed") {
     CHECK(s.flush(1min));
 }
 
-TEST_CASE("a flush without any other member says how many entries are left") {
+TEST_CASE("a flush with no other member reports the unconfirmed entries") {
     sender_and_member s;
     s.member.stop();
     REQUIRE(s.sender.put("key", "value"));
@@ -98,7 +98,7 @@ TEST_CASE("a flush without any other member says how many entries are left") {
     CHECK(std::string_view{done.error().field()} == "entries");
 }
 
-TEST_CASE("a node that leaves says what it could not deliver") {
+TEST_CASE("a leaving node logs what it could not deliver") {
     sender_and_member s{50ms};
     s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
     s.leave();
@@ -106,7 +106,7 @@ TEST_CASE("a node that leaves says what it could not deliver") {
     CHECK(s.notices[0] == "leaving the cluster with unacknowledged data, which may be lost (messages: 1)");
 }
 
-TEST_CASE("the last member leaves without a notice") {
+TEST_CASE("the last member leaves without a warning") {
     sender_and_member s;
     REQUIRE(s.sender.put("key", "value"));
     s.member.leave(asio::detached);
@@ -138,7 +138,7 @@ TEST_CASE("a node whose only peer is dead leaves without a notice") {
     CHECK(s.notices.empty());
 }
 
-TEST_CASE("a node accepts nothing new while it delivers before it leaves") {
+TEST_CASE("a draining node rejects new work") {
     sender_and_member s;
     s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
     s.sender.leave(asio::detached);
@@ -148,14 +148,14 @@ TEST_CASE("a node accepts nothing new while it delivers before it leaves") {
     CHECK(s.sender.send_message(s.member.id(), "count", "").error() == peerkit::gossip::gossip_error::not_running);
 }
 
-TEST_CASE("a flush ends when its node stops") {
+TEST_CASE("a flush fails when its node stops") {
     sender_and_member s;
     s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
     s.member.on_topic("silent", [&](incoming const&) { s.sender.stop(); });
     CHECK(s.flush(1min).error() == net_error::stopped);
 }
 
-TEST_CASE("a flush says how much of a backlog is left") {
+TEST_CASE("a flush that times out reports the remaining backlog") {
     sender_and_member s;
     auto const source = s.sender.add_backlog([](bool) { return [] { return std::size_t{7}; }; });
     auto const done = s.flush(20ms);
@@ -164,7 +164,7 @@ TEST_CASE("a flush says how much of a backlog is left") {
     CHECK(done.error().position() == 7);
 }
 
-TEST_CASE("a flush does not wait for the backlog of a source that is gone") {
+TEST_CASE("a flush ignores a backlog source that has been destroyed") {
     sender_and_member s;
     s.sender.add_backlog([](bool) { return [] { return std::size_t{7}; }; }).reset();
     CHECK(s.flush(1min));

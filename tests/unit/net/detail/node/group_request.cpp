@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of requests to many members.
+// Tests of scatter-gather requests.
 #include <peerkit/net/detail/node/group_request.hpp>
 
 #include "unit/net/nodes.hpp"
@@ -17,22 +17,22 @@
 
 using namespace net_test;
 
-TEST_CASE("a request to all members returns the answer or the error of each") {
+TEST_CASE("request_all returns each member's response or error") {
     three_nodes s;
     REQUIRE(s.a.on_message("name", [](peerkit::gossip::incoming const&) { return std::string{"a"}; }));
     REQUIRE(s.b.on_message("name", [](peerkit::gossip::incoming const& m) { return "b" + std::string{m.text()}; }));
     auto const answers = result_of(s.loop, s.a.request_all({}, "name", "?", 1h));
     REQUIRE(answers);
     REQUIRE(answers->size() == 3);
-    for (peerkit::net::member_answer const& one : *answers) {
-        if (one.from == s.a.id()) CHECK(one.text() == "a");
-        if (one.from == s.b.id()) CHECK(one.text() == "b?");
-        if (one.from == s.c.id()) CHECK(one.answer.error() == peerkit::gossip::gossip_error::request_refused);
+    for (peerkit::net::member_answer const& response : *answers) {
+        if (response.from == s.a.id()) CHECK(response.text() == "a");
+        if (response.from == s.b.id()) CHECK(response.text() == "b?");
+        if (response.from == s.c.id()) CHECK(response.answer.error() == peerkit::gossip::gossip_error::request_refused);
     }
     CHECK(result_of(s.loop, s.a.request_all({.name = "nobody"}, "name", "?", 1h))->empty());
 }
 
-TEST_CASE("a request to many members ends at the time limit with those that have answered") {
+TEST_CASE("request_all returns the responses so far when it times out") {
     three_nodes s;
     REQUIRE(s.b.on_message("name", [](peerkit::gossip::incoming const&) {})); // never answers
     REQUIRE(s.c.on_message("name", [](peerkit::gossip::incoming const&) { return std::string{"c"}; }));
@@ -45,7 +45,7 @@ TEST_CASE("a request to many members ends at the time limit with those that have
     }));
 }
 
-TEST_CASE("a request to many members can end with the first answer") {
+TEST_CASE("request_each can stop at the first response") {
     three_nodes s;
     REQUIRE(s.b.on_message("name", [](peerkit::gossip::incoming const&) {})); // never answers
     REQUIRE(s.c.on_message("name", [](peerkit::gossip::incoming const&) { return std::string{"c"}; }));
@@ -57,7 +57,7 @@ TEST_CASE("a request to many members can end with the first answer") {
     CHECK(found == "c");
 }
 
-TEST_CASE("a request to many members ends when its node stops") {
+TEST_CASE("a group request fails when its node stops") {
     three_nodes s;
     int received = 0;
     for (node* n : {&s.b, &s.c}) REQUIRE(n->on_message("name", [&](peerkit::gossip::incoming const&) { ++received; }));
@@ -70,7 +70,7 @@ TEST_CASE("a request to many members ends when its node stops") {
     CHECK(got->error() == peerkit::net::net_error::stopped);
 }
 
-TEST_CASE("a request to many members ends if its function throws, and the node goes on") {
+TEST_CASE("an exception in request_each's handler fails the call but not the node") {
     three_nodes s;
     auto const throws = [](peerkit::net::member_answer const&) -> bool { throw std::runtime_error{"not a number"}; };
     auto const done = result_of(s.loop, s.a.request_each({.name = "b"}, "load", "", 1h, throws));
@@ -78,7 +78,7 @@ TEST_CASE("a request to many members ends if its function throws, and the node g
     CHECK(s.a.running());
 }
 
-TEST_CASE("the function of a request to many members is not called while its node is destroyed") {
+TEST_CASE("request_each's handler is not called while its node is being destroyed") {
     three_nodes s;
     bool received = false, called = false, ended = false;
     REQUIRE(s.b.on_message("name", [&](peerkit::gossip::incoming const&) { received = true; }));
@@ -90,8 +90,8 @@ TEST_CASE("the function of a request to many members is not called while its nod
     CHECK_FALSE(called);
 }
 
-// g++ 12 destroys an aggregate twice if it is made within co_await.
-TEST_CASE("a coroutine can write the query of a request in braces") {
+// g++ 12 destroys an aggregate twice if it is constructed inside co_await.
+TEST_CASE("a braced query works inside co_await") {
     three_nodes s;
     REQUIRE(s.b.put("shard/with-a-key-that-is-long", "ready"));
     REQUIRE(eventually(s.loop, [&] { return s.a.get(s.b.id(), "shard/with-a-key-that-is-long").has_value(); }));

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of events and messages that wait for the program's thread.
+// Tests of the queue between a node's thread and the polling threads.
 #include <peerkit/net/detail/node/inbox.hpp>
 
 #include <doctest/doctest.h>
@@ -14,26 +14,26 @@ using peerkit::gossip::event;
 using peerkit::gossip::event_kind;
 using peerkit::net::detail::inbox;
 
-TEST_CASE("events that a program is too slow for are replaced by one that counts them") {
-    auto const waiting = std::make_shared<inbox>();
-    for (unsigned i = 0; i < inbox::most + 5; ++i) waiting->push(event{.kind = event_kind::member_up});
+TEST_CASE("on overflow, a lagged event replaces the oldest events and counts them") {
+    auto const queue = std::make_shared<inbox>();
+    for (unsigned i = 0; i < inbox::capacity + 5; ++i) queue->push(event{.kind = event_kind::member_up});
     std::vector<event> got;
-    while (waiting->take(0s, [&](event const& e) { got.push_back(e); }) != 0) {}
-    REQUIRE(got.size() == inbox::most + 1);
+    while (queue->poll(0s, [&](event const& e) { got.push_back(e); }) != 0) {}
+    REQUIRE(got.size() == inbox::capacity + 1);
     CHECK(got.front().kind == event_kind::lagged);
     CHECK(got.front().count == 5);
 }
 
-TEST_CASE("what arrives while a program takes what waits is left for the next time") {
-    auto const waiting = std::make_shared<inbox>();
+TEST_CASE("work queued during a poll is left for the next one") {
+    auto const queue = std::make_shared<inbox>();
     unsigned calls = 0;
     std::function<void()> const again = [&] {
         ++calls;
-        waiting->push(again);
+        queue->push(again);
     };
-    waiting->push(again);
-    CHECK(waiting->take(0s, [](event const&) {}) == 1);
+    queue->push(again);
+    CHECK(queue->poll(0s, [](event const&) {}) == 1);
     CHECK(calls == 1);
-    waiting->clear();
-    CHECK(waiting->take(1ms, [](event const&) {}) == 0);
+    queue->clear();
+    CHECK(queue->poll(1ms, [](event const&) {}) == 0);
 }

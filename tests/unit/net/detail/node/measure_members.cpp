@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of pings to many members.
+// Tests of measuring members' round-trip times.
 #include <peerkit/net/detail/node/measure_members.hpp>
 
 #include "unit/net/nodes.hpp"
@@ -21,7 +21,7 @@ TEST_CASE("after measuring, a node knows the round trip time of every member") {
     for (auto const& member : d.nearest(3)) CHECK(member.round_trip);
 }
 
-TEST_CASE("measuring ends at its time limit with the number of members that have not answered") {
+TEST_CASE("on timeout, measure returns the number of members that have not replied") {
     asio::io_context loop, paused;
     auto const tolerant = [](std::string name, std::vector<ip_endpoint> seeds) {
         node_config config = quick(std::move(name), std::move(seeds));

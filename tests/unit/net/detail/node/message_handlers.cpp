@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Which handler a message reaches, and when none does.
+// Tests of dispatching messages to handlers.
 #include <peerkit/net/detail/node/message_handlers.hpp>
 
 #include "unit/net/nodes.hpp"
@@ -13,11 +13,11 @@
 using namespace net_test;
 using peerkit::gossip::incoming;
 
-TEST_CASE("a handler does not begin a request whose time the handlers before it have used up") {
+TEST_CASE("a request is skipped if earlier handlers have run past its deadline") {
     three_nodes s;
-    std::vector<std::string> begun;
+    std::vector<std::string> started;
     s.b.on_topic("job", [&](incoming const& m) {
-        begun.emplace_back(m.text());
+        started.emplace_back(m.text());
         if (m.text() == "slow") std::this_thread::sleep_for(20ms);
         return "done";
     });
@@ -26,10 +26,10 @@ TEST_CASE("a handler does not begin a request whose time the handlers before it 
     s.a.request(s.b.id(), "job", "hasty", 10ms, [](auto const&) {});
     s.a.request(s.b.id(), "job", "patient", 1min, [&](auto const&) { ended = true; });
     REQUIRE(eventually(s.loop, [&] { return ended; }));
-    CHECK(begun == std::vector<std::string>{"slow", "patient"});
+    CHECK(started == std::vector<std::string>{"slow", "patient"});
 }
 
-TEST_CASE("a request whose answer is one byte too long is reported as failed, not as refused") {
+TEST_CASE("a response that is one byte too long fails the request rather than refusing it") {
     three_nodes s;
     s.b.on_topic("job", [](incoming const&) { return std::string(peerkit::limits::payload + 1, 'x'); });
     auto const answer = result_of(s.loop, s.a.request(s.b.id(), "job", "", 1min));

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of how the parts of a node call its logic.
+// Tests of how a node's components call its core.
 #include <peerkit/net/detail/node/node_context.hpp>
 
 #include "unit/net/bare_context.hpp"
@@ -23,7 +23,7 @@ struct one_context {
 
 } // namespace
 
-TEST_CASE("the application reaches the logic only while the node runs") {
+TEST_CASE("the application can call the core only while the node is running") {
     one_context s;
     auto const nothing = [](auto&, auto, auto&) {};
     CHECK(s.context->call_if_running(nothing).error() == net_error::not_started);
@@ -34,14 +34,14 @@ TEST_CASE("the application reaches the logic only while the node runs") {
     CHECK(s.context->turns == 1);
 }
 
-TEST_CASE("an exception in a call of the logic stops the node before it reaches the caller") {
+TEST_CASE("an exception in the core stops the node before it reaches the caller") {
     one_context s;
     auto const throws = [](auto&, auto, auto&) { throw std::runtime_error{"no memory"}; };
     CHECK_THROWS_AS(s.context->call_logic(throws), std::runtime_error);
     CHECK(s.context->stopped());
 }
 
-TEST_CASE("a pointer to a part keeps the whole node") {
+TEST_CASE("a pointer to a component keeps the whole node alive") {
     one_context s;
     std::weak_ptr<bare_context> const whole = s.context;
     auto const part = s.context->share(s.context->turns);

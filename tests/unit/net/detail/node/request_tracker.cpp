@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The promises about requests hold on real sockets too: with write queues, waiting sends, coroutines and threads.
+// The request guarantees also hold on real sockets, with write queues, backpressure, coroutines and threads.
 #include <peerkit/net/detail/node/request_tracker.hpp>
 
 #include "unit/net/recorded_nodes.hpp"
@@ -13,7 +13,7 @@
 
 using namespace net_test;
 
-TEST_CASE("all promises about requests hold on real sockets beyond the limits") {
+TEST_CASE("the request guarantees hold on real sockets under overload") {
     recorded_nodes s;
     s.call_many();
     s.run_until_ended(500);
@@ -36,7 +36,7 @@ TEST_CASE("all promises about requests hold on real sockets beyond the limits") 
 }
 
 #if defined(__linux__)
-TEST_CASE("all promises about requests hold on real sockets while the network is down for a while") {
+TEST_CASE("the request guarantees hold on real sockets during a network outage") {
     tests::in_own_network([] {
         REQUIRE(tests::set_loopback(true));
         recorded_nodes s;

@@ -16,7 +16,7 @@ using namespace peerkit::net;
 using peerkit::gossip::event;
 using peerkit::gossip::event_kind;
 
-TEST_CASE("a channel returns its events in order, and none after it was closed") {
+TEST_CASE("a channel returns its events in order, and none once closed") {
     asio::io_context loop;
     auto const channel = std::make_shared<event_channel>(loop.get_executor(), 8);
     channel->push({.kind = event_kind::member_up});

@@ -16,7 +16,7 @@
 using namespace net_test;
 using names_list = std::vector<std::string>;
 
-TEST_CASE("a stop during a dial that nobody answers leaves nothing to wait for") {
+TEST_CASE("stopping a node cancels a dial that is hanging") {
     asio::io_context loop;
     // A listener whose queue is full: further connections are neither made nor refused.
     asio::ip::tcp::acceptor full{loop};
@@ -43,7 +43,7 @@ TEST_CASE("a stop during a dial that nobody answers leaves nothing to wait for")
     CHECK(runs_out(loop, 10s));
 }
 
-TEST_CASE("strangers who hold on to their connections keep nobody out") {
+TEST_CASE("idle unauthenticated connections do not lock out real peers") {
     asio::io_context loop;
     node_config config = quick("a");
     config.tunables.max_streams = 8;

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A running node follows the files that say who may be a member.
+// Tests of reloading a running node's access files.
 #include <peerkit/net/detail/node/trust_watcher.hpp>
 
 #include "support/scratch_directory.hpp"
@@ -14,7 +14,7 @@
 using namespace net_test;
 using names_list = std::vector<std::string>;
 
-TEST_CASE("a node follows its files of allowed and banned nodes, and says what is wrong with a line") {
+TEST_CASE("a node reloads its allow and deny files, and logs invalid lines") {
     asio::io_context loop;
     tests::scratch_directory const scratch;
     node b = make(loop.get_executor(), quick("b"));
@@ -25,19 +25,19 @@ TEST_CASE("a node follows its files of allowed and banned nodes, and says what i
     config.allow_file = scratch.path("allow");
     config.deny_file = scratch.path("deny");
     node a = make(loop.get_executor(), std::move(config));
-    names_list told;
-    a.on_notice([&](peerkit::discovery::notice const& n) { told.push_back(to_string(n)); });
+    names_list warnings;
+    a.on_notice([&](peerkit::discovery::notice const& n) { warnings.push_back(to_string(n)); });
     for (node* n : {&a, &b, &c}) REQUIRE(n->start());
-    REQUIRE(told.size() == 1);
-    CHECK(told[0].find("do not admit its own id, " + a.id().to_string()) != std::string::npos);
+    REQUIRE(warnings.size() == 1);
+    CHECK(warnings[0].find("do not admit its own id, " + a.id().to_string()) != std::string::npos);
     REQUIRE(eventually(loop, [&] { return b.alive_count() == 3 && a.alive_count() > 1; }));
     CHECK(names(a) == names_list{"a", "b"});
 
     scratch.write("allow", a.id().to_string() + "\n" + b.id().to_string() + "\n" + c.id().to_string() + "  # new\n");
     CHECK(eventually(loop, [&] { return a.alive_count() == 3; }));
     scratch.write("allow", "c\n");
-    CHECK(eventually(loop, [&] { return told.size() == 2; }));
-    CHECK(told[1].find("allow:1: \"c\": write") != std::string::npos);
+    CHECK(eventually(loop, [&] { return warnings.size() == 2; }));
+    CHECK(warnings[1].find("allow:1: \"c\": write") != std::string::npos);
     scratch.write("deny", b.id().to_string());
     CHECK(eventually(loop, [&] { return names(a) == names_list{"a", "c"}; }));
 }
