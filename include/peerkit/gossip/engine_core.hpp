@@ -414,7 +414,7 @@ public:
     [[nodiscard]] std::size_t queued() const noexcept { return updates_.size(); }
 
     /// Checks the internal state, for tests. Returns 0 if all is well, and otherwise the number of the first fault: 1
-    /// to 5 member table, 11 to 14 suspicions, 21 to 23 updates, 31 to 33 this node and its connections, 61 to 67
+    /// to 5 member table, 11 to 14 suspicions, 21 to 23 updates, 31 to 35 this node and its connections, 61 to 67
     /// messages, 71 to 76 entries.
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
@@ -562,7 +562,7 @@ private:
                                                          reply& answer);
     [[nodiscard]] PEERKIT_DECL bool answer_frame(stream_state& s, reply& answer);
     PEERKIT_DECL void tick_streams();
-    PEERKIT_DECL void share(stream_state& s) noexcept;
+    PEERKIT_DECL void share(stream_state& s);
     PEERKIT_DECL void on_progress(stream_state& s, std::uint64_t bytes_read);
     PEERKIT_DECL void report_progress();
     PEERKIT_DECL void on_report_overdue(stream_state& s);

@@ -218,7 +218,7 @@ PEERKIT_DECL int engine_core::check_invariants() const noexcept {
     member const& row = table_[self_];
     if (row.state != (active() ? member_state::alive : member_state::left)) return 31;
     if (row.incarnation() != incarnation_) return 32;
-    return connections_.unpooled_count(*this) > tuning().max_streams ? 33 : 0;
+    return connections_.check_invariants(*this);
 }
 
 } // namespace gossip

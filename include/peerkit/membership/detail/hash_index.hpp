@@ -20,13 +20,13 @@ class hash_index {
 public:
     [[nodiscard]] std::size_t size() const noexcept { return size_; }
 
-    /// Reserves space so that the next `insert` cannot fail.
-    void reserve_one() {
-        if ((size_ + 1) * 4 > buckets_.size() * 3) grow();
+    /// Reserves space so that the next `count` calls of `insert` cannot fail.
+    void reserve(std::size_t count = 1) {
+        while ((size_ + count) * 4 > buckets_.size() * 3) grow();
     }
     /// A failed allocation changes nothing.
     void insert(std::uint64_t hash, Value value) {
-        reserve_one();
+        reserve();
         emplace({hash, std::move(value), true});
         ++size_;
     }

@@ -64,7 +64,7 @@ PEERKIT_DECL void candidate_table::erase_id(known_candidate& entry) noexcept {
 }
 
 PEERKIT_DECL known_place& candidate_table::add_place(known_candidate& entry, known_place const& place) {
-    by_place_.reserve_one();
+    by_place_.reserve();
     known_place& made = entry.places.emplace_back(place);
     by_place_.insert(hash(place.where), number_of(entry));
     return made;

@@ -7,7 +7,9 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/connections/deadline_tree.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
+#include <peerkit/membership/detail/hash_index.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/record.hpp>
 
@@ -21,14 +23,19 @@ namespace gossip::detail {
 
 /// Opens, finds and closes TCP connections, which the engine calls streams. Most serve one exchange or probe. A
 /// *shared* one stays open for requests in both directions. Adding or dropping one invalidates pointers to the others.
+///
+/// Lookups and timers are indexed, so the cost of a frame does not depend on how many connections are idle. Opening and
+/// closing one takes linear time. A connection's indexed deadline may be too early, but never too late.
 class connection_table
     : component<broadcasts, digest_sync, path_selector, push_pull, request_client, request_server, tcp_fallback> {
 public:
-    connection_table() { streams_.reserve(32); }
+    PEERKIT_DECL connection_table();
 
     [[nodiscard]] membership::detail::plain_vector<stream_state>& all() noexcept { return streams_; }
     [[nodiscard]] membership::detail::plain_vector<stream_state> const& all() const noexcept { return streams_; }
     [[nodiscard]] PEERKIT_DECL stream_state* find(stream_id id) noexcept;
+    /// Keeps a connection open for requests in both directions. Its `partner` must not change afterwards.
+    PEERKIT_DECL void share(stream_state& s);
     /// The newest working shared connection with a member, preferring a direct one to a relayed one; or null.
     [[nodiscard]] PEERKIT_DECL stream_state* shared_with(short_id partner) noexcept;
     /// The connections that count towards `tunables::max_streams`. That excludes the pool of `max_connections`
@@ -57,6 +64,7 @@ public:
 
     /// @name Marking connections to be closed on the next tick
     /// @{
+    PEERKIT_DECL void outdate(stream_state& s, time_point now) noexcept;
     /// Those through a relay to `partner`, or to any member if that is zero.
     PEERKIT_DECL void outdate_relayed(const_context node, short_id relay, short_id partner) noexcept;
     /// Pending dials that a new connection has made redundant.
@@ -66,20 +74,38 @@ public:
                                     wire::record_view const& now) noexcept;
     /// @}
 
-    /// The earliest timeout or pending progress report. `arm` recomputes it.
-    [[nodiscard]] time_point next() const noexcept { return next_; }
-    PEERKIT_DECL void arm(const_context node) noexcept;
+    /// The earliest timeout or pending progress report.
+    [[nodiscard]] time_point next() const noexcept { return deadlines_.earliest(); }
+    /// The first connection at or after `position` in `all()` that may be due, or `deadline_tree::none`.
+    [[nodiscard]] std::size_t next_due(std::size_t position, time_point now) const noexcept {
+        return deadlines_.next_due(position, now);
+    }
+    /// Call after anything that can make a connection due earlier.
+    PEERKIT_DECL void arm(stream_state const& s, time_point now) noexcept;
     /// Extends all timeouts after a pause of this process.
     PEERKIT_DECL void postpone(duration gap) noexcept;
+    /// Returns 0, or the number of the violated invariant.
+    [[nodiscard]] PEERKIT_DECL int check_invariants(const_context node) const noexcept;
 
 private:
     [[nodiscard]] std::size_t persistent_count() const noexcept {
         return static_cast<std::size_t>(std::ranges::count_if(streams_, &stream_state::is_persistent));
     }
 
+    /// Fibonacci hashing, because `hash_index` uses the upper bits and ids are sequential.
+    template <typename Id>
+    [[nodiscard]] static std::uint64_t hash(Id id) noexcept {
+        return static_cast<std::uint64_t>(id) * 0x9e3779b97f4a7c15U;
+    }
+    [[nodiscard]] std::uint32_t position_of(stream_state const& s) const noexcept {
+        return static_cast<std::uint32_t>(&s - streams_.begin());
+    }
+
     membership::detail::plain_vector<stream_state> streams_;
+    membership::detail::hash_index<std::uint32_t> positions_; ///< by id
+    membership::detail::hash_index<stream_id> shared_;        ///< by partner
+    deadline_tree deadlines_;                                 ///< by position
     std::uint32_t last_id_ = 0;
-    time_point next_ = never;
 };
 
 } // namespace gossip::detail

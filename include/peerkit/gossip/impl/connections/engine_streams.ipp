@@ -111,7 +111,7 @@ PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session
         stream_state& kept = *connections_.find(id); // it has moved if another one had to end
         kept.partner = key;
         kept.deadline = now() + tuning().stream_timeout;
-        connections_.arm(*this);
+        connections_.arm(kept, now());
         return;
     }
     short_id const meant = dialled_for(s);
@@ -276,7 +276,7 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     });
     s = connections_.find(id);
     if (s == nullptr) return;
-    if (s->flow.paced()) connections_.arm(*this);
+    connections_.arm(*s, now);
     if (!datagram.empty()) return on_tunnelled(*s, datagram);
     if (last_refusal_) s->refused = last_refusal_;
     s->brought += push_pull_.newcomer_count() - newcomers;
@@ -362,7 +362,7 @@ PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<erro
 }
 
 PEERKIT_DECL void engine_core::tick_streams() {
-    for (std::size_t i = 0; i < connections_.all().size();) {
+    for (std::size_t i = 0; (i = connections_.next_due(i, now())) != detail::deadline_tree::none;) {
         stream_state& s = connections_.all()[i];
         if (s.flow.resume_at() <= now()) {
             s.flow.on_resumed();
@@ -376,6 +376,7 @@ PEERKIT_DECL void engine_core::tick_streams() {
         } else if (s.flow.report_due() <= now()) {
             on_report_overdue(s);
         } else if (s.deadline > now()) {
+            connections_.arm(s, now());
             ++i;
         } else if (s.shared && detail::connection_table::is_busy(*this, s)) {
             s.deadline = now() + tuning().stream_timeout;
@@ -391,13 +392,12 @@ PEERKIT_DECL void engine_core::tick_streams() {
             i = 0;
         }
     }
-    connections_.arm(*this);
 }
 
 // ---- Connections that stay open for requests ------------------------------------------------------------------------
 
-PEERKIT_DECL void engine_core::share(stream_state& s) noexcept {
-    s.shared = true;
+PEERKIT_DECL void engine_core::share(stream_state& s) {
+    connections_.share(s);
     if (s.reports) s.flow.begin(tuning().stream_timeout / 5);
 }
 
@@ -409,7 +409,8 @@ PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_
 }
 
 PEERKIT_DECL void engine_core::report_progress() {
-    for (stream_state& s : connections_.all()) {
+    for (std::size_t i = 0; (i = connections_.next_due(i, now())) != detail::deadline_tree::none; ++i) {
+        stream_state& s = connections_.all()[i];
         if (s.flow.owes_report()) transport_.send_frame(*this, s, [](wire::packet_writer&) {});
     }
 }

@@ -107,13 +107,14 @@ PEERKIT_DECL bool tcp_fallback::has_received_udp(context node) const noexcept {
 
 PEERKIT_DECL void tcp_fallback::add(context node, stream_state& s, time_point usable_at) {
     for (stream_state& older : node.connections().all()) {
-        if (older.is_tunnel && older.partner == s.partner && older.use == s.use) older.outdated = true;
+        if (older.is_tunnel && older.partner == s.partner && older.use == s.use)
+            node.connections().outdate(older, node.now());
     }
     tunnels_.erase_if([&](tunnel const& older) { return older.partner == s.partner && older.where == s.where; });
     s.is_tunnel = true;
     s.flow.begin(node.tunables().stream_timeout / 5);
     tunnels_.push_back({s.id, s.partner, s.where, usable_at});
-    node.connections().arm(node);
+    node.connections().arm(s, node.now());
 }
 
 PEERKIT_DECL void tcp_fallback::maintain(context node, short_id relay) {

@@ -139,7 +139,7 @@ PEERKIT_DECL void transport::finish_frame(context node, stream_state& s, draft c
     std::size_t const size = compress(node, node.table().find(s.partner), frame.text, frame.packet.size());
     byte_span const body = frame.buffer.subspan(wire::stream_prefix);
     send_sealed(node, s.id, frame.buffer, s.session.seal(node.self().as_stream_owner(node.policies()), body, size));
-    if (s.flow.paced()) node.connections().arm(node);
+    if (s.flow.paced()) node.connections().arm(s, node.now());
 }
 
 PEERKIT_DECL void transport::forward(context node, stream_id to, byte_view frame) {

@@ -53,7 +53,7 @@ PEERKIT_DECL void engine_core::on_relay_handshake(stream_state& s) {
          .where = detail::path_through(s.partner),
          .deadline = now() + std::min(handshake_time, tuning().stream_timeout),
          .partner = s.beyond};
-    connections_.arm(*this);
+    connections_.arm(s, now());
     if (s.use == purpose::request) (void)write_handshake(s);
 }
 
