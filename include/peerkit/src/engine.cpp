@@ -30,13 +30,10 @@
 #include <peerkit/discovery/impl/strategy.ipp>
 #include <peerkit/gossip/impl/access_lists.ipp>
 #include <peerkit/gossip/impl/announcement_handler.ipp>
-#include <peerkit/gossip/impl/connections/address_proofs.ipp>
 #include <peerkit/gossip/impl/connections/connection_table.ipp>
 #include <peerkit/gossip/impl/connections/engine_first_contact.ipp>
 #include <peerkit/gossip/impl/connections/engine_streams.ipp>
-#include <peerkit/gossip/impl/connections/pair_keys.ipp>
 #include <peerkit/gossip/impl/connections/reordered_frames.ipp>
-#include <peerkit/gossip/impl/connections/stream_flow.ipp>
 #include <peerkit/gossip/impl/connections/stream_session.ipp>
 #include <peerkit/gossip/impl/connections/tcp_fallback.ipp>
 #include <peerkit/gossip/impl/connections/transport.ipp>

@@ -88,14 +88,7 @@ public:
         frames_ = 0;
     }
     [[nodiscard]] std::uint64_t sent_frames() const noexcept { return frames_; }
-    /// Allocates the next frame counter.
-    [[nodiscard]] wire::envelope next_envelope(policy_calls& policies) noexcept {
-        wire::envelope head = policies.next_frame();
-        head.sender = key_;
-        head.session = session_;
-        head.counter = ++frames_;
-        return head;
-    }
+    /// Also for datagrams, which share the frame counter.
     [[nodiscard]] stream_owner as_stream_owner(policy_calls& policies) noexcept {
         return {policies, traits_, options_.network, id_, session_, frames_};
     }

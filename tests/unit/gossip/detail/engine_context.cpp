@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::detail::engine_context: what all parts of an engine work with.
+// Tests of what the engine offers its components: sending, member lookup and limits.
 #include <peerkit/gossip/detail/engine_context.hpp>
 
 #include <peerkit/gossip/detail/messaging/sendable.hpp>
@@ -14,7 +14,7 @@
 using namespace peerkit;
 using namespace tests;
 
-TEST_CASE("a datagram to a member goes to the address it announces, sealed for it") {
+TEST_CASE("a datagram goes to the member's announced address, sealed with its pair key") {
     part_stage<> s;
     puppet& member = s.add_member(1);
     s.forget();
@@ -27,7 +27,7 @@ TEST_CASE("a datagram to a member goes to the address it announces, sealed for i
     CHECK(s.sent[0].find(message_type::nack) != nullptr);
 }
 
-TEST_CASE("a packet without a message is not sent") {
+TEST_CASE("an empty packet is not sent") {
     part_stage<> s;
     puppet& member = s.add_member(1);
     s.forget();
@@ -36,7 +36,7 @@ TEST_CASE("a packet without a message is not sent") {
     CHECK(s.sent.empty());
 }
 
-TEST_CASE("a member that does not know this node yet is called first, and after a while only if it does not answer") {
+TEST_CASE("a new member gets a hello first, and an established one only when it stops responding") {
     part_stage<> s;
     puppet& carrier = s.add_member(1);
     puppet& member = s.add(2);
@@ -82,7 +82,7 @@ TEST_CASE("a random alive member is not a suspected one") {
     }
 }
 
-TEST_CASE("the update of a suspected member is the accusation") {
+TEST_CASE("a suspected member's update is the accusation") {
     part_stage<> s;
     puppet& accuser = s.add_member(1);
     puppet& suspected = s.add_member(2);
@@ -98,7 +98,7 @@ TEST_CASE("the update of a suspected member is the accusation") {
     CHECK(s.sent[0].find(message_type::announce) == nullptr);
 }
 
-TEST_CASE("a dial beyond the limit of streams is refused") {
+TEST_CASE("a dial beyond the connection limit is refused") {
     gossip::tunables t = quiet();
     t.max_streams = 4;
     part_stage<> s{t};

@@ -197,7 +197,7 @@ TEST_CASE("nodes of one IPv6 network of 64 bits share the places of one address"
 TEST_CASE("a first message that is shorter than its answer gets none") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
-    bytes opening(stream_session::opening);
+    bytes opening(stream_session::first_message_size);
     opening[0] = stream_session::mark;
     wire::frame_binding const binding{};
     auto const long_enough = s.accept(p.where), shorter = s.accept(p.where);
@@ -214,7 +214,7 @@ TEST_CASE("a node that speaks first on a stream that was dialled to it is not li
     puppet& p = s.add_member(1);
     stream_id const id = join(s, p);
     wire::frame_binding const binding{};
-    bytes opening(stream_session::opening);
+    bytes opening(stream_session::first_message_size);
     opening[0] = stream_session::mark;
     s.frame(id, p.seal_plain({}, &binding, opening));
     CHECK(s.frames.empty());

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// How a member proves that it is at an address.
+// Stateless challenges that prove a member is at an address.
 #ifndef PEERKIT_GOSSIP_DETAIL_CONNECTIONS_ADDRESS_PROOFS_HPP
 #define PEERKIT_GOSSIP_DETAIL_CONNECTIONS_ADDRESS_PROOFS_HPP
 
@@ -14,34 +14,35 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// An announced address is a claim until its owner has answered a question that was sent there. The nonce of that
-/// question is computed from the member and the address, so nothing is stored for it. It counts for one to two minutes.
+/// An announced address is only a claim until its owner acknowledges a ping that was sent there. As with SYN cookies,
+/// that ping's nonce is a keyed hash of the member, the address and the time, so nothing is stored per challenge. A
+/// nonce is valid for the current and the next epoch of about a minute.
 class address_proofs {
 public:
-    /// @param key does not leave the node
+    /// @param key a secret of this node
     explicit constexpr address_proofs(crypto::siphash_key const& key) noexcept : key_{key} {}
 
-    /// The nonce of a ping to a member at an address.
+    /// Never zero.
     [[nodiscard]] constexpr std::uint64_t nonce(short_id member, ip_endpoint const& where,
                                                 time_point now) const noexcept {
-        return of(member, where, minute(now));
+        return hash_of(member, where, epoch(now));
     }
-    /// Whether an answer with that nonce proves that the member is at the address.
+    /// Whether an ack with this nonce answers a recent challenge.
     [[nodiscard]] constexpr bool proves(std::uint64_t nonce, short_id member, ip_endpoint const& where,
                                         time_point now) const noexcept {
-        return nonce == of(member, where, minute(now)) || nonce == of(member, where, minute(now) - 1);
+        return nonce == hash_of(member, where, epoch(now)) || nonce == hash_of(member, where, epoch(now) - 1);
     }
 
 private:
-    /// 69 seconds each.
-    [[nodiscard]] static constexpr std::uint64_t minute(time_point now) noexcept {
+    /// An epoch lasts 2^36 ns, or 69 seconds.
+    [[nodiscard]] static constexpr std::uint64_t epoch(time_point now) noexcept {
         return static_cast<std::uint64_t>(now.time_since_epoch().count()) >> 36U;
     }
-    [[nodiscard]] constexpr std::uint64_t of(short_id member, ip_endpoint const& where,
-                                             std::uint64_t minute) const noexcept {
+    [[nodiscard]] constexpr std::uint64_t hash_of(short_id member, ip_endpoint const& where,
+                                                  std::uint64_t epoch) const noexcept {
         crypto::siphash hash{key_};
         hash.number(static_cast<std::uint64_t>(member));
-        hash.number(minute);
+        hash.number(epoch);
         hash.number(where.port);
         hash.bytes(where.address.bytes());
         return hash.value() | 1U;
@@ -52,9 +53,5 @@ private:
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/connections/address_proofs.ipp>
-#endif
 
 #endif

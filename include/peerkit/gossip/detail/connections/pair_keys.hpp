@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The secrets that this node shares with other members, one for each row of the member table.
+// Caches the secret key that this node shares with each member.
 #ifndef PEERKIT_GOSSIP_DETAIL_CONNECTIONS_PAIR_KEYS_HPP
 #define PEERKIT_GOSSIP_DETAIL_CONNECTIONS_PAIR_KEYS_HPP
 
@@ -16,43 +16,61 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Wiped when forgotten and destroyed. Takes memory for as many rows at once as there may be frames for soon.
+/// Zeroes a secret in a way that the compiler cannot optimise out.
+inline void wipe(byte_span secret) noexcept {
+    std::byte volatile* const bytes = secret.data();
+    for (std::size_t i = 0; i < secret.size(); ++i) bytes[i] = std::byte{0};
+}
+
+/// Indexed by member slot. Keys are allocated in blocks that never move, so no stale copy is left behind, and each is
+/// wiped when it is forgotten or destroyed.
 class pair_keys {
 public:
     pair_keys() noexcept = default;
     pair_keys(pair_keys&&) noexcept = default;
     pair_keys& operator=(pair_keys&&) = delete;
-    PEERKIT_DECL ~pair_keys();
-
-    /// Null if there is none yet.
-    [[nodiscard]] crypto::pair_key const* find(membership::slot at) const noexcept {
-        if (at / rows >= blocks_.size() || !blocks_[at / rows]) return nullptr;
-        crypto::pair_key const& key = (*blocks_[at / rows])[at % rows];
-        // No key begins with so many zeros. If one did, it would be worked out each time.
-        return load_big<std::uint64_t>(key.data()) == 0 ? nullptr : &key;
+    ~pair_keys() {
+        for (auto const& keys : blocks_) {
+            if (!keys) continue;
+            for (crypto::pair_key& key : *keys) wipe(key);
+        }
     }
-    PEERKIT_DECL crypto::pair_key const* set(membership::slot at, crypto::pair_key const& key);
-    PEERKIT_DECL void forget(membership::slot at) noexcept;
 
-    /// Loads a key ahead.
-    PEERKIT_DECL void expect(membership::slot at) const noexcept;
+    /// Returns null if the key has not been derived yet.
+    [[nodiscard]] crypto::pair_key const* find(membership::slot at) const noexcept {
+        if (!has_block(at)) return nullptr;
+        // A zero prefix marks an empty entry. A real key that began so would merely be derived each time.
+        return load_big<std::uint64_t>(entry(at).data()) == 0 ? nullptr : &entry(at);
+    }
+    crypto::pair_key const* set(membership::slot at, crypto::pair_key const& key) {
+        while (at / block_size >= blocks_.size()) blocks_.emplace_back();
+        if (!has_block(at)) blocks_[at / block_size] = std::make_unique<block>();
+        return &(entry(at) = key);
+    }
+    void forget(membership::slot at) noexcept {
+        if (has_block(at)) wipe(entry(at));
+    }
+    /// Prefetches a key.
+    void expect(membership::slot at) const noexcept {
+        if (has_block(at)) prefetch(&entry(at));
+    }
 
 private:
-    static constexpr std::size_t rows = 128;
-    /// Aligned, so that each key lies in one cache line and `expect` loads all of it.
-    struct alignas(sizeof(crypto::pair_key)) block : std::array<crypto::pair_key, rows> {};
+    static constexpr std::size_t block_size = 128;
+    /// Aligned so that each key lies in one cache line.
+    struct alignas(sizeof(crypto::pair_key)) block : std::array<crypto::pair_key, block_size> {};
+
+    [[nodiscard]] bool has_block(membership::slot at) const noexcept {
+        return at / block_size < blocks_.size() && blocks_[at / block_size];
+    }
+    [[nodiscard]] crypto::pair_key& entry(membership::slot at) const noexcept {
+        return (*blocks_[at / block_size])[at % block_size];
+    }
 
     membership::detail::plain_vector<std::unique_ptr<block>> blocks_;
 };
 
-/// Overwrites a secret, also where the compiler sees that nobody reads it any more.
-PEERKIT_DECL void wipe(byte_span secret) noexcept;
-
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/connections/pair_keys.ipp>
-#endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tells new frames from replayed ones when a faster path has overtaken them.
+// A wide replay window for frames that a faster path has overtaken.
 #ifndef PEERKIT_GOSSIP_DETAIL_CONNECTIONS_REORDERED_FRAMES_HPP
 #define PEERKIT_GOSSIP_DETAIL_CONNECTIONS_REORDERED_FRAMES_HPP
 
@@ -17,22 +17,25 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// The first frames on a direct path overtake all that are still on their way through a relay. A busy sender has more
-/// of those than the replay window of a member holds, so members that send through a relay get a wider one beside it.
-/// So does the relay: it sends for many members, and a frame that is a few milliseconds late is far behind.
+/// A sliding-window replay filter, as in IPsec, but much wider than the one in a member's row.
+///
+/// After hole punching, the first direct frames overtake all those still in flight through the relay, which for a busy
+/// sender is more than the usual window holds. The relay itself needs a wide window too: it uses one counter for many
+/// members, so a frame that is a few milliseconds late is far behind. A frame is never reported as new twice.
 class reordered_frames {
 public:
-    /// The number of counters that a window remembers. A sender has one counter for all its receivers.
+    /// The size of a window, in counters. A sender uses one counter for all receivers.
     static constexpr std::uint64_t width = crypto::replay_window::farthest_overtaking;
     /// How long a window is kept after the latest call of `watch`.
-    static constexpr duration kept_for = std::chrono::seconds{15};
+    static constexpr duration lifetime = std::chrono::seconds{15};
 
     /// True in most clusters.
     [[nodiscard]] bool empty() const noexcept { return windows_.empty(); }
 
-    /// Keeps a window for a sender. A new window counts all frames up to the highest of `so_far` as received.
-    PEERKIT_DECL void watch(short_id sender, crypto::replay_window const& so_far, time_point now);
-    /// Notes a frame. True if the sender is watched, and it is certain that this frame was not noted before.
+    /// Creates or renews the window for a sender. A new one treats everything up to the highest counter of `current` as
+    /// received.
+    PEERKIT_DECL void watch(short_id sender, crypto::replay_window const& current, time_point now);
+    /// Records a frame. Returns true if the sender is watched and the frame is certainly new.
     [[nodiscard]] PEERKIT_DECL bool note(short_id sender, std::uint64_t session, std::uint64_t counter) noexcept;
     PEERKIT_DECL void expire(time_point now) noexcept;
 
@@ -42,15 +45,14 @@ private:
 
     struct window {
         short_id sender{};
-        time_point until{};
+        time_point expires{};
         std::uint64_t session = 0;
         std::uint64_t highest = 0;
-        std::array<std::uint64_t, words> received{}; ///< a ring with one bit for each counter
+        std::array<std::uint64_t, words> received{}; ///< a circular bitmap with one bit per counter
     };
 
-    /// The index of the first window whose sender is not below this one.
-    [[nodiscard]] PEERKIT_DECL std::size_t place(short_id sender) const noexcept;
-    PEERKIT_DECL static void restart(window& one, std::uint64_t session, std::uint64_t counter) noexcept;
+    [[nodiscard]] PEERKIT_DECL std::size_t lower_bound(short_id sender) const noexcept;
+    PEERKIT_DECL static void restart(window& w, std::uint64_t session, std::uint64_t counter) noexcept;
 
     membership::detail::plain_vector<window> windows_; ///< sorted by sender
 };

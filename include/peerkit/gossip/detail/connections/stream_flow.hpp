@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// How much is on its way over a connection, and whether more should follow.
+// Flow control and stall detection for one TCP connection.
 #ifndef PEERKIT_GOSSIP_DETAIL_CONNECTIONS_STREAM_FLOW_HPP
 #define PEERKIT_GOSSIP_DETAIL_CONNECTIONS_STREAM_FLOW_HPP
 
@@ -20,74 +20,90 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// The bytes of a checked packet that count for reports: all but a report at its front.
+/// The bytes of a validated packet that are subject to flow control: all except a leading progress report.
 [[nodiscard]] inline std::size_t bytes_to_report(byte_view packet) noexcept {
     if (packet.empty() || static_cast<wire::message_type>(packet[0]) != wire::message_type::progress)
         return packet.size();
     return packet.size() - wire::message_head - load_big<std::uint16_t>(packet.data() + 1);
 }
 
-/// Bytes that were written to a connection cannot be taken back, and the system accepts megabytes of them. So both ends
-/// report how much they have read, and each writes only what the other one will read soon. All else waits in the node,
-/// where it can expire. A connection that brings no report has stalled.
+/// Application-level flow control. The kernel buffers megabytes, and written bytes cannot be taken back. So each end
+/// sends *progress reports* of how much it has read, and writes only a delay-based window beyond the peer's last
+/// report. Everything else waits in the node, where it can still expire. A connection whose reports stop has stalled.
 ///
-/// Members of earlier releases do not report. Everything is written to them immediately.
+/// Peers of earlier releases send no reports, so their connections are not *paced*: everything is written at once.
 class stream_flow {
 public:
-    /// Limits of the bytes in flight. The least lets one frame follow another.
-    static constexpr std::size_t least_window = limits::stream_frame * 3 / 2;
-    static constexpr std::size_t most_window = send_window::max_size;
+    /// Limits on the bytes in flight. The minimum lets one full frame follow another without a pause.
+    static constexpr std::size_t min_window = limits::stream_frame * 3 / 2;
+    static constexpr std::size_t max_window = send_window::max_size;
     /// The most that one `choose` releases, because encrypting a whole window would stall the event loop.
     static constexpr std::size_t max_burst = std::size_t{512} << 10U;
     static constexpr duration burst_gap = std::chrono::microseconds{100};
-    /// The window shrinks if bytes wait so much longer than two of the shortest round trips.
-    static constexpr duration tolerated_wait = std::chrono::milliseconds{50};
+    /// The window shrinks if the queueing delay exceeds twice the minimum RTT by this much.
+    static constexpr duration target_delay = std::chrono::milliseconds{50};
 
-    /// A request or an answer that waits to be written.
+    /// A queued request or response.
     struct item {
         std::size_t size = 0;
         time_point deadline = never;
     };
 
-    /// The other side reports. `stalls_after` is the shortest time without a report that counts as a stall.
+    /// Turns pacing on. `stalls_after` is the shortest silence that counts as a stall.
     void begin(duration stalls_after) noexcept { stalls_after_ = stalls_after; }
     [[nodiscard]] bool paced() const noexcept { return stalls_after_ != duration{}; }
 
     // Reading.
     void on_read(std::size_t bytes) noexcept { read_ += bytes; }
     [[nodiscard]] bool owes_report() const noexcept { return paced() && reported_ != read_; }
-    /// Returns the number to report.
+    /// Returns the total to put in a progress report, and marks it as reported.
     [[nodiscard]] std::uint64_t report() noexcept { return reported_ = read_; }
 
     // Writing.
-    PEERKIT_DECL void on_written(std::size_t bytes, time_point now) noexcept;
-    /// The other side has read `total` bytes. Numbers that are old or too high count for nothing.
-    PEERKIT_DECL void on_report(std::uint64_t total, time_point now) noexcept;
-    [[nodiscard]] std::uint64_t in_flight() const noexcept { return written_ - confirmed_; }
+    void on_written(std::size_t bytes, time_point now) noexcept {
+        written_ += bytes;
+        if (!paced() || bytes == 0) return;
+        if (report_due_ == never) await_report(now);
+        if (in_flight() >= window_.size()) window_was_full_ = true;
+        if (sample_end_ != 0) return;
+        sample_end_ = written_;
+        sample_bytes_ = in_flight();
+        sample_start_ = now;
+    }
+    /// The peer has read `total` bytes. Ignores stale and impossible totals.
+    void on_report(std::uint64_t total, time_point now) noexcept {
+        if (total <= acked_ || total > written_) return;
+        acked_ = total;
+        if (sample_end_ != 0 && total >= sample_end_) on_sample(std::max(now - sample_start_, duration{}));
+        overdue_ = false;
+        report_due_ = never;
+        if (paced() && in_flight() != 0) await_report(now);
+    }
+    [[nodiscard]] std::uint64_t in_flight() const noexcept { return written_ - acked_; }
 
-    /// Moves what should be written now from `queue` to `chosen`, the oldest first. `describe(place)` returns an
-    /// `item`. Large ones stay if they would arrive too late, unless the connection has nothing else to do.
+    /// Moves the items to write now from `queue` to `chosen`, oldest first. `describe(index)` returns an `item`. Large
+    /// items stay queued if they would miss their deadline, unless the connection is otherwise idle.
     template <typename Describe>
     void choose(std::vector<std::uint16_t>& queue, std::vector<std::uint16_t>& chosen, time_point now,
                 Describe describe) {
         std::uint64_t bytes = in_flight();
-        std::size_t left = 0;
-        for (std::uint16_t const place : queue) {
-            item const one = describe(place);
-            bool const goes = one.size <= limits::datagram_payload
+        std::size_t kept = 0;
+        for (std::uint16_t const index : queue) {
+            item const next = describe(index);
+            bool const fits = next.size <= limits::datagram_payload
                                   ? bytes < window_.size() + limits::stream_frame
-                                  : bytes < window_.size() && one.deadline - now >= time_for(bytes + one.size);
-            bool const must_yield = goes && paced() && bytes - in_flight() >= max_burst;
+                                  : bytes < window_.size() && next.deadline - now >= time_for(bytes + next.size);
+            bool const must_yield = fits && paced() && bytes - in_flight() >= max_burst;
             if (must_yield) resume_at_ = now + burst_gap;
-            if ((goes && !must_yield) || !paced()) {
-                bytes += one.size + 1;
-                chosen.push_back(place);
+            if ((fits && !must_yield) || !paced()) {
+                bytes += next.size + 1;
+                chosen.push_back(index);
             } else {
-                queue[left++] = place;
+                queue[kept++] = index;
             }
         }
-        if (bytes == 0 && left != 0) chosen.push_back(queue[--left]);
-        queue.resize(left);
+        if (bytes == 0 && kept != 0) chosen.push_back(queue[--kept]);
+        queue.resize(kept);
     }
 
     /// When to call `choose` again after it reached `max_burst`, or `never`.
@@ -99,19 +115,19 @@ public:
     [[nodiscard]] bool is_advancing(time_point now, duration slack) const noexcept {
         return report_due_ != never && !overdue_ && now - awaited_since_ < 2 * delay_ + slack;
     }
-    /// When the wait for a report is over; `never` if none is awaited.
+    /// When the next report becomes overdue, or `never` if nothing is in flight.
     [[nodiscard]] time_point report_due() const noexcept { return report_due_; }
-    /// That time came once, and no report since.
+    /// Whether that deadline has passed once since the last report.
     [[nodiscard]] bool overdue() const noexcept { return overdue_; }
-    /// Waits once more: the link may only be slow.
+    /// Grants one extension, because the link may only be slow.
     void wait_until(time_point end) noexcept {
         overdue_ = true;
         report_due_ = end;
     }
-    /// The process did not run for so long.
+    /// Call after a pause of this process.
     void postpone(duration by) noexcept {
         report_due_ = saturating_add(report_due_, by);
-        timed_since_ = saturating_add(timed_since_, by);
+        sample_start_ = saturating_add(sample_start_, by);
     }
 
 private:
@@ -119,8 +135,13 @@ private:
         awaited_since_ = now;
         report_due_ = now + std::max(stalls_after_, 4 * delay_);
     }
-    PEERKIT_DECL void measured(duration delay) noexcept;
-    /// How long it takes at most, as a rule, until so many bytes in flight are read and answered.
+    void on_sample(duration delay) noexcept {
+        sample_end_ = 0;
+        delay_ = delay;
+        delay_bytes_ = sample_bytes_;
+        window_.on_acked(window_.size(), delay, std::exchange(window_was_full_, false));
+    }
+    /// A conservative estimate of the time until `bytes` in flight have been read and answered.
     [[nodiscard]] duration time_for(std::uint64_t bytes) const noexcept {
         auto const frames = [](std::uint64_t size) {
             return static_cast<duration::rep>(size / limits::stream_frame + 1);
@@ -132,14 +153,14 @@ private:
     std::uint64_t read_ = 0;
     std::uint64_t reported_ = 0;
     std::uint64_t written_ = 0;
-    std::uint64_t confirmed_ = 0;
-    send_window window_{least_window, tolerated_wait};
-    bool window_was_full_ = false;  ///< since the latest measurement
-    std::uint64_t timed_ = 0;       ///< the end of the frame whose report is being timed; 0: none
-    std::uint64_t timed_bytes_ = 0; ///< in flight with that frame
-    time_point timed_since_{};
-    duration delay_{};              ///< from writing a frame until its report, lately
-    std::uint64_t delay_bytes_ = 0; ///< in flight then
+    std::uint64_t acked_ = 0;
+    send_window window_{min_window, target_delay};
+    bool window_was_full_ = false;   ///< since the last sample
+    std::uint64_t sample_end_ = 0;   ///< the end of the frame that is being timed, or 0
+    std::uint64_t sample_bytes_ = 0; ///< bytes in flight when it was written
+    time_point sample_start_{};
+    duration delay_{};              ///< the last sample: from writing a frame until its report
+    std::uint64_t delay_bytes_ = 0; ///< bytes in flight during that sample
     time_point awaited_since_{};
     time_point resume_at_ = never;
     time_point report_due_ = never;
@@ -148,9 +169,5 @@ private:
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/connections/stream_flow.ipp>
-#endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// One stream from its handshake on: who is at the other end, and how its frames are sealed.
+// The handshake and frame encryption of one TCP connection.
 #ifndef PEERKIT_GOSSIP_DETAIL_CONNECTIONS_STREAM_SESSION_HPP
 #define PEERKIT_GOSSIP_DETAIL_CONNECTIONS_STREAM_SESSION_HPP
 
@@ -29,97 +29,96 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// The node at this end of a stream, with its policies.
+/// The local end of a connection.
 struct stream_owner {
     policy_calls& policies;
     policy_traits const& traits;
     network_id const& network;
     node_id const& id;
     std::uint64_t session;
-    std::uint64_t& frames; ///< sent in this session
+    std::uint64_t& frames; ///< the number sent in this session
 
-    /// The head of the next frame.
+    /// Allocates the next frame counter.
     [[nodiscard]] PEERKIT_DECL wire::envelope next_head() const noexcept;
 };
 
-/// The side that dials writes the first message of the handshake and the third, the other side the second. The second
-/// and the third prove which node wrote them, and that it did so now. docs/internals/wire.md describes every byte.
+/// A three-message handshake, started by the dialler. The second and third messages each carry a signature over fresh
+/// key material, which authenticates their sender and rules out replay. docs/internals/wire.md describes every byte.
 ///
-/// Where the sealing policy has no keys for single streams, frames are sealed as datagrams are, and bound to random
-/// numbers of both sides. After an error the stream ends.
+/// If the sealing policy has no per-connection keys, frames are sealed like datagrams and bound to both sides' nonces
+/// instead. Any error ends the connection.
 class stream_session {
 public:
-    /// The plaintext of a handshake message begins with this byte, which is no message type.
+    /// The first plaintext byte of a handshake message. No message type has this value.
     static constexpr std::byte mark{41};
-    /// Plaintext of the first message. It makes that message longer than its answer.
-    static constexpr std::size_t opening = 128;
-    /// Plaintext of the others: mark, node id, signature, session and counter of the node's latest frame. This release
-    /// adds a byte with flags.
-    static constexpr std::size_t proof = 1 + node_id::size + sizeof(crypto::signature) + 8 + 8;
-    /// A flag: the node keeps the stream open for further requests.
-    static constexpr std::byte lasting{1};
-    /// A flag: the node reports what it has read from such a stream; see `stream_flow`.
-    static constexpr std::byte reports{2};
-    /// The longest message.
-    static constexpr std::size_t most = wire::envelope::head + crypto::stream_keys::overhead + opening;
+    /// The plaintext size of the first message, padded beyond that of its response to prevent amplification.
+    static constexpr std::size_t first_message_size = 128;
+    /// The plaintext size of the other two: mark, node id, signature, session and frame counter. An optional byte of
+    /// flags follows.
+    static constexpr std::size_t proof_size = 1 + node_id::size + sizeof(crypto::signature) + 8 + 8;
+    /// Flag: the sender keeps the connection open for further requests.
+    static constexpr std::byte keep_alive_flag{1};
+    /// Flag: the sender also sends progress reports; see `stream_flow`.
+    static constexpr std::byte progress_flag{2};
+    static constexpr std::size_t max_message_size =
+        wire::envelope::head + crypto::stream_keys::overhead + first_message_size;
 
-    /// The node at the other end.
     struct peer {
         node_id id{};
         std::uint64_t session = 0;
-        std::uint64_t counter = 0; ///< of the latest frame that it had sent
-        bool lasting = false;      ///< it keeps the stream open for further requests
-        bool reports = false;      ///< and reports what it has read
+        std::uint64_t counter = 0; ///< of its latest frame
+        bool lasting = false;      ///< see `keep_alive_flag`
+        bool reports = false;      ///< see `progress_flag`
     };
 
-    /// The first message was written or read.
+    /// Whether the first message has been written or read.
     [[nodiscard]] bool began() const noexcept { return messages_ != 0; }
-    /// The handshake is over: `seal` and `open` may be called.
+    /// Whether the handshake is complete, so that `seal` and `open` may be called.
     [[nodiscard]] bool proven() const noexcept { return messages_ == 3; }
-    /// This node has written the first message and read no answer.
+    /// Whether this node has sent the first message and received no response.
     [[nodiscard]] bool unanswered() const noexcept { return messages_ == 1 && side_ == crypto::stream_side::dials; }
-    /// The first message will be sealed with the other key that is accepted.
+    /// Seals the first message with the alternative network key, during a key rotation.
     void use_other_key() noexcept { other_key_ = true; }
-    /// The network key that the stream depends on: that of the handshake, or without stream keys that of the peer's
-    /// latest frame.
+    /// The network key that the connection relies on: that of the handshake or, without per-connection keys, that of
+    /// the peer's latest frame.
     [[nodiscard]] std::uint32_t key_id() const noexcept { return key_id_; }
 
-    /// Writes the next message of the handshake to `room`, which has `most` bytes. Returns its size.
-    [[nodiscard]] PEERKIT_DECL result<std::size_t> write(stream_owner const& node, byte_span room);
-    /// Reads the next one. Returns the node that wrote it; none for the first message, which does not prove that.
+    /// Writes the next handshake message to a buffer of `max_message_size` bytes, and returns its size.
+    [[nodiscard]] PEERKIT_DECL result<std::size_t> write(stream_owner const& node, byte_span buffer);
+    /// Reads the next handshake message. Returns its sender, except for the first, which is unauthenticated.
     /// @par Errors those of `crypto::open_frame`; `stream_unproven`
     [[nodiscard]] PEERKIT_DECL result<std::optional<peer>> read(stream_owner const& node, byte_span message);
 
-    /// Bytes of a frame in front of its text.
+    /// The offset of a frame's plaintext.
     [[nodiscard]] std::size_t head() const noexcept { return keys_ != nullptr ? 0 : wire::envelope::head; }
-    /// Seals the next frame, whose text of `size` bytes begins at `buffer[head()]`. Returns the size of the frame.
+    /// Encrypts the `size` bytes at `buffer[head()]` in place, and returns the size of the frame.
     [[nodiscard]] PEERKIT_DECL std::size_t seal(stream_owner const& node, byte_span buffer, std::size_t size) noexcept;
-    /// Opens the next frame of the other side in place. @par Errors those of `crypto::open_frame`
+    /// Decrypts the peer's next frame in place. @par Errors those of `crypto::open_frame`
     [[nodiscard]] PEERKIT_DECL result<byte_span> open(stream_owner const& node, byte_span frame) noexcept;
 
 private:
     using proven_key = crypto::stream_keys::proven_key;
     using nonce = std::array<std::byte, 24>;
 
-    [[nodiscard]] PEERKIT_DECL result<std::size_t> write_first(stream_owner const& node, byte_span room);
+    [[nodiscard]] PEERKIT_DECL result<std::size_t> write_first(stream_owner const& node, byte_span buffer);
     [[nodiscard]] PEERKIT_DECL result<void> read_first(stream_owner const& node, byte_span message);
     [[nodiscard]] PEERKIT_DECL result<std::size_t> seal_message(stream_owner const& node, wire::envelope const& head,
-                                                                byte_view plain, byte_span room);
+                                                                byte_view plain, byte_span buffer);
     [[nodiscard]] PEERKIT_DECL result<byte_view> open_message(stream_owner const& node, byte_span message);
-    PEERKIT_DECL void step() noexcept;
+    PEERKIT_DECL void advance() noexcept;
     [[nodiscard]] PEERKIT_DECL proven_key bound_key() const noexcept;
-    [[nodiscard]] PEERKIT_DECL result<peer> check(stream_owner const& node, byte_view plain);
-    [[nodiscard]] PEERKIT_DECL std::size_t seal_whole(stream_owner const& node, wire::envelope head, byte_span buffer,
-                                                      std::size_t size) noexcept;
-    [[nodiscard]] PEERKIT_DECL result<byte_span> open_whole(stream_owner const& node, byte_span frame) noexcept;
+    [[nodiscard]] PEERKIT_DECL result<peer> authenticate(stream_owner const& node, byte_view plain);
+    [[nodiscard]] PEERKIT_DECL std::size_t seal_enveloped(stream_owner const& node, wire::envelope head,
+                                                          byte_span buffer, std::size_t size) noexcept;
+    [[nodiscard]] PEERKIT_DECL result<byte_span> open_enveloped(stream_owner const& node, byte_span frame) noexcept;
 
-    std::unique_ptr<crypto::stream_keys> keys_; ///< none: frames are sealed as datagrams are
-    wire::frame_binding sends_{.direction = wire::frame_binding::acceptor}; ///< without `keys_`, as `receives_`
+    std::unique_ptr<crypto::stream_keys> keys_; ///< null if frames are sealed like datagrams
+    wire::frame_binding sends_{.direction = wire::frame_binding::acceptor}; ///< both are used only without `keys_`
     wire::frame_binding receives_{};
-    nonce first_{};  ///< of the first message
-    nonce second_{}; ///< of the second, without `keys_`
+    nonce first_nonce_{};  ///< of the first message
+    nonce second_nonce_{}; ///< of the second, without `keys_`
     crypto::stream_side side_ = crypto::stream_side::accepts;
-    std::uint8_t messages_ = 0; ///< written and read
+    std::uint8_t messages_ = 0; ///< handshake messages so far
     bool other_key_ = false;
     std::uint32_t key_id_ = 0;
 };

@@ -40,7 +40,7 @@ PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
 
 /// Sends the next message of a handshake. False if the stream has ended.
 PEERKIT_DECL bool engine_core::write_handshake(stream_state& s) {
-    byte_span const buffer = out().room(wire::stream_prefix + detail::stream_session::most);
+    byte_span const buffer = out().room(wire::stream_prefix + detail::stream_session::max_message_size);
     auto const size = s.session.write(as_stream_owner(*this), buffer.subspan(wire::stream_prefix));
     if (size)
         transport_.send_sealed(*this, s.id, buffer, *size);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/detail/connections/stream_session.hpp.
+// Implementation of gossip/detail/connections/stream_session.hpp.
 #ifndef PEERKIT_GOSSIP_IMPL_CONNECTIONS_STREAM_SESSION_IPP
 #define PEERKIT_GOSSIP_IMPL_CONNECTIONS_STREAM_SESSION_IPP
 
@@ -8,15 +8,15 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// What both sides know before the handshake: the head of its first message, and the network.
+/// Binds the handshake to the header of its first message and to the network.
 [[nodiscard]] inline auto stream_prologue(byte_view first, network_id const& network) noexcept {
     constexpr std::string_view domain{"peerkit/stream/2\0", 17};
-    std::array<std::byte, domain.size() + wire::envelope::head + sizeof(network_id::bytes)> made;
-    byte_span const to{made};
+    std::array<std::byte, domain.size() + wire::envelope::head + sizeof(network_id::bytes)> prologue;
+    byte_span const to{prologue};
     copy_bytes(as_bytes(domain), to);
     copy_bytes(first.first(wire::envelope::head), to.subspan(domain.size()));
     copy_bytes(network.bytes, to.subspan(domain.size() + wire::envelope::head));
-    return made;
+    return prologue;
 }
 
 PEERKIT_DECL wire::envelope stream_owner::next_head() const noexcept {
@@ -27,17 +27,17 @@ PEERKIT_DECL wire::envelope stream_owner::next_head() const noexcept {
     return head;
 }
 
-PEERKIT_DECL result<std::size_t> stream_session::write(stream_owner const& node, byte_span room) {
-    if (messages_ == 0) return write_first(node, room);
+PEERKIT_DECL result<std::size_t> stream_session::write(stream_owner const& node, byte_span buffer) {
+    if (messages_ == 0) return write_first(node, buffer);
     wire::envelope head;
     if (keys_ == nullptr) {
         head = node.next_head();
         if (messages_ == 1) {
-            head.encode(room.first<wire::envelope::head>());
-            copy_bytes(wire::nonce_of(room), second_);
+            head.encode(buffer.first<wire::envelope::head>());
+            copy_bytes(wire::nonce_of(buffer), second_nonce_);
         }
     }
-    std::array<std::byte, proof + 1> plain;
+    std::array<std::byte, proof_size + 1> plain;
     byte_writer to{plain};
     to.u8(std::to_integer<std::uint8_t>(mark));
     to.bytes(node.id.bytes);
@@ -45,146 +45,145 @@ PEERKIT_DECL result<std::size_t> stream_session::write(stream_owner const& node,
     to.bytes(node.policies.sign(crypto::stream_key_to_sign(node.network, ours)));
     to.u64(node.session);
     to.u64(node.frames);
-    to.u8(std::to_integer<std::uint8_t>(lasting | reports));
-    auto const size = seal_message(node, head, plain, room);
+    to.u8(std::to_integer<std::uint8_t>(keep_alive_flag | progress_flag));
+    auto const size = seal_message(node, head, plain, buffer);
     if (!size) return fail(size.error());
-    step();
+    advance();
     return *size;
 }
 
-PEERKIT_DECL result<std::size_t> stream_session::write_first(stream_owner const& node, byte_span room) {
+PEERKIT_DECL result<std::size_t> stream_session::write_first(stream_owner const& node, byte_span buffer) {
     side_ = crypto::stream_side::dials;
     sends_.direction = wire::frame_binding::dialer;
     receives_.direction = wire::frame_binding::acceptor;
     wire::envelope head = node.next_head();
-    std::size_t clear = 0;
+    std::size_t clear_size = 0;
     if (node.traits.keys_streams) {
         if (other_key_) head.key_id = node.policies.other_key();
         key_id_ = head.key_id;
         head.stream = true;
-        head.encode(room.first<wire::envelope::head>());
-        auto made = node.policies.key_stream(side_, head.key_id, stream_prologue(room, node.network));
-        if (!made) return fail(made.error());
-        keys_ = std::move(*made);
-        clear = wire::envelope::head;
+        head.encode(buffer.first<wire::envelope::head>());
+        auto keys = node.policies.key_stream(side_, head.key_id, stream_prologue(buffer, node.network));
+        if (!keys) return fail(keys.error());
+        keys_ = std::move(*keys);
+        clear_size = wire::envelope::head;
     }
-    std::array<std::byte, opening> const plain{mark};
-    auto const size = seal_message(node, head, plain, room.subspan(clear));
+    std::array<std::byte, first_message_size> const plain{mark};
+    auto const size = seal_message(node, head, plain, buffer.subspan(clear_size));
     if (!size) return fail(size.error());
-    copy_bytes(wire::nonce_of(room), first_);
-    step();
-    return clear + *size;
+    copy_bytes(wire::nonce_of(buffer), first_nonce_);
+    advance();
+    return clear_size + *size;
 }
 
-/// Seals `plain` into the front of `room`, as a message of the handshake.
 PEERKIT_DECL result<std::size_t> stream_session::seal_message(stream_owner const& node, wire::envelope const& head,
-                                                              byte_view plain, byte_span room) {
-    if (keys_ != nullptr) return keys_->write(plain, room);
-    copy_bytes(plain, room.subspan(wire::envelope::head));
-    return seal_whole(node, head, room, plain.size());
+                                                              byte_view plain, byte_span buffer) {
+    if (keys_ != nullptr) return keys_->write(plain, buffer);
+    copy_bytes(plain, buffer.subspan(wire::envelope::head));
+    return seal_enveloped(node, head, buffer, plain.size());
 }
 
 PEERKIT_DECL result<std::optional<stream_session::peer>> stream_session::read(stream_owner const& node,
                                                                               byte_span message) {
     if (messages_ == 0) {
         if (auto const ok = read_first(node, message); !ok) return fail(ok.error());
-        step();
+        advance();
         return std::nullopt;
     }
-    if (messages_ == 1 && message.size() >= wire::envelope::head) copy_bytes(wire::nonce_of(message), second_);
+    if (messages_ == 1 && message.size() >= wire::envelope::head) copy_bytes(wire::nonce_of(message), second_nonce_);
     auto const plain = open_message(node, message);
     if (!plain) return fail(plain.error());
-    auto const who = check(node, *plain);
-    if (!who) return fail(who.error());
-    step();
-    return *who;
+    auto const sender = authenticate(node, *plain);
+    if (!sender) return fail(sender.error());
+    advance();
+    return *sender;
 }
 
 PEERKIT_DECL result<void> stream_session::read_first(stream_owner const& node, byte_span message) {
-    std::size_t clear = 0;
+    std::size_t clear_size = 0;
     if (node.traits.keys_streams) {
         auto const head = wire::envelope::decode(message);
         if (!head) return fail(head.error());
         if (head->suite != node.traits.suite) return fail(wire::wire_error::bad_suite, 1, "suite");
         if (!head->stream || head->addressed) return fail(wire::wire_error::bad_flags, 1, "stream flag");
-        auto made = node.policies.key_stream(side_, head->key_id, stream_prologue(message, node.network));
-        if (!made) return fail(made.error());
-        keys_ = std::move(*made);
+        auto keys = node.policies.key_stream(side_, head->key_id, stream_prologue(message, node.network));
+        if (!keys) return fail(keys.error());
+        keys_ = std::move(*keys);
         key_id_ = head->key_id;
-        clear = wire::envelope::head;
+        clear_size = wire::envelope::head;
     }
-    auto const plain = open_message(node, message.subspan(clear));
+    auto const plain = open_message(node, message.subspan(clear_size));
     if (!plain) return fail(plain.error());
-    // A shorter one would be answered with more than it has itself.
-    if (plain->size() < opening || plain->front() != mark)
+    // The response to a shorter message would be an amplification.
+    if (plain->size() < first_message_size || plain->front() != mark)
         return fail(gossip_error::stream_protocol, plain->size(), "handshake");
-    copy_bytes(wire::nonce_of(message), first_);
+    copy_bytes(wire::nonce_of(message), first_nonce_);
     return {};
 }
 
 PEERKIT_DECL result<byte_view> stream_session::open_message(stream_owner const& node, byte_span message) {
     if (keys_ != nullptr) return keys_->read(message);
-    auto const plain = open_whole(node, message);
+    auto const plain = open_enveloped(node, message);
     if (!plain) return fail(plain.error());
     return byte_view{*plain};
 }
 
-/// A message was written or read.
-PEERKIT_DECL void stream_session::step() noexcept {
+PEERKIT_DECL void stream_session::advance() noexcept {
     ++messages_;
     if (keys_ != nullptr || messages_ == 3) return;
     if (messages_ == 1) {
-        (side_ == crypto::stream_side::dials ? receives_ : sends_).binding = first_;
+        (side_ == crypto::stream_side::dials ? receives_ : sends_).binding = first_nonce_;
         return;
     }
-    // From here on frames are bound to random numbers of both sides.
+    // From here on, frames are bound to both sides' nonces, so they cannot be replayed on another connection.
     byte_span const both{sends_.binding};
-    copy_bytes(byte_view{first_}.last(12), both);
-    copy_bytes(byte_view{second_}.last(12), both.subspan(12));
+    copy_bytes(byte_view{first_nonce_}.last(12), both);
+    copy_bytes(byte_view{second_nonce_}.last(12), both.subspan(12));
     receives_.binding = sends_.binding;
 }
 
-/// What is signed where the handshake proves no key: random numbers of both sides.
+/// What each side signs if the handshake has no keys of its own: both sides' nonces.
 PEERKIT_DECL crypto::stream_keys::proven_key stream_session::bound_key() const noexcept {
-    proven_key made;
-    copy_bytes(byte_view{first_}.last(16), made);
-    copy_bytes(byte_view{second_}.last(16), byte_span{made}.subspan(16));
-    return made;
+    proven_key key;
+    copy_bytes(byte_view{first_nonce_}.last(16), key);
+    copy_bytes(byte_view{second_nonce_}.last(16), byte_span{key}.subspan(16));
+    return key;
 }
 
-PEERKIT_DECL result<stream_session::peer> stream_session::check(stream_owner const& node, byte_view plain) {
+PEERKIT_DECL result<stream_session::peer> stream_session::authenticate(stream_owner const& node, byte_view plain) {
     auto const unproven = [] { return fail(gossip_error::stream_unproven, 0, "handshake"); };
-    if (plain.size() < proof || plain.front() != mark) return unproven();
-    peer who;
-    copy_bytes(plain.subspan(1, node_id::size), who.id.bytes);
+    if (plain.size() < proof_size || plain.front() != mark) return unproven();
+    peer sender;
+    copy_bytes(plain.subspan(1, node_id::size), sender.id.bytes);
     plain = plain.subspan(1 + node_id::size);
     proven_key const theirs = keys_ != nullptr ? keys_->theirs() : bound_key();
     byte_view const signature = plain.first(sizeof(crypto::signature));
-    if (!node.policies.verify(who.id, crypto::stream_key_to_sign(node.network, theirs), signature)) return unproven();
-    who.session = load_big<std::uint64_t>(plain.data() + sizeof(crypto::signature));
-    who.counter = load_big<std::uint64_t>(plain.data() + sizeof(crypto::signature) + 8);
+    if (!node.policies.verify(sender.id, crypto::stream_key_to_sign(node.network, theirs), signature))
+        return unproven();
+    sender.session = load_big<std::uint64_t>(plain.data() + sizeof(crypto::signature));
+    sender.counter = load_big<std::uint64_t>(plain.data() + sizeof(crypto::signature) + 8);
     byte_view const flags = plain.subspan(sizeof(crypto::signature) + 16);
-    who.lasting = !flags.empty() && (flags[0] & lasting) != std::byte{0};
-    who.reports = who.lasting && (flags[0] & reports) != std::byte{0};
-    return who;
+    sender.lasting = !flags.empty() && (flags[0] & keep_alive_flag) != std::byte{0};
+    sender.reports = sender.lasting && (flags[0] & progress_flag) != std::byte{0};
+    return sender;
 }
 
 PEERKIT_DECL std::size_t stream_session::seal(stream_owner const& node, byte_span buffer, std::size_t size) noexcept {
-    if (keys_ == nullptr) return seal_whole(node, node.next_head(), buffer, size);
+    if (keys_ == nullptr) return seal_enveloped(node, node.next_head(), buffer, size);
     byte_span const frame = buffer.first(size + crypto::stream_keys::tag);
     keys_->seal(frame);
     return frame.size();
 }
 
 PEERKIT_DECL result<byte_span> stream_session::open(stream_owner const& node, byte_span frame) noexcept {
-    if (keys_ == nullptr) return open_whole(node, frame);
+    if (keys_ == nullptr) return open_enveloped(node, frame);
     if (frame.size() < crypto::stream_keys::tag || !keys_->open(frame))
         return fail(crypto::crypto_error::forged, 0, "frame");
     return frame.first(frame.size() - crypto::stream_keys::tag);
 }
 
-PEERKIT_DECL std::size_t stream_session::seal_whole(stream_owner const& node, wire::envelope head, byte_span buffer,
-                                                    std::size_t size) noexcept {
+PEERKIT_DECL std::size_t stream_session::seal_enveloped(stream_owner const& node, wire::envelope head, byte_span buffer,
+                                                        std::size_t size) noexcept {
     byte_span const frame = crypto::detail::seal_frame(
         head, node.network, {}, &sends_, buffer, size,
         [&](crypto::nonce_view at, byte_view ad, byte_span text) { node.policies.seal(at, ad, text); });
@@ -192,7 +191,7 @@ PEERKIT_DECL std::size_t stream_session::seal_whole(stream_owner const& node, wi
     return frame.size();
 }
 
-PEERKIT_DECL result<byte_span> stream_session::open_whole(stream_owner const& node, byte_span frame) noexcept {
+PEERKIT_DECL result<byte_span> stream_session::open_enveloped(stream_owner const& node, byte_span frame) noexcept {
     auto const head = wire::envelope::decode(frame);
     if (!head) return fail(head.error());
     auto const opened =

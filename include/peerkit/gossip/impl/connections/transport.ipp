@@ -51,7 +51,7 @@ PEERKIT_DECL void transport::finish_unpaired(context node, ip_endpoint const& to
 }
 
 PEERKIT_DECL wire::envelope transport::next_envelope(context node) noexcept {
-    return node.self().next_envelope(node.policies());
+    return node.self().as_stream_owner(node.policies()).next_head();
 }
 
 PEERKIT_DECL std::size_t transport::compress(context node, slot receiver, byte_span text, std::size_t size) noexcept {

@@ -10,7 +10,7 @@
 using namespace peerkit;
 using namespace std::chrono_literals;
 
-TEST_CASE("a nonce proves one address of one member, for a minute at least and two and a half at most") {
+TEST_CASE("a nonce is valid for one member and address, for one to two and a half minutes") {
     gossip::detail::address_proofs const proofs{{1, 2}};
     ip_endpoint const here{ip_address::v4(10, 0, 0, 1), 9000};
     time_point const asked{1000s};

@@ -17,7 +17,7 @@ crypto::pair_key key_of(unsigned value) {
 
 } // namespace
 
-TEST_CASE("a row has the key it was given until that is forgotten") {
+TEST_CASE("a slot keeps its key until it is forgotten") {
     pair_keys keys;
     CHECK(keys.find(7) == nullptr);
     keys.forget(7);

@@ -30,7 +30,7 @@ reordered_frames watching_after(std::uint64_t counter) {
     return made;
 }
 
-/// A hidden member that has sent through its relay, and now sends on a direct path.
+/// A member behind NAT that switches from its relay to a direct path.
 struct after_a_change : relay_stage {
     puppet& relay = add_relay(1);
     puppet& sender = add_hidden(2, relay, {{relay.key()}});
@@ -52,7 +52,7 @@ struct after_a_change : relay_stage {
 
 } // namespace
 
-TEST_CASE("a frame is new once, if it is of the latest 4,096 and was sent after the watch began") {
+TEST_CASE("a frame is new once, if it is among the last 4,096 and was sent after the watch began") {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         seeded_rng random{seed};
         std::uint64_t const first = random() % 10'000;
@@ -69,14 +69,14 @@ TEST_CASE("a frame is new once, if it is of the latest 4,096 and was sent after 
     }
 }
 
-TEST_CASE("after a frame of a later run, no frame of the earlier run is new") {
+TEST_CASE("a frame of a later session makes all frames of the earlier one stale") {
     reordered_frames frames = watching_after(100);
     REQUIRE(frames.note(watched, 6, 10));
     CHECK_FALSE(frames.note(watched, 5, 200));
     CHECK(frames.note(watched, 6, 11));
 }
 
-TEST_CASE("each sender has a window of its own, and one that is not watched has none") {
+TEST_CASE("only watched senders have a window, and each has its own") {
     reordered_frames frames = watching_after(0);
     frames.watch(short_id{3}, {.session = 5}, time_point{});
     CHECK(frames.note(watched, 5, 1));
@@ -84,7 +84,7 @@ TEST_CASE("each sender has a window of its own, and one that is not watched has 
     CHECK_FALSE(frames.note(short_id{4}, 5, 2));
 }
 
-TEST_CASE("a window ends 15 seconds after the latest watch") {
+TEST_CASE("a window expires 15 seconds after the last watch") {
     reordered_frames frames = watching_after(0);
     frames.watch(watched, {}, time_point{10s});
     frames.expire(time_point{24s});
@@ -112,7 +112,7 @@ TEST_CASE("a node accepts a datagram of a relay once after a thousand later ones
     CHECK(s.refused(gossip_error::replayed) == 1);
 }
 
-TEST_CASE("a relay cannot repeat a frame that has arrived on the direct path") {
+TEST_CASE("a relay cannot replay a frame that arrived on the direct path") {
     after_a_change s;
     auto const write_ping = [&](auto& packet) { packet.ping(5, s.sender.incarnation); };
     s.prove(s.sender);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of what is written to a connection and what waits, and of when a connection has stalled.
+// Tests of flow control and stall detection on a TCP connection.
 #include <peerkit/gossip/detail/connections/stream_flow.hpp>
 
 #include <doctest/doctest.h>
@@ -15,7 +15,7 @@ using gossip::detail::stream_flow;
 
 namespace {
 
-using places = std::vector<std::uint16_t>;
+using indices = std::vector<std::uint16_t>;
 constexpr std::size_t large = 60'000;
 
 struct connection {
@@ -25,15 +25,15 @@ struct connection {
 
     connection() { flow.begin(2s); }
 
-    /// Returns the places of those that go.
-    places write(std::vector<stream_flow::item> const& items) {
-        places queue(items.size()), chosen;
+    /// Returns the indices of the items that are written.
+    indices write(std::vector<stream_flow::item> const& items) {
+        indices queue(items.size()), chosen;
         std::iota(queue.begin(), queue.end(), std::uint16_t{0});
-        flow.choose(queue, chosen, now, [&](std::uint16_t place) { return items[place]; });
+        flow.choose(queue, chosen, now, [&](std::uint16_t index) { return items[index]; });
         CHECK(queue.size() + chosen.size() == items.size());
-        for (std::uint16_t const place : chosen) {
-            flow.on_written(items[place].size, now);
-            written += items[place].size;
+        for (std::uint16_t const index : chosen) {
+            flow.on_written(items[index].size, now);
+            written += items[index].size;
         }
         return chosen;
     }
@@ -52,7 +52,7 @@ struct connection {
 
 } // namespace
 
-TEST_CASE("everything is written immediately to a member that does not report") {
+TEST_CASE("everything is written at once to a peer that sends no progress reports") {
     connection c;
     c.flow = {};
     CHECK(c.write_all_that_fit() == 200);
@@ -61,7 +61,7 @@ TEST_CASE("everything is written immediately to a member that does not report") 
     CHECK_FALSE(c.flow.owes_report());
 }
 
-TEST_CASE("the window grows to its limit while reports are prompt, and shrinks while bytes wait") {
+TEST_CASE("the window grows to its maximum while reports are prompt, and shrinks with queueing delay") {
     connection c;
     CHECK(c.write_all_that_fit() == 2);
     CHECK(c.write_all_that_fit() == 0);
@@ -73,25 +73,25 @@ TEST_CASE("the window grows to its limit while reports are prompt, and shrinks w
         }
         return count;
     };
-    CHECK(after_rounds_of(100ms) == stream_flow::most_window / large + 1);
+    CHECK(after_rounds_of(100ms) == stream_flow::max_window / large + 1);
     CHECK(after_rounds_of(300ms) == 2);
 }
 
-TEST_CASE("small items pass large ones that wait") {
+TEST_CASE("small items overtake queued large ones") {
     connection c;
-    CHECK(c.write({{large}, {large}, {large}, {100}}) == places{0, 1, 3});
+    CHECK(c.write({{large}, {large}, {large}, {100}}) == indices{0, 1, 3});
 }
 
-TEST_CASE("a large item that would arrive too late is written only if the connection has nothing else to do") {
+TEST_CASE("a large item that would miss its deadline is written only to an idle connection") {
     connection c;
     c.write({{large}});
     c.report_after(100ms);
     time_point const soon = c.now + 150ms;
-    SUBCASE("there is another one") { CHECK(c.write({{large, soon}, {large, c.now + 1s}}) == places{1}); }
-    SUBCASE("there is none") { CHECK(c.write({{large, soon}, {large, soon}}) == places{1}); }
+    SUBCASE("another item can be written") { CHECK(c.write({{large, soon}, {large, c.now + 1s}}) == indices{1}); }
+    SUBCASE("no other item can be written") { CHECK(c.write({{large, soon}, {large, soon}}) == indices{1}); }
 }
 
-TEST_CASE("a report is awaited as long as bytes are in flight, and longer on a slow link") {
+TEST_CASE("a report is expected while bytes are in flight, with a longer timeout on a slow link") {
     connection c;
     c.write({{large}, {large}});
     CHECK(c.flow.report_due() == c.now + 2s);
@@ -104,7 +104,7 @@ TEST_CASE("a report is awaited as long as bytes are in flight, and longer on a s
     CHECK(c.flow.report_due() == never);
 }
 
-TEST_CASE("a report of more than was written, or of nothing new, counts for nothing") {
+TEST_CASE("stale and impossible progress reports are ignored") {
     connection c;
     c.write({{large}});
     time_point const due = c.flow.report_due();
@@ -113,7 +113,7 @@ TEST_CASE("a report of more than was written, or of nothing new, counts for noth
     CHECK(c.flow.report_due() == due);
 }
 
-TEST_CASE("what was read is reported once, and a report needs no report") {
+TEST_CASE("received bytes are reported once, and a report is not itself reported") {
     std::array<std::byte, 64> room{};
     wire::packet_writer packet{room};
     REQUIRE(packet.progress(7));

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the handshake of a stream and of its frames, for both kinds of sealing policies.
+// Tests of a connection's handshake and frames, with and without per-connection keys.
 #include <peerkit/gossip/detail/connections/stream_session.hpp>
 
 #include <peerkit/crypto/error.hpp>
@@ -27,7 +27,7 @@ using tests::stream_end;
 
 namespace {
 
-/// Signs as node 1 and may say that it is another one.
+/// Signs as node 1, but can claim another id.
 struct claiming_identity {
     std::uint64_t says = 1;
     [[nodiscard]] node_id id() const noexcept { return crypto::fake_identity{says}.id(); }
@@ -66,7 +66,7 @@ struct counting_rng {
 
 } // namespace
 
-TEST_CASE("the handshake of an open network is that of the golden vectors") {
+TEST_CASE("the handshake of an open network matches the golden vectors") {
     using open_end = stream_end<crypto::open_sealing, crypto::ed25519_identity, counting_rng>;
     auto const value = [](char const* name) { return tests::vector_of("handshake.txt", name); };
     network_id network;
@@ -90,7 +90,7 @@ TEST_CASE("the handshake of an open network is that of the golden vectors") {
     CHECK(dials.say(7) == value("frame"));
 }
 
-TEST_CASE_TEMPLATE("after three messages each side knows the other one, and frames pass both ways", Sealing,
+TEST_CASE_TEMPLATE("three messages authenticate both sides, and frames then flow both ways", Sealing,
                    crypto::fake_sealing, crypto::xchacha_sealing) {
     pair<Sealing> p;
     bytes const first = p.dials.write();
@@ -115,8 +115,8 @@ TEST_CASE_TEMPLATE("after three messages each side knows the other one, and fram
     }
 }
 
-TEST_CASE_TEMPLATE("a message of the handshake that is changed or cut short ends the stream", Sealing,
-                   crypto::fake_sealing, crypto::xchacha_sealing) {
+TEST_CASE_TEMPLATE("a modified or truncated handshake message ends the connection", Sealing, crypto::fake_sealing,
+                   crypto::xchacha_sealing) {
     for (int n = 0; n < 3; ++n) {
         std::size_t const size = pair<Sealing>{}.message(n).size();
         for (std::size_t at = 0; at < size; at += 7) {
@@ -131,7 +131,7 @@ TEST_CASE_TEMPLATE("a message of the handshake that is changed or cut short ends
     }
 }
 
-TEST_CASE_TEMPLATE("a recorded message proves nothing in another handshake", Sealing, crypto::fake_sealing,
+TEST_CASE_TEMPLATE("a recorded message cannot be replayed in another handshake", Sealing, crypto::fake_sealing,
                    crypto::xchacha_sealing) {
     pair<Sealing> recorded, live;
     bytes const first = recorded.message(0);
@@ -158,23 +158,23 @@ TEST_CASE_TEMPLATE("a recorded message proves nothing in another handshake", Sea
     SUBCASE("a third message in place of the first") { CHECK_FALSE(live.accepts.read(third)); }
 }
 
-TEST_CASE_TEMPLATE("frames open in their order, direction and stream only", Sealing, crypto::fake_sealing,
+TEST_CASE_TEMPLATE("a frame decrypts only in its own order, direction and connection", Sealing, crypto::fake_sealing,
                    crypto::xchacha_sealing) {
     pair<Sealing> p, other;
     p.shake();
     other.shake();
     bytes const first = p.dials.say(1), second = p.dials.say(2);
-    SUBCASE("left out") { CHECK(p.accepts.hear(second) == 0); }
-    SUBCASE("turned back") { CHECK(p.dials.hear(first) == 0); }
-    SUBCASE("moved") { CHECK(other.accepts.hear(first) == 0); }
-    SUBCASE("cut short") { CHECK(p.accepts.hear(bytes{first.begin(), first.begin() + 9}) == 0); }
+    SUBCASE("skipped") { CHECK(p.accepts.hear(second) == 0); }
+    SUBCASE("reflected") { CHECK(p.dials.hear(first) == 0); }
+    SUBCASE("on another connection") { CHECK(other.accepts.hear(first) == 0); }
+    SUBCASE("truncated") { CHECK(p.accepts.hear(bytes{first.begin(), first.begin() + 9}) == 0); }
     SUBCASE("repeated") {
         CHECK(p.accepts.hear(first) == 1);
         CHECK(p.accepts.hear(first) == 0);
     }
 }
 
-TEST_CASE_TEMPLATE("a node with another network key or name gets no answer", Sealing, crypto::fake_sealing,
+TEST_CASE_TEMPLATE("a node with another network key or name gets no response", Sealing, crypto::fake_sealing,
                    crypto::xchacha_sealing) {
     stream_end<Sealing> other_key{crypto::fake_identity{1}, 2},
         other_name{crypto::fake_identity{1}, 1, {{std::byte{1}}}};
@@ -183,15 +183,15 @@ TEST_CASE_TEMPLATE("a node with another network key or name gets no answer", Sea
     CHECK(two.read(other_name.write()).error() == crypto::crypto_error::forged);
 }
 
-TEST_CASE_TEMPLATE("a node that signs with another key than that of its id proves nothing", Sealing,
-                   crypto::fake_sealing, crypto::xchacha_sealing) {
+TEST_CASE_TEMPLATE("a signature that does not match the claimed id is rejected", Sealing, crypto::fake_sealing,
+                   crypto::xchacha_sealing) {
     stream_end<Sealing, claiming_identity> dials{claiming_identity{3}}, accepts{claiming_identity{1}};
     REQUIRE(accepts.read(dials.write()));
     REQUIRE(dials.read(accepts.write()));
     CHECK(accepts.read(dials.write()).error() == gossip_error::stream_unproven);
 }
 
-TEST_CASE("while the network key is changed a stream is sealed with either") {
+TEST_CASE("during a key rotation a connection can use either key") {
     stream_end<crypto::xchacha_sealing> dials{crypto::fake_identity{1}, 1}, accepts{crypto::fake_identity{2}, 2};
     REQUIRE(dials.keys().install(key_of(2)));
     CHECK(accepts.read(dials.write()).error() == crypto::crypto_error::no_key);
