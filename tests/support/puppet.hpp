@@ -261,7 +261,7 @@ struct puppet_session {
 
     /// The first message of a dialer.
     [[nodiscard]] bytes first() {
-        bytes plain(session::opening);
+        bytes plain(session::first_message_size);
         plain[0] = session::mark;
         bytes made = seal(plain);
         note(first_nonce, made);
@@ -329,14 +329,14 @@ private:
         peerkit::crypto::stream_keys::proven_key key;
         peerkit::copy_bytes(peerkit::byte_view{first_nonce}.last(16), key);
         peerkit::copy_bytes(peerkit::byte_view{second_nonce}.last(16), peerkit::byte_span{key}.subspan(16));
-        bytes plain(session::proof + (owner->lasting ? 1U : 0U));
+        bytes plain(session::proof_size + (owner->lasting ? 1U : 0U));
         peerkit::byte_writer to{plain};
         to.u8(std::to_integer<std::uint8_t>(session::mark));
         to.bytes(owner->id().bytes);
         to.bytes(owner->identity.sign(peerkit::crypto::stream_key_to_sign(owner->keys.network, key)));
         to.u64(owner->session);
         to.u64(owner->counter);
-        if (owner->lasting) to.u8(std::to_integer<std::uint8_t>(session::lasting));
+        if (owner->lasting) to.u8(std::to_integer<std::uint8_t>(session::keep_alive_flag));
         return plain;
     }
     void bind() {

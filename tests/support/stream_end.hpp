@@ -53,7 +53,7 @@ struct stream_end : peerkit::gossip::engine<peerkit::gossip::policies<Identity, 
 
     /// The next message; empty if there is none.
     [[nodiscard]] bytes write() {
-        bytes room(session::most);
+        bytes room(session::max_message_size);
         room.resize(stream.write(this->as_stream_owner(*this), room).value_or(0));
         return room;
     }
