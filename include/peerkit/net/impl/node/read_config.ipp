@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of net/read_config.hpp.
+// Parses the arguments of net::read_config.
 #ifndef PEERKIT_NET_IMPL_NODE_READ_CONFIG_IPP
 #define PEERKIT_NET_IMPL_NODE_READ_CONFIG_IPP
 
