@@ -92,6 +92,7 @@ private:
     struct partition_state {
         std::vector<storage_node> owners{};
         bool is_owned = false, is_available = false, is_complete = false;
+        bool accepts_loss = false; ///< survives new rounds until the partition is available or moves away
         evidence best_offer = evidence::none;
         std::set<node_id> sources{};
         std::map<node_id, offer> differing{};      ///< the peers to sync from
@@ -128,7 +129,7 @@ private:
     std::map<std::size_t, std::shared_ptr<anti_entropy_client>> syncs_;
     std::set<std::size_t> prioritised_;                      ///< a subset of `syncs_`
     std::map<node_id, std::shared_ptr<pipeline>> pipelines_; ///< one per source, while there is something to sync
-    bool is_confirming_loss_ = false, accepts_loss_ = false;
+    bool is_confirming_loss_ = false;
 };
 
 } // namespace data::detail

@@ -25,7 +25,8 @@ PEERKIT_DECL void handoff::restart(bool may_be_stale) {
         // A partition that keeps its owners stays available while the others move.
         bool const stays_complete =
             !may_be_stale && partitions_[i].is_complete && partitions_[i].owners == placement_.owners(i);
-        partitions_[i] = {placement_.owners(i), placement_.is_owner(i), stays_complete, stays_complete};
+        bool const accepts_loss = partitions_[i].accepts_loss && placement_.is_owner(i);
+        partitions_[i] = {placement_.owners(i), placement_.is_owner(i), stays_complete, stays_complete, accepts_loss};
         owns_any = owns_any || partitions_[i].is_owned;
         if (partitions_[i].is_owned && !stays_complete) ++incomplete_;
         // An empty replica has nothing to hand off but its evidence.
@@ -56,7 +57,7 @@ PEERKIT_DECL void handoff::prioritise(std::size_t partition) {
 }
 
 PEERKIT_DECL void handoff::accept_loss() {
-    accepts_loss_ = undecided_ != 0;
+    for (partition_state& state : partitions_) state.accepts_loss = state.is_owned && !state.is_available;
     group_.node().wake_at(group_.node().now());
 }
 
@@ -165,17 +166,16 @@ PEERKIT_DECL void handoff::judge_partitions() {
         }
         if (verdict == available) make_available(i);
         // Only the primary declares a loss, so that it is counted once. The backups then sync from it.
-        if (verdict == lost && placement_.is_primary(i)) lost_here.push_back(i);
+        bool const may_lose = !placement_.fails_on_loss() || partitions_[i].accepts_loss;
+        if (verdict == lost && placement_.is_primary(i) && may_lose) lost_here.push_back(i);
     }
-    if (undecided_ == 0) accepts_loss_ = false;
-    if (lost_here.empty() || (placement_.fails_on_loss() && !accepts_loss_)) {
+    if (lost_here.empty()) {
         is_confirming_loss_ = false;
         return;
     }
     if (!confirms_loss()) return;
     lost_ += lost_here.size();
     for (std::size_t const partition : lost_here) make_available(partition);
-    accepts_loss_ = false;
 }
 
 PEERKIT_DECL bool handoff::confirms_loss() {
@@ -187,6 +187,7 @@ PEERKIT_DECL bool handoff::confirms_loss() {
 
 PEERKIT_DECL void handoff::make_available(std::size_t partition) {
     partitions_[partition].is_available = true;
+    partitions_[partition].accepts_loss = false;
     --undecided_;
     complete_if_merged(partition);
 }

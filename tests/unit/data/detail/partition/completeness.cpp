@@ -23,11 +23,11 @@ namespace {
 
 peerkit::data::map_options on_disk() { return {.directory = "maps"}; }
 
-/// Returns one of the keys "0", "1" and so on that only nodes 2 and 3 own.
+/// Returns one of the keys "0", "1" and so on that only the last two nodes own.
 std::string key_of_last_two(partitioned_cluster const& c) {
     for (std::size_t i = 0;; ++i) {
         auto const owners = c.map(0).owners(std::to_string(i));
-        if (c.index_of(owners[0]) >= 2 && c.index_of(owners[1]) >= 2) return std::to_string(i);
+        if (c.index_of(owners[0]) >= c.size() - 2 && c.index_of(owners[1]) >= c.size() - 2) return std::to_string(i);
     }
 }
 
@@ -133,6 +133,25 @@ TEST_CASE("fail_on_loss rejects reads and writes until the loss is accepted") {
     CHECK(c.run(0, c.map(0).set(key, "new")));
     CHECK(c.total(&replication_status::lost) != 0);
     CHECK_FALSE(c.has_trouble(0, data_error::partitions_lost));
+}
+
+TEST_CASE("accept_loss does not cover partitions that become unavailable after the call") {
+    partitioned_cluster c{6, {.fail_on_loss = true}};
+    c.fill(0, 200, "v");
+    std::string const key = key_of_last_two(c);
+    c.power_off(2);
+    c.power_off(3);
+    c.run_for(5min);
+
+    // Nobody has detected these failures yet, but they keep the first loss from being confirmed.
+    c.power_off(4);
+    c.power_off(5);
+    static_cast<void>(c.run(0, c.map(0).accept_loss()));
+    c.run_for(5min);
+    CHECK(c.total(&replication_status::lost) != 0);
+    auto const value = c.run(0, c.map(0).get(key));
+    REQUIRE_FALSE(value);
+    CHECK(value.error() == data_error::unavailable);
 }
 
 TEST_CASE("fail_on_loss serves the keys again when a replica returns late") {
