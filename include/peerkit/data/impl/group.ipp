@@ -12,6 +12,22 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
+[[nodiscard]] constexpr bool is_membership_change(gossip::event_kind kind) noexcept {
+    using enum gossip::event_kind;
+    return kind == member_up || kind == member_updated || kind == member_suspected || kind == member_refuted ||
+           kind == member_dead || kind == member_left || kind == member_removed || kind == member_restarted;
+}
+
+/// Request kinds are numbered on the wire, so new ones are only ever appended.
+[[nodiscard]] constexpr bool is_unknown_to_release_0_2(request_kind kind) noexcept {
+    return kind >= request_kind::read_ttl;
+}
+
+/// A response's status is the number of its error, so these numbers are fixed too. Any other status is malformed.
+[[nodiscard]] constexpr bool is_response_status(data_error reason) noexcept {
+    return reason <= data_error::too_many_watchers || reason == data_error::partitions_lost;
+}
+
 PEERKIT_DECL group::group(host& node, std::vector<node_id> allowed)
     : node_{node}, allowed_{std::move(allowed)}, token_{new_token(node)} {
     std::ranges::sort(allowed_);
@@ -49,8 +65,7 @@ PEERKIT_DECL bool group::on_event(gossip::event const& event) {
         if (is_group_entry) erase_stale_entries();
         return false;
     }
-    bool const has_changed =
-        (is_group_entry || event.kind <= member_removed || event.kind == member_restarted) && refresh(event.subject);
+    bool const has_changed = (is_group_entry || is_membership_change(event.kind)) && refresh(event.subject);
     if (has_changed && router_) router_->on_member_changed(event.subject);
     return has_changed;
 }
@@ -152,7 +167,7 @@ PEERKIT_DECL void group::send(node_id const& to, byte_sink payload, duration tim
         if (!outcome) return on_response(fail(outcome.error()));
         result<byte_view> const body = read_response(*outcome);
         // That is how release 0.2 rejects a kind of request that it does not know.
-        if (!body && body.error() == data_error::malformed && kind >= request_kind::read_ttl)
+        if (!body && body.error() == data_error::malformed && is_unknown_to_release_0_2(kind))
             return on_response(fail(data_error::needs_upgrade));
         on_response(body);
     };
@@ -175,12 +190,11 @@ PEERKIT_DECL byte_sink group::rejection(error const& reason) {
 }
 
 PEERKIT_DECL result<byte_view> group::read_response(byte_view payload) noexcept {
-    constexpr auto max_status = static_cast<std::uint8_t>(data_error::too_many_watchers);
     auto const envelope = msg::response_envelope::parse(payload);
     if (!envelope) return fail(data_error::malformed);
     if (envelope->status == 0) return envelope->body;
     auto const reason = static_cast<data_error>(envelope->status);
-    if (envelope->status > max_status && reason != data_error::partitions_lost) return fail(data_error::malformed);
+    if (!is_response_status(reason)) return fail(data_error::malformed);
     if (reason == data_error::owners_changing && envelope->error_detail == unavailable_detail)
         return fail(data_error::unavailable);
     return fail(reason, envelope->error_detail);

@@ -94,7 +94,9 @@ public:
 private:
     static constexpr duration tick_interval = std::chrono::milliseconds{250};
     static constexpr duration handoff_ack_delay = std::chrono::milliseconds{10};
-    /// A longer gap between inputs means that the process was paused, so others may have written without it.
+    /// A longer gap between inputs means that the process was paused, so others may have written without it. A false
+    /// alarm costs a handoff round, hence four ticks. `tunables::pause_gap` measures timer lateness instead, and is not
+    /// used here because raising it would admit stale reads.
     static constexpr duration pause_threshold = std::chrono::seconds{1};
     /// The minimum time without partitions after a disk error, which limits how fast a nearly full disk can flap.
     static constexpr duration disk_hold_time = std::chrono::seconds{10};

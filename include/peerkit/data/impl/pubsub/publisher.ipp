@@ -187,7 +187,8 @@ PEERKIT_DECL void publisher::remove_cursor(std::string const& prefix, node_id co
 
 PEERKIT_DECL void publisher::discount_pause(time_point now) {
     time_point const before = std::exchange(last_awake_, now);
-    // Active channels tick at least once per sweep, so a much longer silence means that we were not running.
+    // Active channels tick at least once per sweep, so a much longer silence means that we were not running. The
+    // threshold follows the sweep, not `tunables::pause_gap`, and can be low: a false alarm only delays an eviction.
     if (before == never || now - before < 2 * sweep_period) return;
     for (std::string const& prefix : active_) {
         for (cursor_pointer const& sub : channels_.find(prefix)->second.cursors)
