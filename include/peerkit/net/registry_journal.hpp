@@ -89,7 +89,6 @@ private:
     struct shared; ///< by this object and its threads
 
     std::shared_ptr<shared> shared_;
-    std::thread thread_, copier_;
     int no_thread_ = 0;
 };
 

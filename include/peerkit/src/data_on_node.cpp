@@ -2,7 +2,6 @@
 // Compiles the classes that run topics and maps on a node.
 #include <peerkit/net/impl/services/data_link.ipp>
 #include <peerkit/net/impl/services/map_backup.ipp>
-#include <peerkit/net/impl/services/map_writer.ipp>
 #include <peerkit/net/impl/services/partitioned_map.ipp>
 #include <peerkit/net/impl/services/pubsub.ipp>
 #include <peerkit/net/impl/services/replicated_map.ipp>

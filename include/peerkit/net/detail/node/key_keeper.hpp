@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Changes the network keys of a running node, when their file changes or a member asks for it.
+// Rotates a running node's network keys when its key file changes or a key operator requests it.
 #ifndef PEERKIT_NET_DETAIL_NODE_KEY_KEEPER_HPP
 #define PEERKIT_NET_DETAIL_NODE_KEY_KEEPER_HPP
 
@@ -16,8 +16,8 @@
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/io/file_read.hpp>
+#include <peerkit/net/detail/io/io_worker.hpp>
 #include <peerkit/net/error.hpp>
-#include <peerkit/net/system.hpp>
 #include <peerkit/sys/file.hpp>
 #include <peerkit/wire/key_message.hpp>
 
@@ -26,8 +26,6 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -37,75 +35,58 @@
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
-namespace net {
+namespace net::detail {
 
-namespace detail {
-
-[[nodiscard]] inline wire::key_ids ids_of(crypto::network_keys const& keys) noexcept {
-    std::uint32_t const first = keys.first.id();
-    return {first, keys.other ? keys.other->id() : first};
-}
-
-/// "net.key: this node encrypts with key 0a1b2c3d and also accepts 4e5f6071"
-[[nodiscard]] PEERKIT_DECL discovery::notice now_has(std::string cause, wire::key_ids keys);
-
-/// The thread that writes a key file shares this with the coroutine that waits for it, which may end first.
-struct key_writing {
-    key_writing(crypto::network_keys what, std::string where) : keys{std::move(what)}, file{std::move(where)} {}
-
-    crypto::network_keys keys;
-    std::string file;
-    std::optional<error> trouble;
-    std::atomic<bool> done{false};
-};
-
-} // namespace detail
-
-/// The network keys of one node. They change when the key file changes, and when a key operator asks for it. Call all
-/// functions on the node's executor; only the file is written on another thread.
+/// The node's side of key rotation: keeps the key ring and the key file in step. A change is a compare-and-swap on the
+/// key IDs, and is written to the file before it is used or confirmed. If the write fails, the keys still take effect,
+/// and the response says that they are not stored. Use it on the node's executor.
 class key_keeper {
 public:
-    using teller = discovery::notice_handler;
-
-    /// @param ring encrypts the packets of the node; null: it has no keys that can be changed
-    /// @param file the key file; empty: none. A pipe counts as none, because the node has read it already.
-    /// @param operators the members that may change the keys
-    PEERKIT_DECL key_keeper(crypto::xchacha_sealing* ring, std::string file, std::vector<node_id> operators);
+    /// @param ring encrypts the node's packets; null if the node has no keys to rotate
+    /// @param path the key file, or empty. A pipe is ignored, because the node has already drained it.
+    /// @param operators the members that may query and change the keys
+    PEERKIT_DECL key_keeper(crypto::xchacha_sealing* ring, std::string path, std::vector<node_id> operators);
 
     [[nodiscard]] crypto::xchacha_sealing const* ring() const noexcept { return ring_; }
     void set_operators(std::vector<node_id> operators) noexcept { operators_ = std::move(operators); }
-    [[nodiscard]] bool has_file() const noexcept { return ring_ != nullptr && !file_.empty(); }
-    /// Call this about once a second. Takes the keys of the file if it has changed and was the same in two calls,
-    /// because it may still be written before. A file that is not valid changes nothing.
-    PEERKIT_DECL void follow(teller const& tell);
+    [[nodiscard]] bool has_file() const noexcept { return ring_ != nullptr && !path_.empty(); }
+    /// Call this about once a second. Reloads a changed file once two polls in a row find it the same, so as not to
+    /// read it half-written. An invalid file leaves the keys as they are.
+    PEERKIT_DECL void poll_file(discovery::notice_handler const& log);
 
-    /// Answers a request under `wire::keys_topic`. New keys are on disk before they are used and confirmed.
-    /// The keeper must outlive the coroutine.
-    [[nodiscard]] PEERKIT_DECL asio::awaitable<std::vector<std::byte>> answer(asio::any_io_executor executor,
-                                                                              std::shared_ptr<stop_state> stop,
-                                                                              node_id from,
-                                                                              std::vector<std::byte> request,
-                                                                              teller tell);
+    /// Returns the response to a request on `wire::keys_topic`. The keeper must outlive the coroutine.
+    [[nodiscard]] PEERKIT_DECL asio::awaitable<std::vector<std::byte>> handle_request(asio::any_io_executor executor,
+                                                                                      std::shared_ptr<stop_state> stop,
+                                                                                      node_id from,
+                                                                                      std::vector<std::byte> payload,
+                                                                                      discovery::notice_handler log);
 
 private:
-    [[nodiscard]] wire::key_ids held() const noexcept { return {ring_->key_id(), ring_->other_key_id()}; }
-    [[nodiscard]] bool stored() const noexcept { return in_file_ == held(); }
-    PEERKIT_DECL result<void> read(teller const& tell);
-    [[nodiscard]] PEERKIT_DECL asio::awaitable<wire::key_status> change(asio::any_io_executor executor,
+    [[nodiscard]] wire::key_ids active_ids() const noexcept { return {ring_->key_id(), ring_->other_key_id()}; }
+    [[nodiscard]] bool is_stored() const noexcept { return stored_ids_ == active_ids(); }
+    /// "net.key: this node encrypts with key 0a1b2c3d and also accepts 4e5f6071"
+    [[nodiscard]] PEERKIT_DECL discovery::notice describe_change(std::string cause) const;
+    PEERKIT_DECL result<void> reload(discovery::notice_handler const& log);
+    [[nodiscard]] PEERKIT_DECL asio::awaitable<wire::key_status> change_keys(asio::any_io_executor executor,
+                                                                             std::shared_ptr<stop_state> stop,
+                                                                             wire::key_request request,
+                                                                             discovery::notice_handler const& log);
+    /// Ends early if the node stops, and leaves the write to finish in the background.
+    [[nodiscard]] PEERKIT_DECL asio::awaitable<result<void>> write_file(asio::any_io_executor executor,
                                                                         std::shared_ptr<stop_state> stop,
-                                                                        wire::key_request asked, teller const& tell);
+                                                                        std::shared_ptr<crypto::network_keys> keys);
 
     crypto::xchacha_sealing* ring_;
-    std::string file_;
+    std::string path_;
     std::vector<node_id> operators_;
-    std::optional<crypto::key_receiver> receiver_; ///< from the first request on
-    std::optional<wire::key_ids> in_file_;         ///< what was read or written last
-    std::optional<discovery::file_stamp> read_;    ///< state of the file then
-    std::optional<discovery::file_stamp> seen_;    ///< and when `follow` looked last
-    bool writing_ = false;
+    std::optional<crypto::key_receiver> receiver_;      ///< decrypts new keys; created by the first request
+    std::optional<wire::key_ids> stored_ids_;           ///< the keys last read from or written to the file
+    std::optional<discovery::file_stamp> synced_stamp_; ///< the file at the last attempt to read or write it
+    std::optional<discovery::file_stamp> polled_stamp_; ///< the file at the last poll
+    bool is_writing_ = false;
 };
 
-} // namespace net
+} // namespace net::detail
 PEERKIT_END_NAMESPACE
 
 #ifndef PEERKIT_COMPILED

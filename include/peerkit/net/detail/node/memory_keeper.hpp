@@ -11,9 +11,8 @@
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/io/file_read.hpp>
-#include <peerkit/net/detail/io/tasks.hpp>
+#include <peerkit/net/detail/io/io_worker.hpp>
 #include <peerkit/net/node_config.hpp>
-#include <peerkit/net/system.hpp>
 #include <peerkit/node/own_announcement.hpp>
 #include <peerkit/store/any_store.hpp>
 #include <peerkit/store/detail/node_memory.hpp>
@@ -22,14 +21,12 @@
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
-#include <asio/post.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -52,7 +49,7 @@ struct opened_memory {
 [[nodiscard]] PEERKIT_DECL result<opened_memory> open_memory(store::any_store where, node_id const& self,
                                                              network_id const& network, store::record_check verify);
 
-/// Keeps one store up to date. Call all functions on the node's executor. The store is called on a detached thread, one
+/// Keeps one store up to date. Call all functions on the node's executor. The store is called on an `io_worker`, one
 /// call at a time, with a copy of the state. If the node stops during a write, the thread finishes the write and then
 /// releases the store.
 ///
@@ -71,7 +68,6 @@ public:
     static constexpr std::uint32_t writing_share = 20;
 
     PEERKIT_DECL memory_keeper(asio::any_io_executor executor, std::shared_ptr<stop_state> stop, opened_memory from);
-    ~memory_keeper() { box_->leave(); }
 
     /// Call this once, when the node starts. `kept` is called when the first write has succeeded or failed.
     PEERKIT_DECL void begin(state_maker make, notice_teller tell, std::function<void()> kept);
@@ -94,23 +90,6 @@ public:
     PEERKIT_DECL void add_registries(std::vector<std::string>& behind) const;
 
 private:
-    /// Brings the result from the writing thread to the executor. After `leave` the thread does not use the executor,
-    /// which may end before the thread.
-    struct mailbox {
-        explicit mailbox(asio::any_io_executor on) : reply_to{std::move(on)} {}
-        void leave() noexcept {
-            std::lock_guard const lock{mutex};
-            reply_to = asio::any_io_executor{};
-        }
-        template <typename Answer>
-        void answer(Answer call) {
-            std::lock_guard const lock{mutex}; // held while posting: after `leave` nothing is posted
-            if (reply_to) detail::post_task(reply_to, std::move(call));
-        }
-        std::mutex mutex;
-        asio::any_io_executor reply_to;
-    };
-
     /// The store, which one write at a time uses.
     struct writer {
         writer(store::any_store to, store::record_check check, bool failed)
@@ -134,7 +113,7 @@ private:
     asio::any_io_executor executor_;
     std::shared_ptr<stop_state> stop_;
     std::shared_ptr<writer> store_; ///< null after the stop
-    std::shared_ptr<mailbox> box_;
+    detail::io_worker worker_{executor_, detail::virtual_host::of(executor_)};
     std::vector<std::string> registries_;
     node_timer timer_;
     stop_state::hook hook_;

@@ -47,7 +47,8 @@ public:
     /// Handles a member's request to list or change the network keys. The caller keeps the node alive.
     [[nodiscard]] asio::awaitable<std::vector<std::byte>> answer_key_request(node_id const& from,
                                                                              std::vector<std::byte> request) {
-        return keys_.answer(context_.executor(), context_.stopping(), from, std::move(request), logger_.as_handler());
+        return keys_.handle_request(context_.executor(), context_.stopping(), from, std::move(request),
+                                    logger_.as_handler());
     }
     [[nodiscard]] key_keeper& keys() noexcept { return keys_; }
 
@@ -63,7 +64,7 @@ private:
         for (;;) {
             co_await pause_for(context.executor(), context.stopping(), std::chrono::seconds{1});
             if (context.stopped()) co_return;
-            self->keys_.follow([&](discovery::notice const& change) {
+            self->keys_.poll_file([&](discovery::notice const& change) {
                 // The tick closes the connections of a removed key.
                 context.call_logic([](auto& logic, time_point now, gossip::outbox& out) { logic.on_tick(now, out); });
                 emit(change);

@@ -6,65 +6,84 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/data/detail/replica/map_machine.hpp>
 #include <peerkit/detail/config.hpp>
-#include <peerkit/net/detail/io/virtual_host.hpp>
+#include <peerkit/net/detail/io/io_worker.hpp>
 #include <peerkit/net/detail/services/data_link.hpp>
 #include <peerkit/store/detail/map_files.hpp>
+#include <peerkit/store/error.hpp>
 
-#include <condition_variable>
+#include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-/// Performs one disk write at a time; changes made in the meantime share the next one (group commit). The writer thread
-/// uses the files but never the map. In a simulation there is no thread, and the host schedules each write.
-class map_writer : public std::enable_shared_from_this<map_writer> {
+/// Performs one disk write at a time; changes made in the meantime share the next one (group commit). The worker thread
+/// uses the files but never the map.
+class map_writer {
 public:
     /// Loads the map from `directory` and persists its changes until the link closes. Closing flushes the remaining
     /// changes on the caller's thread. Does nothing if `directory` is empty.
     /// @par Errors
     /// those of `store::map_files`; `net_error::no_thread`
-    [[nodiscard]] PEERKIT_DECL static result<void> attach(data_link& link, data::detail::map_machine& map,
-                                                          std::string const& directory, std::string const& file_name);
+    [[nodiscard]] static result<void> attach(data_link& link, data::detail::map_machine& map,
+                                             std::string const& directory, std::string const& file_name) {
+        if (directory.empty()) return {};
+        virtual_host* const simulation = virtual_host::of(link.executor());
+        auto files = simulation != nullptr ? store::map_files{simulation->open_directory(directory), file_name}
+                                           : store::map_files::open(directory, file_name);
+        if (!files) return fail(files.error());
+        auto const is_damaged = files->load(map.store());
+        if (!is_damaged) return fail(is_damaged.error());
+        if (*is_damaged) {
+            link.notify(store::store_error::bad_checksum,
+                        "the file " + file_name + " in " + directory +
+                            " is damaged; the missing records will be restored if another replica has them");
+        }
+        auto const writer = std::make_shared<map_writer>(link, map, std::move(*files));
+        if (int const failed = writer->worker_.start())
+            return fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "map");
+        link.after_input = [writer](bool is_closed) { is_closed ? writer->flush_and_close() : writer->start_write(); };
+        return {};
+    }
 
     map_writer(data_link& link, data::detail::map_machine& map, store::map_files files)
-        : link_{link.weak_from_this()}, executor_{link.executor()}, map_{map}, files_{std::move(files)} {}
-    map_writer(map_writer const&) = delete;
-    map_writer& operator=(map_writer const&) = delete;
-    ~map_writer() { join(); }
+        : link_{link.weak_from_this()}, map_{map}, files_{std::move(files)},
+          worker_{link.executor(), virtual_host::of(link.executor())} {}
+    ~map_writer() { worker_.join(); }
 
 private:
-    PEERKIT_DECL void run();
-    /// Performs the pending write and posts its completion. Returns false if there is none.
-    PEERKIT_DECL bool write_pending();
-    PEERKIT_DECL void after_input(bool is_closed);
-    PEERKIT_DECL void join();
-    /// Takes the result of the last write, unless it is unfinished or already taken.
-    [[nodiscard]] PEERKIT_DECL std::optional<result<void>> take_outcome();
+    void start_write() {
+        auto request = map_.store().next_write();
+        if (!request) return;
+        auto const report = [this](result<void> const& outcome) {
+            unreported_.reset();
+            if (auto const link = link_.lock()) link->input([&] { map_.on_written(outcome); });
+        };
+        worker_.submit([this, request = std::move(request)] { return unreported_.emplace(files_.write(*request)); },
+                       report);
+    }
+    void flush_and_close() {
+        worker_.join(); // cancels the handler of a write in flight, so its outcome is reported here
+        if (unreported_) map_.store().on_written(*unreported_);
+        while (auto const request = map_.store().next_write(/*is_closing=*/true)) {
+            result<void> const outcome = files_.write(*request);
+            map_.store().on_written(outcome);
+            if (!outcome && map_.store().disk_error()) break;
+        }
+        files_.discard_snapshot();
+    }
 
     std::weak_ptr<data_link> link_;
-    asio::any_io_executor executor_;
-    virtual_host* simulation_ = virtual_host::of(executor_);
     data::detail::map_machine& map_;
     store::map_files files_;
-    std::mutex mutex_; ///< guards `request_`, `outcome_` and `is_stopping_`
-    std::condition_variable has_work_;
-    std::shared_ptr<data::detail::disk_write const> request_;
-    std::optional<result<void>> outcome_;
-    bool is_stopping_ = false;
-    std::thread thread_;
+    std::optional<result<void>> unreported_; ///< the last write's outcome; the worker's while a write is in flight
+    io_worker worker_;
 };
 
 } // namespace net::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/services/map_writer.ipp>
-#endif
 
 #endif

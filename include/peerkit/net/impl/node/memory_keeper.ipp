@@ -3,7 +3,6 @@
 #ifndef PEERKIT_NET_IMPL_NODE_MEMORY_KEEPER_IPP
 #define PEERKIT_NET_IMPL_NODE_MEMORY_KEEPER_IPP
 
-#include <peerkit/net/detail/io/virtual_host.hpp>
 #include <peerkit/net/detail/node/memory_keeper.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -29,8 +28,7 @@ PEERKIT_DECL memory_keeper::memory_keeper(asio::any_io_executor executor, std::s
                                           opened_memory from)
     : executor_{std::move(executor)}, stop_{std::move(stop)},
       store_{std::make_shared<writer>(std::move(from.where), from.verify, from.trouble.has_value())},
-      box_{std::make_shared<mailbox>(executor_)}, registries_{std::move(from.earlier.registries)}, timer_{executor_},
-      hook_{stop_, [this] { end(); }} {
+      registries_{std::move(from.earlier.registries)}, timer_{executor_}, hook_{stop_, [this] { end(); }} {
     status_.store = std::string{store_->where.name()};
     status_.recalled = from.earlier.peers.size();
     status_.left_out = from.earlier.left_out;
@@ -95,7 +93,7 @@ PEERKIT_DECL result<void> memory_keeper::writer::save(store::stored_state& state
 }
 
 PEERKIT_DECL void memory_keeper::end() {
-    box_->leave();
+    worker_.detach();
     store_.reset();
     timer_.cancel();
     make_ = nullptr;
@@ -117,23 +115,19 @@ PEERKIT_DECL void memory_keeper::write() {
     dirty_ = hurried_ = false;
     store::stored_state state = make_();
     // An incarnation that begins during this write may need another one.
-    auto const report = [box = box_, weak = weak_from_this(), covers = state.incarnation](result<void> kept,
-                                                                                          duration took) {
-        box->answer([weak, kept, covers, took] {
-            if (auto const self = weak.lock())
-                stop_on_exception(self->stop_, [&] { self->written(kept, covers, took); });
-        });
+    auto const report = [weak = weak_from_this(), covers = state.incarnation](std::pair<result<void>, duration> saved) {
+        if (auto const self = weak.lock())
+            stop_on_exception(self->stop_, [&] { self->written(saved.first, covers, saved.second); });
     };
+    if (auto const failed = static_cast<std::uint64_t>(worker_.start()))
+        return worker_.post([report, failed] { report({fail(store::store_error::unusable, failed, "thread"), {}}); });
     auto const clock = detail::executor_clock::of(executor_);
-    auto save = [to = store_, state = std::move(state), report, clock, begun = clock.now()]() mutable {
+    // The job releases the store before the report: a program that then stops the node may open the store again.
+    auto save = [to = store_, state = std::move(state), clock, begun = clock.now()]() mutable {
         auto const kept = to->save(state);
-        to.reset(); // first: a program that stops the node when it gets the result may open the store again
-        report(kept, clock.now() - begun);
+        return std::pair{kept, clock.now() - begun};
     };
-    if (auto* const simulation = detail::virtual_host::of(executor_))
-        return simulation->schedule_write(std::move(save));
-    int const failed = run_detached(std::move(save));
-    if (failed != 0) report(fail(store::store_error::unusable, static_cast<std::uint64_t>(failed), "thread"), {});
+    worker_.submit(std::move(save), report);
 }
 
 PEERKIT_DECL void memory_keeper::written(result<void> kept, std::uint64_t covers, duration took) {

@@ -183,7 +183,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
     options.recorder = config.recorder;
     auto [logic, ring] = make(std::move(options));
     config.key_operators.push_back(self); // so that `change_network_key` can treat this node like any member
-    key_keeper keys{ring, std::move(config.key_file), std::move(config.key_operators)};
+    detail::key_keeper keys{ring, std::move(config.key_file), std::move(config.key_operators)};
     detail::address_advertiser::options addresses{.advertised = std::move(advertised), .family = family};
     *addresses.routes = detail::peer_routes::for_socket(
         bound, interfaces, auto_addresses ? std::span<typed_address const>{} : addresses.advertised);

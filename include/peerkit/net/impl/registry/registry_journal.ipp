@@ -5,18 +5,21 @@
 
 #include <peerkit/net/registry_journal.hpp>
 
-#include <peerkit/net/detail/io/tasks.hpp>
+#include <peerkit/net/detail/io/io_worker.hpp>
+
+#include <atomic>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
 struct registry_journal::shared {
-    shared(asio::any_io_executor on, registry_storage storage_, handlers calls)
-        : executor{std::move(on)}, storage{std::move(storage_)}, told{std::make_shared<handlers>(std::move(calls))} {}
+    shared(asio::any_io_executor const& on, registry_storage storage_, handlers calls)
+        : storage{std::move(storage_)}, told{std::move(calls)}, storer{on, nullptr}, copier{on, nullptr} {}
 
     static constexpr auto patience = std::chrono::seconds{1};
 
-    void run() {
+    /// The only job of `storer`. It does its own timing, so that it retries even while the executor is not running.
+    std::monostate run() {
         registry::change_backlog batch; // what is left of an attempt that failed is at its front
         bool failing = false;
         for (;;) {
@@ -34,55 +37,41 @@ struct registry_journal::shared {
                 auto const stored = storage.apply(batch.all());
                 failing = !stored;
                 if (stored) batch.clear();
-                tell([number, stored](handlers const& to) { to.on_stored(number, stored); });
+                if (told.on_stored) storer.post([this, number, stored] { told.on_stored(number, stored); });
             }
-            if (!wants_copy && !last) continue;
-            held.lock();
-            copy = copy || wants_copy;
-            ended = last;
-            held.unlock();
-            copying.notify_one();
-            if (last) return;
+            if (wants_copy && storage.write_snapshot && !copy.exchange(true)) queue_copy();
+            if (last) return {};
         }
     }
-    void run_copies() {
-        for (;;) {
-            std::unique_lock held{lock};
-            copying.wait(held, [this] { return copy || ended; });
-            if (!std::exchange(copy, false)) return;
-            held.unlock();
-            tell([path = storage.write_snapshot()](handlers const& to) { to.on_snapshot(path); });
-        }
-    }
-    template <typename Call>
-    void tell(Call call) {
-        detail::post_task(executor, [to = told, call = std::move(call)] {
-            if (to->on_stored) call(*to);
+    void queue_copy() {
+        auto const write = [this] {
+            copy = false;
+            return storage.write_snapshot();
+        };
+        copier.submit(write, [this](result<std::string> const& path) {
+            if (told.on_snapshot) told.on_snapshot(path);
         });
     }
 
-    asio::any_io_executor executor;
     registry_storage storage;
-    std::shared_ptr<handlers> told; ///< touched on the executor only
+    handlers const told;
+    detail::io_worker storer, copier;
+    std::atomic<bool> copy = false; ///< is queued and has not begun
 
     std::mutex lock;                 ///< guards everything below
     std::condition_variable changed; ///< for the thread that stores
-    std::condition_variable copying; ///< for the one that writes snapshots
     registry::change_backlog waiting;
     std::unordered_map<node_id, registry::row_touched> figures;
     std::uint64_t submitted = 0;
     bool snapshot = false; ///< asked for
-    bool copy = false;     ///< may begin: what it has to have is stored
     bool ending = false;
-    bool ended = false; ///< nothing more will be stored
 };
 
 PEERKIT_DECL registry_journal::registry_journal(asio::any_io_executor executor, registry_storage storage, handlers tell)
-    : shared_{std::make_shared<shared>(std::move(executor), std::move(storage), std::move(tell))},
-      no_thread_{start_thread(thread_, [s = shared_] { s->run(); })} {
-    if (no_thread_ == 0 && shared_->storage.write_snapshot) {
-        no_thread_ = start_thread(copier_, [s = shared_] { s->run_copies(); });
-    }
+    : shared_{std::make_shared<shared>(executor, std::move(storage), std::move(tell))},
+      no_thread_{shared_->storer.start()} {
+    if (no_thread_ == 0 && shared_->storage.write_snapshot) no_thread_ = shared_->copier.start();
+    if (no_thread_ == 0) shared_->storer.submit([s = shared_.get()] { return s->run(); }, [](std::monostate) {});
 }
 
 PEERKIT_DECL result<void> registry_journal::started() const {
@@ -96,9 +85,8 @@ PEERKIT_DECL registry_journal::~registry_journal() {
         shared_->ending = true;
     }
     shared_->changed.notify_one();
-    if (thread_.joinable()) thread_.join();
-    if (copier_.joinable()) copier_.join();
-    *shared_->told = {}; // what was posted and has not run yet
+    shared_->storer.join(); // first, because it may queue a snapshot
+    shared_->copier.join();
 }
 
 PEERKIT_DECL std::uint64_t registry_journal::submit(std::vector<registry::durable_change> changes) {

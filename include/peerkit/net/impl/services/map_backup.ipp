@@ -4,26 +4,27 @@
 #define PEERKIT_NET_IMPL_SERVICES_MAP_BACKUP_IPP
 
 #include <peerkit/net/cancellation.hpp>
-#include <peerkit/net/detail/io/tasks.hpp>
-#include <peerkit/net/detail/io/virtual_host.hpp>
+#include <peerkit/net/detail/io/io_worker.hpp>
 #include <peerkit/net/detail/services/map_backup.hpp>
 #include <peerkit/net/error.hpp>
-#include <peerkit/net/system.hpp>
 #include <peerkit/store/detail/backup_file.hpp>
-
-#include <asio/post.hpp>
 
 #include <cstdint>
 #include <optional>
-#include <thread>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 /// Alternates between the map and the file. Only the handler of its current step keeps it alive, so closing the map
-/// or cancelling the call ends it.
+/// or cancelling the call ends it. Stopping the node does not wait for the file: the worker finishes the call in flight
+/// in the background, and then deletes an uncommitted backup.
 class map_backup::file_job : public std::enable_shared_from_this<file_job> {
-    // These come first because `step` has a deduced return type.
+    struct open_files {
+        store::backup_writer writer;
+        store::backup_reader reader;
+    };
+
+    // `step` precedes its callers because it has a deduced return type.
 
     /// Wraps a handler, which is then called only on success and while the caller is still waiting.
     template <typename Then>
@@ -34,39 +35,29 @@ class map_backup::file_job : public std::enable_shared_from_this<file_job> {
         };
     }
 
-    /// Calls `work` on a new thread, or at once in a simulation, and passes its result to the next step.
+    /// Calls `work(files)` on the worker thread, and passes its result to the next step.
     template <typename Work, typename Then>
     void on_thread(Work work, Then then) {
-        join();
-        if (map_.link_->is_closed()) return;
-        asio::any_io_executor const& executor = map_.link_->executor();
-        // The handler is moved out, so that the job is never destroyed on the thread that it has to join.
-        auto body = [executor, work = std::move(work), next = step(std::move(then))]() mutable {
-            detail::post_task(executor,
-                              [next = std::move(next), outcome = work()]() mutable { next(std::move(outcome)); });
-        };
-        if (virtual_host::of(executor) != nullptr) return body();
-        if (int const failed = start_thread(thread_, std::move(body)))
-            done_(fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "backup"));
-    }
-
-    void join() {
-        if (thread_.joinable()) thread_.join();
+        if (map_.link_->is_closed() || map_.link_->stopping()->stopped()) return;
+        auto job = [files = files_, work = std::move(work)] { return work(*files); };
+        auto next = step(std::move(then));
+        // A simulation backs up to a real file, which has no simulated latency.
+        if (asio::any_io_executor const& executor = map_.link_->executor(); virtual_host::of(executor) != nullptr)
+            return post_task(executor, [next, outcome = job()]() mutable { next(std::move(outcome)); });
+        if (int const failed = worker_.start())
+            return done_(fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "backup"));
+        worker_.submit(std::move(job), std::move(next));
     }
 
 public:
-    file_job(map_backup map, completer<data::backup_summary> done)
-        : map_{std::move(map)}, done_{std::move(done)}, stop_hook_{map_.link_->stopping(), [this] { join(); }} {}
-    file_job(file_job const&) = delete;
-    file_job& operator=(file_job const&) = delete;
-    ~file_job() { join(); }
+    file_job(map_backup map, completer<data::backup_summary> done) : map_{std::move(map)}, done_{std::move(done)} {}
 
     void back_up(std::string path) {
-        on_thread([this, path = std::move(path)] { return writer_.open(path); },
+        on_thread([path = std::move(path)](open_files& files) { return files.writer.open(path); },
                   [this](auto const&) { copy_page({}); });
     }
     void restore(std::string path) {
-        on_thread([this, path = std::move(path)] { return reader_.open(path); },
+        on_thread([path = std::move(path)](open_files& files) { return files.reader.open(path); },
                   [this](result<data::backup_summary> const& verified) {
                       summary_ = *verified;
                       restore_next_frame();
@@ -75,31 +66,30 @@ public:
 
 private:
     void copy_page(std::string cursor) {
-        map_.read_page(std::move(cursor), step([this](result<data::detail::backup_page> page) {
-                           auto next = std::move(page->next);
-                           on_thread([this, bytes = std::move(page->bytes)] { return writer_.append(bytes); },
-                                     [this, next = std::move(next)](auto const&) {
-                                         if (next) return copy_page(*next);
-                                         on_thread([this] { return writer_.commit(); }, done_);
-                                     });
-                       }));
+        map_.read_page(std::move(cursor), step([this](result<data::detail::backup_page> page) { append(*page); }));
+    }
+    void append(data::detail::backup_page& page) {
+        on_thread([bytes = std::move(page.bytes)](open_files& files) { return files.writer.append(bytes); },
+                  [this, next = std::move(page.next)](auto const&) {
+                      if (next) return copy_page(*next);
+                      on_thread([](open_files& files) { return files.writer.commit(); }, done_);
+                  });
     }
 
     void restore_next_frame() {
-        on_thread([this] { return reader_.next_frame(); },
+        on_thread([](open_files& files) { return files.reader.next_frame(); },
                   [this](result<std::optional<std::string>> frame) {
                       if (!*frame) return done_(summary_);
                       map_.restore_frame(std::move(**frame), step([this](auto const&) { restore_next_frame(); }));
                   });
     }
 
-    std::thread thread_;
     map_backup map_;
     completer<data::backup_summary> done_;
-    store::backup_writer writer_;
-    store::backup_reader reader_;
+    std::shared_ptr<open_files> files_ = std::make_shared<open_files>();
     data::backup_summary summary_{};
-    stop_state::hook stop_hook_; ///< the executor may be destroyed once the node has stopped
+    io_worker worker_{map_.link_->executor(), nullptr};
+    stop_state::hook stop_hook_{map_.link_->stopping(), [this] { worker_.detach(); }};
 };
 
 PEERKIT_DECL void map_backup::read_page(std::string cursor, page_handler done) const {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of network keys that follow a file, and that operators change.
+// A running node reloads its key file, and lets key operators rotate its keys.
 #include <peerkit/net/detail/node/key_keeper.hpp>
 
 #include <peerkit/crypto/key_file.hpp>
@@ -31,36 +31,36 @@ namespace {
 std::string const old_text(63, '0'), new_text(63, '1');
 network_key old_key() { return network_key::parse(old_text + "a").value(); }
 network_key new_key() { return network_key::parse(new_text + "b").value(); }
-node_id number(char digit) { return *node_id::parse(std::string(64, digit)); }
+node_id id_of(char digit) { return *node_id::parse(std::string(64, digit)); }
 
-struct desk {
-    explicit desk(std::string const& file = {}) : keeper{&ring, file, {number('1')}} {}
+struct keeper_fixture {
+    explicit keeper_fixture(std::string const& file = {}) : keeper{&ring, file, {id_of('1')}} {}
 
-    /// Looks until a change counts.
-    void follow() {
-        auto const tell = [this](discovery::notice const& one) { told.push_back(to_string(one)); };
-        keeper.follow(tell);
-        keeper.follow(tell);
+    /// A changed file is reloaded only by the second poll.
+    void poll_twice() {
+        auto const log = [this](discovery::notice const& line) { logged.push_back(to_string(line)); };
+        keeper.poll_file(log);
+        keeper.poll_file(log);
     }
-    wire::key_answer ask(node_id const& from, byte_view sealed = {}, wire::key_ids held = {}) {
-        std::array<std::byte, wire::key_request::most> room{};
-        byte_writer to{room};
+    wire::key_answer request(node_id const& from, byte_view sealed = {}, wire::key_ids held = {}) {
+        std::array<std::byte, wire::key_request::most> buffer{};
+        byte_writer to{buffer};
         wire::key_request{sealed, held}.write(to);
         asio::io_context loop;
-        auto const tell = [this](discovery::notice const& one) { told.push_back(to_string(one)); };
-        auto const bytes = finish(loop, keeper.answer(loop.get_executor(), std::make_shared<net::stop_state>(), from,
-                                                      {to.written().begin(), to.written().end()}, tell));
+        auto const log = [this](discovery::notice const& line) { logged.push_back(to_string(line)); };
+        auto const bytes = finish(loop, keeper.handle_request(loop.get_executor(), std::make_shared<net::stop_state>(),
+                                                              from, {to.written().begin(), to.written().end()}, log));
         return wire::key_answer::parse(bytes).value();
     }
-    /// Asks first, as an operator does.
-    wire::key_answer set(network_key const& first, network_key const* other) {
-        auto const has = ask(number('1'));
-        return ask(number('1'), crypto::seal_keys(has.address, first, other).value(), has.held);
+    /// Queries the current keys first, as an operator does.
+    wire::key_answer set_keys(network_key const& first, network_key const* other) {
+        auto const current = request(id_of('1'));
+        return request(id_of('1'), crypto::seal_keys(current.address, first, other).value(), current.held);
     }
 
     crypto::xchacha_sealing ring{old_key()};
-    std::vector<std::string> told;
-    net::key_keeper keeper;
+    std::vector<std::string> logged;
+    net::detail::key_keeper keeper;
 };
 
 std::string key_file(scratch_directory const& scratch, std::string const& text) {
@@ -71,118 +71,118 @@ std::string key_file(scratch_directory const& scratch, std::string const& text) 
 
 } // namespace
 
-TEST_CASE("a node takes the keys that its file has now, and keeps its keys while the file is wrong") {
+TEST_CASE("a node reloads a changed key file, and keeps its keys while the file is invalid") {
     scratch_directory const scratch;
-    desk d{key_file(scratch, old_text + "a\n")};
-    d.follow();
-    CHECK(d.told.empty());
+    keeper_fixture f{key_file(scratch, old_text + "a\n")};
+    f.poll_twice();
+    CHECK(f.logged.empty());
     key_file(scratch, new_text + "b\n" + old_text + "a\n");
-    d.follow();
-    CHECK(d.ring.key_id() == new_key().id());
-    CHECK(d.ring.knows(old_key().id()));
-    REQUIRE(d.told.size() == 1);
-    CHECK(d.told[0].find("psk: this node encrypts with key ") != std::string::npos);
+    f.poll_twice();
+    CHECK(f.ring.key_id() == new_key().id());
+    CHECK(f.ring.knows(old_key().id()));
+    REQUIRE(f.logged.size() == 1);
+    CHECK(f.logged[0].find("psk: this node encrypts with key ") != std::string::npos);
 
     key_file(scratch, new_text + "\n");
-    d.follow();
-    d.follow();
-    CHECK(d.ring.key_count() == 2);
-    REQUIRE(d.told.size() == 2);
-    CHECK(d.told[1].ends_with("found 63 characters; keeping the previous network keys"));
+    f.poll_twice();
+    f.poll_twice();
+    CHECK(f.ring.key_count() == 2);
+    REQUIRE(f.logged.size() == 2);
+    CHECK(f.logged[1].ends_with("found 63 characters; keeping the previous network keys"));
     key_file(scratch, new_text + "b\n");
-    d.follow();
-    CHECK(d.ring.key_count() == 1);
+    f.poll_twice();
+    CHECK(f.ring.key_count() == 1);
 }
 
 TEST_CASE("an operator changes the keys in the ring and in the file") {
     scratch_directory const scratch;
-    desk d{key_file(scratch, old_text + "a\n")};
+    keeper_fixture f{key_file(scratch, old_text + "a\n")};
     network_key const from = old_key(), to = new_key();
-    auto const answer = d.set(from, &to);
-    CHECK(answer.status == key_status::done);
-    CHECK(answer.stored);
-    CHECK(answer.held == wire::key_ids{from.id(), to.id()});
-    CHECK(d.ring.knows(to.id()));
+    auto const response = f.set_keys(from, &to);
+    CHECK(response.status == key_status::done);
+    CHECK(response.stored);
+    CHECK(response.held == wire::key_ids{from.id(), to.id()});
+    CHECK(f.ring.knows(to.id()));
     auto const stored = crypto::load_network_keys(scratch.file("psk"));
     REQUIRE((stored && stored->other));
     CHECK(*stored->other == to);
-    d.told.clear();
-    d.follow(); // the node's own change is no news
-    CHECK(d.told.empty());
-    CHECK(d.set(to, nullptr).held == wire::key_ids{to.id(), to.id()});
-    CHECK(d.ring.key_count() == 1);
+    f.logged.clear();
+    f.poll_twice(); // the node's own write is not logged as a reload
+    CHECK(f.logged.empty());
+    CHECK(f.set_keys(to, nullptr).held == wire::key_ids{to.id(), to.id()});
+    CHECK(f.ring.key_count() == 1);
 }
 
-TEST_CASE("members that are no operators neither learn nor change keys") {
-    desk d;
-    auto const has = d.ask(number('1'));
+TEST_CASE("a member that is not an operator can neither query nor change the keys") {
+    keeper_fixture f;
+    auto const current = f.request(id_of('1'));
     network_key const to = new_key();
-    auto const answer = d.ask(number('2'), crypto::seal_keys(has.address, old_key(), &to).value(), has.held);
-    CHECK(answer.status == key_status::not_an_operator);
-    CHECK(answer.held == wire::key_ids{});
-    CHECK(d.ring.key_count() == 1);
+    auto const response =
+        f.request(id_of('2'), crypto::seal_keys(current.address, old_key(), &to).value(), current.held);
+    CHECK(response.status == key_status::not_an_operator);
+    CHECK(response.held == wire::key_ids{});
+    CHECK(f.ring.key_count() == 1);
 }
 
-TEST_CASE("keys that would cut the node off, and keys for another run, are refused") {
-    desk d, other_run;
-    CHECK(d.set(new_key(), nullptr).status == key_status::nothing_in_common);
-    auto const has = d.ask(number('1'));
-    auto const elsewhere = other_run.ask(number('1'));
+TEST_CASE("keys that would isolate the node, or were encrypted for another session, are rejected") {
+    keeper_fixture f, other_session;
+    CHECK(f.set_keys(new_key(), nullptr).status == key_status::nothing_in_common);
+    auto const current = f.request(id_of('1'));
+    auto const elsewhere = other_session.request(id_of('1'));
     auto const sealed = crypto::seal_keys(elsewhere.address, old_key(), nullptr).value();
-    CHECK(d.ask(number('1'), sealed, has.held).status == key_status::unreadable);
-    CHECK(d.ring.key_id() == old_key().id());
+    CHECK(f.request(id_of('1'), sealed, current.held).status == key_status::unreadable);
+    CHECK(f.ring.key_id() == old_key().id());
 }
 
-TEST_CASE("a node without a key file, or with one that is gone, says that it has not stored its keys") {
+TEST_CASE("a node whose key file is unset or deleted reports that its keys are not stored") {
     network_key const to = new_key();
-    desk without;
-    CHECK_FALSE(without.set(old_key(), &to).stored);
+    keeper_fixture without;
+    CHECK_FALSE(without.set_keys(old_key(), &to).stored);
     CHECK(without.ring.knows(to.id()));
 
     scratch_directory const scratch;
-    desk gone{key_file(scratch, old_text + "a\n")};
+    keeper_fixture gone{key_file(scratch, old_text + "a\n")};
     std::filesystem::remove(scratch.file("psk"));
-    auto const answer = gone.set(old_key(), &to);
-    CHECK(answer.status == key_status::done);
-    CHECK_FALSE(answer.stored);
+    auto const response = gone.set_keys(old_key(), &to);
+    CHECK(response.status == key_status::done);
+    CHECK_FALSE(response.stored);
     CHECK(gone.ring.knows(to.id()));
-    REQUIRE_FALSE(gone.told.empty());
-    CHECK(gone.told[0].find("could not be saved") != std::string::npos);
+    REQUIRE_FALSE(gone.logged.empty());
+    CHECK(gone.logged[0].find("could not be saved") != std::string::npos);
 }
 
-TEST_CASE(
-    "a node that read its keys from a pipe does not read them again, and says once that it cannot store new ones") {
+TEST_CASE("a key pipe is never reread, and a rotation warns once that the key cannot be stored") {
     scratch_directory const scratch;
     REQUIRE(::mkfifo(scratch.file("psk").c_str(), 0600) == 0);
-    desk d{scratch.file("psk")};
-    CHECK_FALSE(d.keeper.has_file());
+    keeper_fixture f{scratch.file("psk")};
+    CHECK_FALSE(f.keeper.has_file());
     network_key const from = old_key(), to = new_key();
-    CHECK_FALSE(d.set(from, &to).stored);
-    CHECK_FALSE(d.set(to, &from).stored);
-    CHECK_FALSE(d.set(to, nullptr).stored);
-    CHECK(d.ring.key_id() == to.id());
-    CHECK(std::count_if(d.told.begin(), d.told.end(),
-                        [](std::string const& one) { return one.find("in memory only") != one.npos; }) == 1);
+    CHECK_FALSE(f.set_keys(from, &to).stored);
+    CHECK_FALSE(f.set_keys(to, &from).stored);
+    CHECK_FALSE(f.set_keys(to, nullptr).stored);
+    CHECK(f.ring.key_id() == to.id());
+    CHECK(std::count_if(f.logged.begin(), f.logged.end(),
+                        [](std::string const& line) { return line.find("in memory only") != line.npos; }) == 1);
 }
 
-TEST_CASE("a late request does not undo what another node has written to the shared file since") {
+TEST_CASE("a late request does not overwrite newer keys that another node wrote to a shared file") {
     scratch_directory const scratch;
-    desk d{key_file(scratch, old_text + "a\n")};
+    keeper_fixture f{key_file(scratch, old_text + "a\n")};
     network_key const to = new_key();
-    auto const has = d.ask(number('1'));
-    auto const late = crypto::seal_keys(has.address, old_key(), &to).value();
+    auto const current = f.request(id_of('1'));
+    auto const late = crypto::seal_keys(current.address, old_key(), &to).value();
     key_file(scratch, new_text + "b\n");
-    auto const answer = d.ask(number('1'), late, has.held);
-    CHECK(answer.status == key_status::changed_since);
-    CHECK(answer.held == wire::key_ids{to.id(), to.id()});
+    auto const response = f.request(id_of('1'), late, current.held);
+    CHECK(response.status == key_status::changed_since);
+    CHECK(response.held == wire::key_ids{to.id(), to.id()});
     CHECK(crypto::load_network_keys(scratch.file("psk"))->first == to);
 }
 
-TEST_CASE("a node of an open network has no keys to change") {
-    net::key_keeper keeper{nullptr, "psk", {number('1')}};
+TEST_CASE("a node in an open network rejects key requests") {
+    net::detail::key_keeper keeper{nullptr, "psk", {id_of('1')}};
     CHECK_FALSE(keeper.has_file());
     asio::io_context loop;
-    auto const bytes = finish(loop, keeper.answer(loop.get_executor(), std::make_shared<net::stop_state>(), number('1'),
-                                                  {}, [](discovery::notice const&) {}));
+    auto const bytes = finish(loop, keeper.handle_request(loop.get_executor(), std::make_shared<net::stop_state>(),
+                                                          id_of('1'), {}, [](discovery::notice const&) {}));
     CHECK(wire::key_answer::parse(bytes)->status == key_status::not_an_operator);
 }
