@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/command_words.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/flag_text.hpp>
 #include <peerkit/detail/config.hpp>
@@ -13,7 +14,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <concepts>
 #include <cstddef>
@@ -22,7 +22,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -87,7 +86,6 @@ inline constexpr std::array<provider_key, 5> provider_modifiers{{
 
 namespace detail {
 
-[[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> read_number(std::string_view text) noexcept;
 [[nodiscard]] PEERKIT_DECL bool fits(provider_key const& key, std::string_view value);
 
 } // namespace detail
@@ -137,7 +135,7 @@ public:
     template <std::unsigned_integral Number>
     [[nodiscard]] Number number(std::string_view key, Number otherwise) const noexcept {
         provider_option const* const one = find(key);
-        auto const value = one != nullptr ? detail::read_number(one->value) : std::nullopt;
+        auto const value = one != nullptr ? peerkit::detail::parse_decimal(one->value) : std::nullopt;
         return value && *value <= std::numeric_limits<Number>::max() ? static_cast<Number>(*value) : otherwise;
     }
     /// Returns a port.

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/core/rendezvous.hpp>
@@ -26,7 +27,6 @@
 #include <asio/use_awaitable.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <concepts>
 #include <cstddef>
@@ -36,7 +36,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -335,9 +334,8 @@ private:
             }
         }
         [[nodiscard]] static std::uint32_t parse_weight(std::string_view label) noexcept {
-            std::uint32_t weight = 0;
-            auto const [last, failed] = std::from_chars(label.data(), label.data() + label.size(), weight);
-            return failed == std::errc{} && last == label.data() + label.size() && weight <= 100 ? weight : 1;
+            auto const weight = peerkit::detail::parse_decimal(label);
+            return weight && *weight <= 100 ? static_cast<std::uint32_t>(*weight) : 1;
         }
         void report() {
             is_report_posted_ = false;

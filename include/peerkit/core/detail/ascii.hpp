@@ -5,7 +5,11 @@
 
 #include <peerkit/detail/config.hpp>
 
+#include <charconv>
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace detail {
@@ -22,6 +26,14 @@ namespace detail {
 [[nodiscard]] inline std::string to_lower(std::string text) noexcept {
     for (char& c : text) c = to_lower(c);
     return text;
+}
+
+/// Returns nullopt unless the text consists only of decimal digits, and its value is below 2^64.
+[[nodiscard]] inline std::optional<std::uint64_t> parse_decimal(std::string_view text) noexcept {
+    std::uint64_t value = 0;
+    auto const [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (failure != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+    return value;
 }
 
 } // namespace detail

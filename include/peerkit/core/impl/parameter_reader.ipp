@@ -4,6 +4,7 @@
 #define PEERKIT_CORE_IMPL_PARAMETER_READER_IPP
 
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/core/detail/parameter_reader.hpp>
 #include <peerkit/core/explain.hpp>
 #include <peerkit/core/flag_text.hpp>
@@ -11,8 +12,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <system_error>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -60,10 +59,7 @@ PEERKIT_DECL std::optional<std::uint64_t> parameter_reader::number(char const* n
                                                                    std::uint64_t most) {
     auto const value = text(name);
     if (!value) return std::nullopt;
-    std::uint64_t read = 0;
-    char const* const end = value->data() + value->size();
-    auto const [stopped, code] = std::from_chars(value->data(), end, read);
-    if (code == std::errc{} && stopped == end && read >= least && read <= most) return read;
+    if (auto const read = peerkit::detail::parse_decimal(*value); read && *read >= least && *read <= most) return read;
     refuse(name, "write a number from " + std::to_string(least) +
                      (most == UINT64_MAX ? " upwards" : " to " + std::to_string(most)));
     return std::nullopt;

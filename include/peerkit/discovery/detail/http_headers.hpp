@@ -4,27 +4,19 @@
 #define PEERKIT_DISCOVERY_DETAIL_HTTP_HEADERS_HPP
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/effect.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string_view>
-#include <system_error>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace discovery::detail {
-
-/// The number that a header consists of; 0 for any other text.
-[[nodiscard]] inline std::uint64_t number_in(std::string_view text) noexcept {
-    std::uint64_t number = 0;
-    auto const [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), number);
-    return wrong == std::errc{} && end == text.data() + text.size() ? number : 0;
-}
 
 /// Seconds since 1970 of a date as HTTP writes it (RFC 9110, 5.6.7): "Sun, 06 Nov 1994 08:49:37 GMT". None for another
 /// text, the obsolete forms among them.
@@ -36,7 +28,7 @@ namespace discovery::detail {
         if (form[i] == '0' ? !digit : form[i] != '.' && form[i] != text[i]) return std::nullopt;
     }
     auto const number = [&](std::size_t at, std::size_t size) {
-        return static_cast<int>(number_in(text.substr(at, size)));
+        return static_cast<int>(peerkit::detail::parse_decimal(text.substr(at, size)).value_or(0));
     };
     std::size_t const month = months.find(text.substr(8, 3));
     if (month == std::string_view::npos || month % 3 != 0) return std::nullopt;
@@ -52,7 +44,8 @@ namespace discovery::detail {
 [[nodiscard]] inline duration retry_after(http_reply const& reply) noexcept {
     std::string_view const text = reply.header("retry-after");
     constexpr std::int64_t day = 86'400;
-    auto const seconds = static_cast<std::int64_t>(std::min<std::uint64_t>(number_in(text), day));
+    std::uint64_t const delay = peerkit::detail::parse_decimal(text).value_or(0);
+    auto const seconds = static_cast<std::int64_t>(std::min<std::uint64_t>(delay, day));
     if (seconds != 0) return std::chrono::seconds{seconds};
     auto const until = http_date(text), from = http_date(reply.header("date"));
     if (!until || !from) return duration::zero();

@@ -9,17 +9,10 @@ PEERKIT_BEGIN_NAMESPACE
 namespace discovery {
 namespace detail {
 
-PEERKIT_DECL std::optional<std::uint64_t> read_number(std::string_view text) noexcept {
-    std::uint64_t value = 0;
-    auto const [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (text.empty() || wrong != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return value;
-}
-
 /// In milliseconds.
 [[nodiscard]] inline std::optional<std::uint64_t> read_time(std::string_view text) noexcept {
     std::size_t const unit = std::min(text.find_first_not_of("0123456789"), text.size());
-    auto const value = read_number(text.substr(0, unit));
+    auto const value = peerkit::detail::parse_decimal(text.substr(0, unit));
     std::string_view const name = text.substr(unit);
     std::uint64_t const scale = name == "ms"  ? 1
                                 : name == "s" ? 1000
@@ -61,8 +54,9 @@ PEERKIT_DECL bool fits(provider_key const& key, std::string_view value) {
         auto const words = command_words(value);
         return words && !words->empty();
     }
-    case option_kind::port: return within(read_number(value), 1, 65535);
-    case option_kind::number: return within(read_number(value), 0, std::numeric_limits<std::uint64_t>::max());
+    case option_kind::port: return within(peerkit::detail::parse_decimal(value), 1, 65535);
+    case option_kind::number:
+        return within(peerkit::detail::parse_decimal(value), 0, std::numeric_limits<std::uint64_t>::max());
     case option_kind::time: return within(read_time(value), 0, longest_option_time_ms);
     case option_kind::flag: return parse_flag(value).has_value();
     case option_kind::choice: return is_choice(key.choices, value);

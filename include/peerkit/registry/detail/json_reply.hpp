@@ -6,13 +6,11 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/detail/json_values.hpp>
 
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <simdjson.h>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_REGISTRY_IMPL_CONSUL_IPP
 #define PEERKIT_REGISTRY_IMPL_CONSUL_IPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/registry/consul.hpp>
 #include <peerkit/registry/detail/json_reply.hpp>
 
@@ -182,9 +183,9 @@ PEERKIT_DECL client_answer consul::take_list(discovery::http_reply const& reply,
         all.why_missing = discovery_error::not_permitted;
     }
     // None, or 0, counts as 1: with 0 a query does not wait.
-    index_ = std::max<std::uint64_t>(discovery::detail::number_in(reply.header("x-consul-index")), 1);
+    index_ = std::max<std::uint64_t>(peerkit::detail::parse_decimal(reply.header("x-consul-index")).value_or(0), 1);
     if (reply.header("x-consul-knownleader") == "false") {
-        std::uint64_t const ms = discovery::detail::number_in(reply.header("x-consul-lastcontact"));
+        std::uint64_t const ms = peerkit::detail::parse_decimal(reply.header("x-consul-lastcontact")).value_or(0);
         all.behind = std::max<duration>(std::chrono::milliseconds{ms <= UINT32_MAX ? ms : 0}, least_behind);
     }
     return all;

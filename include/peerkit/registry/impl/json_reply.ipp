@@ -3,6 +3,7 @@
 #ifndef PEERKIT_REGISTRY_IMPL_JSON_REPLY_IPP
 #define PEERKIT_REGISTRY_IMPL_JSON_REPLY_IPP
 
+#include <peerkit/core/detail/ascii.hpp>
 #include <peerkit/registry/detail/json_reply.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -27,9 +28,7 @@ PEERKIT_DECL bool json_reply::read(value& v, std::uint64_t& into) {
     while (!digits.empty() && digits.back() <= ' ') digits.remove_suffix(1);
     if (digits.size() >= 2 && digits.front() == '"' && digits.back() == '"')
         digits = digits.substr(1, digits.size() - 2);
-    std::uint64_t number = 0;
-    auto const [end, wrong] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-    if (wrong == std::errc{} && end == digits.data() + digits.size()) into = number;
+    into = peerkit::detail::parse_decimal(digits).value_or(into);
     return true;
 }
 

@@ -22,3 +22,10 @@ TEST_CASE("every byte is classified and lowered as in the classic locale") {
 TEST_CASE("a text in lower case keeps its bytes above 127") {
     CHECK(peerkit::detail::to_lower(std::string{"Db-1.\xc3\x84"}) == "db-1.\xc3\x84");
 }
+
+TEST_CASE("a decimal number has only digits and fits in 64 bits") {
+    CHECK(peerkit::detail::parse_decimal("0") == 0U);
+    CHECK(peerkit::detail::parse_decimal("1844674407370955160") == 1844674407370955160U);
+    for (auto const* bad : {"", "-1", "+1", "1 ", "0x1", "1e3", "18446744073709551616", "99999999999999999999999"})
+        CHECK_FALSE(peerkit::detail::parse_decimal(bad).has_value());
+}

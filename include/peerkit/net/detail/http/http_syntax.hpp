@@ -7,14 +7,11 @@
 #include <peerkit/detail/config.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -45,26 +42,12 @@ namespace http_syntax {
     return c == '\t' || (byte >= 0x20 && byte != 0x7f);
 }
 
-/// Compares without regard to case. @param lower_word in lower case
-[[nodiscard]] constexpr bool same_word(std::string_view text, std::string_view lower_word) noexcept {
-    return std::equal(text.begin(), text.end(), lower_word.begin(), lower_word.end(),
-                      [](char a, char b) { return peerkit::detail::to_lower(a) == b; });
-}
-
 /// Without spaces and tabs at both ends.
 [[nodiscard]] constexpr std::string_view trimmed(std::string_view text) noexcept {
     auto const blank = [](char c) { return c == ' ' || c == '\t'; };
     while (!text.empty() && blank(text.front())) text.remove_prefix(1);
     while (!text.empty() && blank(text.back())) text.remove_suffix(1);
     return text;
-}
-
-/// The value of a Content-Length header: digits only, below 2^64.
-[[nodiscard]] inline std::optional<std::uint64_t> parse_length(std::string_view value) noexcept {
-    std::uint64_t length = 0;
-    auto const [end, wrong] = std::from_chars(value.data(), value.data() + value.size(), length);
-    if (wrong != std::errc{} || end != value.data() + value.size()) return std::nullopt;
-    return length;
 }
 
 /// A time as HTTP writes it (RFC 9110, 5.6.7): "Sun, 06 Nov 1994 08:49:37 GMT".

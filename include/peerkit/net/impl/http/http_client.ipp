@@ -12,6 +12,7 @@ PEERKIT_HTTPS instead of CPPHTTPLIB_OPENSSL_SUPPORT")
 #endif
 
 #include <peerkit/core/clock.hpp>
+#include <peerkit/core/detail/http_fields.hpp>
 #include <peerkit/core/error.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/detail/http/http_client_connection.hpp>
@@ -182,7 +183,7 @@ struct http_client::shared {
             if (!parser.complete()) co_return fail(connection->failure(ended, what.max_bytes));
             http_message got = parser.take();
             std::string_view const encoding = got.header("content-encoding");
-            if (!encoding.empty() && !http_syntax::same_word(encoding, "identity"))
+            if (!encoding.empty() && !peerkit::detail::equals_folded(encoding, "identity"))
                 co_return fail(discovery_error::bad_reply, 0, "content-encoding");
             if (ended.reusable) keep({origin, files, std::move(connection), clock::now() + options.keep_alive});
             discovery::http_reply reply{got.status, std::move(got.body)};

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_NET_IMPL_HTTP_HTTP_EXCHANGE_IPP
 #define PEERKIT_NET_IMPL_HTTP_HTTP_EXCHANGE_IPP
 
+#include <peerkit/core/detail/http_fields.hpp>
 #include <peerkit/core/ip_address.hpp>
 #include <peerkit/discovery/error.hpp>
 #include <peerkit/net/convert.hpp>
@@ -105,7 +106,7 @@ PEERKIT_DECL std::string http_request_text(discovery::http_request const& reques
     if (!keep_alive) text += "\r\nConnection: close";
     auto const given = [&request](std::string_view lower_name) {
         return std::any_of(request.headers.begin(), request.headers.end(),
-                           [&](auto const& one) { return http_syntax::same_word(one.name, lower_name); });
+                           [&](auto const& one) { return peerkit::detail::equals_folded(one.name, lower_name); });
     };
     if (!given("user-agent")) text += "\r\nUser-Agent: peerkit";
     if (!given("accept")) text += "\r\nAccept: */*";

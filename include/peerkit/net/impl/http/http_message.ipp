@@ -148,7 +148,8 @@ PEERKIT_DECL void http_parser::on_request_line(std::string_view line, std::uint6
 PEERKIT_DECL bool http_parser::take_target(std::string_view target) {
     if (std::size_t const scheme = target.find("://"); scheme != target.npos && target.front() != '/') {
         std::string_view const name = target.substr(0, scheme);
-        if (!http_syntax::same_word(name, "http") && !http_syntax::same_word(name, "https")) return false;
+        if (!peerkit::detail::equals_folded(name, "http") && !peerkit::detail::equals_folded(name, "https"))
+            return false;
         target.remove_prefix(scheme + 3);
         host_ = target.substr(0, target.find_first_of("/?#"));
         target.remove_prefix(host_.size());
@@ -180,13 +181,13 @@ PEERKIT_DECL void http_parser::on_header(std::string_view line, std::uint64_t be
     std::string name = http_syntax::lowered(line.substr(0, colon));
     std::string_view const value = http_syntax::trimmed(line.substr(colon + 1));
     if (name == "content-length") {
-        auto const length = http_syntax::parse_length(value);
+        auto const length = peerkit::detail::parse_decimal(value);
         if (!length || (has_length_ && *length != left_))
             return refuse(net_error::http_bad_length, begin, "content-length");
         has_length_ = true;
         left_ = *length;
     } else if (name == "transfer-encoding") {
-        if (chunked_ || !http_syntax::same_word(value, "chunked") || (requests_ && !modern_))
+        if (chunked_ || !peerkit::detail::equals_folded(value, "chunked") || (requests_ && !modern_))
             return refuse(net_error::http_unknown_encoding, begin, "transfer-encoding");
         chunked_ = true;
     } else if (name == "host" && requests_) {
@@ -196,7 +197,7 @@ PEERKIT_DECL void http_parser::on_header(std::string_view line, std::uint64_t be
         if (has_word(value, "close")) made_.keep_alive = false;
         if (has_word(value, "keep-alive") && !modern_) made_.keep_alive = true;
     } else if (name == "expect") {
-        expects_continue_ = modern_ && http_syntax::same_word(value, "100-continue");
+        expects_continue_ = modern_ && peerkit::detail::equals_folded(value, "100-continue");
     }
     bool const replaced = name == "host" && !host_.empty();
     made_.headers.emplace_back(std::move(name), replaced ? std::string_view{host_} : value);
@@ -243,7 +244,7 @@ PEERKIT_DECL void http_parser::on_chunk_size(std::string_view line, std::uint64_
 
 PEERKIT_DECL bool http_parser::has_word(std::string_view list, std::string_view word) noexcept {
     while (!list.empty()) {
-        if (http_syntax::same_word(peerkit::detail::take_part(list, ','), word)) return true;
+        if (peerkit::detail::equals_folded(peerkit::detail::take_part(list, ','), word)) return true;
     }
     return false;
 }
