@@ -32,7 +32,10 @@ struct ip_endpoint {
     /// Returns whether there are an address and a port other than 0.
     [[nodiscard]] constexpr explicit operator bool() const noexcept { return address && port != 0; }
     /// Returns text such as "192.0.2.1:9000" or "[2001:db8::1]:9000".
-    [[nodiscard]] PEERKIT_DECL std::string to_string() const;
+    [[nodiscard]] std::string to_string() const {
+        std::string const text = address.to_string();
+        return (address.family() == ip_family::v6 ? "[" + text + "]" : text) + ":" + std::to_string(port);
+    }
 
     [[nodiscard]] friend constexpr bool operator==(ip_endpoint const&, ip_endpoint const&) noexcept = default;
     [[nodiscard]] friend constexpr auto operator<=>(ip_endpoint const&, ip_endpoint const&) noexcept = default;
@@ -134,7 +137,10 @@ public:
     }
 
     /// Returns text that `parse` reads as the same endpoint, if this one converts to true.
-    [[nodiscard]] PEERKIT_DECL std::string to_string() const;
+    [[nodiscard]] std::string to_string() const {
+        if (!is_host_name()) return ip().to_string();
+        return std::string{host_.view()} + ":" + std::to_string(port_);
+    }
 
     [[nodiscard]] friend constexpr bool operator==(endpoint const&, endpoint const&) noexcept = default;
     [[nodiscard]] friend constexpr auto operator<=>(endpoint const&, endpoint const&) noexcept = default;
@@ -189,9 +195,5 @@ private:
 };
 
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/endpoint.ipp>
-#endif
 
 #endif

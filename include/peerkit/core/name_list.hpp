@@ -47,13 +47,24 @@ template <typename Names>
 /// @param field names the text in the error
 /// @par Errors
 /// `empty`; `too_long` with the length of a name; `bad_character` with its offset.
-[[nodiscard]] PEERKIT_DECL result<std::string> parse_name_list(std::string_view text, std::size_t longest,
-                                                               char const* field);
+[[nodiscard]] inline result<std::string> parse_name_list(std::string_view text, std::size_t longest,
+                                                         char const* field) {
+    constexpr std::string_view between = " \t,;|\"'[]"; // no name has one of these
+    std::string made;
+    for (std::size_t at = 0; (at = text.find_first_not_of(between, at)) != text.npos;) {
+        std::string_view const name = text.substr(at, text.find_first_of(between, at) - at);
+        if (name.size() > longest) return fail(core_error::too_long, name.size(), field);
+        for (std::size_t i = 0; i < name.size(); ++i) {
+            if (name[i] != '*' && name[i] != '?' && !check_name(name.substr(i, 1), 1, field))
+                return fail(core_error::bad_character, at + i, field);
+        }
+        (made += made.empty() ? "" : ",") += name;
+        at += name.size();
+    }
+    if (made.empty()) return fail(core_error::empty, 0, field);
+    return made;
+}
 
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/name_list.ipp>
-#endif
 
 #endif

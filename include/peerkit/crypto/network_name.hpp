@@ -21,13 +21,18 @@ namespace crypto {
 /// @code
 /// network_id const network = crypto::network_id_of("example-production");
 /// @endcode
-[[nodiscard]] PEERKIT_DECL network_id network_id_of(std::string_view name) noexcept;
+[[nodiscard]] inline network_id network_id_of(std::string_view name) noexcept {
+    constexpr std::string_view domain{"peerkit/network/1\0", 18};
+    network_id id;
+    crypto_generichash_state state;
+    crypto_generichash_init(&state, nullptr, 0, id.bytes.size());
+    crypto_generichash_update(&state, detail::raw(as_bytes(domain).data()), domain.size());
+    crypto_generichash_update(&state, detail::raw(as_bytes(name).data()), name.size());
+    crypto_generichash_final(&state, detail::raw(id.bytes.data()), id.bytes.size());
+    return id;
+}
 
 } // namespace crypto
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/network_name.ipp>
-#endif
 
 #endif

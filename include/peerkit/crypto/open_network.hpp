@@ -41,14 +41,30 @@ public:
     [[nodiscard]] constexpr bool knows(std::uint32_t id) const noexcept { return id == 0; }
 
     /// Writes the tag into the last 16 bytes. The text stays readable.
-    PEERKIT_DECL void seal(nonce_view nonce, byte_view ad, byte_span text_then_tag) const noexcept;
+    void seal(nonce_view nonce, byte_view ad, byte_span text_then_tag) const noexcept {
+        std::size_t const text = text_then_tag.size() - wire::envelope::tail;
+        copy_bytes(tag(nonce, ad, text_then_tag.first(text)), text_then_tag.subspan(text));
+    }
     /// Returns whether the tag fits.
-    [[nodiscard]] PEERKIT_DECL bool open(std::uint32_t id, nonce_view nonce, byte_view ad,
-                                         byte_span text_then_tag) const noexcept;
+    [[nodiscard]] bool open(std::uint32_t id, nonce_view nonce, byte_view ad, byte_span text_then_tag) const noexcept {
+        std::size_t const text = text_then_tag.size() - wire::envelope::tail;
+        return knows(id) && equal(tag(nonce, ad, text_then_tag.first(text)), text_then_tag.subspan(text));
+    }
 
 private:
-    [[nodiscard]] PEERKIT_DECL std::array<std::byte, 16> tag(nonce_view nonce, byte_view ad,
-                                                             byte_view text) const noexcept;
+    [[nodiscard]] std::array<std::byte, 16> tag(nonce_view nonce, byte_view ad, byte_view text) const noexcept {
+        std::array<std::byte, 8> ad_size{};
+        store_big(ad_size.data(), std::uint64_t{ad.size()});
+        crypto_generichash_state state;
+        crypto_generichash_init(&state, detail::raw(network_.bytes.data()), network_.bytes.size(), 16);
+        crypto_generichash_update(&state, detail::raw(nonce.data()), nonce.size());
+        crypto_generichash_update(&state, detail::raw(ad_size.data()), ad_size.size());
+        crypto_generichash_update(&state, detail::raw(ad.data()), ad.size());
+        crypto_generichash_update(&state, detail::raw(text.data()), text.size());
+        std::array<std::byte, 16> made;
+        crypto_generichash_final(&state, detail::raw(made.data()), made.size());
+        return made;
+    }
 
     network_id network_;
 };
@@ -58,9 +74,5 @@ static_assert(crypto_generichash_KEYBYTES_MIN <= 16 && crypto_generichash_BYTES_
 
 } // namespace crypto
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/open_network.ipp>
-#endif
 
 #endif

@@ -34,12 +34,24 @@ public:
     /// Returns a new generator.
     /// @par Errors
     /// `unavailable`
-    [[nodiscard]] PEERKIT_DECL static result<secure_rng> make() noexcept;
+    [[nodiscard]] static result<secure_rng> make() noexcept {
+        if (auto const ready = ensure_sodium(); !ready) return fail(ready.error());
+        secure_rng made;
+        made.reseed();
+        return made;
+    }
 
     /// Takes the state of `from`, which gets a new seed and stays usable.
     /// @{
     secure_rng(secure_rng&& from) noexcept : block_{std::move(from.block_)}, next_{from.next_} { from.reseed(); }
-    PEERKIT_DECL secure_rng& operator=(secure_rng&& from) noexcept;
+    secure_rng& operator=(secure_rng&& from) noexcept {
+        if (this != &from) {
+            block_ = std::move(from.block_);
+            next_ = from.next_;
+            from.reseed();
+        }
+        return *this;
+    }
     /// @}
     ~secure_rng() = default;
 
@@ -54,7 +66,11 @@ public:
     }
 
     /// Forgets the state and gets a new seed from the operating system.
-    PEERKIT_DECL void reseed() noexcept;
+    void reseed() noexcept {
+        block_.wipe();
+        randombytes_buf(block_.data(), key_size);
+        next_ = block_size;
+    }
 
 private:
     static constexpr std::size_t key_size = crypto_stream_chacha20_KEYBYTES;
@@ -63,7 +79,12 @@ private:
     secure_rng() noexcept = default;
 
     /// The block begins with the key that makes the next block.
-    PEERKIT_DECL void refill() noexcept;
+    void refill() noexcept {
+        constexpr unsigned char no_nonce[crypto_stream_chacha20_NONCEBYTES] = {};
+        secret_bytes<key_size> key{std::span<std::byte const, key_size>{block_.view().first(key_size)}};
+        crypto_stream_chacha20(block_.data(), block_size, no_nonce, key.data());
+        next_ = key_size;
+    }
 
     secret_bytes<block_size> block_;
     std::size_t next_ = block_size;
@@ -73,9 +94,5 @@ static_assert(Rng<secure_rng>);
 
 } // namespace crypto
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/secure_rng.ipp>
-#endif
 
 #endif

@@ -57,7 +57,12 @@ struct http_reply {
     std::vector<http_header> headers{}; ///< names in lower case; empty if the driver does not report them
 
     /// Returns the value of the first header with this name, or an empty text. Write the name in lower case.
-    [[nodiscard]] PEERKIT_DECL std::string_view header(std::string_view name) const noexcept;
+    [[nodiscard]] std::string_view header(std::string_view name) const noexcept {
+        for (http_header const& one : headers) {
+            if (one.name == name) return one.value;
+        }
+        return {};
+    }
 };
 
 /// Outcome of `run_command`: how the program ended and what it printed.
@@ -374,7 +379,10 @@ using outcome =
 /// auto const* file = std::get_if<discovery::file_text>(&got);
 /// auto next = file ? discovery::step::found({}) : discovery::step::failed(discovery::why_not(got));
 /// @endcode
-[[nodiscard]] PEERKIT_DECL error why_not(outcome const& got) noexcept;
+[[nodiscard]] inline error why_not(outcome const& got) noexcept {
+    if (auto const* failed = std::get_if<error>(&got)) return *failed;
+    return discovery_error::unexpected_answer;
+}
 
 } // namespace discovery
 
@@ -391,9 +399,5 @@ template <std::size_t Index>
 struct std::tuple_element<Index, peerkit::discovery::run_command>
     : std::tuple_element<Index, std::tuple<std::vector<std::string>, peerkit::duration, std::size_t>> {};
 /// @endcond
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/discovery/impl/effect.ipp>
-#endif
 
 #endif

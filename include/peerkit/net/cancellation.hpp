@@ -64,7 +64,12 @@ public:
     private:
         friend class stop_state;
 
-        PEERKIT_DECL void unlink() noexcept;
+        void unlink() noexcept {
+            if (link_ == nullptr) return;
+            *link_ = next_;
+            if (next_ != nullptr) next_->link_ = link_;
+            link_ = nullptr;
+        }
 
         std::shared_ptr<stop_state> of_;
         std::function<void()> end_;
@@ -76,7 +81,15 @@ public:
     [[nodiscard]] bool stopped() const noexcept { return stopped_; }
 
     /// Calls the functions of all hooks, the newest first. Later calls do nothing.
-    PEERKIT_DECL void stop();
+    void stop() {
+        stopped_ = true;
+        while (first_ != nullptr) {
+            hook* const one = first_;
+            one->unlink();
+            auto const end = std::move(one->end_); // the call may destroy the hook
+            end();
+        }
+    }
 
 private:
     hook* first_ = nullptr;
@@ -262,9 +275,5 @@ template <typename Executor>
 
 } // namespace net
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/io/cancellation.ipp>
-#endif
 
 #endif

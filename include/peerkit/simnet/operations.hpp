@@ -103,7 +103,25 @@ struct operations_plan {
                                                       std::size_t max_runs = 100) const;
 
     /// Returns the plan as a C++ expression to paste into a regression test.
-    [[nodiscard]] PEERKIT_DECL std::string code() const;
+    [[nodiscard]] std::string code() const {
+        std::string text = "sim::operations_plan{\n    .seed = ";
+        text.append(std::to_string(seed)).append("U,\n    .setup = {.nodes = ").append(std::to_string(setup.nodes));
+        text += ", .links = sim::link_profile::";
+        switch (setup.links) {
+        case link_profile::unlimited: text += "unlimited"; break;
+        case link_profile::lan: text += "lan"; break;
+        case link_profile::regional: text += "regional"; break;
+        case link_profile::intercontinental: text += "intercontinental"; break;
+        case link_profile::home: text += "home"; break;
+        }
+        if (setup.stored_identities) text += ", .stored_identities = true";
+        if (setup.disks) text += ", .disks = true";
+        if (setup.single_seed) text += ", .single_seed = true";
+        if (!setup.default_options) text += ", .default_options = false";
+        text += "},\n    .operations = {\n";
+        for (operation const& step : operations) text.append("        ").append(step.code()).append(",\n");
+        return text + "    }}";
+    }
     [[nodiscard]] friend bool operator==(operations_plan const&, operations_plan const&) = default;
 };
 
@@ -114,7 +132,6 @@ PEERKIT_END_NAMESPACE
 #    include <peerkit/simnet/impl/operations_draw.ipp>
 #    include <peerkit/simnet/impl/operations_run.ipp>
 #    include <peerkit/simnet/impl/operations_shrink.ipp>
-#    include <peerkit/simnet/impl/operations_text.ipp>
 #endif
 
 #endif

@@ -16,5 +16,4 @@
 #include <peerkit/net/impl/api/node_health.ipp>
 #include <peerkit/net/impl/api/node_json.ipp>
 #include <peerkit/net/impl/api/node_page.ipp>
-#include <peerkit/net/impl/api/paged_response.ipp>
 #include <peerkit/net/impl/api/topic_feed.ipp>

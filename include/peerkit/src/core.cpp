@@ -11,5 +11,4 @@
 #include <peerkit/registry/impl/heartbeat_watch.ipp>
 #include <peerkit/registry/impl/pending_writes.ipp>
 #include <peerkit/registry/impl/replica.ipp>
-#include <peerkit/store/impl/checksum.ipp>
 #include <peerkit/store/impl/state_directory.ipp>

@@ -5,7 +5,4 @@
 #include <peerkit/crypto/impl/key_ring.ipp>
 #include <peerkit/crypto/impl/network_key.ipp>
 #include <peerkit/crypto/impl/network_keys.ipp>
-#include <peerkit/crypto/impl/network_name.ipp>
 #include <peerkit/crypto/impl/noise.ipp>
-#include <peerkit/crypto/impl/open_network.ipp>
-#include <peerkit/crypto/impl/secure_rng.ipp>

@@ -2,19 +2,14 @@
 // Compiles the gossip engine, plain discovery strategies, and all else of a node that needs no libsodium or sockets.
 #include <peerkit/core/impl/description.ipp>
 #include <peerkit/core/impl/description_edit.ipp>
-#include <peerkit/core/impl/endpoint.ipp>
 #include <peerkit/core/impl/endpoint_hint.ipp>
 #include <peerkit/core/impl/error_detail.ipp>
 #include <peerkit/core/impl/explain.ipp>
 #include <peerkit/core/impl/file_access.ipp>
 #include <peerkit/core/impl/label_filter.ipp>
-#include <peerkit/core/impl/name_list.ipp>
-#include <peerkit/core/impl/service_versions.ipp>
-#include <peerkit/crypto/impl/signed_bytes.ipp>
 #include <peerkit/discovery/impl/any_strategy.ipp>
 #include <peerkit/discovery/impl/candidate_filter.ipp>
 #include <peerkit/discovery/impl/dns_name.ipp>
-#include <peerkit/discovery/impl/effect.ipp>
 #include <peerkit/discovery/impl/entry_lookup.ipp>
 #include <peerkit/discovery/impl/entry_source.ipp>
 #include <peerkit/discovery/impl/host_lookups.ipp>
@@ -121,11 +116,9 @@
 #include <peerkit/store/impl/any_store.ipp>
 #include <peerkit/store/impl/node_memory.ipp>
 #include <peerkit/store/impl/stored_state.ipp>
-#include <peerkit/wire/impl/compression.ipp>
 #include <peerkit/wire/impl/digest.ipp>
 #include <peerkit/wire/impl/entry.ipp>
 #include <peerkit/wire/impl/path_messages.ipp>
 #include <peerkit/wire/impl/record.ipp>
-#include <peerkit/wire/impl/record_block.ipp>
 #include <peerkit/wire/impl/stream.ipp>
 #include <peerkit/wire/impl/user_message.ipp>

@@ -10,7 +10,6 @@
 #include <peerkit/net/impl/http/http_exchange.ipp>
 #include <peerkit/net/impl/http/http_message.ipp>
 #include <peerkit/net/impl/io/any_resolver.ipp>
-#include <peerkit/net/impl/io/cancellation.ipp>
 #include <peerkit/net/impl/io/convert.ipp>
 #include <peerkit/net/impl/io/handler_queue.ipp>
 #include <peerkit/net/impl/io/interface_monitor.ipp>
@@ -18,7 +17,6 @@
 #include <peerkit/net/impl/io/node_timer.ipp>
 #include <peerkit/net/impl/io/peer_routes.ipp>
 #include <peerkit/net/impl/io/tasks.ipp>
-#include <peerkit/net/impl/io/unanswered_dials.ipp>
 #include <peerkit/net/impl/node/access_files.ipp>
 #include <peerkit/net/impl/node/address_advertiser.ipp>
 #include <peerkit/net/impl/node/completion.ipp>

@@ -4,4 +4,3 @@
 #include <peerkit/simnet/impl/operations_draw.ipp>
 #include <peerkit/simnet/impl/operations_run.ipp>
 #include <peerkit/simnet/impl/operations_shrink.ipp>
-#include <peerkit/simnet/impl/operations_text.ipp>

@@ -118,7 +118,16 @@ struct compressed_packet {
     /// @param most the largest expanded size that the caller accepts, in bytes
     /// @par Errors
     /// `truncated`; `bad_expansion` for a size that is 0, above `most`, or above `most_ratio` times the compressed size
-    [[nodiscard]] PEERKIT_DECL static result<compressed_packet> parse(byte_view plain, std::size_t most) noexcept;
+    [[nodiscard]] static result<compressed_packet> parse(byte_view plain, std::size_t most) noexcept {
+        if (!is(plain) || plain.size() <= head) return fail(wire_error::truncated, plain.size(), "compressed packet");
+        compressed_packet read;
+        read.algorithm = std::to_integer<std::uint8_t>(plain[1]);
+        read.expanded = load_big<std::uint32_t>(plain.data() + 2);
+        read.block = plain.subspan(head);
+        if (read.expanded == 0 || read.expanded > most || read.expanded > read.block.size() * most_ratio)
+            return fail(wire_error::bad_expansion, read.expanded, "expanded size");
+        return read;
+    }
 
     /// Compresses the packet in the first `size` bytes of `room`, if that saves at least an eighth. Returns the new
     /// size, or the old one if nothing was changed.
@@ -157,9 +166,5 @@ struct compressed_packet {
 
 } // namespace wire
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/wire/impl/compression.ipp>
-#endif
 
 #endif

@@ -42,7 +42,19 @@ namespace detail {
 
 /// Checks the blocks behind the part of a record or an entry that this version knows. There must be at least one. A
 /// block of type 1 has at least `least` bytes.
-[[nodiscard]] PEERKIT_DECL result<void> check_blocks(byte_reader& in, std::size_t least) noexcept;
+[[nodiscard]] inline result<void> check_blocks(byte_reader& in, std::size_t least) noexcept {
+    if (in.remaining() == 0) return fail(wire_error::not_canonical, in.position(), "blocks"); // not needed then
+    for (unsigned before = 0; in.remaining() != 0;) {
+        std::size_t const start = in.position();
+        unsigned const type = in.u8();
+        byte_view const block = in.bytes(in.u16());
+        if (!in) return fail(wire_error::truncated, start, "block");
+        if (type <= before) return fail(wire_error::not_canonical, start, "blocks");
+        if (type == 1 && block.size() < least) return fail(wire_error::bad_length, start, "block");
+        before = type;
+    }
+    return {};
+}
 
 } // namespace detail
 
@@ -107,9 +119,5 @@ struct run_block {
 
 } // namespace wire
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/wire/impl/record_block.ipp>
-#endif
 
 #endif

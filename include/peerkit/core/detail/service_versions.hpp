@@ -25,7 +25,15 @@ public:
               std::min<std::uint64_t>(incarnation / 1'000'000U, std::numeric_limits<std::uint32_t>::max()))} {}
 
     /// Sets the version of every service of `now`: that of `before` if nothing else in the entry has changed.
-    PEERKIT_DECL void number(std::vector<service> const& before, std::vector<service>& now) noexcept;
+    void number(std::vector<service> const& before, std::vector<service>& now) noexcept {
+        for (service& entry : now) {
+            auto const held =
+                std::find_if(before.begin(), before.end(), [&](service const& one) { return one.name == entry.name; });
+            bool const same = held != before.end() && held->version != 0 && held->port == entry.port &&
+                              held->info == entry.info && held->health == entry.health;
+            entry.version = same ? held->version : next();
+        }
+    }
     /// The highest number given so far.
     [[nodiscard]] constexpr std::uint32_t last() const noexcept { return last_; }
 
@@ -39,9 +47,5 @@ private:
 };
 
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/core/impl/service_versions.ipp>
-#endif
 
 #endif

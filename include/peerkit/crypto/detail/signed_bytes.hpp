@@ -27,11 +27,21 @@ namespace detail {
 }
 
 /// Puts domain, network id and `bytes` together at the front of `room`, which is large enough.
-[[nodiscard]] PEERKIT_DECL byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
-                                                   byte_span room) noexcept;
+[[nodiscard]] inline byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
+                                             byte_span room) noexcept {
+    std::size_t const before = before_signed(domain);
+    copy_bytes(as_bytes(domain), room);
+    copy_bytes(network.bytes, room.subspan(domain.size()));
+    copy_bytes(bytes, room.subspan(before));
+    return room.first(before + bytes.size());
+}
 /// The same in memory that grows if it has to.
-[[nodiscard]] PEERKIT_DECL byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
-                                                   signing_room& room);
+[[nodiscard]] inline byte_view bytes_to_sign(std::string_view domain, network_id const& network, byte_view bytes,
+                                             signing_room& room) {
+    std::size_t const size = before_signed(domain) + bytes.size();
+    if (room.size() < size) room.resize(size);
+    return bytes_to_sign(domain, network, bytes, byte_span{room});
+}
 
 } // namespace detail
 
@@ -48,9 +58,5 @@ inline constexpr std::string_view stream_key_domain{"peerkit/stream-key/2\0", 21
 
 } // namespace crypto
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/crypto/impl/signed_bytes.ipp>
-#endif
 
 #endif

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_STORE_DETAIL_CHECKSUM_HPP
 #define PEERKIT_STORE_DETAIL_CHECKSUM_HPP
 
+#include <peerkit/core/bytes.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <array>
@@ -53,15 +54,15 @@ inline constexpr crc_tables crc_table = make_crc_tables();
     return ~crc;
 }
 
-[[nodiscard]] PEERKIT_DECL std::string checksum_text(std::string_view covered);
+[[nodiscard]] inline std::string checksum_text(std::string_view covered) {
+    std::array<std::byte, 8> bytes{};
+    store_big(bytes.data(), checksum(covered));
+    return to_hex(bytes);
+}
 
 } // namespace detail
 
 } // namespace store
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/store/impl/checksum.ipp>
-#endif
 
 #endif

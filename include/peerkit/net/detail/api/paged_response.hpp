@@ -4,6 +4,7 @@
 #define PEERKIT_NET_DETAIL_API_PAGED_RESPONSE_HPP
 
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/detail/api/api_router.hpp>
 #include <peerkit/net/detail/http/http_server.hpp>
 
 #include <cstddef>
@@ -25,17 +26,31 @@ public:
     /// Must call `write` or `fail` on its argument exactly once, now or later.
     using producer = std::function<void(std::shared_ptr<paged_response> const&)>;
 
-    PEERKIT_DECL static void start(http_responder to, producer next_page);
+    static void start(http_responder to, producer next_page) {
+        auto const response = std::make_shared<paged_response>(std::move(to), std::move(next_page));
+        response->next_page_(response);
+    }
     paged_response(http_responder to, producer next_page)
         : responder_{std::move(to)}, next_page_{std::move(next_page)} {}
     paged_response(paged_response const&) = delete;
     paged_response& operator=(paged_response const&) = delete;
     /// Cuts the body short unless the last page was written.
-    PEERKIT_DECL ~paged_response();
+    ~paged_response() {
+        if (stream_) stream_->abort();
+    }
 
-    PEERKIT_DECL void write(std::string text, bool is_last);
+    void write(std::string text, bool is_last) {
+        if (!stream_ && is_last) return responder_(api_document(200, std::move(text)));
+        if (!stream_) stream_ = responder_.finite_stream({});
+        if (!is_last) return stream_->write(std::move(text), [self = shared_from_this()] { self->next_page_(self); });
+        stream_->write(std::move(text) + '\n', nullptr);
+        stream_.reset(); // sends the last chunk
+    }
     /// Responds with `refusal`, or cuts the body short if the status has already been sent.
-    PEERKIT_DECL void fail(http_response refusal);
+    void fail(http_response refusal) {
+        if (stream_) return stream_->abort();
+        responder_(std::move(refusal));
+    }
 
 private:
     http_responder responder_;
@@ -45,9 +60,5 @@ private:
 
 } // namespace net::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/api/paged_response.ipp>
-#endif
 
 #endif

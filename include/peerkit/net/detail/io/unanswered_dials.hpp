@@ -44,7 +44,13 @@ public:
     void answered(ip_endpoint const& to) noexcept { std::erase(places_, to); }
     /// Call this when the other side has closed the connection without an answer, `after` the first frame was sent.
     /// Returns the cause if it is certain.
-    [[nodiscard]] PEERKIT_DECL std::optional<error> closed(ip_endpoint const& to, duration after);
+    [[nodiscard]] std::optional<error> closed(ip_endpoint const& to, duration after) {
+        if (contains(to))
+            return after < prompt ? std::optional{error{gossip::contact_error::closed_unanswered}} : std::nullopt;
+        if (places_.size() == most) places_.erase(places_.begin());
+        places_.push_back(to);
+        return std::nullopt;
+    }
 
 private:
     std::vector<ip_endpoint> places_;
@@ -65,9 +71,5 @@ template <typename Socket>
 
 } // namespace net
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/io/unanswered_dials.ipp>
-#endif
 
 #endif
