@@ -45,7 +45,6 @@
 #include <peerkit/gossip/impl/dissemination/entries.ipp>
 #include <peerkit/gossip/impl/dissemination/exchange_partners.ipp>
 #include <peerkit/gossip/impl/dissemination/farewell.ipp>
-#include <peerkit/gossip/impl/dissemination/identity_conflict.ipp>
 #include <peerkit/gossip/impl/dissemination/own_record.ipp>
 #include <peerkit/gossip/impl/dissemination/push_pull.ipp>
 #include <peerkit/gossip/impl/dissemination/updates.ipp>

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A node that joins through a puppet, and what it sent over the stream.
+// Helpers for tests that join through a puppet and inspect the state exchange.
 #ifndef PEERKIT_TESTS_UNIT_GOSSIP_JOINING_HPP
 #define PEERKIT_TESTS_UNIT_GOSSIP_JOINING_HPP
 
@@ -16,7 +16,7 @@ namespace tests {
 using namespace peerkit;
 using gossip::stream_id;
 
-/// The one stream the engine dialled to join through `p`.
+/// Joins through `p`, and returns the TCP connection that the engine dials.
 inline stream_id join(stage& s, puppet const& p) {
     std::size_t const before = s.dials.size();
     REQUIRE(s.call([&](auto& e, auto now, auto& out) { return e.join(p.where, now, out); }).has_value());
@@ -24,6 +24,7 @@ inline stream_id join(stage& s, puppet const& p) {
     return s.dials.back().id;
 }
 
+/// Decrypts all frames that the engine has sent on a connection, and returns their messages.
 inline std::vector<heard> open_all(stage const& s, stream_id id, puppet_stream& at) {
     std::vector<heard> all;
     for (sent_frame const& f : s.frames) {

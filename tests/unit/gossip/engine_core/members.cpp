@@ -122,10 +122,10 @@ TEST_CASE("a forged, damaged or foreign record changes nothing") {
         for (std::size_t i = 0; i < good.size(); ++i) {
             bytes bad = good;
             bad[i] ^= std::byte{1};
-            // One member has few bad signatures checked.
+            // Rotate the senders, since each is allowed only a few bad signatures.
             s.deliver(*carriers[i % carriers.size()], [&](auto& packet) { packet.announce(bad); });
         }
-        // The carrier pays for them, so not all are checked.
+        // Forgeries use up their sender's budget, so some are refused unchecked.
         CHECK(s.refused(gossip_error::bad_signature) + s.refused(gossip_error::verify_over_budget) > 64);
     }
     SUBCASE("signed for another network") {
@@ -356,7 +356,7 @@ TEST_CASE("behaviour 22: only a higher incarnation brings a dead member back") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that came back and died again while this node was cut off stays dead, without an event") {
+TEST_CASE("a member that rejoined and died again during a partition stays dead and causes no event") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& p = s.add_member(2, 5);
@@ -396,7 +396,7 @@ TEST_CASE("leaving is final for its incarnation, and a higher one comes back") {
     CHECK(s.state_of(p) == member_state::alive);
 }
 
-TEST_CASE("a leave message of an unknown node is remembered, and causes no event") {
+TEST_CASE("an unknown node's leave message is kept as a tombstone and causes no event") {
     stage s{quiet()};
     puppet &p = s.add(2), &other = s.add_member(1);
     s.forget();
@@ -755,7 +755,7 @@ TEST_CASE("a full table says so to who introduces") {
     CHECK(done.error() == gossip_error::table_full);
 }
 
-TEST_CASE("the record that registries get is no sign of a second node with the same key") {
+TEST_CASE("a node's registry record is not mistaken for an identity conflict") {
     stage s{quiet()};
     puppet& p = s.add(1);
     bytes plain(limits::described);
@@ -774,7 +774,7 @@ TEST_CASE("the record that registries get is no sign of a second node with the s
     CHECK(s.count(event_kind::conflict) == 0);
 }
 
-TEST_CASE("who was forgotten does not come back by what is said of the same life, but by a new one") {
+TEST_CASE("an evicted dead member is revived only by a higher incarnation") {
     auto t = quiet();
     t.max_members = 3;
     stage s{t};
@@ -804,7 +804,7 @@ TEST_CASE("who was forgotten does not come back by what is said of the same life
         s.deliver(carrier, [&](auto& packet) { packet.announce(p.record(2)); });
         CHECK(s.state_of(p) == member_state::alive);
     }
-    SUBCASE("its own word, which may be a recording, is answered with what it can refute") {
+    SUBCASE("its hello could be a replay, so it is sent its death to refute") {
         auto const answer = s.deliver_raw(p.call(s->id()), p.where);
         CHECK(s.state_of(p) == member_state::dead);
         REQUIRE(answer.size() == 1);
@@ -814,19 +814,19 @@ TEST_CASE("who was forgotten does not come back by what is said of the same life
         s.announce(p);
         CHECK(s.state_of(p) == member_state::alive);
     }
-    SUBCASE("it may have forgotten this node as well, so its question is answered and another one asked") {
+    SUBCASE("it may have forgotten this node too, so its ping gets an ack and a challenge") {
         s.deliver_raw(p.call(s->id()), p.where);
         auto const answer = s.deliver(p, [](auto& packet) { packet.ping(77, 1); });
         REQUIRE(answer.size() == 1);
         REQUIRE(answer[0].find(message_type::ack) != nullptr);
         CHECK(answer[0].find(message_type::ack)->nonce == 77);
         CHECK(answer[0].find(message_type::ping) != nullptr);
-        CHECK(s.deliver(p, [](auto& packet) { packet.ack(12345, 1); }).empty()); // or this would go on for ever
+        CHECK(s.deliver(p, [](auto& packet) { packet.ack(12345, 1); }).empty()); // a response could loop forever
     }
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a node that began again below its tombstone gets it when it is called, although the tombstone is hearsay") {
+TEST_CASE("a node that restarted below its tombstone's incarnation receives that tombstone, even a second-hand one") {
     stage s{quiet()};
     puppet& carrier = s.add_member(1);
     puppet& p = s.add(2);
@@ -1003,7 +1003,7 @@ TEST_CASE("an introduction takes no name from the living, whoever has the better
     }
 }
 
-TEST_CASE("dead members are contacted now and then until this node leaves, living ones are not") {
+TEST_CASE("only dead members get periodic hellos, and only until this node leaves") {
     stage s{quiet()};
     puppet& alive = s.add_member(1);
     puppet& dead = s.add_member(2);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Notices that another node uses the identity of this one.
+// Detects another live node that uses this node's identity.
 #ifndef PEERKIT_GOSSIP_DETAIL_DISSEMINATION_IDENTITY_CONFLICT_HPP
 #define PEERKIT_GOSSIP_DETAIL_DISSEMINATION_IDENTITY_CONFLICT_HPP
 
@@ -13,31 +13,54 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// A record or packet of this node's own identity may be left from an earlier session, or be a recording that somebody
-/// sends again. So it is a reason to ask, once, and only an answer to a fresh number proves that a node is there. One
-/// that has answered is asked every `period` until it misses `patience` questions.
+/// A challenge-response liveness check on a suspected clone: another node with this node's key.
+///
+/// A record or packet under our own identity proves nothing, since it may be a replay or left over from an earlier
+/// session. It triggers one ping, and only an ack with that ping's nonce proves that the clone exists. A proven clone
+/// is pinged every `period` until `patience` pings in a row go unanswered.
 class identity_conflict {
 public:
     static constexpr duration period = std::chrono::seconds{2};
     static constexpr unsigned patience = 4;
 
-    /// Something with this identity may be at `where`.
-    PEERKIT_DECL void suspect(ip_endpoint const& where, time_point now) noexcept;
-    /// When `ask` or `lost` is to be looked at; `never` without a suspicion.
+    /// Schedules a ping to `where`, unless a check is in progress or ended less than `period` ago.
+    void suspect(ip_endpoint const& where, time_point now) noexcept {
+        if (next_ != never || now < cooldown_until_) return;
+        where_ = where;
+        next_ = now;
+    }
+    /// When to call `ask`, or `forget` if `lost()`. Returns `never` if no check is in progress.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    /// No answer came to any of the questions there were to be. The next suspicion begins anew.
+    /// Whether the check has timed out: after one unanswered ping, or after `patience` for a proven clone.
     [[nodiscard]] bool lost() const noexcept { return unanswered_ >= (proven_ ? patience : 1U); }
-    /// Notes that the question `nonce`, not 0, is sent to `where()` now.
-    PEERKIT_DECL void ask(std::uint64_t nonce, time_point now) noexcept;
-    /// True if this answers the last question.
-    [[nodiscard]] PEERKIT_DECL bool answered(std::uint64_t nonce, ip_endpoint const& from) noexcept;
-    PEERKIT_DECL void forget(time_point now) noexcept;
+    /// Records a ping to `where()`. `nonce` must not be 0.
+    void ask(std::uint64_t nonce, time_point now) noexcept {
+        nonce_ = nonce;
+        ++unanswered_;
+        next_ = saturating_add(now, period);
+    }
+    /// Handles an ack. Returns true if it is the first to match the latest ping, which proves the clone.
+    [[nodiscard]] bool answered(std::uint64_t nonce, ip_endpoint const& from) noexcept {
+        if (nonce == 0 || nonce != nonce_) return false;
+        nonce_ = 0;
+        unanswered_ = 0;
+        where_ = from;
+        proven_ = true;
+        return true;
+    }
+    /// Ends the check.
+    void forget(time_point now) noexcept {
+        time_point const gone = proven_ ? now : gone_;
+        *this = {};
+        gone_ = gone;
+        cooldown_until_ = saturating_add(now, period);
+    }
 
     [[nodiscard]] bool proven() const noexcept { return proven_; }
-    /// When the last one that had answered was found to be gone; zero: there was none.
+    /// When a proven clone was last found to be gone, or zero if that never happened.
     [[nodiscard]] time_point gone() const noexcept { return gone_; }
     [[nodiscard]] ip_endpoint const& where() const noexcept { return where_; }
-    /// Of the question that is open; 0: none.
+    /// The nonce of the ping in flight, or 0.
     [[nodiscard]] std::uint64_t nonce() const noexcept { return nonce_; }
 
 private:
@@ -47,14 +70,10 @@ private:
     bool proven_ = false;
     time_point next_ = never;
     time_point gone_{};
-    time_point rest_until_{}; ///< packets without end lead to one question per `period`
+    time_point cooldown_until_{}; ///< so that a flood of replays triggers at most one ping per `period`
 };
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/dissemination/identity_conflict.ipp>
-#endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What this node announces of itself: keeps its record the newest of its key.
+// Refutation, and conflicts over this node's identity.
 #ifndef PEERKIT_GOSSIP_DETAIL_DISSEMINATION_OWN_RECORD_HPP
 #define PEERKIT_GOSSIP_DETAIL_DISSEMINATION_OWN_RECORD_HPP
 
@@ -24,63 +24,60 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Members keep the record with the highest incarnation, and only the owner of the key can raise it.
+/// Keeps this node's record the newest one for its key. Members keep the record with the highest incarnation, and only
+/// a holder of the private key can sign a higher one. Three things can supersede ours:
 ///
-/// - **An accusation** is refuted with the next incarnation.
-/// - **An earlier run** may have used higher incarnations than were stored. The node continues above them.
-/// - **Another node with the same key**, for example because a state directory was copied, would do the same, and the
-///   two would outbid each other for ever. Both compare the two records in the same way. The node whose record sorts
-///   lower yields: it reports the conflict to its host, announces nothing, and tries again after ten minutes. Meanwhile
-///   it asks the other node whether it is still there, and takes its place as soon as it is gone.
+/// - **An accusation.** As in SWIM, the node refutes it by announcing the next incarnation.
+/// - **An earlier session** that reached a higher incarnation than it stored. The node continues above it.
+/// - **A clone**: another node with the same key, typically from a copied state directory. The two would outbid each
+///   other forever, so both apply the same tie-break, and the one whose description sorts lower *yields*. It reports
+///   the conflict, stops outbidding and probing, and retries after ten minutes. Meanwhile it pings the clone, and takes
+///   over as soon as that is gone.
 class own_record
     : component<events, lifecycle, path_selector, policy_calls, ring, signature_checker, transport, updates> {
 public:
-    /// Members report an accusation of this node's present incarnation.
+    /// Refutes an accusation against our current incarnation.
     PEERKIT_DECL void refute(context node, short_id accuser);
-    /// A record with this node's key arrived.
+    /// Handles a record that bears our own short id.
     PEERKIT_DECL void on_record(context node, byte_view bytes, wire::record_key const& key, origin const& from,
                                 reply& answer);
-    /// A frame with this node's key arrived: its own, sent to one of its own addresses, or one of another node.
+    /// Handles a frame from our own short id: either ours, looped back, or possibly a clone's.
     PEERKIT_DECL void on_own_frame(context node, crypto::opened_frame const& frame, ip_endpoint const& from);
-    /// A member pings this node, so it does not look for this key elsewhere. In the first moments that may be chance.
+    /// Stops yielding, since a ping shows that a member expects our identity at this address. Pings in the first ten
+    /// seconds do not count: their senders may not have heard of the clone yet.
     PEERKIT_DECL void on_ping(time_point now) noexcept;
-    /// Members have declared another holder of the key dead, with this incarnation.
-    void on_clone_dead(std::uint64_t incarnation) noexcept { other_dead_ = incarnation; }
-    /// A member holds the record of another holder of the key, and does not reach it.
+    /// A member has declared our identity dead at an incarnation above ours.
+    void on_clone_dead(std::uint64_t incarnation) noexcept { dead_clone_incarnation_ = incarnation; }
+    /// A member has the clone's record but cannot reach it, so we treat the clone as dead.
     PEERKIT_DECL void on_clone_unreachable() noexcept;
-    /// This node announces itself.
     void on_announced() noexcept { yield_until_ = {}; }
 
-    /// The node is quiet because another one uses its key and has the better claim.
     [[nodiscard]] bool is_yielding(time_point now) const noexcept { return now < yield_until_; }
-    /// Reports another node with this node's key, at `where` if that is known; once in ten seconds.
+    /// Reports a clone to the application, at most once per ten seconds. `where` is its address, if known.
     PEERKIT_DECL void notify_conflict(context node, ip_endpoint const& where = {});
-    /// The other node, once it has proven that it has the key.
-    [[nodiscard]] identity_conflict const& conflict() const noexcept { return rival_; }
+    [[nodiscard]] identity_conflict const& conflict() const noexcept { return clone_; }
 
     /// When `tick` is due.
-    [[nodiscard]] time_point next() const noexcept { return rival_.next(); }
-    /// Asks the other node whether it is still there.
+    [[nodiscard]] time_point next() const noexcept { return clone_.next(); }
+    /// Pings the suspected clone, and takes over once a proven one stops responding.
     PEERKIT_DECL void tick(context node);
 
 private:
-    /// Another node has outbid this one only if its incarnation is at most so much higher. An earlier run is further
-    /// away.
-    static constexpr std::uint64_t clone_reach = 1024;
-    /// After this time a node that yields tries again.
+    /// A clone outbids in small steps. A record that is further ahead than this belongs to an earlier session.
+    static constexpr std::uint64_t max_clone_lead = 1024;
     static constexpr duration yield_time = std::chrono::minutes{10};
 
-    /// Whether a record names none of the addresses of this node.
-    [[nodiscard]] PEERKIT_DECL static bool elsewhere(const_context node, wire::record_view const& record) noexcept;
+    /// Whether a record lists none of our addresses.
+    [[nodiscard]] PEERKIT_DECL static bool is_elsewhere(const_context node, wire::record_view const& record) noexcept;
     [[nodiscard]] PEERKIT_DECL bool yields_to(context node, wire::record_view const& record);
 
-    token_bucket adoptions_{1, 4};    ///< incarnations above those of others with this key
-    token_bucket refutations_{5, 10}; ///< incarnations because of accusations
-    identity_conflict rival_;
+    token_bucket takeovers_{1, 4};    ///< limits how often we outbid another record for our key
+    token_bucket refutations_{5, 10}; ///< limits the signing that accusations can cause
+    identity_conflict clone_;
     time_point yield_until_{};
-    std::uint64_t outbid_by_ = 0;  ///< the incarnation to which this node yielded
-    std::uint64_t other_dead_ = 0; ///< the incarnation of another holder that members declared dead
-    time_point notified_{};
+    std::uint64_t yielded_to_ = 0;             ///< the clone's incarnation
+    std::uint64_t dead_clone_incarnation_ = 0; ///< never yield to this one
+    time_point last_notified_{};
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Sends news of members and entries to a few members at a time, until enough have them.
+// Infection-style dissemination of membership updates and entries.
 #ifndef PEERKIT_GOSSIP_DETAIL_DISSEMINATION_UPDATES_HPP
 #define PEERKIT_GOSSIP_DETAIL_DISSEMINATION_UPDATES_HPP
 
@@ -21,58 +21,55 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// A member whose state changes is queued. Every packet that this node sends takes along queued updates, those first
-/// that were sent the fewest times; while there are any, packets of their own go to `tunables::fan_out` random members.
-/// After `transmit_limit` copies an update leaves the queue.
+/// SWIM's infection-style dissemination. The queue holds each member at most once, and an update is encoded from the
+/// member table when it is sent, so a newer state supersedes an older one. Updates are piggybacked on outgoing packets,
+/// least-transmitted first, until they reach the retransmit limit. While any are pending, gossip rounds also send them
+/// to `tunables::fan_out` random members.
 ///
-/// A flood of new members is not queued. Gossip would send each record many times, and mostly to members that need a
-/// key agreement first; a comparison or an exchange sends it once.
+/// A mass join bypasses the queue. Gossip would send each record many times, mostly to members that first need a key
+/// agreement, whereas anti-entropy (`digest_sync`) transfers it once.
 ///
-/// A node that leaves sends its last record so, until a few members have confirmed it.
+/// A leaving node gossips its final record until a few members have acknowledged it.
 class updates : component<broadcasts, digest_sync, entries, ring, suspicion_set, transport> {
 public:
-    /// A member has changed.
+    /// Queues a member whose state has changed.
     PEERKIT_DECL void enqueue(context node, slot at) noexcept;
-    /// A member is new; it may be this node. `is_news` is false if the rest of the cluster knows it already.
+    /// Queues a new member, possibly this node, except in a flood. `is_news` is false if the cluster knows it already.
     PEERKIT_DECL void enqueue_newcomer(context node, slot at, bool is_news);
-    /// So many new members have come, or will come. If that makes a flood, the latest ones leave the queue, unless
-    /// there is other news of them.
+    /// Counts joins, seen or expected. In a flood, dequeues the latest joiners unless they have changed since.
     PEERKIT_DECL newcomers::pace count_newcomers(context node, std::size_t count) noexcept;
-    /// Another member sends the same update. While there is much news, that counts as a copy sent by this node.
+    /// Handles an update that we already have. If the queue is long, it counts as one of our own transmissions.
     PEERKIT_DECL void on_duplicate(context node, slot at) noexcept;
     PEERKIT_DECL void forget(context node, slot at) noexcept;
     void on_death(time_point now) noexcept { last_death_ = now; }
 
     [[nodiscard]] std::size_t size() const noexcept { return queue_.size(); }
     [[nodiscard]] bool empty() const noexcept { return queue_.empty(); }
-    /// Writes updates of members and entries, as far as they fit.
+    /// Fills the rest of a packet with pending membership updates and entries.
     PEERKIT_DECL void piggyback(context node, wire::packet_writer& packet);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    /// To be called when there may be news: sets `next`.
+    /// Recomputes `next()`. Call it after anything that may have queued an update.
     PEERKIT_DECL void schedule(context node) noexcept;
-    /// Sends one round of packets. True if this node was leaving and enough members know it.
+    /// Runs a gossip round. Returns true if this node is leaving and enough members have acknowledged that.
     [[nodiscard]] PEERKIT_DECL bool tick(context node);
 
-    /// This node leaves.
     PEERKIT_DECL void begin_leave(context node) noexcept;
-    /// This node has left. If others leave at the same time, they get its leave message once more: one that missed it
-    /// would wait for a confirmation of this node.
+    /// If other members are leaving too, sends our final record once more: one that missed it would wait for our ack.
     PEERKIT_DECL void finish_leave(context node);
-    /// When it leaves without waiting for further confirmations.
-    [[nodiscard]] time_point leave_deadline() const noexcept { return leave_by_; }
-    /// True if a member confirms the leave message.
+    /// When to stop waiting for acks.
+    [[nodiscard]] time_point leave_deadline() const noexcept { return leave_deadline_; }
+    /// Returns true if the ack belongs to our leave message.
     [[nodiscard]] bool on_leave_ack(std::uint64_t nonce, short_id sender) noexcept {
         return farewell_.heard(nonce, sender);
     }
-    /// This node leaves, and the program of a member has ended: it cannot confirm the leave message.
+    /// While leaving, stops expecting an ack from a member whose process has exited.
     PEERKIT_DECL void on_unreachable(short_id key);
     [[nodiscard]] std::size_t leave_acks() const noexcept { return farewell_.confirmed(); }
 
-    /// Loads ahead what most calls need.
     void prefetch() const noexcept { queue_.expect(); }
-    /// 0, or the code of `transmit_queue` (21 to 23).
+    /// Returns 0, or a `transmit_queue` code (21 to 23).
     [[nodiscard]] PEERKIT_DECL int check_invariants(const_context node) const noexcept;
 
     /// How many times each update is transmitted: SWIM's lambda * log(n).
@@ -89,23 +86,22 @@ public:
     }
 
 private:
-    [[nodiscard]] PEERKIT_DECL static slot receiver(context node) noexcept;
-    /// Members that can confirm the leave message.
-    [[nodiscard]] PEERKIT_DECL std::size_t confirming(const_context node) const noexcept;
+    [[nodiscard]] PEERKIT_DECL static slot pick_target(context node) noexcept;
+    /// The number of members that could acknowledge our leave message.
+    [[nodiscard]] PEERKIT_DECL std::size_t possible_ackers(const_context node) const noexcept;
     PEERKIT_DECL void write_leave(context node, wire::packet_writer& packet);
 
     membership::detail::transmit_queue<48, 6> queue_;
     newcomers newcomers_;
-    unsigned turn_ = 0;
+    unsigned packet_count_ = 0; ///< packets filled while entries were pending
     time_point next_ = never;
-    time_point last_{};
+    time_point last_round_{};
     time_point last_death_{};
     farewell farewell_;
-    time_point leave_by_ = never;
-    time_point began_{};          ///< to leave
-    std::size_t left_before_ = 0; ///< members that had left when this node began to leave
-    membership::detail::plain_vector<short_id>
-        ended_; ///< members whose programs have ended since this node began to leave
+    time_point leave_deadline_ = never;
+    time_point leave_started_{};
+    std::size_t departures_before_leave_ = 0;
+    membership::detail::plain_vector<short_id> exited_; ///< members reported unreachable during our leave
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/detail/dissemination/entries.hpp.
+// Signs, merges and evicts entries.
 #ifndef PEERKIT_GOSSIP_IMPL_DISSEMINATION_ENTRIES_IPP
 #define PEERKIT_GOSSIP_IMPL_DISSEMINATION_ENTRIES_IPP
 
@@ -17,36 +17,38 @@ PEERKIT_DECL result<void> entries::put(context node, std::string_view key, byte_
     if (auto ok = wire::check_entry_key(key); !ok) return ok;
     if (value.size() > limits::entry_value)
         return fail(gossip_error::entry_too_large, value.size(), "limits::entry_value");
-    auto const held = store_.find(node.self().own_slot(), key);
-    bool const there = held != membership::entry_store::none && !store_[held].erased();
-    if (there && equal(store_[held].value(), value)) {
-        store_.mark_own(held); // perhaps of an earlier run: from now on of this one
+    auto const stored = store_.find(node.self().own_slot(), key);
+    bool const exists = stored != membership::entry_store::none && !store_[stored].erased();
+    if (exists && equal(store_[stored].value(), value)) {
+        store_.mark_own(stored); // it may be inherited from an earlier session
         return {};
     }
-    if (!there && store_.count(node.self().own_slot()) >= limits::own_entries)
+    if (!exists && store_.count(node.self().own_slot()) >= limits::own_entries)
         return fail(gossip_error::too_many_entries, store_.count(node.self().own_slot()), "limits::own_entries");
     std::size_t const size = wire::entry_view::size_of(key, value.size());
-    std::size_t const before = there ? store_[held].bytes().size() : 0;
-    if (store_.bytes(node.self().own_slot()) - before + size > limits::own_entry_bytes)
+    std::size_t const old_size = exists ? store_[stored].bytes().size() : 0;
+    if (store_.bytes(node.self().own_slot()) - old_size + size > limits::own_entry_bytes)
         return fail(gossip_error::too_many_entries, store_.bytes(node.self().own_slot()), "limits::own_entry_bytes");
     return sign(node, key, value, false);
 }
 
 PEERKIT_DECL result<void> entries::erase(context node, std::string_view key) {
     if (!node.self().active()) return fail(gossip_error::not_running, 0, "entry");
-    auto const held = store_.find(node.self().own_slot(), key);
-    if (held == membership::entry_store::none || store_[held].erased()) return fail(core_error::not_found, 0, "entry");
+    auto const stored = store_.find(node.self().own_slot(), key);
+    if (stored == membership::entry_store::none || store_[stored].erased())
+        return fail(core_error::not_found, 0, "entry");
     return sign(node, key, {}, true);
 }
 
 PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte_view value, bool erased) {
-    std::array<std::byte, wire::entry_view::most> room;
-    std::uint64_t const version = std::max(version_, first_) + 1;
-    auto const made = crypto::sign_entry(local_signer{node.policies(), node.self()}, node.self().network(), version,
-                                         key, value, erased, node.signatures().buffer(), room);
-    if (!made) return fail(made.error());
-    if (erased && store_.erased(node.self().own_slot()) >= limits::erased) dropped_ = version_;
-    auto const at = store_.put(node.self().own_slot(), *made, node.now());
+    std::array<std::byte, wire::entry_view::most> buffer;
+    std::uint64_t const version = std::max(version_, session_base_) + 1;
+    auto const signed_entry = crypto::sign_entry(local_signer{node.policies(), node.self()}, node.self().network(),
+                                                 version, key, value, erased, node.signatures().buffer(), buffer);
+    if (!signed_entry) return fail(signed_entry.error());
+    // This tombstone evicts an older one. `on_own_entry` must not let that one's key come back.
+    if (erased && store_.erased(node.self().own_slot()) >= limits::erased) forgotten_through_ = version_;
+    auto const at = store_.put(node.self().own_slot(), *signed_entry, node.now());
     if (at == membership::entry_store::none) return fail(gossip_error::too_many_entries, 0, "entry");
     version_ = version;
     store_.mark_own(at);
@@ -57,129 +59,130 @@ PEERKIT_DECL result<void> entries::sign(context node, std::string_view key, byte
 }
 
 PEERKIT_DECL void entries::on_entry(context node, byte_view body, origin const& from, reply& answer) {
-    auto const what = wire::entry_view::parse(body);
-    if (!what) return node.refuse_malformed();
-    slot const owner = node.table().find(what->owner());
+    auto const entry = wire::entry_view::parse(body);
+    if (!entry) return node.refuse_malformed();
+    slot const owner = node.table().find(entry->owner());
     if (owner == no_slot) {
-        answer.want(what->owner(), 0);
+        answer.want(entry->owner(), 0);
         return node.refuse(gossip_error::unknown_subject);
     }
     if (node.table()[owner].revoked()) return node.refuse(gossip_error::not_admitted);
     using enum membership::entry_standing;
-    auto const standing = store_.compare(owner, *what);
+    auto const standing = store_.compare(owner, *entry);
     if (standing == same) {
         ++node.counters().entries_repeated;
-        // While there is much news, a copy from another member counts as sent: that member forwards it as well.
+        // If the queue is long, a duplicate counts as one of our transmissions, since its sender is spreading it too.
         if (!from.in_exchange && store_.queued() > storm)
-            store_.count(store_.find(owner, what->key()), node.updates().retransmit_limit(node));
+            store_.count(store_.find(owner, entry->key()), node.updates().retransmit_limit(node));
         return;
     }
     if (standing == older) {
-        answer.entry(store_.find(owner, what->key()));
+        answer.entry(store_.find(owner, entry->key()));
         return node.refuse(gossip_error::stale);
     }
-    if (!may_take(node, owner, *what, from)) return;
+    if (!admit(node, owner, *entry, from)) return;
+    // The owner has signed two entries with one version. Every member keeps the one that sorts first.
     bool const conflict = standing == wins || standing == loses;
-    if (conflict && owner != node.self().own_slot() && node.first_conflict(what->owner(), what->version()))
-        node.notify(event_kind::conflict, cause_of_update(from, what->owner()), owner, from.sender);
-    if (owner == node.self().own_slot()) return on_own_entry(node, *what, standing, from);
+    if (conflict && owner != node.self().own_slot() && node.first_conflict(entry->owner(), entry->version()))
+        node.notify(event_kind::conflict, cause_of_update(from, entry->owner()), owner, from.sender);
+    if (owner == node.self().own_slot()) return on_own_entry(node, *entry, standing, from);
     if (standing == loses) return;
-    auto const at = store_.put(owner, *what, node.now());
+    auto const at = store_.put(owner, *entry, node.now());
     if (at == membership::entry_store::none) return node.refuse(gossip_error::too_many_entries);
     store_.charge(owner, node.tunables().entry_changes_per_second, node.now());
     node.table().set_entries_sum(owner, store_.sum(owner));
     ++node.counters().entries_learnt;
     node.self().count_accepted_update();
-    // The cluster that a newcomer joins has these entries already.
+    // While joining, do not gossip the cluster's own state back to it.
     if (node.self().joined() || !from.in_exchange) store_.push(at);
-    notify_change(node, *what, from, owner);
+    notify_change(node, *entry, from, owner);
 }
 
 PEERKIT_DECL bool entries::accept_from_owner(context node, byte_view body, origin const& from, reply& answer) {
-    auto const what = wire::entry_view::parse(body);
+    auto const entry = wire::entry_view::parse(body);
     slot const owner = node.sender_slot(from);
-    if (!what || what->owner() != from.sender || owner == no_slot) return false;
-    // A higher version does not count: it may be of an earlier run, whose clock was ahead.
-    auto const is_held = [&] { return store_.compare(owner, *what) == membership::entry_standing::same; };
-    if (!is_held()) on_entry(node, body, from, answer);
-    return is_held();
+    if (!entry || entry->owner() != from.sender || owner == no_slot) return false;
+    // A higher stored version is not enough: it may come from an earlier session whose clock was ahead.
+    auto const is_stored = [&] { return store_.compare(owner, *entry) == membership::entry_standing::same; };
+    if (!is_stored()) on_entry(node, body, from, answer);
+    return is_stored();
 }
 
-/// The expensive checks, in the order of their cost. Only signed entries are charged to their owner, so that no other
-/// node can use up its budget.
-PEERKIT_DECL bool entries::may_take(context node, slot owner, wire::entry_view const& what, origin const& from) {
-    auto const refused = [&](gossip_error why) {
+/// Checks the owner's rate limit, the signature and the memory limit. The caller charges the owner only afterwards, so
+/// that forgeries cannot use up its budget.
+PEERKIT_DECL bool entries::admit(context node, slot owner, wire::entry_view const& entry, origin const& from) {
+    auto const reject = [&](gossip_error why) {
         node.refuse(why);
         return false;
     };
     if (owner != node.self().own_slot() && !store_.ready(owner, node.tunables().entry_changes_per_second, node.now()))
-        return refused(gossip_error::too_many_entries);
-    node_id const by = node.table()[owner].record().id();
-    if (!node.signatures().verify(node, from, verifies_, by, crypto::entry_domain, what.signed_part(),
-                                  what.signature()))
+        return reject(gossip_error::too_many_entries);
+    node_id const signer = node.table()[owner].record().id();
+    if (!node.signatures().verify(node, from, verify_budget_, signer, crypto::entry_domain, entry.signed_part(),
+                                  entry.signature()))
         return false;
-    // Last, so that no entry is evicted for one with a bad signature.
-    if (owner != node.self().own_slot() && !make_room(node, owner, what.bytes().size()))
-        return refused(gossip_error::entries_full);
+    // Evict last, so that a forgery cannot displace anything.
+    if (owner != node.self().own_slot() && !evict_for(node, owner, entry.bytes().size()))
+        return reject(gossip_error::entries_full);
     return true;
 }
 
-/// An entry that this node signed and does not hold: in an earlier run, or another node uses its key. What the host has
-/// put or erased in this run is signed again with a higher version; any other entry of an earlier run is taken over.
-PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& what, membership::entry_standing standing,
-                                        origin const& from) {
+/// Handles an unknown entry with our own signature, from an earlier session or a clone. If the application has put or
+/// erased the key in this session, we re-sign our value with a higher version. Otherwise we adopt the entry.
+PEERKIT_DECL void entries::on_own_entry(context node, wire::entry_view const& entry,
+                                        membership::entry_standing standing, origin const& from) {
     if (!node.self().active()) return;
     if (standing == membership::entry_standing::wins || standing == membership::entry_standing::loses)
         node.own_record().notify_conflict(node);
-    auto const held = store_.find(node.self().own_slot(), what.key());
-    bool const of_this_run = held != membership::entry_store::none && store_.own(held);
-    bool const erased_since =
-        held == membership::entry_store::none && what.version() > first_ && what.version() <= dropped_;
-    if (!of_this_run && !erased_since) {
+    auto const stored = store_.find(node.self().own_slot(), entry.key());
+    bool const written_this_session = stored != membership::entry_store::none && store_.own(stored);
+    bool const erased_this_session = stored == membership::entry_store::none && entry.version() > session_base_ &&
+                                     entry.version() <= forgotten_through_;
+    if (!written_this_session && !erased_this_session) {
         if (standing == membership::entry_standing::loses) return;
-        if (!protect_own(node, what)) return node.refuse(gossip_error::too_many_entries);
-        auto const at = store_.put(node.self().own_slot(), what, node.now());
+        if (!protect_current_entries(node, entry)) return node.refuse(gossip_error::too_many_entries);
+        auto const at = store_.put(node.self().own_slot(), entry, node.now());
         if (at == membership::entry_store::none) return node.refuse(gossip_error::too_many_entries);
-        version_ = std::max(version_, what.version());
+        version_ = std::max(version_, entry.version());
         node.table().set_entries_sum(node.self().own_slot(), store_.sum(node.self().own_slot()));
         node.self().count_accepted_update();
-        return notify_change(node, what, from, node.self().own_slot());
+        return notify_change(node, entry, from, node.self().own_slot());
     }
-    if (!adoptions_.take(node.now())) return node.own_record().notify_conflict(node);
-    version_ = std::max(version_, what.version());
-    auto const done = of_this_run ? sign_again(node, held) : sign(node, what.key(), {}, true);
-    if (!done) node.refuse(gossip_error::too_many_entries);
+    if (!re_sign_budget_.take(node.now())) return node.own_record().notify_conflict(node);
+    version_ = std::max(version_, entry.version());
+    auto const superseded = written_this_session ? re_sign(node, stored) : sign(node, entry.key(), {}, true);
+    if (!superseded) node.refuse(gossip_error::too_many_entries);
 }
 
-PEERKIT_DECL result<void> entries::sign_again(context node, store_type::id own) {
-    wire::entry_view const held = store_[own]; // `sign` has copied it before it changes the store
-    return sign(node, held.key(), held.value(), held.erased());
+PEERKIT_DECL result<void> entries::re_sign(context node, store_type::id own) {
+    wire::entry_view const stored = store_[own]; // `sign` copies it before changing the store
+    return sign(node, stored.key(), stored.value(), stored.erased());
 }
 
-/// A full map evicts its lowest versions. If the clock was set back, those are the entries of this run, so they get
-/// higher versions before an entry of an earlier run is taken over. False if the budget does not allow that now.
-PEERKIT_DECL bool entries::protect_own(context node, wire::entry_view const& earlier) {
-    constexpr std::uint64_t lead = 65'536; // so that the next entries of that run are below them too
+/// A full map evicts its lowest versions, which are this session's if the clock was set back. Re-signs those above
+/// `inherited` before it is adopted. Returns false if that fails or exceeds the rate limit.
+PEERKIT_DECL bool entries::protect_current_entries(context node, wire::entry_view const& inherited) {
+    constexpr std::uint64_t lead = 65'536; // stay above that session's other entries too
     slot const self = node.self().own_slot();
     bool const fits =
-        store_.count(self) < limits::entries && store_.bytes(self) + earlier.bytes().size() <= limits::entry_bytes;
-    if (fits || earlier.erased()) return true;
+        store_.count(self) < limits::entries && store_.bytes(self) + inherited.bytes().size() <= limits::entry_bytes;
+    if (fits || inherited.erased()) return true;
     for (auto at = store_.next(self, store_type::none); at != store_type::none; at = store_.next(self, at)) {
-        if (!store_.own(at) || store_[at].erased() || store_[at].version() > earlier.version()) continue;
-        version_ = std::max(version_, earlier.version() + lead);
-        if (!adoptions_.take(node.now()) || !sign_again(node, at)) return false;
+        if (!store_.own(at) || store_[at].erased() || store_[at].version() > inherited.version()) continue;
+        version_ = std::max(version_, inherited.version() + lead);
+        if (!re_sign_budget_.take(node.now()) || !re_sign(node, at)) return false;
     }
     return true;
 }
 
-/// Makes room for so many bytes of a member, if need be by forgetting entries of others: see `entry_eviction`.
-PEERKIT_DECL bool entries::make_room(context node, slot owner, std::size_t bytes) noexcept {
+/// Ensures that `bytes` more fit, if necessary by evicting from the member that `entry_eviction` picks.
+PEERKIT_DECL bool entries::evict_for(context node, slot owner, std::size_t bytes) noexcept {
     slot const self = node.self().own_slot();
     if (store_.fits(bytes, self)) return true;
     slot const victim =
         membership::detail::entry_eviction{node.table(), store_, self, node.rng()}.victim_for(owner, bytes);
     if (victim == no_slot) return false;
-    // The map of a dead member goes as a whole, as it would with its tombstone. A live one loses what it put first.
+    // A dead member loses its whole map, as it would when its tombstone expires. A live one loses its oldest entries.
     if (node.table()[victim].state >= member_state::dead) forget(node, victim);
     for (auto at = store_.oldest(victim); at != store_type::none && !store_.fits(bytes, self);) {
         store_.remove(at);
@@ -195,12 +198,12 @@ PEERKIT_DECL void entries::forget(context node, slot owner) noexcept {
     node.table().set_entries_sum(owner, 0);
 }
 
-PEERKIT_DECL void entries::notify_change(context node, wire::entry_view const& what, origin const& from, slot owner) {
-    event_kind const kind = what.erased() ? event_kind::entry_erased : event_kind::entry_changed;
-    event e = node.make_event(owner, kind, cause_of_update(from, what.owner()), from.sender, {});
-    e.key = bounded_text<limits::entry_key>::cut(what.key());
-    e.version = what.version();
-    node.out().notify(e);
+PEERKIT_DECL void entries::notify_change(context node, wire::entry_view const& entry, origin const& from, slot owner) {
+    event_kind const kind = entry.erased() ? event_kind::entry_erased : event_kind::entry_changed;
+    event change = node.make_event(owner, kind, cause_of_update(from, entry.owner()), from.sender, {});
+    change.key = bounded_text<limits::entry_key>::cut(entry.key());
+    change.version = entry.version();
+    node.out().notify(change);
 }
 
 PEERKIT_DECL bool entries::write(byte_view bytes, wire::packet_writer& packet) noexcept {
@@ -223,9 +226,9 @@ PEERKIT_DECL std::uint32_t entries::record_mark(const_context node, slot at, std
     return static_cast<std::uint32_t>(membership::fingerprint(node.table()[at].record(), salt));
 }
 
-PEERKIT_DECL void entries::write_marks(context node, slot at, bool answer, std::uint64_t salt,
+PEERKIT_DECL void entries::write_marks(context node, slot at, bool wants_reply, std::uint64_t salt,
                                        wire::packet_writer& packet) {
-    (void)wire::entry_marks_view::write(packet, node.table()[at].key, answer, record_mark(node, at, salt),
+    (void)wire::entry_marks_view::write(packet, node.table()[at].key, wants_reply, record_mark(node, at, salt),
                                         store_.marks(at, salt));
 }
 

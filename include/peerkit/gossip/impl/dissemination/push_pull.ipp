@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/detail/dissemination/push_pull.hpp.
+// Both sides of a push-pull state exchange.
 #ifndef PEERKIT_GOSSIP_IMPL_DISSEMINATION_PUSH_PULL_IPP
 #define PEERKIT_GOSSIP_IMPL_DISSEMINATION_PUSH_PULL_IPP
 
@@ -20,18 +20,19 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
 PEERKIT_DECL push_pull::stage push_pull::furthest_stage(const_context node, std::optional<ip_endpoint> where) noexcept {
-    stage found = stage::none;
+    stage furthest = stage::none;
     for (stream_state const& s : node.connections().all()) {
         if (s.use != purpose::exchange || (where && s.where != *where)) continue;
-        found = std::max(found, s.exchanging ? stage::reading : s.session.began() ? stage::connected : stage::dialled);
+        stage const current = s.exchanging ? stage::reading : s.session.began() ? stage::connected : stage::dialled;
+        furthest = std::max(furthest, current);
     }
-    return found;
+    return furthest;
 }
 
 PEERKIT_DECL bool push_pull::any_connected(const_context node) noexcept {
-    auto const& streams = node.connections().all();
+    auto const& connections = node.connections().all();
     return furthest_stage(node) >= stage::connected ||
-           std::any_of(streams.begin(), streams.end(), [](stream_state const& s) { return s.exchanging; });
+           std::any_of(connections.begin(), connections.end(), [](stream_state const& s) { return s.exchanging; });
 }
 
 PEERKIT_DECL bool push_pull::is_redundant(const_context node, ip_endpoint const& where) noexcept {
@@ -39,17 +40,17 @@ PEERKIT_DECL bool push_pull::is_redundant(const_context node, ip_endpoint const&
 }
 
 PEERKIT_DECL void push_pull::begin(context node, stream_state& s) {
-    send_all(node, s, s.reason == exchange_reason::join ? wire::exchange_flags::join : std::uint8_t{0});
+    send_state(node, s, s.reason == exchange_reason::join ? wire::exchange_flags::join : std::uint8_t{0});
 }
 
 PEERKIT_DECL bool push_pull::on_begin(const_context node, wire::message const& m, stream_state& s) noexcept {
-    bool const dialled = s.use == purpose::exchange;
-    bool const reply_flag = (m.flags & wire::exchange_flags::reply) != 0;
-    if (s.exchanging || (s.use != purpose::serve && !dialled) || reply_flag != dialled) return false;
+    bool const is_initiator = s.use == purpose::exchange;
+    bool const is_reply = (m.flags & wire::exchange_flags::reply) != 0;
+    if (s.exchanging || (s.use != purpose::serve && !is_initiator) || is_reply != is_initiator) return false;
     s.exchanging = true;
     s.news_before = node.self().updates_accepted();
-    s.alive_before = static_cast<std::uint32_t>(node.table().reachable()) - (just_came(node, s.partner) ? 1U : 0U);
-    if (!dialled && (m.flags & wire::exchange_flags::join) != 0) s.reason = exchange_reason::join;
+    s.alive_before = static_cast<std::uint32_t>(node.table().reachable()) - (is_recent(node, s.partner) ? 1U : 0U);
+    if (!is_initiator && (m.flags & wire::exchange_flags::join) != 0) s.reason = exchange_reason::join;
     return true;
 }
 
@@ -57,6 +58,7 @@ PEERKIT_DECL bool push_pull::on_end(context node, stream_state& s) {
     if (!s.exchanging) return false;
     if (s.use == purpose::exchange) return true;
     if (!budget_.ready(s.where.address, node.now())) {
+        // A full reply is expensive. Our own record is enough for a join, and anti-entropy delivers the rest.
         node.refuse(gossip_error::exchange_over_budget);
         node.transport().send_frame(node, s, [&](wire::packet_writer& packet) {
             packet.exchange_begin(wire::exchange_flags::reply);
@@ -65,24 +67,24 @@ PEERKIT_DECL bool push_pull::on_end(context node, stream_state& s) {
         });
         return true;
     }
-    // The answer is sent after everything was taken over, so it contains what both know.
+    // The initiator's state is merged by now, so the reply is the union of both.
     std::uint64_t const before = node.counters().stream_bytes_sent;
-    send_all(node, s, wire::exchange_flags::reply);
+    send_state(node, s, wire::exchange_flags::reply);
     budget_.charge(s.where.address, node.counters().stream_bytes_sent - before, node.now());
     return true;
 }
 
-/// Sends everything that the policy offers.
-PEERKIT_DECL void push_pull::send_all(context node, stream_state& s, std::uint8_t flags) {
-    using store = membership::entry_store;
+/// Sends every member that the anti-entropy policy offers, each followed by its entries, without their tombstones.
+PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint8_t flags) {
+    using store_type = membership::entry_store;
     membership::member_table const& table = node.table();
-    store const& held = node.entries().store();
+    store_type const& store = node.entries().store();
     slot at = 0;
-    store::id entry = store::none; // the last one sent of the row
+    store_type::id last_entry = store_type::none; // the last one sent for row `at`
     std::uint32_t announced = 0;
-    bool begun = false, ended = false, half = false;
-    constexpr std::size_t most_per_member = 3 + limits::record + 3 + 17 + 8 * limits::accusers;
-    static_assert(signatures_per_frame * most_per_member < limits::stream_frame / 2);
+    bool begun = false, ended = false, is_row_split = false;
+    constexpr std::size_t max_member_size = 3 + limits::record + 3 + 17 + 8 * limits::accusers;
+    static_assert(signatures_per_frame * max_member_size < limits::stream_frame / 2);
     while (!ended) {
         node.transport().send_frame(node, s, [&](wire::packet_writer& packet) {
             if (!begun) {
@@ -93,40 +95,41 @@ PEERKIT_DECL void push_pull::send_all(context node, stream_state& s, std::uint8_
             unsigned signatures = 0;
             for (; at < table.end() && signatures < signatures_per_frame; ++at) {
                 member const& row = table[at];
-                // The partner may have begun again below its own tombstone, and cannot know of it from others.
+                // Second-hand tombstones are not forwarded, so that they die out. The partner's own is the exception:
+                // it may have restarted below that incarnation, and has no other way to find out.
                 if (!row.used || (row.hearsay() && row.key != s.partner) || !node.policies().offers(row, s.reason))
                     continue;
-                if (!half) {
+                if (!is_row_split) {
                     node.updates().write_member(node, at, packet);
                     ++announced;
                     ++signatures;
-                    entry = store::none;
+                    last_entry = store_type::none;
                 }
-                half = false;
-                for (auto next = held.next(at, entry); next != store::none && !half; next = held.next(at, entry)) {
-                    half = !held[next].erased() &&
-                           (++signatures > signatures_per_frame || !node.entries().write(held[next].bytes(), packet));
-                    if (!half) entry = next;
+                is_row_split = false;
+                for (auto next = store.next(at, last_entry); next != store_type::none && !is_row_split;
+                     next = store.next(at, last_entry)) {
+                    is_row_split = !store[next].erased() && (++signatures > signatures_per_frame ||
+                                                             !node.entries().write(store[next].bytes(), packet));
+                    if (!is_row_split) last_entry = next;
                 }
-                if (half) return; // the rest of its entries begins the next frame
+                if (is_row_split) return; // the next frame resumes after `last_entry`
             }
             if (at == table.end()) ended = packet.exchange_end(announced);
         });
     }
 }
 
-/// The more news an exchange has brought, the sooner the next one comes.
 PEERKIT_DECL void push_pull::finish(context node, stream_state const& s) {
-    notice_merge(node, s);
+    detect_merge(node, s);
     ++node.counters().exchanges;
     if (!node.self().active()) return;
     std::size_t const alive = node.table().reachable();
     if (alive < 2 && s.use == purpose::exchange && s.reason == exchange_reason::join) {
-        // The other side may not be admitted as a member; the refusal of its record says why.
+        // The join added no member. If we refused the partner's record, report that reason.
         return on_connection_lost(node, s, error{s.refused.value_or(gossip_error::stream_refused), 0, "members"});
     }
-    bool const first = !node.self().joined() && alive > 1;
-    if (!first) {
+    bool const has_just_joined = !node.self().joined() && alive > 1;
+    if (!has_just_joined) {
         if (s.use == purpose::exchange)
             node.digest_sync().adapt_interval(node, node.self().updates_accepted() - s.news_before, true);
         return;
@@ -138,24 +141,23 @@ PEERKIT_DECL void push_pull::finish(context node, stream_state const& s) {
     node.notify_joined(why, s.partner, s.where);
 }
 
-/// Who asked to join is told that it failed.
 PEERKIT_DECL void push_pull::on_connection_lost(const_context node, stream_state const& s, error why) {
     if (s.use != purpose::exchange || s.reason != exchange_reason::join) return;
-    event e = node.make_event(node.self().own_slot(), event_kind::join_failed, cause::requested, {}, s.where);
-    e.what = why;
-    node.out().notify(e);
+    event failure = node.make_event(node.self().own_slot(), event_kind::join_failed, cause::requested, {}, s.where);
+    failure.what = why;
+    node.out().notify(failure);
 }
 
-/// Whether a member came up in the last ten seconds.
-PEERKIT_DECL bool push_pull::just_came(const_context node, short_id key) noexcept {
+/// Whether another member has come up in the last ten seconds.
+PEERKIT_DECL bool push_pull::is_recent(const_context node, short_id key) noexcept {
     slot const at = node.table().find(key);
     return node.is_live(at) && at != node.self().own_slot() &&
            node.now() - node.table()[at].since < std::chrono::seconds{10};
 }
 
-/// One new member is a join. A new member that brings others, to a node that was not alone, comes from another cluster.
-PEERKIT_DECL void push_pull::notice_merge(const_context node, stream_state const& s) {
-    if (s.brought == 0 || s.alive_before < 2 || !node.self().active() || !just_came(node, s.partner)) return;
+/// Reports a cluster merge: we were not alone, and a partner that is itself new has brought further members.
+PEERKIT_DECL void push_pull::detect_merge(const_context node, stream_state const& s) {
+    if (s.brought == 0 || s.alive_before < 2 || !node.self().active() || !is_recent(node, s.partner)) return;
     node.out().notify(node.make_event(node.self().own_slot(), event_kind::cluster_merged, cause::state_exchange,
                                       s.partner, s.where, s.brought + 1));
 }

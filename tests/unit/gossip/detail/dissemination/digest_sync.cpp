@@ -197,10 +197,10 @@ TEST_CASE("who asks and holds something else gets the sums, as far as its addres
     CHECK(elsewhere[0].frame.size() <= 3 * 78);
 }
 
-TEST_CASE("one datagram acknowledges the ping beside a digest, asks for a proof of the address and compares") {
+TEST_CASE("a ping with a digest gets its ack, an address challenge and the range digests in one datagram") {
     comparing s;
     puppet& p = s.add(1);
-    s.announce(p); // it has not answered at its address
+    s.announce(p); // its address is unproven
     auto const [members, sum] = s.counted();
     auto const ask = [&, m = members, n = sum](wire::packet_writer& packet) {
         packet.ping(7, 1);
@@ -220,7 +220,7 @@ TEST_CASE("one datagram acknowledges the ping beside a digest, asks for a proof 
     CHECK(proven[0].find(message_type::ping) == nullptr);
 }
 
-TEST_CASE("a ping beside a digest is acknowledged when the budget allows no comparison") {
+TEST_CASE("a ping with a digest is acknowledged even if anti-entropy is rate limited") {
     auto t = quiet();
     t.comparison_packets = 1;
     comparing s{t};
@@ -233,7 +233,7 @@ TEST_CASE("a ping beside a digest is acknowledged when the budget allows no comp
     }
 }
 
-TEST_CASE("all datagrams of a step together are at most three times what came from an address that is not proven") {
+TEST_CASE("the whole response to an unproven address is at most three times the size of the request") {
     comparing s;
     puppet& p = s.add_member(1);
     bytes pull;
@@ -250,7 +250,7 @@ TEST_CASE("all datagrams of a step together are at most three times what came fr
     };
     auto const bytes_to = [&](ip_endpoint const& source) {
         std::size_t all = 0;
-        for (sent_datagram const& one : s.deliver(p, fill, source)) all += one.frame.size();
+        for (sent_datagram const& response : s.deliver(p, fill, source)) all += response.frame.size();
         return all;
     };
     std::size_t const received = p.datagram(s->id(), fill).size();
@@ -367,7 +367,7 @@ TEST_CASE("who is compared with before any stream reached anybody has joined; a 
     }
 }
 
-TEST_CASE("one in four members that hold the same by their sums also get a few marks under a new salt") {
+TEST_CASE("about one in four rounds with equal digests spot-checks a few members under a fresh salt") {
     comparing s;
     puppet& p = s.add_member(1);
     s.settle({&p});
@@ -393,7 +393,7 @@ TEST_CASE("one in four members that hold the same by their sums also get a few m
     CHECK(salts.size() < 50);
 }
 
-TEST_CASE("two records of one incarnation that count the same in sums are told apart by a salted mark") {
+TEST_CASE("a salted hash distinguishes two records of one incarnation whose digests collide") {
     comparing s;
     puppet& p = s.add_member(1);
     puppet& twofold = s.add_member(2);
@@ -407,7 +407,7 @@ TEST_CASE("two records of one incarnation that count the same in sums are told a
         ask = s.next_ask();
     }
     REQUIRE(ask);
-    // The partner's sum is equal, although it holds the other record.
+    // Simulate a collision: the partner reports an equal digest, but holds the other record.
     std::uint64_t const salt = 12345;
     auto const mark = static_cast<std::uint32_t>(membership::fingerprint(wire::record_view::trusted(other), salt));
     bytes const listing = listing_of(0, 0, {{twofold.key(), 1, mark}});
@@ -493,7 +493,7 @@ TEST_CASE("where datagrams do not arrive, everything is exchanged by stream afte
     CHECK(s.dials[0].to == p.where);
 }
 
-TEST_CASE("where all datagrams are lost, members compare over the streams of their probes, and exchange what differs") {
+TEST_CASE("with UDP blocked, anti-entropy runs over TCP probes and delivers records and entries") {
     tests::cluster c{5};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -520,7 +520,7 @@ TEST_CASE("where all datagrams are lost, members compare over the streams of the
     CHECK(c.fault == "");
 }
 
-TEST_CASE("a member that compares over a stream without end is answered a few times, then the stream is closed") {
+TEST_CASE("a TCP connection is closed once its anti-entropy requests exceed the rate limit") {
     auto t = quiet();
     t.comparison_packets = 10;
     comparing s{t};
@@ -538,7 +538,7 @@ TEST_CASE("a member that compares over a stream without end is answered a few ti
     CHECK(s.refused(gossip_error::comparison_over_budget) == 1);
 }
 
-TEST_CASE("a node exchanges everything with a partner that knows twice as many members") {
+TEST_CASE("a node starts a push-pull exchange with a partner that knows far more members") {
     comparing s;
     puppet& p = s.add_member(1);
     s.settle({&p});
@@ -551,7 +551,7 @@ TEST_CASE("a node exchanges everything with a partner that knows twice as many m
     CHECK(s.dials.size() == 1);
 }
 
-TEST_CASE("a node leaves it to a partner that knows far fewer members to dial") {
+TEST_CASE("a node does not start a push-pull exchange with a partner that knows far fewer members") {
     comparing s;
     std::vector<puppet*> members;
     for (std::uint64_t i = 1; i <= 80; ++i) members.push_back(&s.add_member(i));
@@ -564,7 +564,7 @@ TEST_CASE("a node leaves it to a partner that knows far fewer members to dial") 
     CHECK(s.dials.empty());
 }
 
-TEST_CASE("a node that is asked by one with far more members soon compares by itself") {
+TEST_CASE("a request from a node that knows far more members brings the next round forward") {
     comparing s;
     puppet& p = s.add_member(1);
     s.settle({&p});
@@ -575,7 +575,7 @@ TEST_CASE("a node that is asked by one with far more members soon compares by it
     CHECK(s.sent_count(message_type::digest) == 1);
 }
 
-TEST_CASE("while the answer of an exchange is being read, no other exchange and no comparison begins") {
+TEST_CASE("no exchange or anti-entropy round starts while a push-pull reply is being read") {
     comparing s;
     puppet& p = s.add_member(1);
     s.settle({&p});

@@ -30,7 +30,7 @@ bytes entry_of(puppet const& p, std::string_view key, std::string_view value, st
     made.resize(signed_entry->bytes().size());
     return made;
 }
-/// The same entry with a block that a later version has added.
+/// Adds an extension block to an entry, as a future release might, and re-signs it.
 bytes with_block(puppet const& p, bytes entry) {
     auto const value = entry_view::trusted(entry).value();
     auto const at = static_cast<std::ptrdiff_t>(entry.size() - entry_view::signature_size - value.size());
@@ -131,7 +131,7 @@ TEST_CASE("what a node puts it holds, tells the others, and takes out again") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an entry of a later version is held, told to the host, and passed on byte for byte") {
+TEST_CASE("an entry with an unknown extension block is stored, reported and forwarded unchanged") {
     table s;
     puppet &p = s.add_member(1), &q = s.add_member(2);
     s.advance(10s);
@@ -237,7 +237,7 @@ TEST_CASE("nobody can put or erase for another, and an unknown owner is asked ab
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that forges entries has few of them checked, and those of the other members are taken over") {
+TEST_CASE("a member that forges entries gets few signature checks, and does not block other members' entries") {
     table s;
     puppet &owner = s.add_member(1), &liar = s.add_member(2), &honest = s.add_member(3);
     auto const before = s.machine().counters().signatures_checked;
@@ -402,7 +402,7 @@ TEST_CASE("entries of an earlier life come back to their owner; what was put sin
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a full map of an earlier run, whose clock was ahead, evicts nothing that this run has put") {
+TEST_CASE("inheriting a full map from a session whose clock was ahead does not evict this session's entries") {
     table s{quiet(), 1000};
     puppet& p = s.add_member(1);
     puppet earlier{table::own_seed};

@@ -149,11 +149,11 @@ TEST_CASE("two nodes with one key do not outbid each other without end, and the 
     CHECK(s.count(event_kind::conflict) == 1);
 }
 
-TEST_CASE("a node takes its key back when members reach it, and not the other node with that key") {
+TEST_CASE("a node stops yielding when a member can reach it but not its clone") {
     stage s{quiet(), 3};
     puppet& a = s.add_member(1);
     puppet clone{stage::own_seed};
-    clone.self.addresses = {{ip_address::v4(10, 9, 9, 9), 0, address_kind::local}}; // the better claim
+    clone.self.addresses = {{ip_address::v4(10, 9, 9, 9), 0, address_kind::local}}; // wins the tie-break
     clone.self.gossip_port = 65535;
     std::uint64_t const taken = s->incarnation() + 1;
     s.deliver(a, [&](auto& packet) { packet.announce(clone.record(taken)); });
@@ -435,10 +435,10 @@ TEST_CASE("while this node gives way to another with its key, it probes nobody")
 
 namespace {
 
-/// A node and a copy of it that sends from another address.
-struct copied {
+/// A node, and a clone of it at another address.
+struct cloned_node {
     stage s{quiet(), 1'000'000};
-    puppet copy = [] {
+    puppet clone = [] {
         puppet p{stage::own_seed};
         p.where = {ip_address::v4(10, 9, 9, 9), 9000};
         p.self.addresses = {{p.where.address, 0, address_kind::local}};
@@ -446,21 +446,21 @@ struct copied {
         return p;
     }();
 
-    /// Two nodes with one identity have no key of their pair: what they tell each other is open.
+    /// Sends under the network key alone, since two nodes with one identity have no pair key.
     template <typename Fill>
-    void say(Fill&& fill) {
-        s.deliver_raw(copy.datagram({}, fill), copy.where);
+    void send_from_clone(Fill&& fill) {
+        s.deliver_raw(clone.datagram({}, fill), clone.where);
     }
-    /// Sends a ping in the name of the identity that both have; answers what the node asks the copy, if it may.
-    void meet(bool answers) {
-        say([](auto& packet) { packet.ping(7, 1); });
+    /// Pings the node from the clone, and optionally acknowledges the ping that comes back.
+    void ping_from_clone(bool answers) {
+        send_from_clone([](auto& packet) { packet.ping(7, 1); });
         s.tick();
-        answer(answers);
+        ack_pings(answers);
     }
-    void answer(bool answers) {
-        for (auto const& sent : s.sent_to(copy)) {
+    void ack_pings(bool answers) {
+        for (auto const& sent : s.sent_to(clone)) {
             if (auto const* ping = sent.find(message_type::ping); ping != nullptr && answers)
-                say([&](auto& packet) { packet.ack(ping->nonce, 1); });
+                send_from_clone([&](auto& packet) { packet.ack(ping->nonce, 1); });
         }
         s.forget();
     }
@@ -468,33 +468,33 @@ struct copied {
 
 } // namespace
 
-TEST_CASE("a node that meets a copy of itself reports the address of the copy") {
-    copied c;
-    c.say([](auto& packet) { packet.ping(7, 1); });
+TEST_CASE("a node reports its clone's address once the clone has answered a ping") {
+    cloned_node c;
+    c.send_from_clone([](auto& packet) { packet.ping(7, 1); });
     c.s.tick();
-    auto const sent = c.s.sent_to(c.copy);
+    auto const sent = c.s.sent_to(c.clone);
     REQUIRE(sent.size() == 2);
-    CHECK(sent[0].find(message_type::ack) != nullptr); // so that the copy learns of it, too
+    CHECK(sent[0].find(message_type::ack) != nullptr); // lets the clone detect the conflict too
     auto const* const ping = sent[1].find(message_type::ping);
     REQUIRE(ping != nullptr);
-    CHECK(c.s.count(event_kind::conflict) == 0); // it may be a recording
-    c.say([&](auto& packet) { packet.ack(ping->nonce, 1); });
+    CHECK(c.s.count(event_kind::conflict) == 0); // the ping could be a replay
+    c.send_from_clone([&](auto& packet) { packet.ack(ping->nonce, 1); });
     REQUIRE(c.s.last(event_kind::conflict) != nullptr);
-    CHECK(c.s.last(event_kind::conflict)->where == c.copy.where);
+    CHECK(c.s.last(event_kind::conflict)->where == c.clone.where);
     CHECK(*c.s.last(event_kind::conflict)->what == gossip::contact_error::identity_in_use);
     CHECK(c.s->rival().proven());
 }
 
-TEST_CASE("a packet of an earlier session that somebody sends again is no copy") {
-    copied c;
-    c.meet(false);
+TEST_CASE("a replayed packet from an earlier session is not mistaken for a clone") {
+    cloned_node c;
+    c.ping_from_clone(false);
     c.s.advance(10s);
     CHECK(c.s.count(event_kind::conflict) == 0);
     CHECK_FALSE(c.s->rival().proven());
 }
 
-TEST_CASE("a packet of its own that comes back leads to nothing") {
-    copied c;
+TEST_CASE("a node ignores its own packet when it loops back") {
+    cloned_node c;
     puppet& a = c.s.add_member(1);
     auto const answer = c.s.deliver(a, [](auto& packet) { packet.ping(5, 1); });
     REQUIRE(answer.size() == 1);
@@ -502,29 +502,29 @@ TEST_CASE("a packet of its own that comes back leads to nothing") {
     CHECK(c.s->rival().next() == never);
 }
 
-TEST_CASE("a node that gave way to a copy returns within seconds when the copy is gone") {
-    copied c;
+TEST_CASE("a yielding node takes over within seconds after its clone stops responding") {
+    cloned_node c;
     puppet& a = c.s.add_member(1);
-    c.copy.self.gossip_port = 65535; // sorts higher
-    c.copy.where.port = 65535;
+    c.clone.self.gossip_port = 65535; // sorts higher
+    c.clone.where.port = 65535;
     c.s.sleep(30s);
-    c.s.deliver(a, [&](auto& packet) { packet.announce(c.copy.record(1'000'001)); });
+    c.s.deliver(a, [&](auto& packet) { packet.announce(c.clone.record(1'000'001)); });
     REQUIRE(c.s->incarnation() == 1'000'000);
     c.s.tick();
-    c.answer(true);
+    c.ack_pings(true);
     REQUIRE(c.s->rival().proven());
     c.s.advance(15s);
     CHECK(c.s->incarnation() == 1'000'002);
     CHECK_FALSE(c.s->rival().proven());
 }
 
-TEST_CASE("a node that gave way to a copy returns when it hears that the copy has left") {
-    copied c;
+TEST_CASE("a yielding node takes over when it learns that its clone has left") {
+    cloned_node c;
     puppet& a = c.s.add_member(1);
-    c.copy.self.gossip_port = 65535;
+    c.clone.self.gossip_port = 65535;
     c.s.sleep(30s);
-    c.s.deliver(a, [&](auto& packet) { packet.announce(c.copy.record(1'000'001)); });
+    c.s.deliver(a, [&](auto& packet) { packet.announce(c.clone.record(1'000'001)); });
     REQUIRE(c.s->incarnation() == 1'000'000);
-    c.s.deliver(a, [&](auto& packet) { packet.announce(c.copy.record(1'000'002, true)); });
+    c.s.deliver(a, [&](auto& packet) { packet.announce(c.clone.record(1'000'002, true)); });
     CHECK(c.s->incarnation() == 1'000'003);
 }

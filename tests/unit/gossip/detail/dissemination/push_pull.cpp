@@ -88,7 +88,7 @@ TEST_CASE("whoever is joined through answers after merging, with everything and 
     CHECK(s.last(event_kind::joined)->by == joiner.key());
 }
 
-TEST_CASE("many members are sent in frames of at most 12, each record with its accusation") {
+TEST_CASE("a frame carries at most 12 records, each together with its accusation") {
     auto t = quiet();
     t.max_members = 500;
     stage s{t};
@@ -128,7 +128,7 @@ TEST_CASE("many members are sent in frames of at most 12, each record with its a
     CHECK(accused == 75);
 }
 
-TEST_CASE("entries count towards the 12 of a frame, and those of one member go on in the next frame") {
+TEST_CASE("entries count towards a frame's limit of 12 signatures, and continue in the next frame") {
     stage s{quiet()};
     for (int i = 0; i < 40; ++i) {
         std::string const key = std::to_string(i);

@@ -342,7 +342,7 @@ TEST_CASE("a goodbye that nobody confirms is said again until patience is over")
     CHECK(s.fault == "");
 }
 
-TEST_CASE("the answer to an ack carries no update") {
+TEST_CASE("no updates are piggybacked on the response to a packet that contains an ack") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.add_member(2);
@@ -356,7 +356,7 @@ TEST_CASE("the answer to an ack carries no update") {
     CHECK(answers[0].find(message_type::announce) == nullptr);
 }
 
-TEST_CASE("in a flood of new members only other news stays in the queue") {
+TEST_CASE("a mass join dequeues the joins, but keeps later changes to those members") {
     stage s{quiet()};
     s.add_member(100);
     s.advance(60s);
@@ -378,7 +378,7 @@ TEST_CASE("in a flood of new members only other news stays in the queue") {
     CHECK(tellings(s, message_type::suspect, accused.key()) != 0);
 }
 
-TEST_CASE("a second after a flood, a new member is gossiped again") {
+TEST_CASE("joins are gossiped again one second after a mass join") {
     stage s{quiet()};
     for (std::uint64_t i = 1; i <= 90; ++i) s.add_member(i);
     REQUIRE(s->queued() == 0);
@@ -388,7 +388,7 @@ TEST_CASE("a second after a flood, a new member is gossiped again") {
     CHECK(tellings(s, message_type::announce, puppet{91}.key()) != 0);
 }
 
-TEST_CASE("a node that compares seldom gossips a flood of new members") {
+TEST_CASE("a mass join is gossiped if anti-entropy is configured to be slow") {
     gossip::tunables t = quiet();
     t.exchange_least = 1min;
     stage s{t};
