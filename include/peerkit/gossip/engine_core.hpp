@@ -523,22 +523,29 @@ private:
     [[nodiscard]] PEERKIT_DECL slot name_holder(wire::record_view const& record, slot own) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool claim_name(wire::record_view const& record, slot own);
 
-    // impl/engine_locating.ipp
-    PEERKIT_DECL void suspect_displaced(slot comer, origin const& from);
-    PEERKIT_DECL void mark_shared_addresses(slot comer) noexcept;
+    // impl/nat/engine_addresses.ipp
+    /// Suspects the member whose addresses `newcomer` has taken over. It has failed, or will refute from a new address.
+    PEERKIT_DECL void suspect_displaced(slot newcomer, origin const& from);
+    /// An endpoint that two members announce is used for neither, unless the member has responded there.
+    PEERKIT_DECL void mark_shared_addresses(slot newcomer) noexcept;
+    /// These feed `address_conflicts` with each hello and, while it watches an address, with each member's packets.
     PEERKIT_DECL void watch_for_address_conflict(wire::record_view const& record, wire::envelope const& head,
                                                  ip_endpoint const& from);
     PEERKIT_DECL void check_address_conflict(origin const& from) noexcept;
-    /// The live member to which this node sends packets at that address; `no_slot` if there is none. Reads all members.
+    /// The live member whose current path is `where`, or `no_slot`. A linear search.
     [[nodiscard]] PEERKIT_DECL slot find_by_path(ip_endpoint const& where) const noexcept;
+    /// A TCP probe reached the wrong node: continues at the target's next address.
     PEERKIT_DECL void on_ack_from_other_node(probe& p, origin const& from);
 
-    // impl/engine_relayed.ipp
+    // impl/nat/engine_relayed.ipp
+    /// Handles a validated packet that starts with `relayed`: forwards it, or opens the inner frame if it is ours.
     [[gnu::noinline]] PEERKIT_DECL void on_relayed(byte_span packet, origin const& from);
+    /// Asks the relay to splice the connection, which then restarts with a handshake with the member beyond.
     PEERKIT_DECL void on_relay_handshake(stream_state& s);
+    /// Handles a tunnelled datagram as if it had come from the connection's remote address.
     PEERKIT_DECL void on_tunnelled(stream_state& s, byte_view datagram);
+    /// Handles a `connect` frame. Returns true if the connection has left `connection_table`.
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
-    /// The record of another member is new.
 
     // impl/engine_access.ipp
     PEERKIT_DECL void apply_access(bool ask_about_records);

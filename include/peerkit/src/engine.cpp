@@ -75,9 +75,8 @@
 #include <peerkit/gossip/impl/name_policy.ipp>
 #include <peerkit/gossip/impl/nat/address_conflicts.ipp>
 #include <peerkit/gossip/impl/nat/dial_backs.ipp>
-#include <peerkit/gossip/impl/nat/engine_locating.ipp>
+#include <peerkit/gossip/impl/nat/engine_addresses.ipp>
 #include <peerkit/gossip/impl/nat/engine_relayed.ipp>
-#include <peerkit/gossip/impl/nat/known_relays.ipp>
 #include <peerkit/gossip/impl/nat/member_paths.ipp>
 #include <peerkit/gossip/impl/nat/observed_addresses.ipp>
 #include <peerkit/gossip/impl/nat/own_addresses.ipp>

@@ -28,7 +28,7 @@
 #include <peerkit/gossip/impl/messaging/request_retries.ipp>
 #include <peerkit/gossip/impl/messaging/request_server.ipp>
 #include <peerkit/gossip/impl/nat/dial_backs.ipp>
-#include <peerkit/gossip/impl/nat/engine_locating.ipp>
+#include <peerkit/gossip/impl/nat/engine_addresses.ipp>
 #include <peerkit/gossip/impl/nat/engine_relayed.ipp>
 #include <peerkit/gossip/impl/nat/member_paths.ipp>
 #include <peerkit/gossip/impl/nat/own_addresses.ipp>

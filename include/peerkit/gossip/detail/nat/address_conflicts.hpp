@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Notices that two machines use one address.
+// Detects two machines that use the same address.
 #ifndef PEERKIT_GOSSIP_DETAIL_NAT_ADDRESS_CONFLICTS_HPP
 #define PEERKIT_GOSSIP_DETAIL_NAT_ADDRESS_CONFLICTS_HPP
 
@@ -20,46 +20,45 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Two machines have one address if packets of two nodes arrive from it in turn. A node that was replaced at its
-/// address, or has moved, sends nothing from there any more. The engine watches an address from the moment when a node
-/// calls from it that another member announces. Empty in an ordinary cluster. Not thread safe.
+/// Reports a conflict when packets from one address keep alternating between nodes. After a mere handover, the previous
+/// node stays silent there. An address is watched only once a hello has come from it while another member announces it,
+/// so this is normally empty. Not thread safe.
 class address_conflicts {
 public:
-    static constexpr std::size_t most = 8; ///< addresses that are watched
-    /// So often packets of one node must follow on those of another one. Packets may overtake one another, so that
-    /// counts once in a `pace`.
-    static constexpr unsigned needed = 3;
-    static constexpr duration pace = std::chrono::seconds{1};
-    static constexpr duration memory = std::chrono::minutes{5}; ///< an address without a change is not watched any more
+    static constexpr std::size_t max_watched = 8;
+    /// How often an earlier sender must reappear. Packets may be reordered, so at most one per `min_interval` counts.
+    static constexpr unsigned min_alternations = 3;
+    static constexpr duration min_interval = std::chrono::seconds{1};
+    static constexpr duration watch_time = std::chrono::minutes{5}; ///< from the last change of sender
 
     struct node {
         short_id id{};
         bounded_text<limits::name> name{};
-        /// Of its latest frame, if it is no member: a recording of an earlier one does not count.
+        /// The session and counter of a hello, which no replay window protects. Zero for other packets.
         std::pair<std::uint64_t, std::uint64_t> frame{};
     };
 
-    [[nodiscard]] bool empty() const noexcept { return places_.empty(); }
-    /// `caller` calls from `where`, which `there` announces as well. True if both are there.
-    PEERKIT_DECL bool on_hello(ip_endpoint const& where, node const& caller, node const& there, time_point now);
-    /// A packet of a member arrived from `where`. True if another one is there as well.
-    PEERKIT_DECL bool on_packet(ip_endpoint const& where, node const& by, time_point now) noexcept;
+    [[nodiscard]] bool empty() const noexcept { return watched_.empty(); }
+    /// Starts watching `where`, which `occupant` announces too. Returns true on a conflict.
+    PEERKIT_DECL bool on_hello(ip_endpoint const& where, node const& sender, node const& occupant, time_point now);
+    /// Returns true on a conflict. Ignores addresses that are not watched.
+    PEERKIT_DECL bool on_packet(ip_endpoint const& where, node const& sender, time_point now) noexcept;
     [[nodiscard]] bool watches(ip_endpoint const& where) const noexcept { return find(where) != nullptr; }
     PEERKIT_DECL void expire(time_point now) noexcept;
-    /// The two nodes whose packets arrived from there last.
+    /// The two most recent senders at an address.
     [[nodiscard]] PEERKIT_DECL std::array<node, 2> nodes_at(ip_endpoint const& where) const noexcept;
 
 private:
-    struct place {
+    struct watched_address {
         ip_endpoint where{};
-        std::array<node, 4> nodes{}; ///< the latest first
-        unsigned returns = 0;
+        std::array<node, 4> nodes{}; ///< the most recent sender first
+        unsigned alternations = 0;
         time_point changed{};
     };
 
-    [[nodiscard]] PEERKIT_DECL place* find(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] PEERKIT_DECL watched_address* find(ip_endpoint const& where) const noexcept;
 
-    membership::detail::plain_vector<place> places_;
+    membership::detail::plain_vector<watched_address> watched_;
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The part of the engine that learns where this node can be reached.
+// Learns the addresses at which other members reach this node.
 #ifndef PEERKIT_GOSSIP_DETAIL_NAT_OWN_ADDRESSES_HPP
 #define PEERKIT_GOSSIP_DETAIL_NAT_OWN_ADDRESSES_HPP
 
@@ -22,46 +22,48 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Behind address translation, a node does not know the address that others have to use. Members tell it the address
-/// that its packets come from. If several members name the same one, an event reports it, and the node announces that
-/// address if its options say so.
-///
-/// Members also tell when they reach this node at none of the addresses that it announces.
+/// STUN-style address discovery. Members report the source address of this node's packets, which behind NAT is
+/// its observed (server-reflexive) address. Once several agree, an `address_observed` event is raised, and with
+/// `advertise_observed` the node announces that address. Members also report when none of the announced ones works.
 class own_addresses : component<events, lifecycle, own_record, own_relays, path_selector, policy_calls> {
 public:
-    /// A member reports where it sees this node. `answer` is what the packet has led to so far.
-    PEERKIT_DECL void on_observed(context node, wire::message const& m, origin const& from, reply const& answer);
-    /// Forgets old reports.
+    /// Handles an `observed` message. `answer` tells which pings and acks preceded it in the packet.
+    PEERKIT_DECL void on_observed(context node, wire::message const& report, origin const& from, reply const& answer);
     PEERKIT_DECL void expire(context node);
-    /// A member is not admitted any more: what it reported does not count.
-    void forget(short_id by) noexcept { seen_.forget(by); }
-    /// This node announces other addresses than before.
-    PEERKIT_DECL void on_addresses_changed() noexcept;
+    /// Discards the reports of a member that is no longer admitted.
+    void forget(short_id by) noexcept { reports_.forget(by); }
+    /// Allows another `unreachable_address` event.
+    void on_addresses_changed() noexcept {
+        first_reporter_ = {};
+        unreachable_notified_ = false;
+    }
 
-    /// Where several members see this node. None if they do not agree.
-    [[nodiscard]] ip_endpoint observed(ip_family family) const noexcept { return seen_.believed(family); }
-    /// Addresses of this host at which members see this node, and which it left out because it can announce no more.
-    [[nodiscard]] std::vector<ip_address> const& omitted() const noexcept { return left_out_; }
-    /// A member reported lately that it reaches this node at none of the addresses that it announces.
+    /// The address on which several members agree, or an empty endpoint.
+    [[nodiscard]] ip_endpoint observed(ip_family family) const noexcept { return reports_.believed(family); }
+    /// This host's addresses that members use, but that did not fit into the record.
+    [[nodiscard]] std::vector<ip_address> const& omitted() const noexcept { return omitted_; }
+    /// Whether a member has reported in the last minute that it reaches none of the announced addresses.
     [[nodiscard]] PEERKIT_DECL bool is_unreachable(time_point now) const noexcept;
-    /// Signs the description of this node, with the address where others see it if that is wanted and there is room.
+    /// Signs this node's record into `buffer`, with the observed addresses if they are to be advertised and fit.
     [[nodiscard]] PEERKIT_DECL result<wire::record_view> sign(const_context node, std::uint64_t incarnation, bool left,
-                                                              byte_span room) const;
+                                                              byte_span buffer) const;
 
 private:
-    static constexpr std::size_t most_left_out = 16;
+    static constexpr std::size_t max_omitted = 16;
 
-    /// Whether members use an address of this host that it had to leave out.
-    PEERKIT_DECL bool on_left_out(context node, ip_endpoint const& where, origin const& from);
+    /// A member uses an address of this host. If the record is full, notifies the application once, so that it can
+    /// choose other addresses; otherwise the omission was deliberate. Returns whether `omitted` now has the address.
+    PEERKIT_DECL bool on_host_address(context node, ip_endpoint const& where, origin const& from);
+    /// Ignores the port, because a NAT with port forwarding may still rewrite the source port of outbound packets.
     [[nodiscard]] PEERKIT_DECL static bool is_announced(const_context node, ip_address const& address) noexcept;
-    PEERKIT_DECL void on_unreached(context node, ip_endpoint const& where, origin const& from);
-    PEERKIT_DECL void adopt(context node);
+    PEERKIT_DECL void on_unreachable(context node, ip_endpoint const& where, origin const& from);
+    PEERKIT_DECL void on_consensus_changed(context node);
 
-    observed_addresses seen_;
-    std::vector<ip_address> left_out_;
-    short_id unreached_by_{};     ///< the first member that reported it
-    time_point unreached_at_{};   ///< the latest report
-    bool unreached_told_ = false; ///< the host knows it
+    observed_addresses reports_;
+    std::vector<ip_address> omitted_;
+    short_id first_reporter_{};   ///< the first member to report this node unreachable
+    time_point unreachable_at_{}; ///< the latest such report
+    bool unreachable_notified_ = false;
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The part of the engine that finds out whether this node is hidden, and then keeps relays for it.
+// Detects whether this node is behind NAT or a firewall, and maintains its relays.
 #ifndef PEERKIT_GOSSIP_DETAIL_NAT_OWN_RELAYS_HPP
 #define PEERKIT_GOSSIP_DETAIL_NAT_OWN_RELAYS_HPP
 
@@ -18,91 +18,91 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// A node is hidden if others cannot contact it unless it has contacted them. It announces that in its record, with up
-/// to two relays. It pings each of them once per period, which keeps its router open for them and shows when one fails.
+/// A node behind NAT or a firewall can be reached only by those it has contacted first. It says so in its record and
+/// names up to two relays. Once per probe period it sends each a keepalive ping, which refreshes the NAT mapping and
+/// detects a failed relay.
 ///
-/// There are two signs:
-/// - Members see its packets come from an address that its machine does not have, and either there is a relay or a
-///   member reaches it at no address that it announces.
-/// - A member needed help to reach it, and a relay cannot connect to it either. That shows a firewall.
+/// - *NAT* is assumed if members observe a source address that this host does not have, and either the cluster has a
+///   relay or some member reaches none of the announced addresses.
+/// - *A firewall* is assumed if a member needed help to reach this node, and the *inbound test* then fails: a relay
+///   acknowledges pings but cannot connect back.
 ///
-/// Without a sign this class sends nothing while the probes of the node are answered.
+/// Without such evidence, and while the node's probes succeed, this class sends nothing.
 class own_relays
     : component<connection_table, known_relays, lifecycle, own_record, path_selector, tcp_fallback, transport> {
 public:
-    /// What the record says; nothing if this node is not hidden.
+    /// The block in this node's record. Empty if the node is directly reachable.
     [[nodiscard]] std::optional<wire::detail::hidden_block> const& announced() const noexcept { return announced_; }
-    /// Where a relay sees this node; empty without address translation.
-    [[nodiscard]] ip_endpoint const& observed_address() const noexcept { return seen_at_; }
+    /// This node's server-reflexive address, preferably as a relay observes it. Empty if no NAT has been observed.
+    [[nodiscard]] ip_endpoint const& observed_address() const noexcept { return observed_; }
 
-    /// A member sees this node at an address that its machine does not have.
+    /// The member `by` observes this node at an address that this host does not have.
     PEERKIT_DECL void on_nat_observed(context node, ip_endpoint const& where, short_id by);
-    /// A member reaches this node at no address that it announces.
+    /// A member reaches none of this node's announced addresses.
     PEERKIT_DECL void on_unreachable(context node);
-    /// A member has asked a relay, a helper or this node itself for a way to this node.
+    /// A member needed a relay, an indirect ping or connection reversal to reach this node. Starts an inbound test.
     PEERKIT_DECL void on_inbound_failure(context node);
-    /// A member does not answer a probe. Perhaps this node is hidden, and has pinged only members that are hidden too.
-    /// So it pings a relay, at most once in a period: the answer shows address translation.
+    /// Pings a relay, at most once per probe period. A node that has only probed members behind NAT gets no acks, and
+    /// needs the relay's to learn that it is behind NAT itself.
     PEERKIT_DECL void on_probe_timeout(context node);
-    /// A relay is new.
     PEERKIT_DECL void on_new_relay(context node);
-    /// A member has answered a ping that was sent to its address. Returns true if it is a relay of this node.
+    /// Handles the ack for a direct ping. Returns true if `from` is one of this node's relays.
     PEERKIT_DECL bool on_ack(context node, short_id from);
-    /// A member has connected because this node asked for it.
+    /// A member has connected at this node's request, which passes the inbound test if it is the relay under test.
     PEERKIT_DECL void on_dialled_back(context node, short_id from);
-    /// This node has other addresses than before: the signs count only if they come again soon.
+    /// Lets the evidence of NAT expire soon, unless it is confirmed at the new addresses.
     PEERKIT_DECL void on_addresses_changed(const_context node) noexcept;
-
-    /// Does what is due. Returns when to call it again.
+    /// Returns the next deadline.
     [[nodiscard]] PEERKIT_DECL time_point tick(context node);
 
 private:
-    /// So long a sign counts, and after so long a test is repeated.
-    static constexpr duration sign_lasts = std::chrono::minutes{10};
-    /// Pings in a row that a relay may leave unanswered: one that has answered before, and a new one.
-    static constexpr std::uint8_t most_misses = 8, most_tries = 4;
-    /// After losing its last relay, a node calls that address four times per period, this often.
-    static constexpr std::uint8_t max_recalls = 60;
-    /// A test asks so often, once per period.
-    static constexpr std::uint8_t test_questions = 4;
+    /// Also the interval between conclusive inbound tests.
+    static constexpr duration evidence_ttl = std::chrono::minutes{10};
+    /// The consecutive unacknowledged pings after which a confirmed relay, or a new one, is given up.
+    static constexpr std::uint8_t max_misses = 8, max_initial_misses = 4;
+    /// The hellos sent to the address of a lost relay, at four per probe period.
+    static constexpr std::uint8_t max_reconnects = 60;
+    /// The `connect` requests in an inbound test, at one per probe period.
+    static constexpr std::uint8_t test_requests = 4;
 
-    struct place {
-        short_id relay{}; ///< zero: the place is free
-        bool answers = false;
+    struct reservation {
+        short_id relay{};       ///< zero if unused
+        bool confirmed = false; ///< the relay has acknowledged a keepalive
         std::uint8_t misses = 0;
-        time_point next{}; ///< of the next ping
+        time_point next{}; ///< of the next keepalive
     };
-    /// Whether a relay can connect to this node.
-    struct connection_test {
-        short_id relay{}; ///< zero: no test is under way
-        std::uint8_t questions = 0;
-        std::uint8_t answers = 0; ///< to the pings that go with the questions
-        time_point next{};        ///< of the next question or test
+    struct inbound_test {
+        short_id relay{}; ///< zero if no test is running
+        std::uint8_t requests = 0;
+        std::uint8_t acks = 0; ///< for the pings that accompany the requests
+        time_point next{};     ///< of the next request, or the earliest next test
     };
 
-    [[nodiscard]] PEERKIT_DECL bool is_hidden(const_context node) const noexcept;
-    /// The next relay to try that has no place yet; zero if there is none.
+    [[nodiscard]] PEERKIT_DECL bool needs_relays(const_context node) const noexcept;
+    /// Cycles through the live relays that have no reservation. Returns zero if there is none.
     [[nodiscard]] PEERKIT_DECL short_id next_relay(const_context node) noexcept;
-    PEERKIT_DECL void keep(context node, place& one);
+    /// Pings the relay, after replacing it if it has failed.
+    PEERKIT_DECL void keep_alive(context node, reservation& reserved);
     /// A restarted relay cannot contact a node behind NAT, so the node must find it. Returns when to try again.
-    [[nodiscard]] PEERKIT_DECL time_point recall_lost_relay(context node);
-    PEERKIT_DECL void wake_if_hidden(context node) const;
-    PEERKIT_DECL void go_on_testing(context node);
-    PEERKIT_DECL void announce(context node, bool hidden);
+    [[nodiscard]] PEERKIT_DECL time_point reconnect_lost_relay(context node);
+    PEERKIT_DECL void wake_if_relays_needed(context node) const;
+    PEERKIT_DECL void continue_inbound_test(context node);
+    /// Re-signs this node's record if its block has changed, at most once per probe period.
+    PEERKIT_DECL void announce(context node, bool behind_nat);
 
     std::optional<wire::detail::hidden_block> announced_;
-    std::array<place, wire::detail::hidden_block::most_relays> places_{};
-    connection_test test_{};
-    bool refuses_connections_ = false; ///< as the latest test has shown
-    ip_endpoint seen_at_{};
-    short_id tried_last_{};
-    ip_endpoint last_relay_{}; ///< where a relay answered last
-    std::uint8_t recalls_left_ = 0;
-    time_point next_recall_{};
-    time_point translated_until_{};
-    time_point unreached_until_{};
+    std::array<reservation, wire::detail::hidden_block::most_relays> reservations_{};
+    inbound_test test_{};
+    bool is_firewalled_ = false; ///< the result of the latest conclusive inbound test
+    ip_endpoint observed_{};
+    short_id last_candidate_{};
+    ip_endpoint last_relay_{}; ///< the address of the relay that responded last
+    std::uint8_t reconnects_left_ = 0;
+    time_point next_reconnect_{};
+    time_point nat_observed_until_{};
+    time_point unreachable_until_{};
     time_point next_announcement_{};
-    time_point next_question_{}; ///< `on_unanswered` pings no relay before
+    time_point next_discovery_ping_{}; ///< rate limit for `on_probe_timeout`
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A way through a relay, in the form in which the parts of the engine handle all ways to members.
+// Encodes a relayed path as an endpoint.
 #ifndef PEERKIT_GOSSIP_DETAIL_NAT_RELAY_PATH_HPP
 #define PEERKIT_GOSSIP_DETAIL_NAT_RELAY_PATH_HPP
 
@@ -16,24 +16,23 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-// Probes, answers and streams name a way by an endpoint. The way through a relay is an address of the reserved
-// multicast range ff00::/64 that ends with the relay's short id. No member can announce it, and no packet comes from
-// there. It never leaves the engine: `engine_context::answer` sends to the relay instead.
-
+/// Returns a pseudo-address in the reserved multicast range ff00::/64 that ends with the relay's short id, so that
+/// probes, responses and connections can treat a relayed path like any other. No member can announce such an address
+/// or send from it. It never leaves the engine: `transport` sends to the relay instead.
 [[nodiscard]] constexpr ip_endpoint path_through(short_id relay) noexcept {
     std::array<std::byte, 16> address{std::byte{0xff}};
     store_big(address.data() + 8, static_cast<std::uint64_t>(relay));
     return {ip_address::from_bytes(address), 1};
 }
 
-[[nodiscard]] constexpr bool is_relayed(ip_endpoint const& way) noexcept {
-    return way.address.family() == ip_family::v6 && way.address.is_multicast();
+[[nodiscard]] constexpr bool is_relayed(ip_endpoint const& path) noexcept {
+    return path.address.family() == ip_family::v6 && path.address.is_multicast();
 }
 
-/// The relay of a way; zero for a direct one.
-[[nodiscard]] constexpr short_id relay_of(ip_endpoint const& way) noexcept {
-    return is_relayed(way) ? static_cast<short_id>(load_big<std::uint64_t>(way.address.bytes().data() + 8))
-                           : short_id{};
+/// Returns zero for a direct path.
+[[nodiscard]] constexpr short_id relay_of(ip_endpoint const& path) noexcept {
+    return is_relayed(path) ? static_cast<short_id>(load_big<std::uint64_t>(path.address.bytes().data() + 8))
+                            : short_id{};
 }
 
 } // namespace gossip::detail

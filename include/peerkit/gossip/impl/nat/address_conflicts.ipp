@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/detail/nat/address_conflicts.hpp.
+// Implementation of gossip/detail/nat/address_conflicts.hpp.
 #ifndef PEERKIT_GOSSIP_IMPL_NAT_ADDRESS_CONFLICTS_IPP
 #define PEERKIT_GOSSIP_IMPL_NAT_ADDRESS_CONFLICTS_IPP
 
@@ -10,44 +10,46 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL bool address_conflicts::on_hello(ip_endpoint const& where, node const& caller, node const& there,
+PEERKIT_DECL bool address_conflicts::on_hello(ip_endpoint const& where, node const& sender, node const& occupant,
                                               time_point now) {
     if (find(where) == nullptr) {
-        if (places_.size() == most) places_.erase(places_.begin());
-        places_.push_back({where, {there}, 0, now});
+        if (watched_.size() == max_watched) watched_.erase(watched_.begin());
+        watched_.push_back({where, {occupant}, 0, now});
     }
-    return on_packet(where, caller, now);
+    return on_packet(where, sender, now);
 }
 
-PEERKIT_DECL bool address_conflicts::on_packet(ip_endpoint const& where, node const& by, time_point now) noexcept {
-    place* const at = find(where);
-    if (at == nullptr) return false;
-    auto const known = std::find_if(at->nodes.begin(), at->nodes.end(), [&](node const& n) { return n.id == by.id; });
-    bool const returns = known != at->nodes.end();
-    if (returns && by.frame != node{}.frame && by.frame <= known->frame) return false;
-    auto const frame = returns ? std::max(by.frame, known->frame) : by.frame;
-    bool const same = known == at->nodes.begin();
-    std::rotate(at->nodes.begin(), returns ? known : at->nodes.end() - 1, returns ? known + 1 : at->nodes.end());
-    at->nodes.front() = {by.id, by.name, frame};
-    if (same) return false;
-    if (returns && now - at->changed < pace) return false;
-    at->changed = now;
-    at->returns += returns ? 1 : 0;
-    return at->returns >= needed;
+PEERKIT_DECL bool address_conflicts::on_packet(ip_endpoint const& where, node const& sender, time_point now) noexcept {
+    watched_address* const entry = find(where);
+    if (entry == nullptr) return false;
+    auto const known =
+        std::find_if(entry->nodes.begin(), entry->nodes.end(), [&](node const& n) { return n.id == sender.id; });
+    bool const is_known = known != entry->nodes.end();
+    if (is_known && sender.frame != node{}.frame && sender.frame <= known->frame) return false; // a replay
+    auto const frame = is_known ? std::max(sender.frame, known->frame) : sender.frame;
+    bool const is_same_sender = known == entry->nodes.begin();
+    std::rotate(entry->nodes.begin(), is_known ? known : entry->nodes.end() - 1,
+                is_known ? known + 1 : entry->nodes.end());
+    entry->nodes.front() = {sender.id, sender.name, frame};
+    if (is_same_sender) return false;
+    if (is_known && now - entry->changed < min_interval) return false;
+    entry->changed = now;
+    entry->alternations += is_known ? 1 : 0;
+    return entry->alternations >= min_alternations;
 }
 
 PEERKIT_DECL void address_conflicts::expire(time_point now) noexcept {
-    places_.erase_if([&](place const& p) { return now - p.changed >= memory; });
+    watched_.erase_if([&](watched_address const& entry) { return now - entry.changed >= watch_time; });
 }
 
 PEERKIT_DECL std::array<address_conflicts::node, 2> address_conflicts::nodes_at(
     ip_endpoint const& where) const noexcept {
-    place const* const at = find(where);
-    return at == nullptr ? std::array<node, 2>{} : std::array<node, 2>{at->nodes[0], at->nodes[1]};
+    watched_address const* const entry = find(where);
+    return entry == nullptr ? std::array<node, 2>{} : std::array<node, 2>{entry->nodes[0], entry->nodes[1]};
 }
 
-PEERKIT_DECL address_conflicts::place* address_conflicts::find(ip_endpoint const& where) const noexcept {
-    return places_.find_if([&](place const& p) { return p.where == where; });
+PEERKIT_DECL address_conflicts::watched_address* address_conflicts::find(ip_endpoint const& where) const noexcept {
+    return watched_.find_if([&](watched_address const& entry) { return entry.where == where; });
 }
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// engine: datagrams and streams that take a way through a relay.
+// engine_core: datagrams and TCP connections that pass through a relay.
 #ifndef PEERKIT_GOSSIP_IMPL_NAT_ENGINE_RELAYED_IPP
 #define PEERKIT_GOSSIP_IMPL_NAT_ENGINE_RELAYED_IPP
 
@@ -14,40 +14,33 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-// ---- Datagrams -----------------------------------------------------------------------------------------------------
-
-/// Handles a checked packet that begins with a `relayed` message: passes it on, or opens the frame in it.
-// Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
+// No PEERKIT_DECL: g++ warns if a definition repeats `inline` after a `noinline` declaration.
 void engine_core::on_relayed(byte_span packet, origin const& from) {
     contacts_.heard.note(from.row, now());
     if (detail::is_relayed(from.source)) return refuse(gossip_error::message_out_of_place); // one hop only
     paths_.on_packet(*this, from);
-    auto const what = wire::detail::relayed_frame::parse(packet);
-    if (!what || packet.size() > limits::packet) return refuse_malformed();
-    if (what->receiver != key_) return relay_server_.forward_datagram(*this, from.sender, *what, packet);
+    auto const header = wire::detail::relayed_frame::parse(packet);
+    if (!header || packet.size() > limits::packet) return refuse_malformed();
+    if (header->receiver != key_) return relay_server_.forward_datagram(*this, from.sender, *header, packet);
     if (!relays_.contains(from.sender)) return refuse(gossip_error::not_relayed);
     reordered_frames_.watch(from.sender, table_[from.row].window, now());
-    short_id const sender = what->inner.sender;
+    short_id const sender = header->inner.sender;
     std::uint64_t const malformed = counters_.malformed;
     byte_span const frame = packet.subspan(wire::detail::relayed_frame::head);
-    bool const is_accepted = on_member_frame(what->inner, frame, detail::path_through(from.sender)) != short_id{};
-    slot const known = table_.find(sender);
-    if (is_accepted && known != no_slot) reordered_frames_.watch(sender, table_[known].window, now());
+    bool const is_accepted = on_member_frame(header->inner, frame, detail::path_through(from.sender)) != short_id{};
+    slot const row = table_.find(sender);
+    if (is_accepted && row != no_slot) reordered_frames_.watch(sender, table_[row].window, now());
     if (is_accepted) return;
-    // First contacts do not pass a relay, which could read them. But it has the record that this node may lack.
-    if ((known != no_slot && counters_.malformed == malformed) || refuses(sender) || !try_spend(from, wants_)) return;
-    transport_.send(*this, from.source, sender_slot(from), detail::transport::max_unproven,
-                    [&](wire::packet_writer& question) {
-                        question.want(sender, known == no_slot ? 0 : table_[known].incarnation());
-                    });
+    // Hellos are never relayed, because the relay could read them. Ask the relay for the sender's record instead.
+    if ((row != no_slot && counters_.malformed == malformed) || refuses(sender) || !try_spend(from, wants_)) return;
+    transport_.send(
+        *this, from.source, sender_slot(from), detail::transport::max_unproven,
+        [&](wire::packet_writer& request) { request.want(sender, row == no_slot ? 0 : table_[row].incarnation()); });
 }
 
-// ---- Streams -------------------------------------------------------------------------------------------------------
-
-/// A relay has proven itself: asks it for the member beyond. From here on the relay passes frames on, and the stream
-/// begins anew as one with that member. The member with the lower id counts as the one that dials.
 PEERKIT_DECL void engine_core::on_relay_handshake(stream_state& s) {
     transport_.send_frame(*this, s, [&](wire::packet_writer& packet) { packet.connect(s.beyond); });
+    // Both ends have dialled, so the lower id takes the dialler's role in the end-to-end handshake.
     s = {.id = s.id,
          .use = key_ < s.beyond ? purpose::request : purpose::serve,
          .where = detail::path_through(s.partner),
@@ -57,7 +50,6 @@ PEERKIT_DECL void engine_core::on_relay_handshake(stream_state& s) {
     if (s.use == purpose::request) (void)write_handshake(s);
 }
 
-/// Handles a datagram as if it had come from the connection's remote address.
 PEERKIT_DECL void engine_core::on_tunnelled(stream_state& s, byte_view datagram) {
     if (!s.is_tunnel && !tcp_fallback_.accept(*this, s)) {
         refuse(gossip_error::not_relayed);
@@ -72,7 +64,6 @@ PEERKIT_DECL void engine_core::on_tunnelled(stream_state& s, byte_view datagram)
     tcp_fallback_.count_tunnelled(counters_.datagrams_accepted - accepted);
 }
 
-/// Handles `connect` on a stream. True if the engine does not have the stream any more.
 PEERKIT_DECL bool engine_core::on_connect(stream_state& s, short_id target) {
     if (target != key_) {
         relay_server_.splice(*this, s, target);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/detail/nat/own_relays.hpp.
+// Implementation of gossip/detail/nat/own_relays.hpp.
 #ifndef PEERKIT_GOSSIP_IMPL_NAT_OWN_RELAYS_IPP
 #define PEERKIT_GOSSIP_IMPL_NAT_OWN_RELAYS_IPP
 
@@ -12,31 +12,31 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL bool own_relays::is_hidden(const_context node) const noexcept {
-    bool const matters = !node.relays().empty() || node.now() < unreached_until_;
-    return refuses_connections_ || (node.now() < translated_until_ && matters);
+PEERKIT_DECL bool own_relays::needs_relays(const_context node) const noexcept {
+    bool const nat_matters = !node.relays().empty() || node.now() < unreachable_until_;
+    return is_firewalled_ || (node.now() < nat_observed_until_ && nat_matters);
 }
 
 PEERKIT_DECL void own_relays::on_nat_observed(context node, ip_endpoint const& where, short_id by) {
-    translated_until_ = node.now() + sign_lasts;
-    if (!seen_at_ || node.relays().contains(by)) seen_at_ = where;
-    if (node.tcp_fallback().is_udp_blocked()) seen_at_ = {}; // a TCP port is useless for hole punching
-    wake_if_hidden(node);
+    nat_observed_until_ = node.now() + evidence_ttl;
+    if (!observed_ || node.relays().contains(by)) observed_ = where;
+    if (node.tcp_fallback().is_udp_blocked()) observed_ = {}; // a TCP port is useless for hole punching
+    wake_if_relays_needed(node);
 }
 
 PEERKIT_DECL void own_relays::on_unreachable(context node) {
-    unreached_until_ = node.now() + sign_lasts;
-    wake_if_hidden(node);
+    unreachable_until_ = node.now() + evidence_ttl;
+    wake_if_relays_needed(node);
 }
 
-PEERKIT_DECL void own_relays::wake_if_hidden(context node) const {
-    if (!announced_ && is_hidden(node)) node.paths().wake_at(node.now());
+PEERKIT_DECL void own_relays::wake_if_relays_needed(context node) const {
+    if (!announced_ && needs_relays(node)) node.paths().wake_at(node.now());
 }
 
 PEERKIT_DECL void own_relays::on_new_relay(context node) {
-    wake_if_hidden(node);
-    if (announced_ && places_[0].relay == short_id{} && places_[1].relay == short_id{})
-        node.paths().wake_at(places_[0].next = node.now());
+    wake_if_relays_needed(node);
+    if (announced_ && reservations_[0].relay == short_id{} && reservations_[1].relay == short_id{})
+        node.paths().wake_at(reservations_[0].next = node.now());
 }
 
 PEERKIT_DECL void own_relays::on_inbound_failure(context node) {
@@ -46,22 +46,22 @@ PEERKIT_DECL void own_relays::on_inbound_failure(context node) {
 }
 
 PEERKIT_DECL void own_relays::on_probe_timeout(context node) {
-    if (is_hidden(node) || node.now() < next_question_) return;
+    if (needs_relays(node) || node.now() < next_discovery_ping_) return;
     short_id const relay = next_relay(node);
     if (relay == short_id{}) return;
     slot const at = node.table().find(relay);
     node.transport().send_challenge(node, at, node.paths().direct_path(node, at));
-    next_question_ = node.now() + node.tunables().probe_period;
+    next_discovery_ping_ = node.now() + node.tunables().probe_period;
 }
 
 PEERKIT_DECL bool own_relays::on_ack(context node, short_id from) {
-    if (from == test_.relay && test_.answers < test_questions) ++test_.answers;
-    for (place& one : places_) {
-        if (one.relay != from) continue;
-        if (!one.answers) node.paths().wake_at(node.now());
-        one = {from, true, 0, node.now() + node.tunables().probe_period};
+    if (from == test_.relay && test_.acks < test_requests) ++test_.acks;
+    for (reservation& reserved : reservations_) {
+        if (reserved.relay != from) continue;
+        if (!reserved.confirmed) node.paths().wake_at(node.now());
+        reserved = {from, true, 0, node.now() + node.tunables().probe_period};
         last_relay_ = node.paths().direct_path(node, node.table().find(from));
-        recalls_left_ = max_recalls;
+        reconnects_left_ = max_reconnects;
         return true;
     }
     return false;
@@ -69,22 +69,23 @@ PEERKIT_DECL bool own_relays::on_ack(context node, short_id from) {
 
 PEERKIT_DECL void own_relays::on_dialled_back(context node, short_id from) {
     if (from != test_.relay) return;
-    refuses_connections_ = false;
-    test_ = {.next = node.now() + sign_lasts};
+    is_firewalled_ = false;
+    test_ = {.next = node.now() + evidence_ttl};
 }
 
 PEERKIT_DECL void own_relays::on_addresses_changed(const_context node) noexcept {
-    translated_until_ = std::min(translated_until_, node.now() + 5 * node.tunables().probe_period);
-    unreached_until_ = {};
+    nat_observed_until_ = std::min(nat_observed_until_, node.now() + 5 * node.tunables().probe_period);
+    unreachable_until_ = {};
     test_ = {};
 }
 
 PEERKIT_DECL short_id own_relays::next_relay(const_context node) noexcept {
-    // Past the end of the order, and past both relays that have a place.
-    for (std::size_t tries = 0; tries < places_.size() + 2; ++tries) {
-        tried_last_ = node.relays().next_for(node.table(), node.self().key(), tried_last_);
-        if (tried_last_ != short_id{} && tried_last_ != places_[0].relay && tried_last_ != places_[1].relay)
-            return tried_last_;
+    // Enough steps to skip both reserved relays and to wrap around the end of the order.
+    for (std::size_t tries = 0; tries < reservations_.size() + 2; ++tries) {
+        last_candidate_ = node.relays().next_for(node.table(), node.self().key(), last_candidate_);
+        if (last_candidate_ != short_id{} && last_candidate_ != reservations_[0].relay &&
+            last_candidate_ != reservations_[1].relay)
+            return last_candidate_;
     }
     return {};
 }
@@ -92,63 +93,68 @@ PEERKIT_DECL short_id own_relays::next_relay(const_context node) noexcept {
 PEERKIT_DECL time_point own_relays::tick(context node) {
     if (!node.self().active()) return never;
     time_point const now = node.now();
-    if (refuses_connections_ && test_.relay == short_id{} && test_.next <= now)
-        test_ = {places_[0].answers ? places_[0].relay : places_[1].relay};
-    if (test_.relay != short_id{} && test_.next <= now) go_on_testing(node);
+    // The firewall may have been opened since the last test.
+    if (is_firewalled_ && test_.relay == short_id{} && test_.next <= now)
+        test_ = {reservations_[0].confirmed ? reservations_[0].relay : reservations_[1].relay};
+    if (test_.relay != short_id{} && test_.next <= now) continue_inbound_test(node);
     time_point next = test_.relay != short_id{} ? test_.next : never;
-    bool const hidden = is_hidden(node);
-    if (!hidden) places_ = {};
-    for (place& one : places_) {
-        if (hidden && one.next <= now) keep(node, one);
-        if (hidden) next = std::min(next, one.next);
+    bool const behind_nat = needs_relays(node);
+    if (!behind_nat) reservations_ = {};
+    for (reservation& reserved : reservations_) {
+        if (behind_nat && reserved.next <= now) keep_alive(node, reserved);
+        if (behind_nat) next = std::min(next, reserved.next);
     }
-    if (hidden) next = std::min(next, recall_lost_relay(node));
-    announce(node, hidden);
-    return announced_.has_value() != hidden ? std::min(next, now + node.tunables().probe_period) : next;
+    if (behind_nat) next = std::min(next, reconnect_lost_relay(node));
+    announce(node, behind_nat);
+    return announced_.has_value() != behind_nat ? std::min(next, now + node.tunables().probe_period) : next;
 }
 
-/// Pings the relay in a place, and gives the place to another one if it does not answer.
-PEERKIT_DECL void own_relays::keep(context node, place& one) {
-    bool const is_gone = !node.relays().contains(one.relay) || !node.is_live(node.table().find(one.relay));
-    if (is_gone || one.misses == (one.answers ? most_misses : most_tries)) {
-        if (one.answers) node.connections().outdate_relayed(node, one.relay, {});
-        bool const pauses = one.relay != short_id{} && !one.answers;
-        one = {pauses ? short_id{} : next_relay(node)};
+PEERKIT_DECL void own_relays::keep_alive(context node, reservation& reserved) {
+    bool const is_gone = !node.relays().contains(reserved.relay) || !node.is_live(node.table().find(reserved.relay));
+    if (is_gone || reserved.misses == (reserved.confirmed ? max_misses : max_initial_misses)) {
+        if (reserved.confirmed) node.connections().outdate_relayed(node, reserved.relay, {});
+        // After a relay that never responded, wait a period: this node's own link may be down.
+        bool const backs_off = reserved.relay != short_id{} && !reserved.confirmed;
+        reserved = {backs_off ? short_id{} : next_relay(node)};
     }
-    if (one.relay == short_id{}) {
-        one.next = node.now() + node.tunables().probe_period;
+    if (reserved.relay == short_id{}) {
+        reserved.next = node.now() + node.tunables().probe_period;
         return;
     }
-    slot const at = node.table().find(one.relay);
+    slot const at = node.table().find(reserved.relay);
     ip_endpoint const in_use = node.paths().direct_path(node, at);
     node.transport().send_challenge(node, at, in_use);
-    auto const all = one.misses != 0 ? node.paths().default_paths(node, at) : membership::address_book::endpoints{};
-    for (std::size_t i = 0; i < all.size; ++i) {
-        if (all.where[i] != in_use) node.transport().send_challenge(node, at, all.where[i]);
+    // After a miss, try the relay's other addresses too.
+    auto const addresses =
+        reserved.misses != 0 ? node.paths().default_paths(node, at) : membership::address_book::endpoints{};
+    for (std::size_t i = 0; i < addresses.size; ++i) {
+        if (addresses.where[i] != in_use) node.transport().send_challenge(node, at, addresses.where[i]);
     }
-    ++one.misses;
-    one.next = node.now() + node.ping_timeout(at);
+    ++reserved.misses;
+    reserved.next = node.now() + node.ping_timeout(at);
 }
 
-PEERKIT_DECL time_point own_relays::recall_lost_relay(context node) {
-    auto const responds = [](place const& held) { return held.answers && held.misses <= most_tries; };
-    if (recalls_left_ == 0 || !last_relay_ || std::ranges::any_of(places_, responds)) return never;
-    if (next_recall_ <= node.now()) {
-        --recalls_left_;
-        next_recall_ = node.now() + node.tunables().probe_period / 4;
+PEERKIT_DECL time_point own_relays::reconnect_lost_relay(context node) {
+    auto const responds = [](reservation const& reserved) {
+        return reserved.confirmed && reserved.misses <= max_initial_misses;
+    };
+    if (reconnects_left_ == 0 || !last_relay_ || std::ranges::any_of(reservations_, responds)) return never;
+    if (next_reconnect_ <= node.now()) {
+        --reconnects_left_;
+        next_reconnect_ = node.now() + node.tunables().probe_period / 4;
         if (node.paths().may_contact(last_relay_))
             node.transport().send_hello(node, last_relay_, no_slot); // it may have a new identity
     }
-    return next_recall_;
+    return next_reconnect_;
 }
 
-/// Asks a relay to connect. The node refuses connections if the relay answers its pings, and still does not come.
-PEERKIT_DECL void own_relays::go_on_testing(context node) {
+PEERKIT_DECL void own_relays::continue_inbound_test(context node) {
     slot const at = node.table().find(test_.relay);
-    if (test_.questions == test_questions || !node.is_live(at)) {
-        bool const has_result = test_.questions == test_questions && test_.answers >= test_questions / 2;
-        refuses_connections_ = refuses_connections_ || has_result;
-        test_ = {.next = node.now() + (has_result ? sign_lasts : sign_lasts / 60)};
+    if (test_.requests == test_requests || !node.is_live(at)) {
+        // A missing connection shows a firewall only if the requests reached the relay, as the acks indicate.
+        bool const is_conclusive = test_.requests == test_requests && test_.acks >= test_requests / 2;
+        is_firewalled_ = is_firewalled_ || is_conclusive;
+        test_ = {.next = node.now() + (is_conclusive ? evidence_ttl : evidence_ttl / 60)};
         return;
     }
     ip_endpoint const where = node.paths().direct_path(node, at);
@@ -156,22 +162,21 @@ PEERKIT_DECL void own_relays::go_on_testing(context node) {
         node.transport().write_challenge(node, at, where, packet);
         packet.connect(node.self().key());
     });
-    ++test_.questions;
+    ++test_.requests;
     test_.next = node.now() + node.tunables().probe_period;
 }
 
-/// Signs a new record if it would say something else: not while a new relay may be about to answer, and at most once in
-/// a period.
-PEERKIT_DECL void own_relays::announce(context node, bool hidden) {
-    std::optional<wire::detail::hidden_block> wanted;
-    if (hidden) wanted = wire::detail::hidden_block{};
-    for (std::size_t i = 0; hidden && i < places_.size(); ++i) {
-        if (places_[i].answers) wanted->relays[i] = places_[i].relay;
-        if (places_[i].relay != short_id{} && !places_[i].answers && places_[i].misses <= 1) return;
+PEERKIT_DECL void own_relays::announce(context node, bool behind_nat) {
+    std::optional<wire::detail::hidden_block> block;
+    if (behind_nat) block = wire::detail::hidden_block{};
+    for (std::size_t i = 0; behind_nat && i < reservations_.size(); ++i) {
+        if (reservations_[i].confirmed) block->relays[i] = reservations_[i].relay;
+        // Wait for a new relay's first ack, so that one record can name both relays.
+        if (reservations_[i].relay != short_id{} && !reservations_[i].confirmed && reservations_[i].misses <= 1) return;
     }
-    if (wanted == announced_ || node.now() < next_announcement_ || node.own_record().is_yielding(node.now())) return;
+    if (block == announced_ || node.now() < next_announcement_ || node.own_record().is_yielding(node.now())) return;
     next_announcement_ = node.now() + node.tunables().probe_period;
-    announced_ = wanted;
+    announced_ = block;
     (void)node.announce_self(node.self().incarnation() + 1, false);
 }
 

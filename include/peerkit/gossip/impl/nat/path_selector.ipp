@@ -14,8 +14,8 @@ namespace gossip::detail {
 PEERKIT_DECL bool path_selector::is_path_proven(const_context node, slot at) const noexcept {
     // For most members the row suffices, which saves reading the record.
     member const& row = node.table()[at];
-    bool const is_usual = !row.elsewhere && row.usable() && members_.empty();
-    return (is_usual && row.has_answered(row.address)) || is_proven(node, at, current_path(node, at));
+    bool const is_plain = !row.elsewhere && row.usable() && members_.empty();
+    return (is_plain && row.has_answered(row.address)) || is_proven(node, at, current_path(node, at));
 }
 
 PEERKIT_DECL bool path_selector::is_proven(const_context node, slot at, ip_endpoint const& where,
@@ -57,16 +57,17 @@ PEERKIT_DECL membership::address_book::endpoints path_selector::dial_addresses(c
 PEERKIT_DECL membership::announced_address path_selector::announced(const_context node, slot at,
                                                                     ip_endpoint const& source) const noexcept {
     if (at == no_slot) return {};
-    if (is_relayed(source)) return {announced_as::endpoint}; // there is nothing to tell the member about it
-    membership::announced_address found = membership::announcement_of(node.table()[at].record(), source);
-    // It has answered there, which proves as much.
-    if (found.as == announced_as::nothing && node.table()[at].elsewhere && return_paths_.find(at) == source)
-        found.as = announced_as::address;
-    return found;
+    if (is_relayed(source)) return {announced_as::endpoint}; // a relayed path has no address to report
+    membership::announced_address match = membership::announcement_of(node.table()[at].record(), source);
+    // A response from the return path is as good as an announcement.
+    if (match.as == announced_as::nothing && node.table()[at].elsewhere && return_paths_.find(at) == source)
+        match.as = announced_as::address;
+    return match;
 }
 
 PEERKIT_DECL bool path_selector::should_retry_better_address(context node, slot at) noexcept {
     member& row = node.table()[at];
+    // Besides the address book's own retries, one probe in eight checks whether a preferred address works again.
     return (row.several || row.elsewhere) && (addresses_.wants_look(row) || (node.draw() & 7U) == 0);
 }
 
@@ -94,7 +95,7 @@ PEERKIT_DECL bool path_selector::is_seeking_relay(const_context node, slot at) n
 }
 
 PEERKIT_DECL void path_selector::note_path(context node, slot at, ip_endpoint const& where) {
-    if (!members_.empty()) members_.on_answer(node, at, where);
+    if (!members_.empty()) members_.on_ack(node, at, where);
     if (is_relayed(where) || (is_seeking_relay(node, at) && where == return_path(at))) return;
     // A member on this host is reached over loopback while the host has no other address.
     if (return_paths_.answered(node.table(), at, where) && !where.address.is_loopback() &&
@@ -105,12 +106,13 @@ PEERKIT_DECL void path_selector::note_path(context node, slot at, ip_endpoint co
 PEERKIT_DECL void path_selector::on_challenge_ack(context node, slot at, ip_endpoint const& where) {
     addresses_.prove(node.table()[at], where);
     node.tcp_fallback().prefer_udp(node.table()[at].key);
+    // Keepalives go to all of a relay's addresses after a miss. Switch to the one that responds.
     if (!is_relayed(where) && node.own_relays().on_ack(node, node.table()[at].key) && !is_path_proven(node, at))
         addresses_.answered(node.table()[at], where);
     member const& row = node.table()[at];
     bool const needs_no_address = members_.has_relay(node, at) || is_seeking_relay(node, at);
     if (row.elsewhere || where != return_path(at) || needs_no_address) return note_path(node, at, where);
-    members_.on_answer(node, at, where);
+    members_.on_ack(node, at, where);
     // This does not show that the announced addresses fail: the member may only prefer another link. A probe tries
     // both.
     if (row.state == member_state::alive && node.prober().can_start_extra_probe() &&
