@@ -74,7 +74,7 @@ file(GLOB canaries CONFIGURE_DEPENDS sim/*canaries.cpp)
 set(determinism "${CMAKE_CURRENT_SOURCE_DIR}/sim/determinism.cpp")
 list(REMOVE_ITEM scenarios ${canaries} "${determinism}")
 peerkit_add_doctest(peerkit_scenarios LABELS simulations LONG_LABEL sweep COMPONENTS ${pure_components} simnet
-    SOURCES ${scenarios} BATCHES "/(hidden_members|map_checker|promise|real_links|registries|sweep|cold_start|access)" .)
+    SOURCES ${scenarios} BATCHES "/(map_checker|nat_traversal|promise|real_links|registries|sweep|cold_start|access)" .)
 peerkit_add_doctest(peerkit_determinism LABELS determinism COMPONENTS ${pure_components} SOURCES "${determinism}")
 peerkit_add_doctest(peerkit_canaries LABELS canaries COMPONENTS ${pure_components} SOURCES ${canaries})
 foreach(test IN ITEMS sim.sweep sim.promises sim.entries)

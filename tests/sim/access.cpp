@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenarios: members that lists remove from a cluster and admit again, and members that are forced to leave.
+// Scenarios: allow lists, bans, announcement policies and forced leaves.
 #include "support.hpp"
 
 #include <doctest/doctest.h>
@@ -22,7 +22,7 @@ void set_access(default_world& world, node_index i, peerkit::gossip::access_list
     REQUIRE(world.call(i, [&](auto& node, auto now, auto& out) { node.set_access(std::move(lists), now, out); }));
 }
 
-/// All nodes but the removed one get the list of these, one after the other.
+/// Rolls out an allow list of `members` to all nodes except `removed`, one node at a time.
 void allow_only(default_world& world, std::vector<node_index> const& members) {
     std::vector<peerkit::node_id> ids;
     for (node_index const i : members) ids.push_back(world.id_of(i));
@@ -48,21 +48,21 @@ struct refusing_policy {
 using refusing_policies = peerkit::sim::default_policies::with_announcements<refusing_policy>;
 using refusing_node = peerkit::node::node_logic<refusing_policies>;
 
-/// Nodes that refuse the sixth.
+/// Creates nodes that refuse `removed`.
 struct refusing_nodes : peerkit::sim::basic_nodes<refusing_policies> {
     std::shared_ptr<peerkit::node_id> refused = std::make_shared<peerkit::node_id>();
 
     std::unique_ptr<refusing_node> operator()(peerkit::sim::birth const& b) const {
         peerkit::crypto::fake_identity const identity{b.identity_seed};
         if (b.index == removed) *refused = identity.id();
-        auto made = std::make_unique<refusing_node>(identity, peerkit::crypto::fake_sealing{network_key},
-                                                    peerkit::seeded_rng{b.rng_seed}, options_for(b));
-        made->engine().handler().refused = *refused;
-        return made;
+        auto created = std::make_unique<refusing_node>(identity, peerkit::crypto::fake_sealing{network_key},
+                                                       peerkit::seeded_rng{b.rng_seed}, options_for(b));
+        created->engine().handler().refused = *refused;
+        return created;
     }
 };
 
-/// Accepts nodes without the label "site", and those of the site "a".
+/// Accepts nodes whose "site" label is "a" or missing.
 struct site_policy {
     static constexpr bool admits_all = true;
     [[nodiscard]] bool admits(peerkit::node_id const&) const noexcept { return true; }
@@ -75,7 +75,7 @@ struct site_policy {
 
 } // namespace
 
-TEST_CASE("members drop a node that announces a label they refuse, and take it back when it changes the label") {
+TEST_CASE("members drop a node with a label that they reject, and readmit it when the label changes") {
     using policies = peerkit::sim::default_policies::with_announcements<site_policy>;
     peerkit::sim::basic_nodes<policies> const nodes;
     for (node_index const count : {2U, 8U}) {
@@ -101,7 +101,7 @@ TEST_CASE("members drop a node that announces a label they refuse, and take it b
     }
 }
 
-TEST_CASE("with a policy that may refuse nodes, a cluster forms without the node that is refused, despite loss") {
+TEST_CASE("a cluster forms without the node that its policy rejects, despite packet loss") {
     refusing_nodes const nodes;
     peerkit::sim::world<refusing_node> world{peerkit::sim::options_for(nodes, 74), nodes};
     world.net().set_default({.loss = percent(10)});
@@ -121,7 +121,7 @@ TEST_CASE("with a policy that may refuse nodes, a cluster forms without the node
     for (node_index i = 6; i < 24; ++i) CHECK_FALSE(world.node(i).find(world.id_of(removed)));
 }
 
-TEST_CASE("a member that is taken off the lists is dropped by all and receives nothing, until it is listed again") {
+TEST_CASE("a member removed from the allow lists is dropped by all and receives nothing until it is added again") {
     default_nodes const nodes;
     default_world world{peerkit::sim::options_for(nodes, 71), nodes};
     world.spawn_many(12);
@@ -140,7 +140,7 @@ TEST_CASE("a member that is taken off the lists is dropped by all and receives n
         if (e.kind == event_kind::member_dead) ++false_deaths;
     });
     REQUIRE(world.call(3, [](auto& node, auto now, auto&) { CHECK(node.put("secret", peerkit::as_bytes("x"), now)); }));
-    for (int look = 0; look < 60; ++look) {
+    for (int check = 0; check < 60; ++check) {
         world.run_for(5s);
         for (node_index const i : others) REQUIRE_FALSE(world.node(i).find(world.id_of(removed)));
     }
@@ -160,7 +160,7 @@ TEST_CASE("a member that is taken off the lists is dropped by all and receives n
     CHECK(*took < 2min);
 }
 
-TEST_CASE("a member that one other bans stays with the rest, and no member is declared dead") {
+TEST_CASE("a member banned by one node stays in the others' member lists, and nobody is declared dead") {
     default_nodes const nodes;
     default_world world{peerkit::sim::options_for(nodes, 72), nodes};
     world.spawn_many(12);
@@ -176,7 +176,7 @@ TEST_CASE("a member that one other bans stays with the rest, and no member is de
     CHECK(world.node(0).alive_count() == 11);
 }
 
-TEST_CASE("a crashed member that is forced to leave has left for all within seconds, and a live one stays") {
+TEST_CASE("force_leave removes a crashed member everywhere within seconds, but a live member stays") {
     default_nodes const nodes;
     default_world world{peerkit::sim::options_for(nodes, 73), nodes};
     world.spawn_many(12);

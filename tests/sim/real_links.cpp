@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "sim/hidden_cluster.hpp"
+#include "sim/nat_cluster.hpp"
 
 using namespace scenario;
 
 TEST_CASE("hardly any request is retransmitted without loss, even after the RTT rises") {
-    hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
+    nat_cluster c{{.public_nodes = 2, .relays = 0, .behind_nat = 0}};
     c.start();
     c.calls(0, 1, 50, 60s, {});
     for (duration const one_way : {10ms, 50ms, 125ms}) {
@@ -22,7 +22,7 @@ TEST_CASE("hardly any request is retransmitted without loss, even after the RTT 
 }
 
 TEST_CASE("a flood of small requests moves to TCP instead of overflowing the uplink") {
-    hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
+    nat_cluster c{{.public_nodes = 2, .relays = 0, .behind_nat = 0}};
     c.start();
     c.net().set_default({15ms, 15ms});
     c.net().set_uplink(0, {.bits_per_second = 2'000'000, .queue_bytes = 25'000});
@@ -36,7 +36,7 @@ TEST_CASE("a flood of small requests moves to TCP instead of overflowing the upl
 }
 
 TEST_CASE("a loaded connection that slows down is not bypassed with datagrams") {
-    hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
+    nat_cluster c{{.public_nodes = 2, .relays = 0, .behind_nat = 0}};
     c.start();
     c.net().set_default({50ms, 50ms});
     c.calls(0, 1, 200, 10s, {.size = 800});
@@ -49,7 +49,7 @@ TEST_CASE("a loaded connection that slows down is not bypassed with datagrams") 
 }
 
 TEST_CASE("a load stays on UDP if the RTT is too short for packet loss to mean congestion") {
-    hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
+    nat_cluster c{{.public_nodes = 2, .relays = 0, .behind_nat = 0}};
     c.start();
     c.net().set_default({1ms, 1ms, peerkit::sim::percent(5)});
     std::uint64_t const frames = c[0].counters().frames_sent;
@@ -61,7 +61,7 @@ TEST_CASE("a load stays on UDP if the RTT is too short for packet loss to mean c
 
 TEST_CASE("a node keeps its connections to more busy peers than max_streams") {
     node_index const peers = full() ? 500 : 80;
-    hidden_cluster c{{.open = peers + 1, .relays = 0, .hidden = 0}};
+    nat_cluster c{{.public_nodes = peers + 1, .relays = 0, .behind_nat = 0}};
     c.start(5s);
     c.net().set_default({50ms, 50ms});
     for (node_index i = 1; i <= peers; ++i) {
@@ -76,10 +76,10 @@ TEST_CASE("a node keeps its connections to more busy peers than max_streams") {
 }
 
 TEST_CASE("a full connection pool waits for an idle connection instead of closing a busy one") {
-    hidden_layout layout{.open = 7, .relays = 0, .hidden = 0};
+    nat_layout layout{.public_nodes = 7, .relays = 0, .behind_nat = 0};
     layout.nodes.tunables.max_streams = 8;
     layout.nodes.tunables.max_connections = 0;
-    hidden_cluster c{layout};
+    nat_cluster c{layout};
     c.start();
     for (node_index i = 1; i <= 6; ++i) {
         c.apps.call(0, i, {.size = 2'000, .work = 1s});
@@ -91,7 +91,7 @@ TEST_CASE("a full connection pool waits for an idle connection instead of closin
 }
 
 TEST_CASE("a node remembers that a member responds only over TCP") {
-    hidden_cluster c{{.open = 2, .relays = 0, .hidden = 0}};
+    nat_cluster c{{.public_nodes = 2, .relays = 0, .behind_nat = 0}};
     c.start();
     c.net().block_datagrams(1);
     c.calls(0, 1, 2, 20s, {});
@@ -107,14 +107,14 @@ TEST_CASE("a node remembers that a member responds only over TCP") {
 TEST_CASE("a member behind NAT without UDP works through a relay, until UDP returns") {
     for (std::uint64_t seed = 1; seed <= 6; ++seed) {
         CAPTURE(seed);
-        hidden_cluster c{{.open = 2, .hidden = 2, .seed = seed}};
+        nat_cluster c{{.public_nodes = 2, .behind_nat = 2, .seed = seed}};
         c.net().set_default({15ms, 16ms});
         c.net().block_datagrams(3, seed % 2 == 0);
         c.start();
         c.net().block_datagrams(3);
         c.run_for(20s);
         std::uint64_t const suspicions = c.suspicions();
-        c.everything_once();
+        c.exchange_all_sizes();
         c.run_for(1min);
         CHECK(c.suspicions() == suspicions);
         CHECK(c.path(2, 3).kind == path_kind::relayed);
@@ -131,7 +131,7 @@ TEST_CASE("a member behind NAT without UDP works through a relay, until UDP retu
 TEST_CASE("a one-second restart of the only relay delays requests by under three seconds") {
     for (std::uint64_t seed = 1; seed <= 8; ++seed) {
         CAPTURE(seed);
-        hidden_cluster c{{.seed = seed}};
+        nat_cluster c{{.seed = seed}};
         c.net().set_default({15ms, 16ms});
         c.start();
         for (std::size_t const size : {100U, 3'000U}) c.calls(1, 2, 10, 10s, {.size = size});

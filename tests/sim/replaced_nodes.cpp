@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenarios: addresses that pass from one node to another, and nodes that come back without their key.
+// Scenarios: addresses that pass from one node to another, and nodes that restart with a new identity.
 #include "support.hpp"
 
 #include <peerkit/sim/scenarios.hpp>
@@ -15,17 +15,17 @@ using peerkit::ip_endpoint;
 
 namespace {
 
-/// A crash in a small cluster is known everywhere after 4 s; the limit leaves room for unlucky seeds.
+/// A small cluster detects a crash in about 4 s. The rest is a margin for unlucky seeds.
 constexpr duration detection = 15s;
 
-/// Nodes that know each other for a while.
+/// A cluster that converged 20 s ago.
 struct settled : cluster {
     explicit settled(std::size_t count, std::uint64_t seed, default_nodes const& nodes = {})
         : cluster{count, seed, nodes} {
         REQUIRE(joined);
         run_for(20s);
     }
-    /// Members that `observer` shows as alive.
+    /// The number of members that `observer` lists as alive.
     [[nodiscard]] std::size_t alive_at(node_index observer) const {
         std::size_t alive = 0;
         node(observer).for_each_member([&](auto const& m) { alive += m.state() == member_state::alive ? 1 : 0; });
@@ -35,16 +35,16 @@ struct settled : cluster {
 
 } // namespace
 
-TEST_CASE("a node that ended is declared dead although a new node uses its address") {
+TEST_CASE("a stopped node is declared dead even though a new node uses its address") {
     for (std::size_t const count : {std::size_t{3}, std::size_t{16}}) {
-        for (duration const away : {duration{0}, duration{2s}}) {
+        for (duration const downtime : {duration{0}, duration{2s}}) {
             settled world{count, 81};
-            std::size_t wronged = 0;
+            std::size_t false_deaths = 0;
             world.on_event([&](node_index, peerkit::gossip::event const& e) {
-                wronged += e.kind == event_kind::member_dead && e.subject != world.id_of(2) ? 1 : 0;
+                false_deaths += e.kind == event_kind::member_dead && e.subject != world.id_of(2) ? 1 : 0;
             });
-            peerkit::sim::replace_after(world, 2, away);
-            INFO(count << " nodes, the new one starts after " << away / 1s << " s");
+            peerkit::sim::replace_after(world, 2, downtime);
+            INFO(count << " nodes, the new one starts after " << downtime / 1s << " s");
             auto const gone = world.run_until([&] { return world.gone(2); }, 2min);
             INFO(world.report());
             REQUIRE(gone);
@@ -54,13 +54,13 @@ TEST_CASE("a node that ended is declared dead although a new node uses its addre
             CHECK(world.endpoint_of(world.successor(2)).to_string() == "10.0.0.2:9000");
             world.run_for(5min);
             CHECK(world.all_see_all());
-            CHECK(wronged == 0);
+            CHECK(false_deaths == 0);
             PEERKIT_CHECK_WORLD(world);
         }
     }
 }
 
-TEST_CASE("the node that all others join through can be replaced") {
+TEST_CASE("the seed node can be replaced") {
     settled world{8, 82};
     REQUIRE(world.replace(0) == 8);
     REQUIRE(world.run_until([&] { return world.all_see_all(); }, 1min));
@@ -69,7 +69,7 @@ TEST_CASE("the node that all others join through can be replaced") {
     PEERKIT_CHECK_WORLD(world);
 }
 
-TEST_CASE("when all nodes are replaced at once only the new ones are members") {
+TEST_CASE("when all nodes are replaced at once, only the new ones are members") {
     settled world{16, 83};
     peerkit::sim::replace_all(world, 1s);
     CHECK(world.running() == 0);
@@ -81,7 +81,7 @@ TEST_CASE("when all nodes are replaced at once only the new ones are members") {
     PEERKIT_CHECK_WORLD(world);
 }
 
-TEST_CASE("after three rolling restarts in which no node keeps its key exactly the last ones are alive") {
+TEST_CASE("after three rolling restarts with new identities, only the last generation is alive") {
     settled world{16, 84};
     for (int round = 0; round < 3; ++round) {
         peerkit::sim::rolling_replacement(world, 1s, 500ms);
@@ -99,7 +99,7 @@ TEST_CASE("after three rolling restarts in which no node keeps its key exactly t
     PEERKIT_CHECK_WORLD(world);
 }
 
-TEST_CASE("two nodes that come back at each other's address are alive there") {
+TEST_CASE("two nodes that restart with swapped addresses are alive at their new ones") {
     settled world{8, 85};
     auto const two = world.endpoint_of(2), three = world.endpoint_of(3);
     peerkit::sim::exchange_addresses(world, 2, 3, 1s);
@@ -134,7 +134,7 @@ TEST_CASE("a node that moves while a new one takes its address is alive at its n
 }
 
 TEST_CASE("a member is never reported at an address that every machine has") {
-    // As virtual machines behind address translation: each is 10.0.2.15 to itself, and has another address for others.
+    // Like virtual machines with a NAT interface: each has 10.0.2.15, plus an address that the others can reach.
     ip_address const common = ip_address::v4(10, 0, 2, 15);
     default_nodes nodes;
     nodes.describe = [common](peerkit::sim::birth const&, peerkit::description& d) {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenarios: an identity that is given up for good while some members are away.
+// Scenario: an identity is revoked while another member is down.
 #include "support.hpp"
 
 #include <peerkit/crypto/revocation.hpp>
@@ -12,10 +12,10 @@ using namespace scenario;
 
 namespace {
 
-constexpr node_index revoked = 5, away = 3;
+constexpr node_index revoked = 5, offline = 3;
 
-/// Notes the key of the node that is revoked.
-struct noting_nodes : default_nodes {
+/// Records the revoked node's identity seed, so that the test can sign its revocation.
+struct seed_recording_nodes : default_nodes {
     std::shared_ptr<std::uint64_t> seed = std::make_shared<std::uint64_t>();
 
     auto operator()(peerkit::sim::birth const& b) const {
@@ -26,14 +26,14 @@ struct noting_nodes : default_nodes {
 
 } // namespace
 
-TEST_CASE("a revoked member leaves, all others drop it for good, and one that was away learns it when it returns") {
-    noting_nodes const nodes;
+TEST_CASE("a revoked member leaves permanently, and a member that was down learns of it when it returns") {
+    seed_recording_nodes const nodes;
     default_world world{peerkit::sim::options_for(nodes, 91), nodes};
     world.net().set_default({.loss = percent(10)});
     world.spawn_many(12);
     REQUIRE(world.run_until([&] { return world.all_see_all(); }, 60s));
     world.run_for(30s);
-    world.crash(away);
+    world.crash(offline);
     world.run_for(1min);
 
     auto const revocation = peerkit::crypto::sign_revocation(peerkit::crypto::fake_identity{*nodes.seed}, {});
@@ -41,7 +41,7 @@ TEST_CASE("a revoked member leaves, all others drop it for good, and one that wa
     REQUIRE(world.call(0, [&](auto& node, auto now, auto& out) { CHECK(node.introduce(*revocation, now, out)); }));
     auto const dropped = [&] {
         for (node_index i = 0; i < world.size(); ++i)
-            if (i != revoked && i != away && !world.sees(i, revoked, member_state::left)) return false;
+            if (i != revoked && i != offline && !world.sees(i, revoked, member_state::left)) return false;
         return !world.up(revoked);
     };
     auto const took = world.run_until(dropped, 60s);
@@ -49,8 +49,8 @@ TEST_CASE("a revoked member leaves, all others drop it for good, and one that wa
     MESSAGE("dropped by all after " << peerkit::sim::trace::seconds(*took) << " s");
 
     world.run_for(50h); // tombstones are forgotten after a day
-    world.restart(away);
-    CHECK(world.run_until([&] { return world.sees(away, revoked, member_state::left); }, 5min));
+    world.restart(offline);
+    CHECK(world.run_until([&] { return world.sees(offline, revoked, member_state::left); }, 5min));
     world.restart(revoked);
     CHECK(world.run_until([&] { return !world.up(revoked); }, 5min));
     for (node_index i = 0; i < world.size(); ++i)

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// A node without a network for the machines of topics and maps. The test plays all other members.
+// A fake `data::detail::host` for testing topics and maps without a network. The test plays the other members.
 #ifndef PEERKIT_TESTS_SUPPORT_LONE_HOST_HPP
 #define PEERKIT_TESTS_SUPPORT_LONE_HOST_HPP
 
@@ -32,9 +32,9 @@ namespace tests {
 [[nodiscard]] inline peerkit::data::detail::digest weak_digest(peerkit::byte_view of) {
     peerkit::word_hash hash{0};
     hash.part(of);
-    peerkit::data::detail::digest made{};
-    peerkit::store_big(made.data(), hash.value());
-    return made;
+    peerkit::data::detail::digest digest_bytes{};
+    peerkit::store_big(digest_bytes.data(), hash.value());
+    return digest_bytes;
 }
 
 struct lone_host final : peerkit::data::detail::host {
@@ -62,7 +62,7 @@ struct lone_host final : peerkit::data::detail::host {
         time += span;
         wall += static_cast<std::uint64_t>(span / std::chrono::microseconds{1});
     }
-    /// Adds a live member that announces one part. Returns the event for that.
+    /// Adds a live member that announces `part` in its entry, and returns the `member_up` event.
     peerkit::gossip::event add_member(peerkit::node_id const& id, std::uint64_t token, peerkit::byte_view part) {
         members[id] = {peerkit::membership::member_state::alive, 1};
         peerkit::byte_sink value;
@@ -72,7 +72,7 @@ struct lone_host final : peerkit::data::detail::host {
         all_entries[{id, name + "/0"}] = {id, name + "/0", value.take(), 1};
         return {.kind = peerkit::gossip::event_kind::member_up, .subject = id};
     }
-    /// The reason in the latest answer; none if it is not a refusal.
+    /// The error in the latest response, or nothing if it succeeded.
     [[nodiscard]] std::optional<peerkit::data::data_error> refusal() const {
         auto const status = std::to_integer<std::uint16_t>(answers.back().front());
         return status == 0 ? std::nullopt : std::optional{static_cast<peerkit::data::data_error>(status)};
@@ -92,8 +92,8 @@ struct lone_host final : peerkit::data::detail::host {
     [[nodiscard]] std::vector<entry> entries(std::string_view prefix,
                                              std::optional<peerkit::node_id> of) const override {
         std::vector<entry> found;
-        for (auto const& [key, one] : all_entries) {
-            if (one.owner == of.value_or(one.owner) && one.key.starts_with(prefix)) found.push_back(one);
+        for (auto const& [key, stored] : all_entries) {
+            if (stored.owner == of.value_or(stored.owner) && stored.key.starts_with(prefix)) found.push_back(stored);
         }
         return found;
     }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// An engine that shows tests what it gives its parts, so that a part can be tested by itself.
+// A test fixture that exposes the engine's context, so that one component can be tested in isolation.
 #ifndef PEERKIT_TESTS_SUPPORT_PART_STAGE_HPP
 #define PEERKIT_TESTS_SUPPORT_PART_STAGE_HPP
 
@@ -26,7 +26,7 @@ struct open_engine : peerkit::gossip::engine<Policies> {
     using peerkit::gossip::engine<Policies>::enter;
 };
 
-/// A started engine that does nothing by itself.
+/// A started engine that, with the default tunables, sends nothing on its own.
 template <typename Policies = fake_policies<>>
 struct part_stage : basic_stage<open_engine<Policies>> {
     using base = basic_stage<open_engine<Policies>>;
@@ -38,7 +38,7 @@ struct part_stage : basic_stage<open_engine<Policies>> {
     }
 
     [[nodiscard]] engine_view context() { return (**this).context(); }
-    /// Calls `f(context)` like a function of the engine, and takes up its actions.
+    /// Calls `f(context)` as if it were an input of the engine, and collects the resulting actions.
     template <typename F>
     void use(F&& f) {
         base::call([&](auto& engine, peerkit::time_point now, peerkit::gossip::outbox& out) {

@@ -33,8 +33,8 @@ void check_rate_limit(relay_stage& node, Request const& is_obeyed) {
 TEST_CASE("a hole punching flood makes a node ping 200 addresses, and then 100 per second") {
     relay_stage node;
     puppet& relay = node.add_relay(1);
-    puppet& member = node.add_hidden(2, relay, {{relay.key()}});
-    ip_endpoint target = outer_address(3);
+    puppet& member = node.add_behind_nat(2, relay, {{relay.key()}});
+    ip_endpoint target = public_address(3);
     check_rate_limit(node, [&] {
         ++target.port;
         auto const pings = node.deliver_through(

@@ -80,7 +80,7 @@ struct removal_stage : relay_stage {
 /// A stream that a puppet opens from an address that it does not announce.
 struct connection {
     connection(removal_stage& to, puppet& from)
-        : node{to}, id{to.accept(outer_address(1)).value()}, stream{from, puppet_stream::side::dialer} {}
+        : node{to}, id{to.accept(public_address(1)).value()}, stream{from, puppet_stream::side::dialer} {}
 
     template <typename Fill>
     void send(Fill fill) {

@@ -33,7 +33,7 @@ reordered_frames watching_after(std::uint64_t counter) {
 /// A member behind NAT that switches from its relay to a direct path.
 struct after_a_change : relay_stage {
     puppet& relay = add_relay(1);
-    puppet& sender = add_hidden(2, relay, {{relay.key()}});
+    puppet& sender = add_behind_nat(2, relay, {{relay.key()}});
 
     after_a_change() { deliver_through(relay, sender, write_other); }
 

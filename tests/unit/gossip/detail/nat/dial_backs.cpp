@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of connections that one side asks the other for.
+// Tests of connection reversal.
 #include <peerkit/gossip/detail/nat/dial_backs.hpp>
 
 #include <doctest/doctest.h>
@@ -23,7 +23,7 @@ void request_large(Stage& s, puppet const& to) {
     request(s, to, 3'000);
 }
 
-/// The member connects, and says that it was asked to.
+/// Accepts a connection from the member, which starts with a `connect` frame.
 template <typename Stage>
 void dial_back(Stage& s, puppet const& member, puppet_stream& back) {
     s.frame(s.accept(member.where).value(), back.frame([&](auto& packet) { packet.connect(s->id().short_id()); }));
@@ -32,7 +32,7 @@ void dial_back(Stage& s, puppet const& member, puppet_stream& back) {
 
 } // namespace
 
-TEST_CASE("a node that has not connected within a period asks the member to connect, and sends its request there") {
+TEST_CASE("after failing to connect for a probe period, a node asks for a dial-back and sends its request on it") {
     stage s;
     puppet& member = s.add_member(1);
     member.lasting = true;
@@ -45,12 +45,12 @@ TEST_CASE("a node that has not connected within a period asks the member to conn
     puppet_stream back{member, puppet_stream::side::dialer};
     dial_back(s, member, back);
     REQUIRE(s.frames.size() == 1);
-    auto const said = back.open(s.frames[0].frame).value();
-    CHECK(first_of(said, message_type::request) != nullptr);
+    auto const messages = back.open(s.frames[0].frame).value();
+    CHECK(first_of(messages, message_type::request) != nullptr);
     CHECK(s.closed_by_engine(s.dials.at(0).id));
 }
 
-TEST_CASE("a small request that is overdue is asked again when the member connects: its answer may be large") {
+TEST_CASE("a dial-back retransmits an overdue small request, whose response may be large") {
     relay_stage s;
     puppet& member = s.add_member(1);
     member.lasting = true;
@@ -66,7 +66,7 @@ TEST_CASE("a small request that is overdue is asked again when the member connec
     CHECK(s.sent_count(message_type::request) == 1);
 }
 
-TEST_CASE("a node that connects does not ask") {
+TEST_CASE("a node whose own dial succeeds asks for no dial-back") {
     stage s;
     puppet& member = s.add_member(1);
     member.lasting = true;
@@ -76,21 +76,21 @@ TEST_CASE("a node that connects does not ask") {
     CHECK(s.sent_count(message_type::connect) == 0);
 }
 
-TEST_CASE("a node that is asked connects once, at an address that the member announces, and says why") {
+TEST_CASE("a node dials back once, to an announced address, and confirms with a connect frame") {
     relay_stage s;
     puppet& member = s.add_member(1);
     member.lasting = true;
     for (int i = 0; i < 3; ++i)
-        s.deliver(member, [&](auto& packet) { packet.connect(member.key()); }, outer_address(9));
+        s.deliver(member, [&](auto& packet) { packet.connect(member.key()); }, public_address(9));
     REQUIRE(s.dials.size() == 1);
     CHECK(s.dials[0].to == member.where);
     s.opened(s.dials[0].id);
     REQUIRE(s.frames.size() == 1);
-    auto const said = puppet_stream{member, puppet_stream::side::acceptor}.open(s.frames[0].frame).value();
-    CHECK(said.at(0).subject == member.key());
+    auto const messages = puppet_stream{member, puppet_stream::side::acceptor}.open(s.frames[0].frame).value();
+    CHECK(messages.at(0).subject == member.key());
 }
 
-TEST_CASE("a member can have a node connect to a relay, and to no other member") {
+TEST_CASE("a connect request may name a relay, but no other member") {
     relay_stage s;
     puppet &member = s.add_member(1), &other = s.add_member(2), &relay = s.add_relay(3);
     for (short_id const target : {other.key(), short_id{77}, relay.key()})
@@ -100,13 +100,13 @@ TEST_CASE("a member can have a node connect to a relay, and to no other member")
     CHECK(s.refused(gossip_error::not_relayed) == 2);
 }
 
-TEST_CASE("a node asks a hidden member immediately, and does not dial its private address") {
+TEST_CASE("a member behind NAT is asked to dial back at once, and its private address is not dialled") {
     relay_stage s;
     puppet& relay = s.add_relay(1);
-    puppet& member = s.add_hidden(2, relay, {{relay.key()}});
+    puppet& member = s.add_behind_nat(2, relay, {{relay.key()}});
     request_large(s, member);
     s.tick();
-    auto const asked = s.sent_through(relay, member);
-    CHECK(first_of(asked, message_type::connect) != nullptr);
+    auto const messages = s.sent_through(relay, member);
+    CHECK(first_of(messages, message_type::connect) != nullptr);
     CHECK(s.dials.empty());
 }

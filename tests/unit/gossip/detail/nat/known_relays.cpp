@@ -18,21 +18,21 @@ using namespace tests;
 namespace {
 
 /// Members 1 to 8, of which the first `count` are relays.
-struct some_relays : table_of_members {
-    explicit some_relays(std::uint64_t count) : table_of_members{8} {
-        for (std::uint64_t i = 1; i <= count; ++i) note(i, false);
+struct relay_table : table_of_members {
+    explicit relay_table(std::uint64_t count) : table_of_members{8} {
+        for (std::uint64_t i = 1; i <= count; ++i) add_relay(i, false);
     }
-    void note(std::uint64_t seed, bool hidden) {
+    void add_relay(std::uint64_t seed, bool behind_nat) {
         puppet relay{seed};
         relay.self.capabilities = {std::string{gossip::relay_capability}};
-        if (hidden) hide(relay);
+        if (behind_nat) put_behind_nat(relay);
         REQUIRE(known.on_record(wire::record_view::trusted(relay.record())));
     }
     [[nodiscard]] std::vector<short_id> order_of(short_id member) const {
-        std::vector<short_id> all;
+        std::vector<short_id> order;
         for (short_id at = known.next_for(table, member); at != short_id{}; at = known.next_for(table, member, at))
-            all.push_back(at);
-        return all;
+            order.push_back(at);
+        return order;
     }
 
     gossip::detail::known_relays known;
@@ -40,8 +40,8 @@ struct some_relays : table_of_members {
 
 } // namespace
 
-TEST_CASE("each member has all live relays in its order, and different members begin with different ones") {
-    some_relays s{4};
+TEST_CASE("each member's order has all live relays, and the first choice varies between members") {
+    relay_table s{4};
     s.table.set_state(s.slots[3], member_state::dead, {});
     std::set<short_id> first;
     for (std::uint64_t member = 100; member < 140; ++member) {
@@ -52,11 +52,11 @@ TEST_CASE("each member has all live relays in its order, and different members b
     CHECK(first.size() == 3);
 }
 
-TEST_CASE("a relay is not its own relay") { CHECK(some_relays{1}.order_of(puppet{1}.key()).empty()); }
+TEST_CASE("a relay is not its own relay") { CHECK(relay_table{1}.order_of(puppet{1}.key()).empty()); }
 
-TEST_CASE("a hidden relay counts only while there is no other") {
-    some_relays s{1};
-    s.note(2, true);
+TEST_CASE("a relay behind NAT is used only if there is no other") {
+    relay_table s{1};
+    s.add_relay(2, true);
     CHECK(s.order_of(s.keys[7]) == std::vector{s.keys[0]});
     CHECK_FALSE(s.known.on_record(wire::record_view::trusted(puppet{1}.record())));
     CHECK(s.order_of(s.keys[7]) == std::vector{s.keys[1]});

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenarios: one of three to seven members is dishonest, and the others work as they always do.
+// Scenarios: one malicious member in a cluster of three to seven does not disrupt the others.
 #include <peerkit/crypto/detail/signed_bytes.hpp>
 #include <peerkit/crypto/detail/signed_entry.hpp>
 #include <peerkit/gossip/access_lists.hpp>
@@ -24,22 +24,22 @@ using wire::message_type;
 
 namespace {
 
-/// Asked about another member, as a helper or as a witness, it says the opposite of the truth, with a proof that it
-/// made up; if it does not speak, nothing. It answers pings for itself, and forwards nothing. `lies` counts.
-insider_deeds misleads(std::function<bool(short_id)> runs, bool speaks, std::shared_ptr<int> lies) {
-    insider_deeds d;
-    d.hears = [runs = std::move(runs), speaks, lies = std::move(lies)](insider_hands& hands, wire::message const& m,
-                                                                       short_id sender, ip_endpoint const&) {
+/// As an indirect-probe helper or a witness, reports the opposite of the truth with a forged proof, or stays silent
+/// unless `responds`. Acknowledges its own pings and forwards nothing. `lies` counts the requests that it mishandles.
+insider_deeds lies_about_probes(std::function<bool(short_id)> is_running, bool responds, std::shared_ptr<int> lies) {
+    insider_deeds deeds;
+    deeds.hears = [is_running = std::move(is_running), responds, lies = std::move(lies)](
+                      insider_hands& hands, wire::message const& m, short_id sender, ip_endpoint const&) {
         auto const* const asker = hands.find(sender);
         if (asker == nullptr || m.type == message_type::ack) return false;
         if (m.type == message_type::ping)
             hands.say(*asker, [&](wire::packet_writer& packet) { packet.ack(m.nonce, self_of(hands).incarnation); });
         if (m.type != message_type::indirect_ping && m.type != message_type::check) return true;
         ++*lies;
-        if (!speaks) return true;
+        if (!responds) return true;
         bool const helps = m.type == message_type::indirect_ping;
         hands.say(*asker, [&](wire::packet_writer& packet) {
-            if (runs(m.subject)) {
+            if (is_running(m.subject)) {
                 if (helps)
                     packet.nack(m.nonce);
                 else
@@ -57,15 +57,15 @@ insider_deeds misleads(std::function<bool(short_id)> runs, bool speaks, std::sha
         });
         return true;
     };
-    return d;
+    return deeds;
 }
 
-/// Ten times it signs two records of one incarnation and two entries of one version, and shows each to half of the
-/// others. It does not listen to what others hold of it.
-insider_deeds has_two_faces(crypto::fake_identity const& me) {
-    insider_deeds d;
-    ignore_own_records(d, me);
-    d.every_period = [me, round = std::uint64_t{0}](insider_hands& hands) mutable {
+/// For ten rounds, signs two records with the same incarnation and two entries with the same version, and sends each
+/// to half of the cluster.
+insider_deeds equivocates(crypto::fake_identity const& me) {
+    insider_deeds deeds;
+    ignore_own_records(deeds, me);
+    deeds.every_period = [me, round = std::uint64_t{0}](insider_hands& hands) mutable {
         if (++round > 10) return;
         auto const own = self_of(hands);
         std::array<std::vector<std::byte>, 2> records, entries;
@@ -87,11 +87,11 @@ insider_deeds has_two_faces(crypto::fake_identity const& me) {
             });
         }
     };
-    return d;
+    return deeds;
 }
 
-/// The record that the node holds of another one, and its entry "face".
-std::pair<std::vector<std::byte>, std::string> face_of(dishonest_cluster const& world, node_index at, node_index of) {
+/// Node `at`'s copies of the record and the "face" entry of node `of`.
+std::pair<std::vector<std::byte>, std::string> state_of(dishonest_cluster const& world, node_index at, node_index of) {
     std::pair<std::vector<std::byte>, std::string> seen;
     if (auto const member = world.node(at).find(world.id_of(of))) {
         byte_view const record = member->record().bytes();
@@ -101,11 +101,11 @@ std::pair<std::vector<std::byte>, std::string> face_of(dishonest_cluster const& 
     return seen;
 }
 
-/// Every second it sends all that a node can say to everybody it has ever known: news of itself, accusations, data.
-insider_deeds insists(crypto::fake_identity const& me) {
-    insider_deeds d;
-    d.every_period = [me, known = std::vector<insider_hands::acquaintance>{},
-                      round = std::uint64_t{0}](insider_hands& hands) mutable {
+/// Once a second, sends its former members a new record, a ping, accusations and a message.
+insider_deeds keeps_sending(crypto::fake_identity const& me) {
+    insider_deeds deeds;
+    deeds.every_period = [me, known = std::vector<insider_hands::acquaintance>{},
+                          round = std::uint64_t{0}](insider_hands& hands) mutable {
         if (known.empty()) known = hands.members;
         ++round;
         auto const own = self_of(hands);
@@ -124,19 +124,19 @@ insider_deeds insists(crypto::fake_identity const& me) {
             });
         }
     };
-    return d;
+    return deeds;
 }
 
 } // namespace
 
-TEST_CASE("one of four to seven members that misleads as helper and witness hides no crash and kills no member") {
+TEST_CASE("a lying helper and witness can neither hide a crash nor get a live member declared dead") {
     for (node_index count = 4; count <= 7; ++count) {
         for (std::uint64_t seed = 1; seed <= 10; ++seed) {
             CAPTURE(count);
             CAPTURE(seed);
             dishonest_cluster world{count, seed};
             auto const lies = std::make_shared<int>();
-            world.turn(misleads(
+            world.turn(lies_about_probes(
                 [&world](short_id key) {
                     for (node_index i = 0; i < world.size(); ++i) {
                         if (world.id_of(i).short_id() == key) return world.up(i);
@@ -145,7 +145,7 @@ TEST_CASE("one of four to seven members that misleads as helper and witness hide
                 },
                 seed % 2 == 0, lies));
             world.run_for(20s);
-            // A crash goes unnoticed while it is the dishonest member's turn to watch the one that crashed.
+            // Detection takes longer while the malicious member is the one that should probe the crashed node.
             world.check_honest_work(20s);
             CHECK(*lies > 0);
             world.net().set_default({.loss = percent(15)});
@@ -155,19 +155,18 @@ TEST_CASE("one of four to seven members that misleads as helper and witness hide
     }
 }
 
-TEST_CASE(
-    "all honest members end with the same record and entry of one that signs two and shows each to half of them") {
+TEST_CASE("honest members converge on one record and entry of a member that equivocates") {
     for (node_index count = 3; count <= 7; ++count) {
         for (std::uint64_t seed = 1; seed <= 10; ++seed) {
             dishonest_cluster world{count, seed, false};
             CAPTURE(count);
             CAPTURE(seed);
             node_index const liar = world.liar;
-            world.turn(has_two_faces(world.identity()));
+            world.turn(equivocates(world.identity()));
             auto const agree = [&] {
-                auto const first = face_of(world, world.honest(), liar);
+                auto const first = state_of(world, world.honest(), liar);
                 return !first.second.empty() &&
-                       world.all_honest([&](node_index i) { return face_of(world, i, liar) == first; });
+                       world.all_honest([&](node_index i) { return state_of(world, i, liar) == first; });
             };
             bool differed = false;
             for (int i = 0; i < 100; ++i) {
@@ -176,14 +175,14 @@ TEST_CASE(
             }
             CHECK(differed);
             CHECK(world.run_until(agree, 1min));
-            // A crash goes unnoticed while it is the dishonest member's turn to watch the one that crashed.
+            // Detection takes longer while the malicious member is the one that should probe the crashed node.
             world.check_honest_work(20s);
             CHECK(world.run_until(agree, 1min));
         }
     }
 }
 
-TEST_CASE("a member that answers only half of the others disturbs none of them") {
+TEST_CASE("a member that responds to only half of the cluster disrupts nobody") {
     for (node_index count = 3; count <= 7; ++count) {
         for (std::uint64_t seed = 1; seed <= 10; ++seed) {
             dishonest_cluster world{count, seed};
@@ -196,7 +195,7 @@ TEST_CASE("a member that answers only half of the others disturbs none of them")
     }
 }
 
-TEST_CASE("a member that was removed and stays on the network gets nothing and changes nothing") {
+TEST_CASE("a removed member that stays on the network receives nothing and changes nothing") {
     for (node_index count = 3; count <= 7; ++count) {
         for (bool const banned : {false, true}) {
             dishonest_cluster world{count, count + (banned ? 1U : 0U)};
@@ -213,7 +212,7 @@ TEST_CASE("a member that was removed and stays on the network gets nothing and c
             }
             world.set_access(std::move(lists));
             world.run_for(5s);
-            world.turn(insists(world.identity()));
+            world.turn(keeps_sending(world.identity()));
             std::string const secret = "not for " + std::to_string(removed);
             world.broadcast(world.honest(), secret);
             REQUIRE(world.call(world.honest(), [&](auto& node, time_point now, outbox&) {

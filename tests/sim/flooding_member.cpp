@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenarios: a member sends as much as it can of what is valid, and the others work as they always do.
+// Scenarios: a member that floods the cluster with well-formed messages does not disrupt the others.
 #include <peerkit/crypto/detail/signed_bytes.hpp>
 #include <peerkit/crypto/detail/signed_entry.hpp>
 
@@ -22,13 +22,12 @@ using wire::message_type;
 
 namespace {
 
-/// Fifty times a second it sends everybody a new version of its record, and as many members that it makes up as fit
-/// beside that.
-insider_deeds announces_without_end(crypto::fake_identity const& me) {
-    insider_deeds d;
-    ignore_own_records(d, me);
-    d.period = 20ms;
-    d.every_period = [me, next = std::uint64_t{0}](insider_hands& hands) mutable {
+/// Sends every member a new version of its record and eight invented members, 50 times per second.
+insider_deeds floods_records(crypto::fake_identity const& me) {
+    insider_deeds deeds;
+    ignore_own_records(deeds, me);
+    deeds.period = 20ms;
+    deeds.every_period = [me, next = std::uint64_t{0}](insider_hands& hands) mutable {
         auto const own = self_of(hands);
         std::vector<std::vector<std::byte>> records{signed_record(me, own, "me", own.incarnation + ++next)};
         for (std::uint64_t i = 0; i < 8; ++i)
@@ -40,20 +39,19 @@ insider_deeds announces_without_end(crypto::fake_identity const& me) {
             });
         }
     };
-    return d;
+    return deeds;
 }
 
-/// A hundred times a second it sends everybody a new version of one of as many entries as a member may have, each as
-/// large as an entry can be.
-insider_deeds changes_entries(crypto::fake_identity const& me) {
-    insider_deeds d;
-    d.period = 10ms;
-    d.every_period = [me, version = std::uint64_t{1} << 40U](insider_hands& hands) mutable {
-        std::vector<std::byte> made(wire::entry_view::most);
+/// Sends every member a maximum-size entry 100 times per second, cycling through as many keys as a member may have.
+insider_deeds floods_entries(crypto::fake_identity const& me) {
+    insider_deeds deeds;
+    deeds.period = 10ms;
+    deeds.every_period = [me, version = std::uint64_t{1} << 40U](insider_hands& hands) mutable {
+        std::vector<std::byte> encoded(wire::entry_view::most);
         std::vector<std::byte> const value(limits::entry_value, static_cast<std::byte>(++version));
         crypto::signing_room room;
         auto const entry = crypto::sign_entry(
-            me, network_id{}, version, "k" + std::to_string(version % limits::entries), value, false, room, made);
+            me, network_id{}, version, "k" + std::to_string(version % limits::entries), value, false, room, encoded);
         REQUIRE(entry);
         for (auto const& to : hands.members) {
             if (to.is_self) continue;
@@ -62,15 +60,14 @@ insider_deeds changes_entries(crypto::fake_identity const& me) {
             });
         }
     };
-    return d;
+    return deeds;
 }
 
-/// A thousand times a second it sends everybody ten messages of one type in the names of others, with signatures that
-/// it made up: broadcasts that follow on theirs, or entries.
+/// Sends every member ten broadcasts or entries per millisecond, in other members' names and with forged signatures.
 insider_deeds forges(message_type type) {
-    insider_deeds d;
-    d.period = 1ms;
-    d.every_period = [type, next = std::uint64_t{0}](insider_hands& hands) mutable {
+    insider_deeds deeds;
+    deeds.period = 1ms;
+    deeds.every_period = [type, next = std::uint64_t{0}](insider_hands& hands) mutable {
         for (auto const& to : hands.members) {
             if (to.is_self) continue;
             hands.say(to, [&](wire::packet_writer& packet) {
@@ -78,34 +75,34 @@ insider_deeds forges(message_type type) {
                     auto const& victim = hands.members[++next % hands.members.size()];
                     auto const name = static_cast<std::uint64_t>(victim.id.short_id());
                     bool const message = type == message_type::broadcast;
-                    std::array<std::byte, 102> made{};
+                    std::array<std::byte, 102> encoded{};
                     if (message) {
-                        store_big(&made[0], to.incarnation);
-                        store_big(&made[12], name);
-                        store_big(&made[20], victim.incarnation);
-                        store_big(&made[28], 1 + next % 50);
+                        store_big(&encoded[0], to.incarnation);
+                        store_big(&encoded[12], name);
+                        store_big(&encoded[20], victim.incarnation);
+                        store_big(&encoded[28], 1 + next % 50);
                     } else {
-                        store_big(&made[0], name);
-                        store_big(&made[8], (std::uint64_t{1} << 60U) + next);
+                        store_big(&encoded[0], name);
+                        store_big(&encoded[8], (std::uint64_t{1} << 60U) + next);
                     }
                     std::size_t const text = message ? 36 : 17;
-                    made[text] = std::byte{1};
-                    made[text + 1] = std::byte{'k'};
-                    byte_view const whole = byte_view{made}.first(text + 2 + 64);
+                    encoded[text] = std::byte{1};
+                    encoded[text + 1] = std::byte{'k'};
+                    byte_view const whole = byte_view{encoded}.first(text + 2 + 64);
                     copy_bytes(whole, packet.body(type, whole.size()));
                 }
             });
         }
     };
-    return d;
+    return deeds;
 }
 
-/// Fifty times a second it offers everybody the next large broadcasts of all others, before anybody else can. It has
-/// none of them, and closes the streams that are opened to fetch them.
-insider_deeds offers_what_it_lacks() {
-    insider_deeds d;
-    d.period = 20ms;
-    d.every_period = [](insider_hands& hands) {
+/// Offers the other members' next large broadcasts 50 times per second, so that its offer always arrives first. It has
+/// none of them, and closes the connections that try to fetch them.
+insider_deeds withholds_broadcasts() {
+    insider_deeds deeds;
+    deeds.period = 20ms;
+    deeds.every_period = [](insider_hands& hands) {
         for (auto const& to : hands.members) {
             if (to.is_self) continue;
             for (auto const& of : hands.members) {
@@ -117,25 +114,25 @@ insider_deeds offers_what_it_lacks() {
             }
         }
     };
-    d.hears = [](insider_hands&, wire::message const& m, short_id, ip_endpoint const&) {
+    deeds.hears = [](insider_hands&, wire::message const& m, short_id, ip_endpoint const&) {
         return m.type == message_type::offer;
     };
-    return d;
+    return deeds;
 }
 
-/// Opens a stream to `at`, as `who` that joins, and reads all that it is sent. Returns how many bytes that were.
-std::size_t take_everything(dishonest_cluster& world, tests::puppet& who, node_index at) {
-    std::size_t taken = 0;
+/// Runs a joining node's state exchange with `at`, and returns the size of the response in bytes.
+std::size_t pull_full_state(dishonest_cluster& world, tests::puppet& attacker, node_index at) {
+    std::size_t received = 0;
     world.call(at, [&](auto& node, time_point now, outbox&) {
-        outbox out; // only this end reads what is written to the stream
-        auto const stream = node.on_stream_accepted(who.where, now, out);
+        outbox out; // keeps the response off the simulated network
+        auto const stream = node.on_stream_accepted(attacker.where, now, out);
         if (!stream) return;
         auto const send = [&](tests::bytes frame) {
             out.clear();
             node.on_stream_frame(*stream, frame, now, out);
-            for (std::size_t i = 0; i < out.size(); ++i) taken += out[i].bytes.size();
+            for (std::size_t i = 0; i < out.size(); ++i) received += out[i].bytes.size();
         };
-        tests::puppet_session end{who, tests::puppet_session::side::dialer};
+        tests::puppet_session end{attacker, tests::puppet_session::side::dialer};
         send(end.first());
         REQUIRE(out.size() == 1);
         byte_view const answer = out[0].bytes.subspan(wire::stream_prefix);
@@ -145,19 +142,19 @@ std::size_t take_everything(dishonest_cluster& world, tests::puppet& who, node_i
         tests::bytes plain(limits::packet);
         wire::packet_writer packet{plain};
         packet.exchange_begin(wire::exchange_flags::join);
-        packet.announce(node.find(who.id())->record().bytes());
+        packet.announce(node.find(attacker.id())->record().bytes());
         packet.exchange_end(1);
         plain.resize(packet.size());
-        taken = 0;
+        received = 0;
         send(end.seal(plain));
         node.on_stream_closed(*stream, std::nullopt, now, out);
     });
-    return taken;
+    return received;
 }
 
 } // namespace
 
-TEST_CASE("where members are listed, one that announces itself and invented members all the time disturbs none") {
+TEST_CASE("with an allow list, a flood of records for real and invented members disrupts nobody") {
     for (node_index const count : {4U, 5U, 7U}) {
         dishonest_cluster world{count, count, false};
         gossip::access_lists lists;
@@ -166,7 +163,7 @@ TEST_CASE("where members are listed, one that announces itself and invented memb
         lists.allow_only(members);
         world.set_access(std::move(lists));
         std::uint64_t const before = world.node(world.honest()).find(world.id_of(world.liar))->incarnation();
-        world.turn(announces_without_end(world.identity()));
+        world.turn(floods_records(world.identity()));
         world.run_for(20s);
         CHECK(world.all_honest([&](node_index i) {
             return world.node(i).engine().known_count() == count &&
@@ -176,10 +173,10 @@ TEST_CASE("where members are listed, one that announces itself and invented memb
     }
 }
 
-TEST_CASE("beside a member that changes as many entries as it may have all the time, the others work as always") {
+TEST_CASE("a flood of entry updates disrupts nobody") {
     for (node_index const count : {3U, 5U, 7U}) {
         dishonest_cluster world{count, count};
-        world.turn(changes_entries(world.identity()));
+        world.turn(floods_entries(world.identity()));
         world.run_for(30s);
         REQUIRE(world.call(world.honest(),
                            [&](auto& node, time_point now, outbox&) { CHECK(node.put("mine", as_bytes("1"), now)); }));
@@ -194,7 +191,7 @@ TEST_CASE("beside a member that changes as many entries as it may have all the t
     }
 }
 
-TEST_CASE("while a member forges broadcasts or entries of all others, theirs arrive as always") {
+TEST_CASE("genuine broadcasts and entries still arrive during a flood of forged ones") {
     default_nodes nodes;
     nodes.tunables.message_verifies_per_second = nodes.tunables.entry_verifies_per_second = 100;
     for (auto const type : {message_type::broadcast, message_type::entry}) {
@@ -206,7 +203,7 @@ TEST_CASE("while a member forges broadcasts or entries of all others, theirs arr
                 CHECK(node.put("mine", as_bytes(value), now));
             }));
         };
-        int late_entries = 0; // about one in twenty misses a member, and is repaired by the next comparison
+        int late_entries = 0; // about one in twenty misses a member until the next anti-entropy round
         for (int i = 0; i < 10; ++i) {
             std::string const text = std::to_string(i);
             put(text);
@@ -228,10 +225,10 @@ TEST_CASE("while a member forges broadcasts or entries of all others, theirs arr
     }
 }
 
-TEST_CASE("a member that offers the large broadcasts of all others, and has none, does not hold them up for long") {
+TEST_CASE("a member that offers large broadcasts and withholds them delays them only briefly") {
     for (node_index const count : {4U, 7U}) {
         dishonest_cluster world{count, count};
-        world.turn(offers_what_it_lacks());
+        world.turn(withholds_broadcasts());
         world.run_for(10s);
         for (int i = 0; i < 5; ++i) {
             std::string const text(limits::datagram_payload + 1, static_cast<char>('a' + i));
@@ -247,8 +244,7 @@ TEST_CASE("a member that offers the large broadcasts of all others, and has none
     }
 }
 
-TEST_CASE(
-    "a member that asks for everything all the time gets it a limited number of times, and the others work as always") {
+TEST_CASE("a flood of full-state requests is rate-limited and disrupts nobody") {
     for (node_index const count : {3U, 7U}) {
         dishonest_cluster world{count, count};
         for (node_index k = 0; k + 1 < count; ++k) {
@@ -258,21 +254,21 @@ TEST_CASE(
             }));
         }
         world.run_for(30s);
-        tests::puppet who{world.identity()};
-        who.keys.sealing = crypto::fake_sealing{1};
-        who.session = world.session();
-        who.where = world.endpoint_of(world.liar);
+        tests::puppet attacker{world.identity()};
+        attacker.keys.sealing = crypto::fake_sealing{1};
+        attacker.session = world.session();
+        attacker.where = world.endpoint_of(world.liar);
         node_index const victim = world.honest();
-        std::size_t const first = take_everything(world, who, victim);
+        std::size_t const first = pull_full_state(world, attacker, victim);
         CHECK(first > std::size_t{50'000} * (count - 1));
-        std::size_t taken = first, last = 0;
+        std::size_t received = first, last = 0;
         for (int i = 0; i < 1500; ++i) {
-            last = take_everything(world, who, victim);
-            taken += last;
+            last = pull_full_state(world, attacker, victim);
+            received += last;
             if (i % 100 == 0) world.run_for(10ms);
         }
         CHECK(last < 2000);
-        CHECK(taken < (std::size_t{34} << 20U));
+        CHECK(received < (std::size_t{34} << 20U));
         world.check_honest_work();
     }
 }

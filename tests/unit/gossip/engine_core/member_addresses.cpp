@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine: a new node at a member's address, endpoints in common, members behind address translation.
+// Tests of members behind NAT, of reused addresses, and of addresses that several members announce.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <doctest/doctest.h>
@@ -17,23 +17,19 @@ namespace {
 
 typed_address local(std::string_view text) { return {ip_address::parse(text).value(), 0, address_kind::local}; }
 
-/// A puppet that announces the addresses of another one.
-puppet& add_at(stage& s, std::uint64_t seed, puppet const& place) {
-    puppet& made = s.add(seed);
-    made.where = place.where;
-    made.self.addresses = place.self.addresses;
-    return made;
+/// Adds a puppet that announces the same addresses as `occupant`.
+puppet& add_at(stage& s, std::uint64_t seed, puppet const& occupant) {
+    puppet& added = s.add(seed);
+    added.where = occupant.where;
+    added.self.addresses = occupant.self.addresses;
+    return added;
 }
 
-} // namespace
-
-namespace {
-
-/// What a puppet behind address translation is heard from. Nothing reaches the address it announces.
+/// The public side of a NAT mapping. The puppet behind it receives nothing at its announced address.
 ip_endpoint const outside{ip_address::v4(10, 7, 0, 2), 40001};
 
-/// Lets time pass. The puppet gets what is sent to `at`, asks something every second, and answers pings.
-void translated(stage& s, puppet& inner, duration time, ip_endpoint const& at = outside) {
+/// Advances the clock. The puppet pings from `at` once a second, and acknowledges pings sent there.
+void run_behind_nat(stage& s, puppet& inner, duration time, ip_endpoint const& at = outside) {
     time_point const end = s.now() + time;
     time_point next = s.now();
     while (s.now() < end) {
@@ -62,20 +58,20 @@ gossip::tunables probing_only() {
 
 } // namespace
 
-TEST_CASE("a member that is reached only where its packets come from is never suspected, and reported once") {
+TEST_CASE("a member reachable only at its source address is never suspected, and is reported once") {
     stage s{probing_only()};
     s.polite = false;
     puppet& inner = s.add_member(1);
-    translated(s, inner, 60s);
+    run_behind_nat(s, inner, 60s);
     CHECK(s.count(event_kind::member_suspected) == 0);
     REQUIRE(s.count(event_kind::unreachable_address) == 1);
-    auto const* told = s.last(event_kind::unreachable_address);
-    CHECK(told->subject == inner.id());
-    CHECK(told->where == inner.where);
+    auto const* event = s.last(event_kind::unreachable_address);
+    CHECK(event->subject == inner.id());
+    CHECK(event->where == inner.where);
     CHECK(s->find(inner.id())->endpoint() == outside);
-    // It is sent everything there, and told why.
+    // Traffic now goes to that address, and the member is told about it.
     s.forget();
-    translated(s, inner, 20s);
+    run_behind_nat(s, inner, 20s);
     std::size_t there = 0, elsewhere = 0;
     bool hinted = false;
     for (auto const& d : s.sent) {
@@ -96,14 +92,14 @@ TEST_CASE("a member that is reached only where its packets come from is never su
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that answers only where it is heard is shown there, and gets large requests there") {
+TEST_CASE("a member that responds only at its source address is listed there and dialled there") {
     stage s{probing_only()};
     s.polite = false;
     puppet& inner = s.add(1);
-    // It has more addresses than it can announce: no address translation changes the port.
+    // The port is unchanged, so this is not NAT: the member has more addresses than it can announce.
     ip_endpoint const left_out{ip_address::v4(10, 12, 0, 1), inner.self.gossip_port};
     s.introduce(inner, left_out);
-    translated(s, inner, 10s, left_out);
+    run_behind_nat(s, inner, 10s, left_out);
     CHECK(s->find(inner.id())->endpoint() == left_out);
     s.forget();
     bytes const large(5000);
@@ -112,15 +108,15 @@ TEST_CASE("a member that answers only where it is heard is shown there, and gets
     CHECK(s.dials[0].to == left_out);
 }
 
-TEST_CASE("a member that asks from another address keeps the one that it announces, as long as that answers") {
+TEST_CASE("a member that pings from another address keeps its announced one while that responds") {
     stage s{quiet()};
     puppet& with_two_links = s.add_member(1);
     for (int i = 0; i < 10; ++i) {
         s.forget();
         s.deliver(with_two_links, [&](auto& packet) { packet.ping(77, with_two_links.incarnation); }, outside);
-        auto const* const proof_wanted = s.sent.at(0).find(message_type::ping);
-        REQUIRE(proof_wanted != nullptr);
-        std::uint64_t const nonce = proof_wanted->nonce;
+        auto const* const challenge = s.sent.at(0).find(message_type::ping);
+        REQUIRE(challenge != nullptr);
+        std::uint64_t const nonce = challenge->nonce;
         s.deliver(with_two_links, [&](auto& packet) { packet.ack(nonce, with_two_links.incarnation); }, outside);
         s.advance(1s);
         REQUIRE(s.count(event_kind::unreachable_address) == 0);
@@ -128,14 +124,14 @@ TEST_CASE("a member that asks from another address keeps the one that it announc
     CHECK(s->find(with_two_links.id())->endpoint() == with_two_links.where);
 }
 
-TEST_CASE("a member on this host is reached over loopback once the host has lost the address of both") {
+TEST_CASE("a member on the same host is reached over loopback after the host loses their address") {
     stage s{quiet()};
     puppet& neighbour = s.add_member(1);
     puppet& distant = s.add_member(2);
     auto const ways = [&](puppet const& p) {
         std::vector<ip_endpoint> all;
         auto const why = s->explain(p.id(), s.now());
-        for (auto const& way : why->ways) all.push_back(way.where);
+        for (auto const& path : why->ways) all.push_back(path.where);
         return all;
     };
     s->set_subnets({{neighbour.where.address, 24}});
@@ -145,7 +141,7 @@ TEST_CASE("a member on this host is reached over loopback once the host has lost
     CHECK(ways(distant) == std::vector{distant.where});
 }
 
-TEST_CASE("a member is never shown at an address that this node, or another member, has as well") {
+TEST_CASE("a member is never listed at an address that it shares with this node or another member") {
     fake_engine::options o = with(quiet());
     o.self = description_of(9);
     o.self.addresses = {local("10.0.2.15"), local("192.168.33.9")};
@@ -166,7 +162,7 @@ TEST_CASE("a member is never shown at an address that this node, or another memb
     CHECK(s.count(event_kind::member_suspected) == 0);
 }
 
-TEST_CASE("an address that no node can have is refused as the only one and ignored beside others") {
+TEST_CASE("an unusable address is rejected as a member's only one, and ignored next to others") {
     stage s{quiet()};
     puppet& nowhere = s.add(1);
     nowhere.self.addresses = {local("0.0.0.0")};
@@ -192,48 +188,48 @@ TEST_CASE("an address that no node can have is refused as the only one and ignor
     }
 }
 
-TEST_CASE("a node that is new at a member's address makes the member suspect at once") {
+TEST_CASE("a new node at a member's address makes that member a suspect at once") {
     stage s{quiet()};
     puppet& old = s.add_member(1);
     puppet& other = s.add_member(2);
-    puppet& taker = add_at(s, 3, old);
-    SUBCASE("introduced by itself") { s.announce(taker); }
+    puppet& successor = add_at(s, 3, old);
+    SUBCASE("introduced by itself") { s.announce(successor); }
     SUBCASE("known before and moved there") {
-        taker.self = description_of(3);
-        s.announce(taker);
+        successor.self = description_of(3);
+        s.announce(successor);
         REQUIRE(s.state_of(old) == member_state::alive);
-        taker.self.addresses = old.self.addresses;
-        taker.incarnation = 2;
-        s.announce(taker);
+        successor.self.addresses = old.self.addresses;
+        successor.incarnation = 2;
+        s.announce(successor);
     }
-    CHECK(s.state_of(taker) == member_state::alive);
+    CHECK(s.state_of(successor) == member_state::alive);
     CHECK(s.state_of(other) == member_state::alive);
     REQUIRE(s.state_of(old) == member_state::suspect);
-    auto const* told = s.last(event_kind::member_suspected);
-    REQUIRE(told != nullptr);
-    CHECK(told->subject == old.id());
-    CHECK(told->why == cause::address_taken);
-    CHECK(told->by == taker.key());
-    REQUIRE(told->accuser_list().size() == 1);
-    CHECK(told->accuser_list()[0] == s->id().short_id());
+    auto const* event = s.last(event_kind::member_suspected);
+    REQUIRE(event != nullptr);
+    CHECK(event->subject == old.id());
+    CHECK(event->why == cause::address_taken);
+    CHECK(event->by == successor.key());
+    REQUIRE(event->accuser_list().size() == 1);
+    CHECK(event->accuser_list()[0] == s->id().short_id());
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member whose address another node has now refutes from its new address, and both stay alive") {
+TEST_CASE("a displaced member refutes from its new address, and both nodes stay alive") {
     stage s{quiet()};
     puppet& moved = s.add_member(1);
-    puppet& taker = add_at(s, 2, moved);
-    s.announce(taker);
+    puppet& successor = add_at(s, 2, moved);
+    s.announce(successor);
     REQUIRE(s.state_of(moved) == member_state::suspect);
     moved.self.addresses = {local("192.168.7.7")};
     moved.incarnation = 2;
     s.announce(moved);
     CHECK(s.state_of(moved) == member_state::alive);
-    CHECK(s.state_of(taker) == member_state::alive);
+    CHECK(s.state_of(successor) == member_state::alive);
     CHECK(s->find(moved.id())->endpoint() == ip_endpoint{ip_address::v4(192, 168, 7, 7), 9000});
 }
 
-TEST_CASE("two living members that announce one address are suspected once, not again and again") {
+TEST_CASE("two live members that announce the same address cause only one suspicion") {
     stage s{quiet()};
     puppet& first = s.add_member(1);
     puppet& second = add_at(s, 2, first);
@@ -250,15 +246,15 @@ TEST_CASE("two living members that announce one address are suspected once, not 
     CHECK(s.count(event_kind::member_suspected) == 1);
 }
 
-TEST_CASE("an address in common harms no member that has another port, or another address as well") {
+TEST_CASE("sharing an address does not displace a member with a different port or a second address") {
     stage s{quiet()};
     puppet& port = s.add_member(1);
     puppet& several = s.add(2);
     several.self.addresses = {port.self.addresses[0], local("192.168.1.2")};
     s.announce(several);
-    puppet& comer = add_at(s, 3, port);
-    comer.self.gossip_port = 9001;
-    s.announce(comer);
+    puppet& other_port = add_at(s, 3, port);
+    other_port.self.gossip_port = 9001;
+    s.announce(other_port);
     puppet& machine = s.add(4);
     machine.self.addresses = {local("10.0.2.15"), local("192.168.1.4")};
     s.announce(machine);
@@ -266,13 +262,13 @@ TEST_CASE("an address in common harms no member that has another port, or anothe
     next.self.addresses = {local("10.0.2.15"), local("192.168.1.5")};
     s.announce(next);
     CHECK(s.state_of(several) == member_state::alive);
-    CHECK(s.state_of(comer) == member_state::alive);
+    CHECK(s.state_of(other_port) == member_state::alive);
     CHECK(s.state_of(machine) == member_state::alive);
-    // `several` announces all that the first one does.
+    // `several` has taken over all of this member's endpoints.
     CHECK(s.state_of(port) == member_state::suspect);
 }
 
-TEST_CASE("a member that others report at this node's own address is suspected") {
+TEST_CASE("a member that gossip reports at this node's own address is suspected") {
     stage s{quiet()};
     puppet& other = s.add_member(1);
     puppet& before = s.add(2);
@@ -283,7 +279,7 @@ TEST_CASE("a member that others report at this node's own address is suspected")
     CHECK(s.last(event_kind::member_suspected)->by == s->id().short_id());
 }
 
-TEST_CASE("nodes that are replaced at their addresses by new ones die, and exactly the new ones are alive") {
+TEST_CASE("nodes that are replaced at their addresses are declared dead, and only their successors stay alive") {
     cluster c{8};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -291,7 +287,7 @@ TEST_CASE("nodes that are replaced at their addresses by new ones die, and exact
     SUBCASE("one") { replaced = {3}; }
     SUBCASE("all but one") { replaced = {1, 2, 3, 4, 5, 6, 7}; }
     for (std::size_t const i : replaced) c.join(c.replace(i), 0);
-    // Lifeguard's suspicion, which this detector has, lasts 24 s with one accuser and 4 s with three.
+    // Lifeguard's suspicion timeout is 24 s with one accuser and 4 s with three.
     CHECK(c.run_until([&] { return c.all_see_all(); }, 30s));
     c.run_for(60s);
     CHECK(c.all_see_all());

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenarios: members behind address translation are reached through relays, by dialling back, and directly.
+// Scenarios of NAT traversal: relays, connection reversal and UDP hole punching.
 #include <peerkit/gossip/explanation.hpp>
 #include <peerkit/node/trouble.hpp>
 
@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "hidden_cluster.hpp"
+#include "nat_cluster.hpp"
 #include "random_entries.hpp"
 #include "random_topics.hpp"
 #include "random_traffic.hpp"
@@ -28,7 +28,7 @@ namespace {
 
 constexpr std::array all_routers{port_choice::kept, port_choice::random, port_choice::untranslated};
 
-std::string explanation_of(hidden_cluster& c, node_index at, node_index member) {
+std::string explanation_of(nat_cluster& c, node_index at, node_index member) {
     return to_text(c[at].explain(c.id_of(member)).value());
 }
 
@@ -36,14 +36,14 @@ std::string explanation_of(hidden_cluster& c, node_index at, node_index member) 
 
 // ---- Through a relay -----------------------------------------------------------------------------------------------
 
-TEST_CASE("with a relay, two homes and a server exchange requests and broadcasts of all sizes") {
-    for (port_choice const one : all_routers) {
-        for (port_choice const two : all_routers) {
-            CAPTURE(one);
-            CAPTURE(two);
-            hidden_cluster c{{.ports = {one, two}}};
+TEST_CASE("two members behind NAT and their relay exchange requests and broadcasts of all sizes") {
+    for (port_choice const first_nat : all_routers) {
+        for (port_choice const second_nat : all_routers) {
+            CAPTURE(first_nat);
+            CAPTURE(second_nat);
+            nat_cluster c{{.ports = {first_nat, second_nat}}};
             c.start();
-            c.everything_once();
+            c.exchange_all_sizes();
             c.finish();
             CHECK(c.failures() == 0);
             CHECK(c.broadcasts_missing() == 0);
@@ -53,17 +53,17 @@ TEST_CASE("with a relay, two homes and a server exchange requests and broadcasts
     }
 }
 
-TEST_CASE("members are reached behind two routers in a row, and when they share a router") {
+TEST_CASE("members are reachable behind double NAT and behind a shared NAT") {
     for (port_choice const ports : all_routers) {
         CAPTURE(ports);
-        hidden_cluster c{{.open = 2, .hidden = 5}};
+        nat_cluster c{{.public_nodes = 2, .behind_nat = 5}};
         auto const provider = c.add_router({.ports = ports});
         auto const shared = c.add_router({.behind = provider});
         for (node_index const i : {2U, 3U}) c.put_behind(i, shared);
         c.put_behind(4, c.add_router({.ports = port_choice::random, .behind = provider}));
         c.put_behind(5, provider);
         c.start(1min);
-        c.everything_once();
+        c.exchange_all_sizes();
         c.finish();
         CHECK(c.failures() == 0);
         CHECK(c.broadcasts_missing() == 0);
@@ -71,17 +71,17 @@ TEST_CASE("members are reached behind two routers in a row, and when they share 
     }
 }
 
-TEST_CASE("a cluster works if the setting for a relay is given to its hidden members as well") {
-    hidden_cluster c{{.relays = 5, .hidden = 4, .ports = {port_choice::random, port_choice::kept}}};
+TEST_CASE("a cluster works even if its members behind NAT are configured as relays too") {
+    nat_cluster c{{.relays = 5, .behind_nat = 4, .ports = {port_choice::random, port_choice::kept}}};
     c.start();
-    c.everything_once();
+    c.exchange_all_sizes();
     c.finish();
     CHECK(c.failures() == 0);
     CHECK(c.broadcasts_missing() == 0);
 }
 
-TEST_CASE("the largest message that fits a datagram passes a relay") {
-    hidden_cluster c{{}};
+TEST_CASE("the largest datagram payload fits through a relay") {
+    nat_cluster c{{}};
     c.start();
     c.apps.call(1, 2, {.kind = tests::call_kind::message, .size = peerkit::limits::datagram_payload});
     c.apps.call(1, 2, {.size = peerkit::limits::datagram_payload, .answer_size = peerkit::limits::datagram_payload});
@@ -90,22 +90,22 @@ TEST_CASE("the largest message that fits a datagram passes a relay") {
     CHECK(c[0].counters().streams_relayed == 0);
 }
 
-TEST_CASE("a hidden member whose description leaves no room to name its relays is reached") {
-    hidden_layout layout{.open = 3, .relays = 3};
+TEST_CASE("a member behind NAT is reachable even if its record has no space to name its relays") {
+    nat_layout layout{.public_nodes = 3, .relays = 3};
     layout.nodes.describe = [](peerkit::sim::birth const& b, peerkit::description& d) {
         for (char key = 'a'; b.index >= 3 && key < 'h'; ++key)
             d.labels.push_back({std::string(1, key), std::string(125, 'x')});
     };
-    hidden_cluster c{layout};
+    nat_cluster c{layout};
     c.start();
     REQUIRE_FALSE(c.path(3, 4).hidden);
-    c.everything_once();
+    c.exchange_all_sizes();
     c.finish();
     CHECK(c.failures() == 0);
 }
 
 TEST_CASE("a relay carries requests between two members whose link is cut") {
-    hidden_cluster c{{.open = 3, .hidden = 0}};
+    nat_cluster c{{.public_nodes = 3, .behind_nat = 0}};
     c.start();
     c.net().cut(1, 2);
     for (std::size_t const size : {100U, 3'000U}) c.calls(1, 2, 5, 20s, {.size = size});
@@ -118,10 +118,10 @@ TEST_CASE("a relay carries requests between two members whose link is cut") {
     CHECK(c.path(1, 2).kind == path_kind::direct);
 }
 
-TEST_CASE("the loss of a relay costs requests less than three seconds, and gets no hidden member accused") {
+TEST_CASE("losing a relay delays requests by under three seconds, and no member behind NAT is suspected") {
     for (std::uint64_t seed = 1; seed <= (full() ? 100U : 8U); ++seed) {
         CAPTURE(seed);
-        hidden_cluster c{{.open = 3, .relays = 3, .hidden = 6, .seed = seed}};
+        nat_cluster c{{.public_nodes = 3, .relays = 3, .behind_nat = 6, .seed = seed}};
         c.net().set_default({.latency_min = 10ms, .latency_max = 20ms});
         c.start();
         for (std::size_t const size : {100U, 20'000U}) c.calls(3, 4, 20, 15s, {.size = size, .timeout = 10s});
@@ -137,10 +137,10 @@ TEST_CASE("the loss of a relay costs requests less than three seconds, and gets 
     }
 }
 
-TEST_CASE("requests go on after a router has forgotten its mappings") {
+TEST_CASE("requests continue after a NAT loses its mappings") {
     for (port_choice const ports : all_routers) {
         CAPTURE(ports);
-        hidden_cluster c{{.ports = {ports}}};
+        nat_cluster c{{.ports = {ports}}};
         c.start();
         for (std::size_t const size : {100U, 20'000U}) c.calls(1, 2, 10, 15s, {.size = size});
         c.after(5s, [&] { c.restart_routers(2); });
@@ -150,30 +150,30 @@ TEST_CASE("requests go on after a router has forgotten its mappings") {
     }
 }
 
-TEST_CASE("a hidden member that restarts is reached again") {
-    hidden_cluster c{{}};
+TEST_CASE("a member behind NAT is reachable again after a restart") {
+    nat_cluster c{{}};
     c.start();
     REQUIRE(c.crash(2));
     REQUIRE(c.restart(2));
     c.run_for(5s);
-    c.everything_once();
+    c.exchange_all_sizes();
     c.finish();
     CHECK(c.failures() == 0);
 }
 
-TEST_CASE("a hidden member that crashes is declared dead") {
-    hidden_cluster c{{.open = 2, .relays = 2, .hidden = 6}};
+TEST_CASE("a member behind NAT that crashes is declared dead") {
+    nat_cluster c{{.public_nodes = 2, .relays = 2, .behind_nat = 6}};
     c.start();
     REQUIRE(c.power_off(5));
     CHECK(c.run_until([&] { return c.gone(5); }, 10s));
     CHECK(c.deaths() == 7);
 }
 
-TEST_CASE("a relay slows large requests down to the budget of their sender, and probes still pass") {
+TEST_CASE("a relay throttles a sender to its rate limit, and probes still pass") {
     constexpr std::uint32_t budget = 200'000;
-    hidden_layout layout{};
+    nat_layout layout{};
     layout.nodes.relay_limits.bytes_per_second = budget;
-    hidden_cluster c{layout};
+    nat_cluster c{layout};
     c.start();
     std::uint64_t const before = c.bytes_relayed();
     SUBCASE("over connections") { c.calls(1, 2, 20, 20s, {.size = 50'000}); }
@@ -187,28 +187,28 @@ TEST_CASE("a relay slows large requests down to the budget of their sender, and 
 
 // ---- Without a relay -----------------------------------------------------------------------------------------------
 
-TEST_CASE("a member that accepts no connection dials back for large requests and broadcasts") {
+TEST_CASE("a member that accepts no connections dials back for large requests and broadcasts") {
     for (port_choice const ports : all_routers) {
         CAPTURE(ports);
-        hidden_cluster c{{.relays = 0, .hidden = 1, .ports = {ports}}};
+        nat_cluster c{{.relays = 0, .behind_nat = 1, .ports = {ports}}};
         c.start();
-        c.everything_once();
+        c.exchange_all_sizes();
         c.finish();
         CHECK(c.failures() == 0);
         CHECK(c.broadcasts_missing() == 0);
     }
 }
 
-TEST_CASE("a large broadcast of one home reaches the other one through the server, which is no relay") {
-    hidden_cluster c{{.relays = 0}};
+TEST_CASE("without a relay, a large broadcast crosses two NATs by way of a public member") {
+    nat_cluster c{{.relays = 0}};
     c.start();
     c.apps.broadcast(1, 20'000);
     c.finish();
     CHECK(c.broadcasts_missing() == 0);
 }
 
-TEST_CASE("a node that has no path to a live member says so, and what to do") {
-    hidden_cluster c{{.relays = 0}};
+TEST_CASE("a node with no path to a live member reports the problem and its remedy") {
+    nat_cluster c{{.relays = 0}};
     c.start();
     for (std::size_t const size : {100U, 3'000U}) c.apps.call(1, 2, {.size = size});
     c.run_for(6s);
@@ -222,8 +222,8 @@ TEST_CASE("a node that has no path to a live member says so, and what to do") {
     CHECK(c.deaths() == 0);
 }
 
-TEST_CASE("the trouble ends when a member becomes a relay, and returns when it stops") {
-    hidden_cluster c{{.relays = 0}};
+TEST_CASE("the no_relay problem clears when a member becomes a relay, and the path is lost when it stops") {
+    nat_cluster c{{.relays = 0}};
     c.start();
     auto const announce = [&](std::vector<std::string> const& capabilities) {
         REQUIRE(c[0].edit([&](peerkit::description& self) { self.capabilities = capabilities; }));
@@ -238,10 +238,10 @@ TEST_CASE("the trouble ends when a member becomes a relay, and returns when it s
 
 // ---- Direct paths --------------------------------------------------------------------------------------------------
 
-TEST_CASE("two members change to a direct path if both routers keep ports, and lose or repeat no message") {
+TEST_CASE("hole punching succeeds between port-preserving NATs, without losing or duplicating messages") {
     for (port_choice const ports : {port_choice::kept, port_choice::untranslated}) {
         CAPTURE(ports);
-        hidden_cluster c{{.hidden = 40, .ports = {ports}}};
+        nat_cluster c{{.behind_nat = 40, .ports = {ports}}};
         c.net().set_default({.latency_min = 10ms, .latency_max = 20ms});
         c.start(2min);
         node_index to = 2;
@@ -257,8 +257,8 @@ TEST_CASE("two members change to a direct path if both routers keep ports, and l
     }
 }
 
-TEST_CASE("a busy member loses no message that is still on its way through the relay when a direct path opens") {
-    hidden_cluster c{{.hidden = 40, .ports = {port_choice::kept}}};
+TEST_CASE("messages in flight through the relay survive the switch to a direct path") {
+    nat_cluster c{{.behind_nat = 40, .ports = {port_choice::kept}}};
     c.net().set_default({.latency_min = 100ms, .latency_max = 100ms});
     c.start(2min);
     node_index to = 2;
@@ -271,8 +271,8 @@ TEST_CASE("a busy member loses no message that is still on its way through the r
     CHECK(std::count_if(calls.begin(), calls.end(), [](auto const& call) { return call.handler_runs != 1; }) == 0);
 }
 
-TEST_CASE("many small requests keep to a direct path, although a connection would go through the relay") {
-    hidden_cluster c{{.ports = {port_choice::kept}}};
+TEST_CASE("a flood of small requests stays on the direct path if TCP would go through the relay") {
+    nat_cluster c{{.ports = {port_choice::kept}}};
     c.net().set_default({.latency_min = 10ms, .latency_max = 10ms});
     c.start();
     std::uint64_t const before = c.bytes_relayed();
@@ -283,8 +283,8 @@ TEST_CASE("many small requests keep to a direct path, although a connection woul
     CHECK(c.failures() == 0);
 }
 
-TEST_CASE("two members stay with the relay if a router chooses ports at random") {
-    hidden_cluster c{{.ports = {port_choice::kept, port_choice::random}}};
+TEST_CASE("two members stay on the relay if one NAT randomises ports") {
+    nat_cluster c{{.ports = {port_choice::kept, port_choice::random}}};
     c.start();
     c.calls(1, 2, 10, 1min, {});
     c.run_for(1min);
@@ -293,8 +293,8 @@ TEST_CASE("two members stay with the relay if a router chooses ports at random")
     CHECK(c.failures() == 0);
 }
 
-TEST_CASE("two members behind one router send even large requests past the relay") {
-    hidden_cluster c{{}};
+TEST_CASE("two members behind the same NAT bypass the relay, even for large requests") {
+    nat_cluster c{{}};
     auto const home = c.add_router({.ports = port_choice::random});
     for (node_index const i : {1U, 2U}) c.put_behind(i, home);
     c.start();
@@ -307,16 +307,16 @@ TEST_CASE("two members behind one router send even large requests past the relay
 
 // ---- Whole clusters ------------------------------------------------------------------------------------------------
 
-TEST_CASE("a cluster without translation sends the same packets whether it has relays or not") {
+TEST_CASE("a cluster without NAT sends the same packets with or without relays") {
     auto const packets = [](node_index relays) {
-        hidden_layout layout{.open = 8, .relays = relays, .hidden = 0};
+        nat_layout layout{.public_nodes = 8, .relays = relays, .behind_nat = 0};
         // A capability of the same length, so that records have the same size.
         layout.nodes.describe = [relays](peerkit::sim::birth const& b, peerkit::description& d) {
             if (relays == 0 && b.index < 2) d.capabilities.emplace_back("peerkit/other");
         };
-        hidden_cluster c{layout};
+        nat_cluster c{layout};
         c.start();
-        c.everything_once();
+        c.exchange_all_sizes();
         c.finish();
         CHECK(c.bytes_relayed() == 0);
         return std::pair{c.statistics().datagrams_sent, c.statistics().dials};
@@ -324,35 +324,36 @@ TEST_CASE("a cluster without translation sends the same packets whether it has r
     CHECK(packets(2) == packets(0));
 }
 
-TEST_CASE("3 public and 12 hidden members answer every request and get every broadcast, and none is declared dead") {
-    hidden_cluster c{{.open = 3, .relays = 3, .hidden = 12, .ports = {port_choice::kept, port_choice::random}}};
+TEST_CASE("3 public members and 12 behind NAT lose no request or broadcast, and none is declared dead") {
+    nat_cluster c{
+        {.public_nodes = 3, .relays = 3, .behind_nat = 12, .ports = {port_choice::kept, port_choice::random}}};
     c.net().set_default({.latency_min = 5ms, .latency_max = 40ms, .loss = percent(1)});
     c.start();
-    duration const lasts = full() ? duration{24h} : duration{10min};
+    duration const span = full() ? duration{24h} : duration{10min};
     auto const any = [&](std::uint64_t below) { return static_cast<node_index>(peerkit::uniform(c.rng(), below)); };
     auto const any_size = [&] { return std::array<std::size_t, 4>{100, 100, 900, 3'000}[any(4)]; };
-    c.apps.repeat(2, lasts, [&] {
+    c.apps.repeat(2, span, [&] {
         c.apps.call(any(15), any(15), {.size = any_size(), .answer_size = any_size(), .timeout = 10s});
     });
-    peerkit::sim::detail::alternate(c, 5s, lasts, [&](std::uint32_t) { c.apps.broadcast(any(15), any_size()); });
-    c.run_for(lasts);
+    peerkit::sim::detail::alternate(c, 5s, span, [&](std::uint32_t) { c.apps.broadcast(any(15), any_size()); });
+    c.run_for(span);
     c.finish();
     CHECK(c.failures() == 0);
     CHECK(c.broadcasts_missing() == 0);
     CHECK(c.deaths() == 0);
 }
 
-TEST_CASE("none is declared dead when a hundred hidden members join through one relay in a second") {
+TEST_CASE("no member is declared dead when 100 behind NAT join through one relay in a second") {
     for (std::uint64_t seed = 1; seed <= (full() ? 20U : 1U); ++seed) {
         CAPTURE(seed);
-        hidden_cluster c{{.hidden = 100, .seed = seed}};
+        nat_cluster c{{.behind_nat = 100, .seed = seed}};
         c.net().set_default({.latency_min = 5ms, .latency_max = 40ms, .loss = percent(1)});
         c.start(5s);
         CHECK(c.deaths() == 0);
     }
 }
 
-TEST_CASE("a relay through which sixty members join sends more than a node may of its own, and breaks no limit") {
+TEST_CASE("relayed traffic for 60 joining members does not count against the relay's own traffic limit") {
     namespace sim = peerkit::sim;
     sim::default_nodes const nodes;
     auto const options = sim::options_for(nodes, 1);
@@ -361,18 +362,18 @@ TEST_CASE("a relay through which sixty members join sends more than a node may o
     for (node_index i = 1; i <= 60; ++i) world.put_behind(i, world.add_router({.ports = port_choice::random}));
     world.spawn_many(61, 100ms);
 
-    std::uint64_t most_in_a_period = 0;
+    std::uint64_t peak_bytes = 0;
     for (int period = 0; period < 5; ++period) {
         std::uint64_t const before = period == 0 ? 0 : world.node(0).counters().bytes_sent;
         world.run_for(options.invariants.period);
-        most_in_a_period = std::max(most_in_a_period, world.node(0).counters().bytes_sent - before);
+        peak_bytes = std::max(peak_bytes, world.node(0).counters().bytes_sent - before);
     }
 
-    REQUIRE(most_in_a_period > options.invariants.datagram_bytes);
+    REQUIRE(peak_bytes > options.invariants.datagram_bytes);
     CHECK(world.violations().empty());
 }
 
-TEST_CASE("membership holds behind routers under random faults") {
+TEST_CASE("membership invariants hold behind NAT under random faults") {
     for (std::uint64_t seed = 1; seed <= (full() ? 300U : 6U); ++seed) {
         INFO("tests/sim/run --routers --nodes 16 --seeds " << seed);
         CHECK(sweep::run(peerkit::sim::plan::draw(seed, {.nodes_most = 16, .routers = true})).what == "");

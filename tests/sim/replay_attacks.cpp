@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Scenario: an outsider records datagrams and streams of all members, and sends them again, also after restarts.
+// Scenario: an outsider records all members' datagrams and TCP connections, and replays them.
 #include <peerkit/sim/hosts.hpp>
 
 #include <doctest/doctest.h>
@@ -10,7 +10,7 @@
 
 using namespace scenario;
 
-TEST_CASE("recorded datagrams and streams, replayed to all in another order and after restarts, change nothing") {
+TEST_CASE("replayed datagrams and connections change nothing, even when reordered or after a restart") {
     for (node_index const count : {3U, 5U, 7U}) {
         for (std::uint64_t seed = 1; seed <= 2; ++seed) {
             CAPTURE(count);
