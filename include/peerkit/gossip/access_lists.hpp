@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Lists of nodes that may and may not be members, which a host can change while its node runs.
+// The allow list and ban list, which an application can change while its node runs.
 #ifndef PEERKIT_GOSSIP_ACCESS_LISTS_HPP
 #define PEERKIT_GOSSIP_ACCESS_LISTS_HPP
 
@@ -15,9 +15,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-/// A list of allowed nodes and a list of banned ones. At first there is no list of allowed nodes, and every node is
-/// allowed. A banned node is not admitted even if it is allowed as well. Changes have no effect on a node until you
-/// pass the lists to its `set_access`.
+/// An allow list and a ban list. By default there is no allow list, so every node is allowed. A ban overrides the allow
+/// list. Changes take effect when you pass the lists to a node's `set_access`.
 ///
 /// @par Example
 /// @code
@@ -29,25 +28,25 @@ class access_lists {
 public:
     /// Allows only these nodes. An empty list allows none.
     PEERKIT_DECL void allow_only(std::vector<node_id> ids);
-    /// Removes the list of allowed nodes, so that every node is allowed.
+    /// Removes the allow list, so that every node is allowed.
     void allow_all() noexcept { allowed_.reset(); }
-    /// Returns true if there is a list of allowed nodes.
+    /// Returns true if there is an allow list.
     [[nodiscard]] bool is_restricted() const noexcept { return allowed_.has_value(); }
-    /// Returns the allowed nodes in ascending order; nothing if every node is allowed.
+    /// Returns the allow list in ascending order, or an empty span if there is none.
     [[nodiscard]] PEERKIT_DECL std::span<node_id const> allowed() const noexcept;
 
-    /// Replaces the list of banned nodes.
+    /// Replaces the ban list.
     PEERKIT_DECL void set_banned(std::vector<node_id> ids);
-    /// Bans a node. Returns false if it was banned already.
+    /// Bans a node. Returns false if it was already banned.
     PEERKIT_DECL bool ban(node_id const& id);
-    /// Lifts the ban of a node. Returns false if it was not banned.
+    /// Lifts a ban. Returns false if the node was not banned.
     PEERKIT_DECL bool unban(node_id const& id) noexcept;
     /// Returns the banned nodes in ascending order.
     [[nodiscard]] std::span<node_id const> banned() const noexcept { return banned_; }
 
     /// Returns true if a node may be a member.
     [[nodiscard]] PEERKIT_DECL bool admits(node_id const& id) const noexcept;
-    /// Returns true if no node with this short id may be a member. If two nodes have the same short id, a ban of one
+    /// Returns true if no node with this short id may be a member. If two nodes share a short id, banning one
     /// refuses both.
     [[nodiscard]] PEERKIT_DECL bool refuses(short_id key) const noexcept;
     /// Returns true if every node may be a member.
@@ -56,18 +55,9 @@ public:
     [[nodiscard]] friend bool operator==(access_lists const&, access_lists const&) = default;
 
 private:
-    std::optional<std::vector<node_id>> allowed_; ///< sorted, without repetitions
-    std::vector<node_id> banned_;                 ///< the same
+    std::optional<std::vector<node_id>> allowed_; ///< sorted and unique
+    std::vector<node_id> banned_;                 ///< sorted and unique
 };
-
-namespace detail {
-
-[[nodiscard]] PEERKIT_DECL std::vector<node_id> sorted(std::vector<node_id> ids);
-
-/// A short id is the beginning of an id, so the order of ids is that of their short ids, too.
-[[nodiscard]] PEERKIT_DECL bool holds(std::vector<node_id> const& ids, short_id key) noexcept;
-
-} // namespace detail
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE

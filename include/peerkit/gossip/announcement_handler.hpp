@@ -121,7 +121,9 @@ struct accept_announcements {
     /// Returns true.
     [[nodiscard]] bool admits(node_id const&) const noexcept { return true; }
     /// Returns `verdict::accept`.
-    [[nodiscard]] PEERKIT_DECL verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept;
+    [[nodiscard]] verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept {
+        return verdict::accept;
+    }
 };
 
 /// Admits only the nodes of a fixed list. They need the network key as well.
@@ -137,9 +139,13 @@ public:
     explicit allow_list(std::vector<node_id> ids) : ids_{std::move(ids)} { std::sort(ids_.begin(), ids_.end()); }
 
     /// Returns true if the node is in the list.
-    [[nodiscard]] PEERKIT_DECL bool admits(node_id const& id) const noexcept;
+    [[nodiscard]] bool admits(node_id const& id) const noexcept {
+        return std::binary_search(ids_.begin(), ids_.end(), id);
+    }
     /// Returns `verdict::accept`.
-    [[nodiscard]] PEERKIT_DECL verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept;
+    [[nodiscard]] verdict on_announcement(wire::record_view const&, announcement_context const&) noexcept {
+        return verdict::accept;
+    }
 
 private:
     std::vector<node_id> ids_;
@@ -157,8 +163,14 @@ struct require_announced_source {
     /// Returns true.
     [[nodiscard]] bool admits(node_id const&) const noexcept { return true; }
     /// Refuses an announcement that comes directly from an address that it does not contain.
-    [[nodiscard]] PEERKIT_DECL verdict on_announcement(wire::record_view const& record,
-                                                       announcement_context const& context) noexcept;
+    [[nodiscard]] verdict on_announcement(wire::record_view const& record,
+                                          announcement_context const& context) noexcept {
+        if (!context.direct) return verdict::accept;
+        for (std::size_t i = 0; i < record.address_count(); ++i) {
+            if (record.gossip_endpoint(i).address == context.source.address) return verdict::accept;
+        }
+        return verdict::refuse;
+    }
 };
 
 namespace detail {
@@ -186,9 +198,5 @@ template <typename T>
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/announcement_handler.ipp>
-#endif
 
 #endif

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Errors that keep a node from other nodes, such as another network key.
+// Connectivity problems between nodes, such as a mismatched network key.
 #ifndef PEERKIT_GOSSIP_CONTACT_ERROR_HPP
 #define PEERKIT_GOSSIP_CONTACT_ERROR_HPP
 
@@ -11,8 +11,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-/// Reasons why this node is not in contact with another one. The messages begin with a verb, so that the address of the
-/// other node can stand before them: "192.0.2.7:9000 uses another network key".
+/// Why this node cannot communicate with another. Each message begins with a verb, so that it can follow the other
+/// node's address: "192.0.2.7:9000 uses another network key".
 ///
 /// @par Example
 /// @code
@@ -21,26 +21,26 @@ namespace gossip {
 /// });
 /// @endcode
 enum class contact_error : std::uint16_t {
-    other_network_key = 1, ///< The other node uses another network key.
-    other_network_name,    ///< The other node uses the same network key, but another network name.
-    other_is_open,         ///< The other node has no network key, and this one has one.
-    other_is_closed,       ///< The other node has a network key, and this one has none.
-    closed_unanswered,     ///< The other side read the first frame and closed the connection. It uses another key or
-                           ///< name, does not admit this node, or is not a peerkit node.
+    other_network_key = 1, ///< The other node uses a different network key.
+    other_network_name,    ///< The other node uses the same network key but a different network name.
+    other_is_open,         ///< The other node has no network key, but this one does.
+    other_is_closed,       ///< The other node has a network key, but this one does not.
+    closed_unanswered,     ///< The other side read the first frame and closed the connection. Its key or name
+                           ///< differs, it does not admit this node, or it is not a peerkit node.
     refused,               ///< The connection was refused.
-    timed_out,             ///< There was no answer in time.
+    timed_out,             ///< The other node did not respond in time.
     not_connected,         ///< The connection failed for another reason.
-    identity_in_use,       ///< The other node uses the identity of this node.
-    unreachable_address,   ///< The node announces an address at which other members do not reach it.
+    identity_in_use,       ///< The other node is using this node's identity.
+    unreachable_address,   ///< The node announces an address at which other members cannot reach it.
     closed_unasked,        ///< The other side closed the connection before this node sent anything. It is a proxy
-                           ///< without a server behind it, or not a peerkit node.
-    is_this_node,          ///< The address, or the id, is that of this node.
-    older_version,         ///< The other node speaks only version 1 of the protocol, which this one does not speak.
-    newer_version,     ///< The other node speaks only later versions of the protocol; the position is the first one.
-    datagrams_blocked, ///< A member answers over TCP, but not over UDP.
-    no_datagrams,      ///< This node receives nothing over UDP. Other members answer it over TCP.
-    double_address,    ///< Two machines have this address.
-    no_relay,          ///< A member that is alive is hidden and has no relay, and this node does not reach it.
+                           ///< with no backend, or not a peerkit node.
+    is_this_node,          ///< The address or id is this node's own.
+    older_version,         ///< The other node speaks only protocol version 1, which this one does not.
+    newer_version,         ///< The other node speaks only later protocol versions; `position()` is the lowest.
+    datagrams_blocked,     ///< A member answers over TCP, but not over UDP.
+    no_datagrams,          ///< This node receives nothing over UDP. Other members answer it over TCP.
+    double_address,        ///< Two machines have this address.
+    no_relay,              ///< A live member is behind NAT or a firewall, has no relay, and cannot be reached.
 };
 
 } // namespace gossip
@@ -76,7 +76,7 @@ struct domain_of<gossip::contact_error> : detail::domain_functions<gossip::conta
 };
 
 namespace gossip {
-/// Number of values, with 0 for "no error".
+/// The number of values, including 0 for "no error".
 inline constexpr std::uint16_t contact_error_count = std::size(domain_of<contact_error>::rows);
 } // namespace gossip
 

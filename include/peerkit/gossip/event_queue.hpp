@@ -32,9 +32,27 @@ public:
     explicit event_queue(std::size_t most) : most_{std::max<std::size_t>(most, 1)} {}
 
     /// Appends an event.
-    PEERKIT_DECL void push(event const& e);
+    void push(event const& e) {
+        if (waiting_.size() >= most_) {
+            waiting_.pop_front();
+            if (dropped_ != std::numeric_limits<std::uint32_t>::max()) ++dropped_;
+        }
+        waiting_.push_back(e);
+    }
     /// Removes and returns the oldest event; nothing if the queue is empty.
-    [[nodiscard]] PEERKIT_DECL std::optional<event> pop();
+    [[nodiscard]] std::optional<event> pop() {
+        if (waiting_.empty()) return std::nullopt;
+        event next;
+        if (dropped_ != 0) {
+            next.kind = event_kind::lagged;
+            next.count = dropped_;
+            dropped_ = 0;
+            return next;
+        }
+        next = waiting_.front();
+        waiting_.pop_front();
+        return next;
+    }
     /// Returns true if there are no events.
     [[nodiscard]] bool empty() const noexcept { return waiting_.empty(); }
     /// Returns the number of events, `lagged` not included.
@@ -48,9 +66,5 @@ private:
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/event_queue.ipp>
-#endif
 
 #endif

@@ -63,18 +63,31 @@ public:
     [[nodiscard]] bool reachable() const noexcept { return row_->state <= membership::member_state::suspect; }
     /// Returns the address at which this node contacts the member. It is one that the member announces, unless it
     /// answers only where its packets come from.
-    [[nodiscard]] PEERKIT_DECL ip_endpoint endpoint() const noexcept;
+    [[nodiscard]] ip_endpoint endpoint() const noexcept {
+        ip_endpoint const path = paths_ != nullptr && row_->elsewhere ? paths_->find(at_) : ip_endpoint{};
+        return path ? path : row_->endpoint();
+    }
     /// Returns true if `where` is one of the addresses that the member announces.
-    [[nodiscard]] PEERKIT_DECL bool announces(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] bool announces(ip_endpoint const& where) const noexcept {
+        return row_->record().index_of(where).has_value();
+    }
     /// Returns the round trip time of this node's pings to the member; nothing before the first answer.
-    [[nodiscard]] PEERKIT_DECL std::optional<membership::round_trip> round_trip() const noexcept;
+    [[nodiscard]] std::optional<membership::round_trip> round_trip() const noexcept {
+        return log_ == nullptr ? std::nullopt : log_->trips.estimate(at_);
+    }
     /// Returns when this node last received a packet from the member, exact to two seconds; nothing if it never did.
-    [[nodiscard]] PEERKIT_DECL std::optional<time_point> last_heard(time_point now) const noexcept;
+    [[nodiscard]] std::optional<time_point> last_heard(time_point now) const noexcept {
+        return log_ == nullptr ? std::nullopt : log_->heard.find(at_, reachable() ? now : row_->since);
+    }
     /// Returns the signed announcement of the member, with its name, addresses, labels and services. To keep it, copy
     /// it with `record().to_description()`.
     [[nodiscard]] wire::record_view record() const noexcept { return row_->record(); }
     /// Returns the value of an entry of the member; nothing if it has no entry with this key.
-    [[nodiscard]] PEERKIT_DECL std::optional<byte_view> entry(std::string_view key) const noexcept;
+    [[nodiscard]] std::optional<byte_view> entry(std::string_view key) const noexcept {
+        auto const held = entries_ == nullptr ? membership::entry_store::none : entries_->find(at_, key);
+        if (held == membership::entry_store::none || (*entries_)[held].erased()) return std::nullopt;
+        return (*entries_)[held].value();
+    }
 
 private:
     membership::member const* row_;
@@ -87,9 +100,5 @@ private:
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/member_view.ipp>
-#endif
 
 #endif

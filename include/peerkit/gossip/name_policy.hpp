@@ -44,11 +44,22 @@ namespace detail {
 /// Finds members by name. Not thread safe.
 class name_index {
 public:
-    PEERKIT_DECL void note(membership::slot at, std::string_view name);
+    void note(membership::slot at, std::string_view name) {
+        (void)index_.note(at, membership::detail::slot_index::hash_of(as_bytes(name)));
+    }
     void clear(membership::slot at) noexcept { index_.clear(at); }
     /// The row of a member with that name that is alive or suspected, other than `except`; `no_slot` if there is none.
-    [[nodiscard]] PEERKIT_DECL membership::slot find(membership::member_table const& table, std::string_view name,
-                                                     membership::slot except) const noexcept;
+    [[nodiscard]] membership::slot find(membership::member_table const& table, std::string_view name,
+                                        membership::slot except) const noexcept {
+        using namespace membership;
+        for (slot at = index_.first(membership::detail::slot_index::hash_of(as_bytes(name))); at != no_slot;
+             at = index_.next(at)) {
+            member const& row = table[at];
+            if (at != except && row.used && row.state <= member_state::suspect && row.record().name() == name)
+                return at;
+        }
+        return no_slot;
+    }
 
 private:
     membership::detail::slot_index index_;
@@ -57,9 +68,5 @@ private:
 } // namespace detail
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/name_policy.ipp>
-#endif
 
 #endif

@@ -15,11 +15,11 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-/// A member that announces this capability is a relay: it passes sealed messages between members that cannot reach each
-/// other. `net::node_config::relay` sets it.
+/// A member that announces this capability is a relay: it forwards encrypted messages between members that cannot
+/// reach each other. `net::node_config::relay` sets it.
 inline constexpr std::string_view relay_capability = "peerkit/relay";
 
-/// What a relay does for other members at most.
+/// Limits on the traffic that a relay forwards.
 ///
 /// @par Example
 /// @code
@@ -27,33 +27,33 @@ inline constexpr std::string_view relay_capability = "peerkit/relay";
 /// config.relay_limits.bytes_per_second = 1'000'000;
 /// @endcode
 struct relay_limits {
-    /// What one member may send through the relay: so much in datagrams, and as much over connections. Further
-    /// datagrams are dropped, and connections are slowed down. From 64 KiB to 256 MiB.
+    /// The rate limit per sending member, applied separately to UDP and TCP. Excess datagrams are dropped, and
+    /// connections are throttled. From 64 KiB to 256 MiB.
     std::uint32_t bytes_per_second = std::uint32_t{4} << 20U;
-    /// TCP connections that the relay holds for others. Two members that exchange large messages take two. They do
-    /// not count for `tunables::max_streams`.
+    /// The maximum number of relayed TCP connections. A pair of members that exchange large messages uses two. They do
+    /// not count towards `tunables::max_streams`.
     std::uint16_t streams = 512;
 
     [[nodiscard]] friend constexpr bool operator==(relay_limits const&, relay_limits const&) noexcept = default;
 };
 
-/// Checks the limits of a relay. A node does this when it starts.
+/// Validates a relay's limits, as a node does when it starts.
 /// @par Errors
-/// `bad_tunables`; its field names what is allowed
-[[nodiscard]] constexpr result<void> check(relay_limits const& chosen) noexcept {
-    if (chosen.bytes_per_second >= 64U << 10U && chosen.bytes_per_second <= 256U << 20U) return {};
+/// `bad_tunables`; its field gives the accepted range
+[[nodiscard]] constexpr result<void> check(relay_limits const& requested) noexcept {
+    if (requested.bytes_per_second >= 64U << 10U && requested.bytes_per_second <= 256U << 20U) return {};
     return fail(gossip_error::bad_tunables, 0, "64 KiB <= relay_limits.bytes_per_second <= 256 MiB");
 }
 
-/// The kinds of paths from a node to a member.
+/// The kind of path from this node to a member.
 enum class path_kind : std::uint8_t {
     untried, ///< the member has not answered this node yet, and nothing has failed
-    direct,  ///< datagrams go to an address of the member, or of its router
+    direct,  ///< datagrams go to the member's own address or its NAT's
     relayed, ///< datagrams go through a relay
-    none,    ///< the member answers this node on no path; others may reach it
+    none,    ///< no path works from this node, although others may reach the member
 };
 
-/// Returns the name of the value, such as "relayed".
+/// Returns the enumerator's name, such as "relayed".
 [[nodiscard]] constexpr std::string_view to_string(path_kind kind) noexcept {
     switch (kind) {
     case path_kind::untried: return "untried";
@@ -64,7 +64,7 @@ enum class path_kind : std::uint8_t {
     return "unknown";
 }
 
-/// How a node reaches a member now. `explanation::path` has one.
+/// The current path to a member, as reported in `explanation::path`.
 ///
 /// @par Example
 /// @code
@@ -73,10 +73,10 @@ enum class path_kind : std::uint8_t {
 /// @endcode
 struct member_path {
     path_kind kind = path_kind::untried;
-    ip_endpoint where{};      ///< where a direct path leads
-    short_id relay{};         ///< of a relayed path
-    bool hidden = false;      ///< the member announces that it is behind address translation or a firewall
-    bool needs_relay = false; ///< it is hidden, and names no relay that is alive
+    ip_endpoint where{};      ///< the destination of a direct path
+    short_id relay{};         ///< the relay of a relayed path
+    bool hidden = false;      ///< the member announces that it is behind NAT or a firewall
+    bool needs_relay = false; ///< it is `hidden`, and none of its relays is alive
 
     [[nodiscard]] friend constexpr bool operator==(member_path const&, member_path const&) noexcept = default;
 };

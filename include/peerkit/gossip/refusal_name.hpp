@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Short names of the reasons for which a node refuses something, for metrics.
+// Stable names of the `gossip_error` values, for metric labels.
 #ifndef PEERKIT_GOSSIP_REFUSAL_NAME_HPP
 #define PEERKIT_GOSSIP_REFUSAL_NAME_HPP
 
@@ -11,7 +11,7 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-/// Returns the name of the enumerator. It stays the same in later versions, unlike the message of an error.
+/// Returns the enumerator's name. Unlike the error's message, it does not change between releases.
 ///
 /// @par Example
 /// @code

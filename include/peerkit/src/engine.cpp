@@ -24,7 +24,6 @@
 #include <peerkit/discovery/impl/static_list.ipp>
 #include <peerkit/discovery/impl/strategy.ipp>
 #include <peerkit/gossip/impl/access_lists.ipp>
-#include <peerkit/gossip/impl/announcement_handler.ipp>
 #include <peerkit/gossip/impl/connections/connection_table.ipp>
 #include <peerkit/gossip/impl/connections/engine_first_contact.ipp>
 #include <peerkit/gossip/impl/connections/engine_streams.ipp>
@@ -37,10 +36,11 @@
 #include <peerkit/gossip/impl/detection/accusations.ipp>
 #include <peerkit/gossip/impl/detection/probe.ipp>
 #include <peerkit/gossip/impl/detection/probe_list.ipp>
+#include <peerkit/gossip/impl/detection/probe_requests.ipp>
+#include <peerkit/gossip/impl/detection/probe_schedule.ipp>
 #include <peerkit/gossip/impl/detection/prober.ipp>
 #include <peerkit/gossip/impl/detection/ring.ipp>
 #include <peerkit/gossip/impl/detection/watch_list.ipp>
-#include <peerkit/gossip/impl/detection/witnesses.ipp>
 #include <peerkit/gossip/impl/dissemination/digest_sync.ipp>
 #include <peerkit/gossip/impl/dissemination/entries.ipp>
 #include <peerkit/gossip/impl/dissemination/exchange_partners.ipp>
@@ -55,12 +55,10 @@
 #include <peerkit/gossip/impl/engine_members.ipp>
 #include <peerkit/gossip/impl/engine_packets.ipp>
 #include <peerkit/gossip/impl/engine_running.ipp>
-#include <peerkit/gossip/impl/event_queue.ipp>
 #include <peerkit/gossip/impl/explanation.ipp>
 #include <peerkit/gossip/impl/flight_recorder.ipp>
 #include <peerkit/gossip/impl/member_changes.ipp>
 #include <peerkit/gossip/impl/member_query.ipp>
-#include <peerkit/gossip/impl/member_view.ipp>
 #include <peerkit/gossip/impl/messaging/broadcast_freshness.ipp>
 #include <peerkit/gossip/impl/messaging/broadcast_tallies.ipp>
 #include <peerkit/gossip/impl/messaging/broadcasts.ipp>
@@ -72,7 +70,6 @@
 #include <peerkit/gossip/impl/messaging/request_server.ipp>
 #include <peerkit/gossip/impl/messaging/request_table.ipp>
 #include <peerkit/gossip/impl/messaging/served_requests.ipp>
-#include <peerkit/gossip/impl/name_policy.ipp>
 #include <peerkit/gossip/impl/nat/address_conflicts.ipp>
 #include <peerkit/gossip/impl/nat/dial_backs.ipp>
 #include <peerkit/gossip/impl/nat/engine_addresses.ipp>

@@ -33,7 +33,7 @@ TEST_CASE("without lists every node is admitted") {
     CHECK_FALSE(lists.refuses(id_of(1).short_id()));
 }
 
-TEST_CASE("with allowed nodes only these are admitted, and with an empty list none") {
+TEST_CASE("an allow list admits only its nodes, and an empty one admits none") {
     access_lists lists;
     lists.allow_only({id_of(3), id_of(1), id_of(3)});
     CHECK(lists.allowed().size() == 2);
@@ -46,7 +46,7 @@ TEST_CASE("with allowed nodes only these are admitted, and with an empty list no
     CHECK(lists.admits_all());
 }
 
-TEST_CASE("a ban wins over the allowed nodes, and ends with unban") {
+TEST_CASE("a ban overrides the allow list until it is lifted") {
     access_lists lists;
     lists.allow_only({id_of(1), id_of(2)});
     CHECK(lists.ban(id_of(1)));
@@ -58,7 +58,7 @@ TEST_CASE("a ban wins over the allowed nodes, and ends with unban") {
     CHECK(lists.admits(id_of(1)));
 }
 
-TEST_CASE("a node of which only the short id is known is refused if no node with that one can be admitted") {
+TEST_CASE("a short id is refused if it matches no allowed node, or matches a banned one") {
     access_lists lists;
     lists.allow_only({id_of(1, 1), id_of(1, 2), id_of(2)});
     CHECK_FALSE(lists.refuses(id_of(1, 9).short_id()));

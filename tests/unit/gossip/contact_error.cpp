@@ -11,7 +11,7 @@
 using peerkit::error;
 using peerkit::gossip::contact_error;
 
-TEST_CASE("every contact error has a sentence of its own and names its domain") {
+TEST_CASE("every contact error has a distinct message and names its domain") {
     std::set<std::string_view> sentences;
     for (std::uint16_t value = 1; value < peerkit::gossip::contact_error_count; ++value) {
         error const e{static_cast<contact_error>(value)};

@@ -19,7 +19,7 @@ namespace {
 
 constexpr auto say_hello = [](auto& packet) { packet.hello(5, 1, 0); };
 
-/// What a node notes of a frame from `p`.
+/// Delivers a frame from `p`, and returns the error that the node notes for it.
 std::optional<error> noted(stage& s, puppet const& p, bytes frame) {
     CHECK(s.deliver_raw(std::move(frame), p.where).empty());
     auto const* const note = s->other_networks().find(p.where, s.now());
@@ -28,7 +28,7 @@ std::optional<error> noted(stage& s, puppet const& p, bytes frame) {
 
 } // namespace
 
-TEST_CASE("a node notes who uses another network key") {
+TEST_CASE("a sender with a different network key is noted") {
     stage s{quiet()};
     puppet p{2};
     p.keys.sealing = crypto::fake_sealing{8};
@@ -37,7 +37,7 @@ TEST_CASE("a node notes who uses another network key") {
     CHECK(*why == contact_error::other_network_key);
 }
 
-TEST_CASE("a node notes who uses its network key with another network name") {
+TEST_CASE("a sender with the same key but a different network name is noted") {
     stage s{quiet()};
     puppet p{2};
     p.keys.network.bytes[0] = std::byte{1};
@@ -58,7 +58,7 @@ TEST_CASE("a node with a network key notes a node without one") {
           contact_error::other_is_closed);
 }
 
-TEST_CASE("a node notes who speaks the version before") {
+TEST_CASE("a sender with the previous protocol version is noted") {
     stage s{quiet()};
     puppet p{2};
     bytes frame = p.datagram({}, say_hello);
@@ -68,7 +68,7 @@ TEST_CASE("a node notes who speaks the version before") {
     CHECK(*why == contact_error::older_version);
 }
 
-TEST_CASE("a node notes who speaks a later version, and which") {
+TEST_CASE("a sender with a later protocol version is noted, with that version") {
     stage s{quiet()};
     puppet p{2};
     bytes frame = p.datagram({}, say_hello);
@@ -81,7 +81,7 @@ TEST_CASE("a node notes who speaks a later version, and which") {
     CHECK(s->counters().malformed == 0);
 }
 
-TEST_CASE("a member that has not noticed the return to an older release is not noted") {
+TEST_CASE("a member that has not yet noticed this node's downgrade is not noted") {
     stage s{quiet()};
     puppet p{2};
     bytes frame = p.datagram(s->id(), say_hello);
@@ -111,18 +111,18 @@ TEST_CASE("frames of another network change neither members nor timers") {
     CHECK(s.events.empty());
 }
 
-TEST_CASE("a frame for an earlier identity at this address is no frame of another network") {
+TEST_CASE("a frame for an earlier identity at this address is not blamed on another network") {
     stage s{quiet()};
     puppet p{2};
     CHECK_FALSE(noted(s, p, p.datagram(puppet{77}.id(), say_hello)));
 }
 
-TEST_CASE("bytes that are no frame are not noted") {
+TEST_CASE("bytes that are not a frame are not noted") {
     stage s{quiet()};
     CHECK_FALSE(noted(s, puppet{2}, bytes(100, std::byte{0x47})));
 }
 
-TEST_CASE("a stream tells that its other end uses another network key, but not its port") {
+TEST_CASE("a TCP connection with a different network key is noted without its port") {
     stage s{quiet()};
     puppet p{2};
     p.keys.sealing = crypto::fake_sealing{8};
@@ -160,7 +160,7 @@ TEST_CASE("an address that was reported without its port is reported again as so
     CHECK(notes.find(where, now)->times == 4);
 }
 
-TEST_CASE("an address is reported after as many failures as its reporter has patience for") {
+TEST_CASE("an address is reported only after the minimum number of failures") {
     contact_notes notes;
     for (int i = 1; i <= 3; ++i) {
         CHECK(notes.last_report() == time_point{});
@@ -180,7 +180,7 @@ TEST_CASE("a flood of forged addresses is reported a few times a minute") {
     CHECK(reports == contact_notes::burst + 9); // in ten minutes
 }
 
-TEST_CASE("a note counts for five minutes, or until its address is reached") {
+TEST_CASE("a note expires after five minutes, or when it is erased") {
     contact_notes notes;
     notes.add(address_of(2), contact_error::refused, time_point{1h});
     notes.add(address_of(3), contact_error::refused, time_point{1h});
@@ -190,7 +190,7 @@ TEST_CASE("a note counts for five minutes, or until its address is reached") {
     CHECK(notes.find(address_of(3), time_point{1h}) == nullptr);
 }
 
-TEST_CASE("a new address replaces the one that was noted longest ago") {
+TEST_CASE("a new address evicts the least recently noted one") {
     contact_notes notes;
     for (std::uint64_t i = 0; i <= contact_notes::most; ++i)
         notes.add(address_of(i), contact_error::refused, time_point{1h + std::chrono::seconds{i}});

@@ -8,7 +8,7 @@
 
 using namespace peerkit;
 
-TEST_CASE("the budget of a relay must let the largest frame pass, and has an upper limit") {
+TEST_CASE("a relay's rate limit must fit the largest frame, and has an upper bound") {
     CHECK(gossip::check(gossip::relay_limits{}));
     CHECK(gossip::check(gossip::relay_limits{.bytes_per_second = 65'536}));
     for (std::uint32_t const rate : {0U, 65'535U, (256U << 20U) + 1})

@@ -10,7 +10,7 @@
 using peerkit::gossip::gossip_error;
 using peerkit::gossip::refusal_name;
 
-TEST_CASE("every reason has a name of its own, that of its value") {
+TEST_CASE("every error has a distinct name, which is that of its enumerator") {
     std::set<std::string_view> names;
     for (std::uint16_t i = 1; i < peerkit::gossip::gossip_error_count; ++i) {
         std::string_view const name = refusal_name(static_cast<gossip_error>(i));

@@ -8,7 +8,7 @@
 
 using namespace std::chrono_literals;
 
-TEST_CASE("a round trip counts in the first range that it does not exceed") {
+TEST_CASE("an RTT is counted in the first bucket whose bound it does not exceed") {
     peerkit::gossip::round_trip_counts counted;
     counted.add(100us);
     counted.add(101us);

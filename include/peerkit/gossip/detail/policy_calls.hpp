@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// What the engine asks its policies, as virtual functions: everything else of the engine is compiled once for all.
+// Type erasure for the engine's policies, so that the rest of the engine is compiled only once.
 #ifndef PEERKIT_GOSSIP_DETAIL_POLICY_CALLS_HPP
 #define PEERKIT_GOSSIP_DETAIL_POLICY_CALLS_HPP
 
@@ -30,11 +30,11 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// What is known of a node's policies when the program is compiled.
+/// The policies' compile-time properties, as run-time values.
 struct policy_traits {
     detector_traits detector{};
-    unsigned silence = 0;   ///< periods without a heartbeat that lead to an accusation; with `watching::heartbeats`
-    std::uint8_t suite = 0; ///< of the sealing policy
+    unsigned silence = 0;   ///< the heartbeat timeout in probe periods; only with `watching::heartbeats`
+    std::uint8_t suite = 0; ///< the sealing policy's cipher suite
     bool compresses = false;
     bool keys_streams = false; ///< the sealing policy is a `crypto::StreamSealing`
     bool selective = false;    ///< `admits` may refuse nodes
@@ -50,21 +50,21 @@ protected:
     ~random_source() = default;
 };
 
-/// The policies of one engine. `engine` implements these functions with the classes of its `gossip::policies`; the
-/// contracts are those of the concepts in docs/internals/extend.md.
+/// `engine` implements these functions by forwarding to its `gossip::policies`. Each group names the concept, in
+/// docs/internals/extend.md, that states its contract.
 class policy_calls : public random_source {
 public:
-    /// `Signing`. What is signed begins with its purpose and the network: crypto/detail/signed_bytes.hpp.
+    /// `Signing`. For domain separation, `text` starts with its purpose and network (crypto/detail/signed_bytes.hpp).
     [[nodiscard]] virtual crypto::signature sign(byte_view text) const noexcept = 0;
-    [[nodiscard]] virtual bool verify(node_id const& by, byte_view text, byte_view signature) const noexcept = 0;
+    [[nodiscard]] virtual bool verify(node_id const& signer, byte_view text, byte_view signature) const noexcept = 0;
 
-    /// `FrameSealing`. `next_frame` begins the head of a frame: suite, key id, and a new random number.
+    /// `FrameSealing`. `next_frame` fills in a frame header's suite, key id and a fresh random number.
     [[nodiscard]] virtual wire::envelope next_frame() noexcept = 0;
     virtual void seal(crypto::nonce_view nonce, byte_view ad, byte_span text_then_tag) const noexcept = 0;
-    /// `PairSealing`, or what stands for it. `begin_run` draws the keys of a run. Records announce the one that it
-    /// returns.
+    /// `PairSealing`, or its emulation. `begin_run` generates a session's keys and returns the public one, which the
+    /// node's records announce. `agree` derives the pair key shared with another member's session.
     [[nodiscard]] virtual result<crypto::run_key> begin_run(std::uint64_t session) noexcept = 0;
-    [[nodiscard]] virtual bool agree(crypto::run_of const& other, crypto::pair_key& made) const noexcept = 0;
+    [[nodiscard]] virtual bool agree(crypto::run_of const& other, crypto::pair_key& key) const noexcept = 0;
     virtual void seal(crypto::pair_key const& pair, crypto::nonce_view nonce, byte_view ad,
                       byte_span text_then_tag) const noexcept = 0;
     [[nodiscard]] virtual crypto::seal_state open(crypto::pair_key const& pair, std::uint32_t key_id,
@@ -80,27 +80,30 @@ public:
     [[nodiscard]] virtual result<std::unique_ptr<crypto::stream_keys>> key_stream(crypto::stream_side side,
                                                                                   std::uint32_t key_id,
                                                                                   byte_view prologue) = 0;
-    /// Another key that is accepted, or the one that frames are sealed with.
+    /// The id of another accepted network key to try, or of the current key if there is no other.
     [[nodiscard]] virtual std::uint32_t other_key() const noexcept = 0;
 
     /// `Compression`: see `compressor`. Called only where `policy_traits::compresses`.
-    [[nodiscard]] virtual result<byte_span> expand(byte_span plain, std::size_t most, counters& counted) noexcept = 0;
-    [[nodiscard]] virtual std::size_t compress(byte_span room, std::size_t size, counters& counted) noexcept = 0;
+    [[nodiscard]] virtual result<byte_span> expand(byte_span plain, std::size_t max_size, counters& stats) noexcept = 0;
+    [[nodiscard]] virtual std::size_t compress(byte_span buffer, std::size_t size, counters& stats) noexcept = 0;
 
     /// `AnnouncementHandler`.
     [[nodiscard]] virtual bool admits(node_id const& id) const noexcept = 0;
-    [[nodiscard]] virtual verdict on_announcement(wire::record_view const& record, announcement_context const& how) = 0;
+    [[nodiscard]] virtual verdict on_announcement(wire::record_view const& record,
+                                                  announcement_context const& context) = 0;
 
     /// `AntiEntropy`.
     [[nodiscard]] virtual duration exchange_period(duration base, std::size_t members) const noexcept = 0;
     [[nodiscard]] virtual exchange_opening exchange_opens(exchange_reason reason) const noexcept = 0;
     [[nodiscard]] virtual bool offers(membership::member const& row, exchange_reason reason) const noexcept = 0;
 
-    /// `FailureDetector`.
-    [[nodiscard]] virtual probe_plan probe_times(tunables const& numbers) const noexcept = 0;
-    [[nodiscard]] virtual duration probe_interval(tunables const& numbers) const noexcept = 0;
-    [[nodiscard]] virtual membership::suspicion_time time_to_refute(tunables const& numbers,
+    /// `FailureDetector`: `probe_times` is its `plan`, and `time_to_refute` its suspicion timeout.
+    [[nodiscard]] virtual probe_plan probe_times(tunables const& tuning) const noexcept = 0;
+    [[nodiscard]] virtual duration probe_interval(tunables const& tuning) const noexcept = 0;
+    [[nodiscard]] virtual membership::suspicion_time time_to_refute(tunables const& tuning,
                                                                     std::size_t members) const noexcept = 0;
+    /// Its local health, as in Lifeguard (`HasSelfHealth`). `probe_failed` returns whether this node may accuse the
+    /// subject, and `sound` whether it is healthy enough to judge other members at all.
     virtual void probe_answered(short_id subject, bool directly) noexcept = 0;
     [[nodiscard]] virtual bool probe_failed(failed_probe const& probe) noexcept = 0;
     virtual void self_refuted() noexcept = 0;

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Records what the policies of a node answer, so that a replay needs neither its keys nor its host.
+// Records the results of a node's policies, so that a replay needs neither its keys nor the application.
 #ifndef PEERKIT_GOSSIP_DETAIL_POLICY_RECORDER_HPP
 #define PEERKIT_GOSSIP_DETAIL_POLICY_RECORDER_HPP
 
@@ -23,14 +23,13 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Records what was opened, what is about to be sealed, and the key that the other side has proven; not the keys that
-/// seal.
+/// Decorates a TCP connection's cipher to record its plaintext and the peer's authenticated key, but no secret key.
 class recorded_stream_keys final : public crypto::stream_keys {
 public:
     recorded_stream_keys(std::unique_ptr<crypto::stream_keys> inner, flight_recorder& recorder) noexcept
         : inner_{std::move(inner)}, recorder_{&recorder} {}
 
-    [[nodiscard]] PEERKIT_DECL result<std::size_t> write(byte_view payload, byte_span room) noexcept override;
+    [[nodiscard]] PEERKIT_DECL result<std::size_t> write(byte_view payload, byte_span buffer) noexcept override;
     [[nodiscard]] PEERKIT_DECL result<byte_view> read(byte_span message) noexcept override;
     [[nodiscard]] proven_key ours() const noexcept override { return inner_->ours(); }
     [[nodiscard]] PEERKIT_DECL proven_key theirs() const noexcept override;
@@ -42,52 +41,52 @@ private:
     flight_recorder* recorder_;
 };
 
-/// Passes on the answers of policies and records them. Without a recorder it only passes them on. Signatures of other
-/// nodes are not recorded: a replay checks them again, because that needs no secret.
+/// Each function records a policy's result, if there is a recorder, and passes it on. Signature checks are not
+/// recorded: they need no secret, so a replay repeats them.
 class policy_recorder {
 public:
-    /// @param recorder must outlive this object; null: there is none
-    explicit policy_recorder(flight_recorder* recorder) noexcept : to_{recorder} {}
+    /// @param recorder must outlive this object; may be null
+    explicit policy_recorder(flight_recorder* recorder) noexcept : recorder_{recorder} {}
 
     std::uint64_t drew(std::uint64_t word) const {
-        if (to_ != nullptr) to_->drew(word);
+        if (recorder_ != nullptr) recorder_->drew(word);
         return word;
     }
     std::uint32_t used_key(std::uint32_t id) const {
-        if (to_ != nullptr) to_->used_key(id);
+        if (recorder_ != nullptr) recorder_->used_key(id);
         return id;
     }
-    [[nodiscard]] PEERKIT_DECL bool decided(bool yes, answer_kind if_yes, answer_kind if_not) const;
-    [[nodiscard]] PEERKIT_DECL crypto::signature signed_by_us(crypto::signature const& made) const;
-    /// Calls `seal()`, which encrypts the text.
+    [[nodiscard]] PEERKIT_DECL bool decided(bool outcome, answer_kind if_true, answer_kind if_false) const;
+    [[nodiscard]] PEERKIT_DECL crypto::signature signed_by_us(crypto::signature const& signature) const;
+    /// Records the plaintext before `seal()` encrypts it in place.
     template <typename Seal>
     void sealed(crypto::nonce_view nonce, byte_view ad, byte_span text_then_tag, Seal&& seal) const {
-        if (to_ == nullptr) [[likely]]
+        if (recorder_ == nullptr) [[likely]]
             return seal();
         record_sealing(nonce, ad, text_then_tag, seal);
     }
-    [[nodiscard]] crypto::seal_state opened(crypto::seal_state how, byte_span text_then_tag) const {
-        if (to_ != nullptr) record_opening(how, text_then_tag);
-        return how;
+    [[nodiscard]] crypto::seal_state opened(crypto::seal_state state, byte_span text_then_tag) const {
+        if (recorder_ != nullptr) record_opening(state, text_then_tag);
+        return state;
     }
-    /// The key of a run, which other members get to know.
+    /// Records a session's public key.
     PEERKIT_DECL void began_run(crypto::run_key const& key) const;
     [[nodiscard]] PEERKIT_DECL result<std::unique_ptr<crypto::stream_keys>> keyed(
-        result<std::unique_ptr<crypto::stream_keys>> made) const;
+        result<std::unique_ptr<crypto::stream_keys>> keys) const;
 
 private:
     template <typename Seal>
     [[gnu::noinline]] void record_sealing(crypto::nonce_view nonce, byte_view ad, byte_span text_then_tag,
                                           Seal seal) const {
-        byte_view const text = plain(text_then_tag);
-        to_->sealing(nonce, ad, text);
+        byte_view const text = without_tag(text_then_tag);
+        recorder_->sealing(nonce, ad, text);
         seal();
-        if (text.empty()) to_->opened(text_then_tag); // the tag of an empty text is sent in another frame
+        if (text.empty()) recorder_->opened(text_then_tag); // such a tag is a MAC, and is sent inside another frame
     }
-    PEERKIT_DECL void record_opening(crypto::seal_state how, byte_span text_then_tag) const;
-    [[nodiscard]] PEERKIT_DECL static byte_view plain(byte_span text_then_tag) noexcept;
+    PEERKIT_DECL void record_opening(crypto::seal_state state, byte_span text_then_tag) const;
+    [[nodiscard]] PEERKIT_DECL static byte_view without_tag(byte_span text_then_tag) noexcept;
 
-    flight_recorder* to_;
+    flight_recorder* recorder_;
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/access_lists.hpp.
+// Implementation of gossip/access_lists.hpp.
 #ifndef PEERKIT_GOSSIP_IMPL_ACCESS_LISTS_IPP
 #define PEERKIT_GOSSIP_IMPL_ACCESS_LISTS_IPP
 
@@ -10,13 +10,14 @@ namespace gossip {
 
 namespace detail {
 
-PEERKIT_DECL std::vector<node_id> sorted(std::vector<node_id> ids) {
+inline std::vector<node_id> sorted_unique(std::vector<node_id> ids) {
     std::sort(ids.begin(), ids.end());
     ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
     return ids;
 }
 
-PEERKIT_DECL bool holds(std::vector<node_id> const& ids, short_id key) noexcept {
+/// A short id is a prefix of its id, so sorted ids are also sorted by short id.
+inline bool contains_short_id(std::vector<node_id> const& ids, short_id key) noexcept {
     auto const at =
         std::partition_point(ids.begin(), ids.end(), [&](node_id const& id) { return id.short_id() < key; });
     return at != ids.end() && at->short_id() == key;
@@ -24,13 +25,17 @@ PEERKIT_DECL bool holds(std::vector<node_id> const& ids, short_id key) noexcept 
 
 } // namespace detail
 
-PEERKIT_DECL void access_lists::allow_only(std::vector<node_id> ids) { allowed_ = detail::sorted(std::move(ids)); }
+PEERKIT_DECL void access_lists::allow_only(std::vector<node_id> ids) {
+    allowed_ = detail::sorted_unique(std::move(ids));
+}
 
 PEERKIT_DECL std::span<node_id const> access_lists::allowed() const noexcept {
     return allowed_ ? std::span<node_id const>{*allowed_} : std::span<node_id const>{};
 }
 
-PEERKIT_DECL void access_lists::set_banned(std::vector<node_id> ids) { banned_ = detail::sorted(std::move(ids)); }
+PEERKIT_DECL void access_lists::set_banned(std::vector<node_id> ids) {
+    banned_ = detail::sorted_unique(std::move(ids));
+}
 
 PEERKIT_DECL bool access_lists::ban(node_id const& id) {
     auto const at = std::lower_bound(banned_.begin(), banned_.end(), id);
@@ -52,7 +57,7 @@ PEERKIT_DECL bool access_lists::admits(node_id const& id) const noexcept {
 }
 
 PEERKIT_DECL bool access_lists::refuses(short_id key) const noexcept {
-    return (allowed_ && !detail::holds(*allowed_, key)) || detail::holds(banned_, key);
+    return (allowed_ && !detail::contains_short_id(*allowed_, key)) || detail::contains_short_id(banned_, key);
 }
 
 } // namespace gossip

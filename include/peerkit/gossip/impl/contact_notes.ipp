@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/contact_notes.hpp.
+// Implementation of gossip/contact_notes.hpp.
 #ifndef PEERKIT_GOSSIP_IMPL_CONTACT_NOTES_IPP
 #define PEERKIT_GOSSIP_IMPL_CONTACT_NOTES_IPP
 
@@ -16,17 +16,17 @@ PEERKIT_DECL void contact_notes::erase(ip_endpoint const& where) noexcept {
 
 PEERKIT_DECL contact_notes::note const* contact_notes::find(ip_endpoint const& where, time_point now) const noexcept {
     for (note const& n : notes_) {
-        if (n.where == where && current(n, now)) return &n;
+        if (n.where == where && is_fresh(n, now)) return &n;
     }
     return nullptr;
 }
 
 PEERKIT_DECL void contact_notes::add(ip_endpoint const& where, error const& why, time_point now,
-                                     std::uint32_t patience) noexcept {
-    note& n = row_of(where);
+                                     std::uint32_t min_occurrences) noexcept {
+    note& n = find_or_evict(where);
     if (n.where.port == 0) {
         n.where = where;
-        if (where.port != 0) n.reported = {}; // a report without the port hardly tells which program is meant
+        if (where.port != 0) n.reported = {}; // log it again, now that the port identifies the program
     }
     if (!n.why || !(*n.why == why) || now - n.last >= memory) {
         n.times = 0;
@@ -35,16 +35,17 @@ PEERKIT_DECL void contact_notes::add(ip_endpoint const& where, error const& why,
     n.why = why;
     n.last = now;
     ++n.times;
-    if (n.times < patience || (n.reported != time_point{} && now - n.reported < repeat)) return;
+    if (n.times < min_occurrences || (n.reported != time_point{} && now - n.reported < repeat)) return;
+    // A token bucket in its virtual scheduling form (GCRA).
     if (next_report_ > now + (burst - 1) * gap) return;
     next_report_ = std::max(next_report_, now) + gap;
     n.reported = last_report_ = now;
 }
 
-PEERKIT_DECL contact_notes::note& contact_notes::row_of(ip_endpoint const& where) noexcept {
+PEERKIT_DECL contact_notes::note& contact_notes::find_or_evict(ip_endpoint const& where) noexcept {
     note* oldest = notes_.data();
     for (note& n : notes_) {
-        // A stream comes from a port that says nothing: any note of its address will do.
+        // An incoming TCP connection has an ephemeral port, recorded as 0, which matches any port.
         bool const same_port = n.where.port == where.port || n.where.port == 0 || where.port == 0;
         if (n.why && n.where.address == where.address && same_port) return n;
         if (!n.why ? oldest->why.has_value() : oldest->why && n.last < oldest->last) oldest = &n;
@@ -56,7 +57,7 @@ PEERKIT_DECL contact_notes::note& contact_notes::row_of(ip_endpoint const& where
 PEERKIT_DECL std::uint8_t foreign_version(byte_view frame) noexcept {
     if (frame.size() < wire::envelope::min_frame || frame.size() > limits::stream_frame) return 0;
     auto const version = std::to_integer<std::uint8_t>(frame[0]);
-    // Anything can arrive at a port: only small numbers are taken for versions.
+    // Arbitrary traffic can arrive at a port, so only small numbers are treated as versions.
     constexpr std::uint8_t implausible = 16;
     bool const foreign = version < implausible && version != wire::envelope::format_version;
     return foreign && (frame[1] & std::byte{0x0f}) <= std::byte{wire::suites::xchacha20poly1305} ? version
@@ -67,7 +68,7 @@ PEERKIT_DECL std::optional<error> cause_of_unopened(std::uint8_t suite, error co
     auto const head = wire::envelope::decode(frame);
     if (!head) {
         std::uint8_t const version = foreign_version(frame);
-        // Members send paired frames of a later version to a node that has just gone back to an older release.
+        // Just after this node was downgraded, members still send it paired frames of the later version.
         constexpr std::byte paired{0x40};
         if (version == 0 || (frame[1] & paired) != std::byte{0}) return std::nullopt;
         if (version < wire::spoken_versions.lowest) return contact_error::older_version;

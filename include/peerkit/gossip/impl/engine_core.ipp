@@ -9,6 +9,8 @@
 #include <peerkit/gossip/impl/connections/tcp_fallback.ipp>
 #include <peerkit/gossip/impl/connections/transport.ipp>
 #include <peerkit/gossip/impl/detection/accusations.ipp>
+#include <peerkit/gossip/impl/detection/probe_requests.ipp>
+#include <peerkit/gossip/impl/detection/probe_schedule.ipp>
 #include <peerkit/gossip/impl/detection/prober.ipp>
 #include <peerkit/gossip/impl/dissemination/digest_sync.ipp>
 #include <peerkit/gossip/impl/dissemination/entries.ipp>

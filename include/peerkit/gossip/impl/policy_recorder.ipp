@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/detail/policy_recorder.hpp.
+// Implementation of gossip/detail/policy_recorder.hpp.
 #ifndef PEERKIT_GOSSIP_IMPL_POLICY_RECORDER_IPP
 #define PEERKIT_GOSSIP_IMPL_POLICY_RECORDER_IPP
 
@@ -8,9 +8,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL result<std::size_t> recorded_stream_keys::write(byte_view payload, byte_span room) noexcept {
+PEERKIT_DECL result<std::size_t> recorded_stream_keys::write(byte_view payload, byte_span buffer) noexcept {
     recorder_->sealing({}, {}, payload);
-    auto const size = inner_->write(payload, room);
+    auto const size = inner_->write(payload, buffer);
     recorder_->drew(size.value_or(0));
     return size;
 }
@@ -36,28 +36,28 @@ PEERKIT_DECL void recorded_stream_keys::seal(byte_span text) noexcept {
 }
 
 PEERKIT_DECL bool recorded_stream_keys::open(byte_span text) noexcept {
-    bool const opens = inner_->open(text);
-    if (opens)
+    bool const authentic = inner_->open(text);
+    if (authentic)
         recorder_->opened(text.first(text.size() - tag));
     else
         recorder_->answered(answer_kind::forged);
-    return opens;
+    return authentic;
 }
 
-PEERKIT_DECL bool policy_recorder::decided(bool yes, answer_kind if_yes, answer_kind if_not) const {
-    if (to_ != nullptr) to_->answered(yes ? if_yes : if_not);
-    return yes;
+PEERKIT_DECL bool policy_recorder::decided(bool outcome, answer_kind if_true, answer_kind if_false) const {
+    if (recorder_ != nullptr) recorder_->answered(outcome ? if_true : if_false);
+    return outcome;
 }
 
-PEERKIT_DECL crypto::signature policy_recorder::signed_by_us(crypto::signature const& made) const {
-    if (to_ != nullptr) to_->made_signature(made);
-    return made;
+PEERKIT_DECL crypto::signature policy_recorder::signed_by_us(crypto::signature const& signature) const {
+    if (recorder_ != nullptr) recorder_->made_signature(signature);
+    return signature;
 }
 
-PEERKIT_DECL void policy_recorder::record_opening(crypto::seal_state how, byte_span text_then_tag) const {
-    to_->answered(how == crypto::seal_state::no_key ? answer_kind::key_unknown : answer_kind::key_known);
-    if (how == crypto::seal_state::opened) to_->opened(plain(text_then_tag));
-    if (how == crypto::seal_state::forged) to_->answered(answer_kind::forged);
+PEERKIT_DECL void policy_recorder::record_opening(crypto::seal_state state, byte_span text_then_tag) const {
+    recorder_->answered(state == crypto::seal_state::no_key ? answer_kind::key_unknown : answer_kind::key_known);
+    if (state == crypto::seal_state::opened) recorder_->opened(without_tag(text_then_tag));
+    if (state == crypto::seal_state::forged) recorder_->answered(answer_kind::forged);
 }
 
 PEERKIT_DECL void policy_recorder::began_run(crypto::run_key const& key) const {
@@ -65,14 +65,14 @@ PEERKIT_DECL void policy_recorder::began_run(crypto::run_key const& key) const {
 }
 
 PEERKIT_DECL result<std::unique_ptr<crypto::stream_keys>> policy_recorder::keyed(
-    result<std::unique_ptr<crypto::stream_keys>> made) const {
-    if (to_ == nullptr) return made;
-    to_->answered(made ? answer_kind::key_known : answer_kind::key_unknown);
-    if (made) *made = std::make_unique<recorded_stream_keys>(std::move(*made), *to_);
-    return made;
+    result<std::unique_ptr<crypto::stream_keys>> keys) const {
+    if (recorder_ == nullptr) return keys;
+    recorder_->answered(keys ? answer_kind::key_known : answer_kind::key_unknown);
+    if (keys) *keys = std::make_unique<recorded_stream_keys>(std::move(*keys), *recorder_);
+    return keys;
 }
 
-PEERKIT_DECL byte_view policy_recorder::plain(byte_span text_then_tag) noexcept {
+PEERKIT_DECL byte_view policy_recorder::without_tag(byte_span text_then_tag) noexcept {
     return text_then_tag.first(text_then_tag.size() - wire::envelope::tail);
 }
 

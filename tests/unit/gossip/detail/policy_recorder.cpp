@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the notes of what policies answer.
+// Tests of gossip::detail::policy_recorder.
 #include <peerkit/gossip/detail/policy_recorder.hpp>
 
 #include <peerkit/crypto/fake.hpp>
@@ -20,9 +20,9 @@ using gossip::detail::policy_recorder;
 
 namespace {
 
-/// Returns the answers that a recorder has after `use(policy_recorder)`.
+/// Returns the bytes that `use(policy_recorder)` records.
 template <typename F>
-std::vector<std::byte> answers_of(F&& use) {
+std::vector<std::byte> recorded_by(F&& use) {
     flight_recorder recorder{1000};
     (void)recorder.begin(input_kind::start, time_point{1s});
     recorder.end(0, never);
@@ -47,72 +47,73 @@ std::vector<std::byte> written(Fill&& fill) {
     fill(out);
     return out.take();
 }
-void kind(byte_sink& out, answer_kind what) { out.u8(static_cast<std::uint8_t>(what)); }
+void write_kind(byte_sink& out, answer_kind value) { out.u8(static_cast<std::uint8_t>(value)); }
 
 } // namespace
 
-TEST_CASE("signatures of this node are recorded") {
-    crypto::signature const made = crypto::fake_identity{1}.sign(as_bytes("text"));
-    auto const noted = answers_of([&](policy_recorder notes) { CHECK(notes.signed_by_us(made) == made); });
-    CHECK(noted == written([&](byte_sink& out) {
-              kind(out, answer_kind::signature);
-              out.raw(made);
+TEST_CASE("this node's signatures are recorded") {
+    crypto::signature const signature = crypto::fake_identity{1}.sign(as_bytes("text"));
+    auto const recorded =
+        recorded_by([&](policy_recorder results) { CHECK(results.signed_by_us(signature) == signature); });
+    CHECK(recorded == written([&](byte_sink& out) {
+              write_kind(out, answer_kind::signature);
+              out.raw(signature);
           }));
 }
 
-TEST_CASE("of frames the text is recorded, and whether they could be opened") {
+TEST_CASE("a received frame's plaintext is recorded, and whether it could be decrypted") {
     std::vector<std::byte> frame(4 + wire::envelope::tail, std::byte{5});
-    auto const noted = answers_of([&](policy_recorder notes) {
-        CHECK(notes.opened(seal_state::opened, frame) == seal_state::opened);
-        CHECK(notes.opened(seal_state::no_key, frame) == seal_state::no_key);
-        CHECK(notes.opened(seal_state::forged, frame) == seal_state::forged);
+    auto const recorded = recorded_by([&](policy_recorder results) {
+        CHECK(results.opened(seal_state::opened, frame) == seal_state::opened);
+        CHECK(results.opened(seal_state::no_key, frame) == seal_state::no_key);
+        CHECK(results.opened(seal_state::forged, frame) == seal_state::forged);
     });
-    CHECK(noted == written([&](byte_sink& out) {
-              kind(out, answer_kind::key_known);
-              kind(out, answer_kind::opened);
+    CHECK(recorded == written([&](byte_sink& out) {
+              write_kind(out, answer_kind::key_known);
+              write_kind(out, answer_kind::opened);
               out.block(std::vector<std::byte>(4, std::byte{5}));
-              kind(out, answer_kind::key_unknown);
-              kind(out, answer_kind::key_known);
-              kind(out, answer_kind::forged);
+              write_kind(out, answer_kind::key_unknown);
+              write_kind(out, answer_kind::key_known);
+              write_kind(out, answer_kind::forged);
           }));
 }
 
-TEST_CASE("the tag of an empty text is recorded, because another frame has it") {
+TEST_CASE("the tag of an empty plaintext is recorded, because it is sent inside another frame") {
     std::array<std::byte, 24> const nonce{};
     std::vector<std::byte> text(4 + wire::envelope::tail), empty(wire::envelope::tail);
-    auto const noted = answers_of([&](policy_recorder notes) {
-        for (auto* const each : {&text, &empty}) notes.sealed(nonce, {}, *each, [&] { each->back() = std::byte{9}; });
+    auto const recorded = recorded_by([&](policy_recorder results) {
+        for (auto* const each : {&text, &empty}) results.sealed(nonce, {}, *each, [&] { each->back() = std::byte{9}; });
     });
     CHECK(text.back() == std::byte{9});
-    CHECK(noted == written([&](byte_sink& out) {
-              kind(out, answer_kind::opened);
+    CHECK(recorded == written([&](byte_sink& out) {
+              write_kind(out, answer_kind::opened);
               out.block(empty);
           }));
 }
 
 TEST_CASE("random numbers, decisions and a changed key are recorded") {
-    auto const noted = answers_of([&](policy_recorder notes) {
-        CHECK(notes.drew(7) == 7);
-        CHECK(notes.decided(true, answer_kind::admitted, answer_kind::not_admitted));
-        CHECK_FALSE(notes.decided(false, answer_kind::admitted, answer_kind::not_admitted));
-        for (std::uint32_t const id : {8U, 8U, 9U}) CHECK(notes.used_key(id) == id);
+    auto const recorded = recorded_by([&](policy_recorder results) {
+        CHECK(results.drew(7) == 7);
+        CHECK(results.decided(true, answer_kind::admitted, answer_kind::not_admitted));
+        CHECK_FALSE(results.decided(false, answer_kind::admitted, answer_kind::not_admitted));
+        for (std::uint32_t const id : {8U, 8U, 9U}) CHECK(results.used_key(id) == id);
     });
-    CHECK(noted == written([&](byte_sink& out) {
-              kind(out, answer_kind::draw), out.u64(7);
-              kind(out, answer_kind::admitted);
-              kind(out, answer_kind::not_admitted);
-              kind(out, answer_kind::key_id), out.u32(8);
-              kind(out, answer_kind::key_id), out.u32(9);
+    CHECK(recorded == written([&](byte_sink& out) {
+              write_kind(out, answer_kind::draw), out.u64(7);
+              write_kind(out, answer_kind::admitted);
+              write_kind(out, answer_kind::not_admitted);
+              write_kind(out, answer_kind::key_id), out.u32(8);
+              write_kind(out, answer_kind::key_id), out.u32(9);
           }));
 }
 
-TEST_CASE("without a recorder the answers are only passed on") {
-    policy_recorder const notes{nullptr};
+TEST_CASE("without a recorder, results pass through unchanged") {
+    policy_recorder const results{nullptr};
     std::vector<std::byte> frame(wire::envelope::tail);
-    CHECK(notes.drew(7) == 7);
-    CHECK(notes.used_key(8) == 8);
-    CHECK(notes.decided(true, answer_kind::admitted, answer_kind::not_admitted));
-    CHECK(notes.opened(seal_state::opened, frame) == seal_state::opened);
-    notes.sealed(std::array<std::byte, 24>{}, {}, frame, [&] { frame.back() = std::byte{9}; });
+    CHECK(results.drew(7) == 7);
+    CHECK(results.used_key(8) == 8);
+    CHECK(results.decided(true, answer_kind::admitted, answer_kind::not_admitted));
+    CHECK(results.opened(seal_state::opened, frame) == seal_state::opened);
+    results.sealed(std::array<std::byte, 24>{}, {}, frame, [&] { frame.back() = std::byte{9}; });
     CHECK(frame.back() == std::byte{9});
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// From a probe that failed to a member that is declared dead: witnesses, accusations, the last pings.
+// From a failed probe to a death: witnesses, suspicion and final probes.
 #ifndef PEERKIT_GOSSIP_DETAIL_DETECTION_ACCUSATIONS_HPP
 #define PEERKIT_GOSSIP_DETAIL_DETECTION_ACCUSATIONS_HPP
 
@@ -26,80 +26,83 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// What a node does about a member that it does not reach.
+/// SWIM's suspicion mechanism (step 2), with a safeguard against false positives on either side of it.
 ///
-/// 1. It asks some other members, the witnesses, to probe the member as well (a detector that accuses openly skips
-///    this).
-/// 2. If none of them reaches it, the node publishes an accusation that names the witnesses. All members then suspect
-///    it, and it can refute the accusation.
-/// 3. When the time to refute is over, each node pings the member itself once more, and declares it dead if no answer
-///    comes.
+/// 1. **Witnesses** (`accuse`, only with `accusing::quietly`). The node first asks other members to probe the subject.
+///    If one of them proves an ack, the matter ends there, so a single bad link causes no cluster-wide gossip.
+/// 2. **Suspicion** (`publish`). The node gossips a suspicion that names the witnesses whose probes failed. Each counts
+///    as one of Lifeguard's independent confirmations, which shorten the timeout. The subject can refute it as in SWIM.
+/// 3. **Final probes** (`expire_suspicions`, if `suspicion_time::looks` is not 0). Each node pings the suspect itself
+///    before declaring it dead, so neither a lost refutation nor a false accusation kills a member that it can reach.
+///
+/// This class holds at most one pending accusation per subject. The suspicions are in `suspicion_set`.
 class accusations
     : component<path_selector, policy_calls, prober, ring, state_changes, suspicion_set, transport, updates> {
 public:
-    explicit accusations(tunables const& numbers) : looks_{numbers.looks_per_second, numbers.looks_per_second} {
-        first_looks_.reserve(32); // as many as `suspicion_set` does, so a settled node allocates nothing
+    explicit accusations(tunables const& tuning)
+        : final_probe_budget_{tuning.looks_per_second, tuning.looks_per_second} {
+        baselines_.reserve(32); // like `suspicion_set`, so that a stable cluster causes no allocation
     }
 
-    /// This node does not reach a member.
+    /// Call when a member has failed a probe and this node is not to blame.
     PEERKIT_DECL void accuse(context node, slot at);
-    /// A member on the ring does not answer, and with it the members behind it may have lost their watcher: probes the
-    /// next two, and behind each of those that does not answer two more.
+    /// On the ring, a failed member leaves its successor unprobed. This probes the next two members, and each of those
+    /// probes that fails leads to two more, so the search through a run of failed members widens exponentially.
     PEERKIT_DECL void probe_successors(context node, short_id silent);
-    /// Whether this node accuses a member already, or is probing it for that.
+    /// Whether an accusation or an extra probe of the member is in progress.
     [[nodiscard]] PEERKIT_DECL bool is_investigating(context node, short_id key) const noexcept;
 
-    // Messages.
-    /// A witness answers.
+    /// Handles a `heard` or `unheard` message.
     PEERKIT_DECL void on_witness_report(context node, wire::message const& m, origin const& from, reply& answer);
-    /// Whether a suspected member answers the last pings before it would be declared dead.
     [[nodiscard]] PEERKIT_DECL bool acks_final_probe(const_context node, wire::message const& ack,
                                                      member const& sender) const noexcept;
-    /// The counter of the latest frame that such a member had sent before the first of these pings.
+    /// The suspect's highest frame counter before its first final probe. An ack is compared with this counter, not the
+    /// current one, to tell a member that was restored from a snapshot from an ack that was merely overtaken.
     [[nodiscard]] PEERKIT_DECL std::uint64_t counter_before_final_probe(member const& sender) const noexcept;
-    /// When `tick` is due; suspicions have their own time.
+    /// When `tick` is due for an accusation. `suspicion_set::next` gives the same for suspicions.
     [[nodiscard]] time_point next() const noexcept { return next_; }
     PEERKIT_DECL void tick(context node);
-    /// Forgets everything that is under way: this node leaves, or did not run for a while.
+    /// Drops the pending accusations, when this node leaves or resumes after a pause.
     PEERKIT_DECL void clear() noexcept;
-    /// A member is not admitted any more: forgets what concerns it or came from it.
-    void forget(short_id key) noexcept { list_.forget(key); }
-    /// Loads ahead what most calls need.
+    /// Drops the accusations against, or confirmed by, a member that is no longer admitted.
+    void forget(short_id key) noexcept { pending_.forget(key); }
+    /// Prefetches the fields that most calls read.
     void expect() const noexcept { prefetch(&next_); }
 
 private:
-    /// With so many witnesses a suspicion is as short as it gets.
-    static constexpr unsigned witnesses = 3;
+    /// The number of witnesses that reduces the suspicion timeout to its minimum.
+    static constexpr unsigned enough_witnesses = 3;
 
-    /// Times from the beginning of an accusation.
-    struct timetable {
-        duration again;    ///< the questions are repeated
-        duration patience; ///< the node stops waiting for answers
+    /// Measured from when a group of witnesses was first asked.
+    struct witness_timeouts {
+        duration retransmit;
+        duration give_up;
     };
-
-    [[nodiscard]] PEERKIT_DECL static timetable times(const_context node) noexcept;
-    /// The subject has refuted, has died, or is not known any more.
-    [[nodiscard]] PEERKIT_DECL static bool is_outdated(const_context node, accusation const& a) noexcept;
-    PEERKIT_DECL static void ask_jury(context node, accusation const& a);
-    PEERKIT_DECL void publish(context node, accusation& a);
-    PEERKIT_DECL void arm(context node) noexcept;
-    PEERKIT_DECL void tick_accusations(context node);
-    PEERKIT_DECL void tick_suspicions(context node);
-    [[nodiscard]] PEERKIT_DECL std::uint64_t look_nonce(const_context node, member const& subject) const noexcept;
-
-    PEERKIT_DECL void note_look(const_context node, member const& subject);
-
-    struct first_look {
+    struct counter_baseline {
         short_id subject{};
         std::uint64_t incarnation = 0;
         std::uint64_t counter_before = 0;
     };
 
-    accusation_list list_;
-    membership::detail::plain_vector<first_look> first_looks_; ///< at most one for each suspicion
-    time_point next_ = never;                                  ///< when an accusation is due
-    token_bucket looks_;                                       ///< last pings
-    std::uint64_t look_secret_ = 0;                            ///< drawn with the first of them
+    PEERKIT_DECL static void ask_witnesses(context node, accusation const& pending);
+    PEERKIT_DECL void publish(context node, accusation& pending);
+    PEERKIT_DECL void expire_accusations(context node);
+    /// Whether the subject has since refuted, died, left or been removed.
+    [[nodiscard]] PEERKIT_DECL static bool is_outdated(const_context node, accusation const& pending) noexcept;
+    [[nodiscard]] PEERKIT_DECL static witness_timeouts timeouts(const_context node) noexcept;
+    PEERKIT_DECL void update_deadline(context node) noexcept;
+
+    PEERKIT_DECL void expire_suspicions(context node);
+    PEERKIT_DECL void send_final_probe(context node, slot at);
+    [[nodiscard]] PEERKIT_DECL std::uint64_t final_probe_nonce(const_context node,
+                                                               member const& subject) const noexcept;
+    PEERKIT_DECL void record_baseline(const_context node, member const& subject);
+
+    accusation_list pending_;
+    membership::detail::plain_vector<counter_baseline> baselines_; ///< at most one per suspicion
+    time_point next_ = never;
+    token_bucket final_probe_budget_;
+    std::uint64_t nonce_secret_ = 0; ///< zero until the first final probe
 };
 
 } // namespace gossip::detail

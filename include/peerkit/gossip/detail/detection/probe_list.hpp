@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// The probes that a node has under way, and the reason for each.
+// A node's probes in flight, and the reason for each.
 #ifndef PEERKIT_GOSSIP_DETAIL_DETECTION_PROBE_LIST_HPP
 #define PEERKIT_GOSSIP_DETAIL_DETECTION_PROBE_LIST_HPP
 
@@ -18,77 +18,73 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Why this node probes a member.
 enum class probe_reason : std::uint8_t {
-    turn,    ///< it is the member of this period
-    doubt,   ///< it, or the member that watches it, may have failed, or it may be at another address
-    relay,   ///< another member gets no answer from it (`indirect_ping`)
-    check,   ///< another member is about to accuse it (`check`)
-    measure, ///< its round trip time is not known; nothing follows if it does not answer
+    periodic, ///< the one probe per protocol period
+    extra,    ///< outside the schedule: the subject or its ring predecessor may be down, or a path needs testing
+    indirect, ///< as a helper, for another member's ping-req (`indirect_ping`)
+    witness,  ///< for a member that is about to accuse the subject (`check`)
+    rtt,      ///< only measures the RTT; a timeout has no consequences
 };
 
-/// The timetable of a probe out of turn: in a hurry, with three tries and two waves of two helpers.
-[[nodiscard]] constexpr probe_plan hurried(probe_plan const& whole) noexcept {
-    probe_plan p = whole;
-    p.tries = std::min<std::uint8_t>(whole.tries, 3);
-    p.helpers = std::min<std::uint8_t>(whole.helpers, 2);
-    p.helpers_after = whole.retry * p.tries;
-    p.helpers_again = p.helpers_after + (whole.helpers_again - whole.helpers_after);
-    p.verdict_after = p.helpers_again + (whole.verdict_after - whole.helpers_again);
-    return p;
+/// The plan for extra and witness probes: at most three direct pings, and two helpers per wave.
+[[nodiscard]] constexpr probe_plan shortened(probe_plan const& full) noexcept {
+    probe_plan plan = full;
+    plan.tries = std::min<std::uint8_t>(full.tries, 3);
+    plan.helpers = std::min<std::uint8_t>(full.helpers, 2);
+    plan.helpers_after = full.retry * plan.tries;
+    plan.helpers_again = plan.helpers_after + (full.helpers_again - full.helpers_after);
+    plan.verdict_after = plan.helpers_again + (full.verdict_after - full.helpers_again);
+    return plan;
 }
 
-/// A probe under way, and the member that asked for it.
+/// A probe in flight, and the request that it serves, if any.
 struct running_probe {
     gossip::probe probe{};
-    probe_reason why = probe_reason::doubt;
-    short_id asker{}; ///< zero: this node
-    std::uint64_t asked_nonce = 0;
-    ip_endpoint where{};              ///< the source of the question: the answer goes nowhere else
-    bool proven = false;              ///< the asker has answered there
-    bool reports = true;              ///< tell the asker if the subject does not answer
-    std::uint64_t counter_before = 0; ///< of the subject's latest frame when the probe began
+    probe_reason reason = probe_reason::extra;
+    short_id requester{}; ///< zero for this node's own probes
+    std::uint64_t request_nonce = 0;
+    ip_endpoint reply_to{};           ///< the request's source; the response goes nowhere else
+    bool reply_to_proven = false;     ///< the requester is known to receive at that address
+    bool reports_failure = true;      ///< also respond if the subject stays silent
+    std::uint64_t counter_before = 0; ///< the subject's highest frame counter when the probe began
 };
 
-/// The probes under way, capped: for each reason, and for each asker.
+/// An unordered list with a separate cap per reason, so that other members' requests cannot starve this node's probes.
 class probe_list {
 public:
-    static constexpr std::size_t most_checks = 56;
-    static constexpr std::size_t most_per_asker = 16; ///< of these
-    /// What this node probes in one period beyond the member whose turn it is.
-    static constexpr std::size_t most_doubts = 8;
-    static constexpr std::size_t most_measured = 64; ///< at a time
+    static constexpr std::size_t max_witness_probes = 56;
+    static constexpr std::size_t max_per_requester = 16; ///< of the witness probes
+    static constexpr std::size_t max_extra_probes = 8;
+    static constexpr std::size_t max_rtt_probes = 64;
 
-    /// Room for as many as a settled cluster needs is taken at once.
-    PEERKIT_DECL explicit probe_list(std::size_t most_relays);
+    /// Reserves enough memory that a stable cluster causes no allocation.
+    PEERKIT_DECL explicit probe_list(std::size_t max_indirect);
 
-    [[nodiscard]] std::size_t size() const noexcept { return running_.size(); }
-    [[nodiscard]] running_probe& operator[](std::size_t i) noexcept { return running_[i]; }
-    [[nodiscard]] running_probe const& operator[](std::size_t i) const noexcept { return running_[i]; }
+    [[nodiscard]] std::size_t size() const noexcept { return probes_.size(); }
+    [[nodiscard]] running_probe& operator[](std::size_t i) noexcept { return probes_[i]; }
+    [[nodiscard]] running_probe const& operator[](std::size_t i) const noexcept { return probes_[i]; }
+    /// When the earliest step is due. Call `update_deadline` after advancing a probe or calling `remove`.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    /// Whether there is room for another probe for that reason.
-    [[nodiscard]] PEERKIT_DECL bool room_for(probe_reason why, short_id asker = {}) const noexcept;
-    /// Whether this asker's probe of this subject is under way, for that reason.
-    [[nodiscard]] PEERKIT_DECL bool holds(probe_reason why, short_id asker, short_id subject) const noexcept;
-    /// Whether the member of this period is still being probed.
-    [[nodiscard]] PEERKIT_DECL bool holds_turn() const noexcept;
-    PEERKIT_DECL void add(running_probe const& made);
-    /// The probe that a nonce belongs to, or `size()`.
+    PEERKIT_DECL void update_deadline() noexcept;
+
+    [[nodiscard]] PEERKIT_DECL bool can_add(probe_reason reason, short_id requester = {}) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool contains(probe_reason reason, short_id requester, short_id subject) const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool has_periodic() const noexcept;
+    PEERKIT_DECL void add(running_probe const& running);
+    /// The index of the probe that uses `nonce`, or `size()`.
     [[nodiscard]] PEERKIT_DECL std::size_t find(std::uint64_t nonce) const noexcept;
-    /// The same if `sender` was asked with that nonce.
+    /// Also requires `sender` to be that probe's subject or one of its helpers.
     [[nodiscard]] PEERKIT_DECL std::size_t find(short_id sender, std::uint64_t nonce) const noexcept;
+    /// Moves the last probe to index `i`.
     PEERKIT_DECL void remove(std::size_t i) noexcept;
-    /// Forgets the probes that this member asked for, or is the subject of.
+    /// Removes the probes whose requester or subject is `key`.
     PEERKIT_DECL void forget(short_id key) noexcept;
-    /// Forgets all but those that other members wait for.
-    PEERKIT_DECL void keep_relays() noexcept;
+    PEERKIT_DECL void keep_only_indirect() noexcept;
     PEERKIT_DECL void clear() noexcept;
-    /// To be called after steps were taken or probes removed.
-    PEERKIT_DECL void refresh() noexcept;
 
 private:
-    std::size_t most_relays_;
-    membership::detail::plain_vector<running_probe> running_;
+    std::size_t max_indirect_;
+    membership::detail::plain_vector<running_probe> probes_;
     time_point next_ = never;
 };
 

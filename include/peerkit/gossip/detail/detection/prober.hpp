@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Finds out which members do not answer any more: the probes of this node, and those that other members ask for.
+// SWIM's failure detector: periodic, direct and indirect probes.
 #ifndef PEERKIT_GOSSIP_DETAIL_DETECTION_PROBER_HPP
 #define PEERKIT_GOSSIP_DETAIL_DETECTION_PROBER_HPP
 
@@ -28,110 +28,115 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Once per period a node probes one member: directly, then through helpers and over a stream. The failure detector
-/// says which member, or that members send heartbeats instead. Other members are probed out of turn, also because
-/// others ask for it. What follows from a probe that fails is in `accusations`.
+/// Runs SWIM's probes: direct pings, then indirect pings (ping-req) through *helpers*, with a TCP ping alongside them.
+/// A probe's target is called its *subject*. `on_failure` passes a subject that stayed silent to `accusations`.
+///
+/// The failure detector policy chooses between SWIM and these departures from it:
+/// - `watching::ring`, the default: each node probes its successor on a ring that all nodes order alike. Every member
+///   is then probed once per period, whereas random choice leaves some unprobed for several periods.
+/// - `watching::heartbeats`: ring neighbours send heartbeats in place of the periodic probes.
+///
+/// At most one periodic probe is in flight. `probe_reason` lists the other kinds, and `probe_list` caps each of them.
 class prober : component<accusations, connection_table, contact_log, events, own_addresses, own_record, own_relays,
                          path_selector, policy_calls, relay_server, ring, tcp_fallback, transport, updates> {
 public:
-    explicit prober(tunables const& numbers) noexcept : running_{numbers.max_relays} {}
+    explicit prober(tunables const& tuning) noexcept : in_flight_{tuning.max_relays} {}
 
-    /// The node starts.
+    /// @name Choosing whom to probe, and when (probe_schedule.ipp)
+    /// @{
     PEERKIT_DECL void begin(context node) noexcept;
-    /// The node leaves.
+    /// Call when this node leaves. Indirect pings for other members still finish.
     PEERKIT_DECL void stop() noexcept;
-    /// The process did not run for so long: listens to the others before it probes them.
+    /// Call after the process was paused for `gap`. Drops all probes, whose timeouts now say nothing about the subject.
     PEERKIT_DECL void resume(const_context node, duration gap) noexcept;
-
-    /// When `tick` is due.
-    [[nodiscard]] time_point next() const noexcept { return std::min(next_, running_.next()); }
-    PEERKIT_DECL void tick(context node);
-
-    /// A member is new: gives it a random place in what is left of this pass.
+    /// Inserts a member at a random position in the rest of the current round, as SWIM does.
     PEERKIT_DECL void add_member(context node, slot at);
-    /// The state of a member has changed.
-    void members_changed() noexcept { watched_.stale(); }
-    /// A member is not admitted any more: neither probed, nor helped with its probes.
-    void forget(short_id key) noexcept { running_.forget(key); }
+    void members_changed() noexcept { heartbeats_.stale(); }
+    void on_heartbeat(short_id sender, time_point now) noexcept { heartbeats_.heard(sender, now); }
 
-    /// Whether this is the member of this period.
     [[nodiscard]] bool is_periodic_target(short_id key) const noexcept {
-        return running_.holds(probe_reason::turn, {}, key);
+        return in_flight_.contains(probe_reason::periodic, {}, key);
     }
-    /// Whether this node probes a member out of turn.
     [[nodiscard]] bool has_extra_probe(short_id key) const noexcept {
-        return running_.holds(probe_reason::doubt, {}, key);
+        return in_flight_.contains(probe_reason::extra, {}, key);
     }
-    [[nodiscard]] bool can_start_extra_probe() const noexcept { return running_.room_for(probe_reason::doubt); }
-    /// Probes a member out of turn.
+    [[nodiscard]] bool can_start_extra_probe() const noexcept { return in_flight_.can_add(probe_reason::extra); }
+    /// Probes a member outside the schedule. Requires `can_start_extra_probe()`.
     PEERKIT_DECL void start_extra_probe(context node, slot at);
-    /// Pings a member to learn its round trip time. False if too many others are being measured.
+    /// Pings a member once to measure its RTT. Returns false if too many measurements are in flight.
     [[nodiscard]] PEERKIT_DECL bool measure_rtt(context node, slot at);
-
-    /// The network reports that no program listens at `where`, which is the address of the member in row `at` if there
-    /// is one. Anybody can forge such a report, so it only makes the node probe the member now.
+    /// Handles an ICMP "port unreachable" for `where`, which belongs to member `at` unless that is `no_slot`. Anybody
+    /// can forge one, so it only starts or speeds up a probe.
     PEERKIT_DECL void on_unreachable(context node, slot at, ip_endpoint const& where);
-    /// A connection for a probe was refused.
-    PEERKIT_DECL void on_dial_refused(probe& p) noexcept;
+    /// @}
+
+    /// @name Running a probe (prober.ipp)
+    /// @{
+    /// When `tick` is due.
+    [[nodiscard]] time_point next() const noexcept { return std::min(next_period_, in_flight_.next()); }
+    PEERKIT_DECL void tick(context node);
     /// The failure detector's probe schedule, stretched to the RTT of `target`, or of a typical member with `no_slot`.
     [[nodiscard]] PEERKIT_DECL static probe_plan plan_for(const_context node, slot target) noexcept;
-    /// The row of a probe's subject; `no_slot` if another member has the row by now.
-    [[nodiscard]] PEERKIT_DECL static slot subject(const_context node, probe const& p) noexcept;
-    /// Dials the next address of a probe's subject, until there is none.
-    PEERKIT_DECL static void dial_next_address(context node, probe& p);
-
-    // Messages.
-    /// True if a probe was waiting for it.
-    [[nodiscard]] PEERKIT_DECL bool on_ack(context node, std::uint64_t nonce, origin const& from, reply& answer);
-    /// Another member asks this node to ping a third one.
-    PEERKIT_DECL void on_indirect_ping(context node, wire::message const& m, origin const& from);
-    /// Another member asks whether this node reaches a third one.
-    PEERKIT_DECL void on_check(context node, wire::message const& m, origin const& from, reply& answer);
-    void on_heartbeat(short_id sender, time_point now) noexcept { watched_.heard(sender, now); }
-    /// The probe that waits for this answer; null if there is none.
-    [[nodiscard]] PEERKIT_DECL running_probe const* find_awaiting(short_id sender, std::uint64_t nonce) const noexcept;
-    /// The probe that a nonce belongs to; null if there is none.
-    [[nodiscard]] PEERKIT_DECL probe* find(std::uint64_t nonce) noexcept;
-
-    /// Sends what a step of a probe asks for. With the first ping to the member of this period, news travel along.
-    PEERKIT_DECL static void take_step(context node, running_probe& r, probe_step step);
-    /// Sends a ping. With news, the packet is filled with them.
+    /// Sends the direct or indirect pings that `step` calls for.
+    PEERKIT_DECL static void take_step(context node, running_probe& running, probe_step step);
+    /// `on_behalf_of` names the member, if any, that needs a proof of the ack.
     PEERKIT_DECL static void send_ping(context node, slot to, ip_endpoint const& where, std::uint64_t nonce,
-                                       passed_question const& question, bool with_news);
-    /// Loads ahead what most calls need.
-    void expect() const noexcept { prefetch(&next_, &reports_); }
+                                       passed_question const& on_behalf_of, bool piggyback);
+    /// Opens a TCP connection for a ping to the subject's next untried address, if there is one.
+    PEERKIT_DECL static void dial_next_address(context node, probe& p);
+    PEERKIT_DECL void on_dial_refused(probe& p) noexcept;
+    /// Returns true if the ack completed a probe.
+    [[nodiscard]] PEERKIT_DECL bool on_ack(context node, std::uint64_t nonce, origin const& from, reply& answer);
+    /// Returns `no_slot` if the subject has been removed, even if another member now has its slot.
+    [[nodiscard]] PEERKIT_DECL static slot subject(const_context node, probe const& p) noexcept;
+    /// The probe that awaits an ack with `nonce` from `sender`, or null.
+    [[nodiscard]] PEERKIT_DECL running_probe const* find_awaiting(short_id sender, std::uint64_t nonce) const noexcept;
+    [[nodiscard]] PEERKIT_DECL probe* find(std::uint64_t nonce) noexcept;
+    /// Drops the probes of, and for, a member that is no longer admitted.
+    void forget(short_id key) noexcept { in_flight_.forget(key); }
+    /// Prefetches the fields that most calls read.
+    void expect() const noexcept { prefetch(&next_period_, &icmp_holdoffs_); }
+    /// @}
+
+    /// @name Probing on behalf of other members (probe_requests.ipp)
+    /// @{
+    /// Acts as a helper in SWIM's ping-req.
+    PEERKIT_DECL void on_indirect_ping(context node, wire::message const& m, origin const& from);
+    /// Acts as a witness for a member that is about to accuse the subject; see `accusations`.
+    PEERKIT_DECL void on_check(context node, wire::message const& m, origin const& from, reply& answer);
+    /// @}
 
 private:
-    /// Reports of the network that lead to a probe: for each member one in a `contact_period`, and for all together so
-    /// many.
-    static constexpr std::size_t most_reports = 16;
-    struct report {
+    /// ICMP errors about `subject` start no further probe before `until`.
+    struct icmp_holdoff {
         short_id subject{};
-        time_point until{}; ///< further ones are ignored
+        time_point until{};
     };
 
-    PEERKIT_DECL void probe_next(context node);
-    PEERKIT_DECL void look_around(context node);
-    PEERKIT_DECL void greet_watchers(context node);
+    PEERKIT_DECL void begin_period(context node);
     [[nodiscard]] PEERKIT_DECL slot next_target(context node) noexcept;
-    PEERKIT_DECL void beat(context node);
-    [[nodiscard]] PEERKIT_DECL bool take_report(const_context node, short_id subject) noexcept;
+    PEERKIT_DECL void probe_multihomed_member(context node);
+    PEERKIT_DECL void open_nat_to_predecessors(context node);
+    PEERKIT_DECL void run_heartbeats(context node);
+    [[nodiscard]] PEERKIT_DECL bool admit_icmp_error(const_context node, short_id subject) noexcept;
 
-    PEERKIT_DECL void start(context node, slot at, running_probe made, probe_plan const& plan,
-                            membership::address_book::endpoints const& where);
-    PEERKIT_DECL static void ask_helpers(context node, probe& p);
-    PEERKIT_DECL static void note_working_path(context node, probe const& p, std::size_t address, bool over_stream,
+    PEERKIT_DECL void start(context node, slot at, running_probe running, probe_plan const& plan,
+                            membership::address_book::endpoints const& paths);
+    PEERKIT_DECL static void probe_indirectly(context node, probe& p);
+    PEERKIT_DECL static void note_working_path(context node, probe const& p, std::size_t address, bool over_tcp,
                                                bool through_helper);
-    PEERKIT_DECL void conclude(context node, running_probe const& over);
-    PEERKIT_DECL static void report_outcome(context node, running_probe const& over, bool alive, byte_view proof);
+    PEERKIT_DECL void on_failure(context node, running_probe const& failed);
+    /// Lifeguard's local health, as a yes or no: false while this node is the likely cause of its failed probes.
+    [[nodiscard]] PEERKIT_DECL static bool is_locally_healthy(const_context node) noexcept;
+    PEERKIT_DECL static void respond_to_requester(context node, running_probe const& done, bool acked, byte_view proof);
 
-    time_point next_ = never; ///< when the next period begins
-    probe_list running_;
-    watch_list watched_; ///< with heartbeats
+    time_point next_period_ = never;
+    probe_list in_flight_;
+    watch_list heartbeats_;
     std::uint32_t periods_ = 0;
-    std::vector<slot> order_; ///< of this pass
-    std::size_t order_at_ = 0;
-    std::array<report, most_reports> reports_{};
+    std::vector<slot> round_; ///< SWIM's shuffled round-robin order; only with `watching::shuffled`
+    std::size_t round_index_ = 0;
+    std::array<icmp_holdoff, 16> icmp_holdoffs_{};
 };
 
 } // namespace gossip::detail

@@ -1,10 +1,11 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Chooses the members that a node asks before it accuses another one.
+// Chooses the witnesses that a node asks before it accuses a member.
 #ifndef PEERKIT_GOSSIP_DETAIL_DETECTION_WITNESSES_HPP
 #define PEERKIT_GOSSIP_DETAIL_DETECTION_WITNESSES_HPP
 
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/detection/ring.hpp>
 #include <peerkit/membership/member_table.hpp>
 
 #include <array>
@@ -14,45 +15,50 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Of all members that it is shown, the `Most` with the lowest ranks, in ascending order.
-template <std::size_t Most>
+/// Keeps the `Capacity` lowest-ranked of the members offered to it, in ascending order, by insertion sort.
+template <std::size_t Capacity>
 class lowest_ranked {
 public:
-    static constexpr std::size_t most = Most;
+    static constexpr std::size_t most = Capacity;
 
     [[nodiscard]] std::size_t size() const noexcept { return size_; }
     [[nodiscard]] short_id operator[](std::size_t i) const noexcept { return members_[i]; }
 
-    void show(short_id key, std::uint64_t rank) noexcept {
-        if (size_ == most && rank >= ranks_[most - 1]) return;
-        std::size_t place = size_ < most ? size_++ : most - 1;
-        for (; place != 0 && ranks_[place - 1] > rank; --place) {
-            ranks_[place] = ranks_[place - 1];
-            members_[place] = members_[place - 1];
+    void offer(short_id key, std::uint64_t rank) noexcept {
+        if (size_ == Capacity && rank >= ranks_[Capacity - 1]) return;
+        std::size_t i = size_ < Capacity ? size_++ : Capacity - 1;
+        for (; i != 0 && ranks_[i - 1] > rank; --i) {
+            ranks_[i] = ranks_[i - 1];
+            members_[i] = members_[i - 1];
         }
-        ranks_[place] = rank;
-        members_[place] = key;
+        ranks_[i] = rank;
+        members_[i] = key;
     }
 
 private:
     std::size_t size_ = 0;
-    std::array<short_id, most> members_{};
-    std::array<std::uint64_t, most> ranks_{};
+    std::array<short_id, Capacity> members_{};
+    std::array<std::uint64_t, Capacity> ranks_{};
 };
 
-/// The `most` members alive that come first in an order of the subject's: whom to ask about it. Everybody draws the
-/// same ones, no accuser chooses them, and the order changes only when the subject has refuted some hundred times, so
-/// that it cannot draw again until it likes the jury.
+/// The witnesses for `subject`, chosen among the alive members by rendezvous hashing.
+///
+/// Every node computes the same ranking, so an accuser cannot pick its witnesses. The ranking changes only every 256
+/// incarnations, so the subject cannot cheaply redraw them by refuting.
 struct witness_set : lowest_ranked<12> {
-    PEERKIT_DECL witness_set(membership::member_table const& table, short_id self, short_id subject,
-                             std::uint64_t incarnation) noexcept;
+    witness_set(membership::member_table const& table, short_id self, short_id subject,
+                std::uint64_t incarnation) noexcept {
+        std::uint64_t const seed = ring_place(subject, static_cast<std::uint32_t>(incarnation >> 8U));
+        for (membership::slot at = 0; at < table.end(); ++at) {
+            membership::member const& row = table[at];
+            if (!row.used || row.state != membership::member_state::alive) continue;
+            if (row.key == self || row.key == subject) continue;
+            offer(row.key, ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ seed), 0));
+        }
+    }
 };
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/detection/witnesses.ipp>
-#endif
 
 #endif

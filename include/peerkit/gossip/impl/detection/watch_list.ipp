@@ -18,8 +18,8 @@ PEERKIT_DECL void watch_list::rebuild(membership::member_table const& table, sho
     table.for_each([&](membership::slot, membership::member const& row) {
         if (row.key == self || row.state > membership::member_state::suspect) return;
         std::uint64_t const place = ring_place(row.key, 0);
-        watchers_.show(row.key, own - place);
-        watched_.show(row.key, place - own);
+        watchers_.offer(row.key, own - place);
+        watched_.offer(row.key, place - own);
     });
     heard_.fill(now);
     for (std::size_t i = 0; i < before.watched_.size(); ++i) heard(before.watched_[i], before.heard_[i]);

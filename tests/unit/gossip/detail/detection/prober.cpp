@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's probing: timetable, helpers, nacks, streams, relays, sleep.
+// Tests of direct, indirect and TCP probes, of multihomed members, and of process pauses.
 #include <peerkit/gossip/detail/detection/prober.hpp>
 
 #include <doctest/doctest.h>
@@ -18,7 +18,7 @@ using namespace tests;
 
 namespace {
 
-/// lan() without gossip, exchange and contact of its own accord, so that probes stand alone.
+/// `lan()` without periodic state exchanges or contact with dead members, so that only probes are sent.
 gossip::tunables probing_only() {
     auto t = gossip::lan();
     t.exchange_period = t.contact_period = 100h;
@@ -26,14 +26,14 @@ gossip::tunables probing_only() {
     return t;
 }
 
-/// A stage whose queue has run dry.
+/// A stage whose members ack only when the test says so.
 struct probing : stage {
     explicit probing(gossip::tunables const& t = probing_only()) : stage{t} { polite = false; }
-    /// Ticks until the first ping of a probe goes out; its nonce.
-    std::uint64_t until_ping(puppet const& to) {
+    /// Ticks until the first ping of a probe goes out, and returns its nonce.
+    std::uint64_t run_until_pinged(puppet const& to) {
         for (int i = 0; i < 20000; ++i) {
             forget();
-            now_is_next();
+            tick_at_next_deadline();
             for (auto const& s : sent_to(to)) {
                 if (auto const* ping = s.find(message_type::ping)) return ping->nonce;
             }
@@ -44,20 +44,20 @@ struct probing : stage {
     puppet const& first_pinged(std::vector<puppet*> const& among) {
         for (;;) {
             forget();
-            now_is_next();
+            tick_at_next_deadline();
             for (puppet const* p : among) {
                 if (!sent_to(*p).empty() && sent_to(*p).front().find(message_type::ping) != nullptr) return *p;
             }
         }
     }
-    void now_is_next() {
+    void tick_at_next_deadline() {
         if ((*this)->next_deadline() > now()) sleep((*this)->next_deadline() - now());
         tick();
     }
     void ack(puppet& from, std::uint64_t nonce) {
         deliver(from, [&](auto& packet) { packet.ack(nonce, from.incarnation); });
     }
-    /// `helper` passes on the answer of `subject`.
+    /// `helper` forwards the ack of `subject`.
     void ack_through(puppet& helper, puppet const& subject, std::uint64_t nonce) {
         deliver(helper, [&](auto& packet) {
             packet.proof_for(subject.answer_to((*this)->id(), nonce));
@@ -69,7 +69,7 @@ struct probing : stage {
         time_point const end = now() + time;
         while ((*this)->next_deadline() <= end) {
             std::size_t const before = sent.size();
-            now_is_next();
+            tick_at_next_deadline();
             for (std::size_t i = before; i < sent.size(); ++i) {
                 if (sent[i].to != p.where) continue;
                 if (auto const* ping = sent[i].find(message_type::ping)) {
@@ -83,7 +83,7 @@ struct probing : stage {
 };
 
 /// Times of the messages of one type sent to `p`, since `start`.
-std::vector<duration> times(stage const& s, puppet const& p, message_type type, time_point start) {
+std::vector<duration> send_times(stage const& s, puppet const& p, message_type type, time_point start) {
     std::vector<duration> found;
     for (auto const& d : s.sent_to(p)) {
         if (d.find(type) != nullptr) found.push_back(d.at - start);
@@ -93,10 +93,10 @@ std::vector<duration> times(stage const& s, puppet const& p, message_type type, 
 
 } // namespace
 
-TEST_CASE("behaviour 1: a member that answers its ping stays alive and is asked nothing more that period") {
+TEST_CASE("behaviour 1: a member that acks stays alive and is not pinged again in that period") {
     probing s;
     puppet& p = s.add_member(1);
-    std::uint64_t const nonce = s.until_ping(p);
+    std::uint64_t const nonce = s.run_until_pinged(p);
     REQUIRE(nonce != 0);
     s.forget();
     s.ack(p, nonce);
@@ -107,11 +107,11 @@ TEST_CASE("behaviour 1: a member that answers its ping stays alive and is asked 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a node allocates nothing to note that a member answers only through a helper") {
+TEST_CASE("an ack through a helper causes no allocation") {
     probing s;
     puppet& silent = s.add_member(1);
     puppet& helper = s.add_member(2);
-    std::uint64_t const nonce = s.until_ping(silent);
+    std::uint64_t const nonce = s.run_until_pinged(silent);
     s.advance(500ms);
     bytes answer = helper.datagram(s->id(), [&](auto& packet) {
         packet.proof_for(silent.answer_to(s->id(), nonce));
@@ -126,11 +126,11 @@ TEST_CASE("a node allocates nothing to note that a member answers only through a
     CHECK(allocated == 0);
 }
 
-TEST_CASE("behaviour 2: a silent member is pinged again at the set times, then through helpers, then suspected") {
+TEST_CASE("behaviour 2: a silent member is pinged on schedule, then probed indirectly, then suspected") {
     probing s;
     puppet& silent = s.add_member(1);
     puppet& helper = s.add_member(2);
-    std::uint64_t const nonce = s.until_ping(silent);
+    std::uint64_t const nonce = s.run_until_pinged(silent);
     time_point const start = s.now();
     std::uint64_t helper_nonce = 0;
     for (duration at = 0ms; at < 899ms; at += 1ms) {
@@ -140,8 +140,8 @@ TEST_CASE("behaviour 2: a silent member is pinged again at the set times, then t
         }
     }
     using expected = std::vector<duration>;
-    CHECK(times(s, silent, message_type::ping, start) == expected{0ms, 120ms, 240ms, 360ms});
-    CHECK(times(s, helper, message_type::indirect_ping, start) == expected{480ms});
+    CHECK(send_times(s, silent, message_type::ping, start) == expected{0ms, 120ms, 240ms, 360ms});
+    CHECK(send_times(s, helper, message_type::indirect_ping, start) == expected{480ms});
     CHECK(helper_nonce == nonce);
     std::set<std::uint64_t> nonces;
     for (auto const& d : s.sent_to(silent)) {
@@ -153,10 +153,10 @@ TEST_CASE("behaviour 2: a silent member is pinged again at the set times, then t
     s.deliver(helper, [&](auto& packet) { packet.nack(nonce); });
     s.advance(1ms);
     CHECK(s.state_of(silent) == member_state::suspect);
-    auto const* told = s.last(event_kind::member_suspected);
-    REQUIRE(told != nullptr);
-    CHECK(told->why == cause::probe_failed);
-    CHECK(told->by == s->id().short_id());
+    auto const* suspicion = s.last(event_kind::member_suspected);
+    REQUIRE(suspicion != nullptr);
+    CHECK(suspicion->why == cause::probe_failed);
+    CHECK(suspicion->by == s->id().short_id());
     CHECK(s->counters().probes_failed == 1);
     CHECK(s.fault == "");
 }
@@ -165,7 +165,7 @@ TEST_CASE("behaviour 3: an acknowledgement through one helper keeps a member ali
     probing s;
     puppet& silent = s.add_member(1);
     puppet& helper = s.add_member(2);
-    std::uint64_t const nonce = s.until_ping(silent);
+    std::uint64_t const nonce = s.run_until_pinged(silent);
     s.advance(500ms);
     REQUIRE(s.sent_to(helper).size() > 0);
     s.ack_through(helper, silent, nonce);
@@ -175,7 +175,7 @@ TEST_CASE("behaviour 3: an acknowledgement through one helper keeps a member ali
     CHECK(s.count(event_kind::member_suspected) == 0);
 }
 
-TEST_CASE("behaviour 4: helpers are alive third parties and the second wave asks others") {
+TEST_CASE("behaviour 4: helpers are alive third parties, and the second wave uses different ones") {
     probing s;
     std::vector<puppet*> good;
     for (std::uint64_t i = 1; i <= 9; ++i) good.push_back(&s.add_member(i));
@@ -189,7 +189,7 @@ TEST_CASE("behaviour 4: helpers are alive third parties and the second wave asks
     ip_endpoint silent;
     for (int i = 0; i < 1000 && !silent; ++i) {
         s.forget();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         for (auto const& d : s.sent) {
             if (d.find(message_type::ping) != nullptr) silent = d.to;
         }
@@ -216,13 +216,13 @@ TEST_CASE("with helpers switched off a silent member is suspected after the dire
     probing s{t};
     puppet& silent = s.add_member(1);
     s.add_member(2);
-    REQUIRE(s.until_ping(silent) != 0);
+    REQUIRE(s.run_until_pinged(silent) != 0);
     s.advance(900ms);
     CHECK(s.sent_count(message_type::indirect_ping) == 0);
     CHECK(s.state_of(silent) == member_state::suspect);
 }
 
-TEST_CASE("when no helper says anything the fault is sought here, but not for ever") {
+TEST_CASE("when no helper responds the node blames itself, but only for two probes") {
     probing s;
     puppet& silent = s.add_member(1);
     puppet& other = s.add_member(2);
@@ -235,23 +235,23 @@ TEST_CASE("when no helper says anything the fault is sought here, but not for ev
     CHECK(s->counters().probes_unsure == 2);
 }
 
-TEST_CASE("behaviour 10: acknowledgements nobody waits for are refused and change nothing") {
+TEST_CASE("behaviour 10: unexpected acks are refused and change nothing") {
     probing s;
     puppet& p = s.add_member(1);
-    std::uint64_t const nonce = s.until_ping(p);
-    SUBCASE("of another nonce") {
+    std::uint64_t const nonce = s.run_until_pinged(p);
+    SUBCASE("with the wrong nonce") {
         s.ack(p, nonce + 2);
         CHECK(s.refused(gossip_error::unexpected_ack) == 1);
         s.forget();
         s.advance(360ms);
         CHECK(s.sent_count(message_type::ping) == 3);
     }
-    SUBCASE("a second time") {
+    SUBCASE("a duplicate") {
         s.ack(p, nonce);
         s.ack(p, nonce);
         CHECK(s.refused(gossip_error::unexpected_ack) == 1);
     }
-    SUBCASE("after the verdict") {
+    SUBCASE("after the probe has failed") {
         s.advance(901ms);
         REQUIRE(s.state_of(p) == member_state::suspect);
         s.ack(p, nonce);
@@ -265,22 +265,22 @@ TEST_CASE("behaviour 10: acknowledgements nobody waits for are refused and chang
     }
 }
 
-TEST_CASE("behaviour 11: a suspected member is told with the ping, so that its answer can refute") {
+TEST_CASE("behaviour 11: a ping to a suspect carries the suspicion, so that the ack can refute it") {
     probing s;
     puppet& accused = s.add_member(1);
     puppet& other = s.add_member(2);
     s.accuse(other, message_type::suspect, accused, 1);
-    s.until_ping(accused);
+    s.run_until_pinged(accused);
     for (auto const& d : s.sent_to(accused)) {
         if (d.find(message_type::ping) == nullptr) continue;
-        auto const* told = d.find(message_type::suspect, accused.key());
-        REQUIRE(told != nullptr);
-        CHECK(told->incarnation == 1);
-        CHECK(told->accusers == std::vector{other.key()});
+        auto const* suspicion = d.find(message_type::suspect, accused.key());
+        REQUIRE(suspicion != nullptr);
+        CHECK(suspicion->incarnation == 1);
+        CHECK(suspicion->accusers == std::vector{other.key()});
     }
 }
 
-TEST_CASE("behaviour 12: every member is probed once per pass, and the dead, the gone and this node are not") {
+TEST_CASE("behaviour 12: each round probes every member once, except dead ones, left ones and this node") {
     auto t = probing_only();
     t.helpers = 0;
     probing s{t};
@@ -295,10 +295,10 @@ TEST_CASE("behaviour 12: every member is probed once per pass, and the dead, the
     std::size_t periods = 0;
     std::vector<puppet> players;
     for (std::uint64_t i = 1; i <= 8; ++i) players.emplace_back(i).counter = 1000;
-    // Aligned to a pass by the first probe of all.
+    // The very first probe starts a round.
     while (periods < 16) {
         s.forget();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         for (auto const& d : s.sent) {
             auto const* ping = d.find(message_type::ping);
             if (ping == nullptr) continue;
@@ -316,7 +316,7 @@ TEST_CASE("behaviour 12: every member is probed once per pass, and the dead, the
     CHECK(pinged.count(stage::own_address()) == 0);
 }
 
-TEST_CASE("behaviour 12: without anybody to probe nothing is sent and the timers go on") {
+TEST_CASE("behaviour 12: with nobody to probe, nothing is sent and the timers keep running") {
     probing s;
     puppet& p = s.add_member(1);
     s.advance(10s);
@@ -328,14 +328,14 @@ TEST_CASE("behaviour 12: without anybody to probe nothing is sent and the timers
     CHECK(s.sent_count(message_type::ping) == 0);
 }
 
-TEST_CASE("behaviour 6: a member reached by stream only stays alive, and the host hears of it once a minute") {
+TEST_CASE("behaviour 6: a member reachable only over TCP stays alive, and is reported once a minute") {
     probing s;
     puppet& p = s.add_member(1);
     std::size_t answered = 0;
     time_point const end = s.now() + 30s;
     while (s.now() < end) {
         s.dials.clear();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         for (dialled const& d : std::vector{s.dials}) {
             CHECK(d.to == p.where);
             s.frames.clear();
@@ -362,13 +362,13 @@ TEST_CASE("behaviour 6: a member reached by stream only stays alive, and the hos
 
 namespace {
 
-/// Lets time pass. Streams to `where` are answered by `stranger`, which has that address now; datagrams for the member
-/// that was there do not open at it.
-void answer_streams_as(probing& s, puppet& stranger, ip_endpoint const& where, duration time) {
+/// Advances time. `stranger` has taken over the address `where`, and acks TCP pings there. It cannot decrypt datagrams
+/// for the previous member.
+void ack_tcp_pings_as(probing& s, puppet& stranger, ip_endpoint const& where, duration time) {
     time_point const end = s.now() + time;
     while (s->next_deadline() <= end) {
         s.dials.clear();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         for (dialled const& d : std::vector{s.dials}) {
             if (d.to != where) {
                 s.closed(d.id);
@@ -388,19 +388,19 @@ void answer_streams_as(probing& s, puppet& stranger, ip_endpoint const& where, d
 
 } // namespace
 
-TEST_CASE("a member does not stay alive because another node answers streams at its address") {
+TEST_CASE("another node that acks over TCP at a member's address does not keep the member alive") {
     probing s;
     puppet& gone = s.add_member(1);
     puppet& taker = s.add(2);
     taker.where = gone.where;
-    answer_streams_as(s, taker, gone.where, 3s);
+    ack_tcp_pings_as(s, taker, gone.where, 3s);
     CHECK(s->counters().probes_by_stream == 0);
     CHECK(s.count(event_kind::datagrams_blocked) == 0);
     CHECK(s->counters().probes_failed > 0);
     CHECK(s.state_of(gone) == member_state::suspect);
-    // It is asked who it is, so that it can join and the other be suspected at once.
+    // The newcomer gets a hello, so that it can join and the old member is suspected at once.
     CHECK(s.sent_count(message_type::hello) > 0);
-    answer_streams_as(s, taker, gone.where, 30s);
+    ack_tcp_pings_as(s, taker, gone.where, 30s);
     CHECK(s.state_of(gone) == member_state::dead);
     CHECK(s.fault == "");
 }
@@ -413,7 +413,7 @@ TEST_CASE("a member is dialled at its next address when another node answers at 
     puppet& other = s.add_member(2);
     for (int i = 0; i < 1000 && s.dials.empty(); ++i) {
         s.forget();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         // The seed decides which member is probed first. The other one answers, so the node never connects to it.
         for (auto const& datagram : s.sent_to(other)) {
             if (auto const* ping = datagram.find(message_type::ping)) s.ack(other, ping->nonce);
@@ -428,11 +428,11 @@ TEST_CASE("a member is dialled at its next address when another node answers at 
     CHECK(s.dials[1].to == ip_endpoint{ip_address::v4(192, 168, 1, 1), 9000});
 }
 
-TEST_CASE("an acknowledgement counts from the subject and from helpers that were asked, not from another member") {
+TEST_CASE("an ack counts only from the subject, or from a chosen helper that has the subject's proof") {
     probing s;
     puppet& silent = s.add_member(1);
     puppet& other = s.add_member(2);
-    std::uint64_t const nonce = s.until_ping(silent);
+    std::uint64_t const nonce = s.run_until_pinged(silent);
     s.ack(other, nonce);
     CHECK(s.refused(gossip_error::unexpected_ack) == 1);
     s.forget();
@@ -448,26 +448,26 @@ TEST_CASE("an acknowledgement counts from the subject and from helpers that were
     CHECK(s->counters().probes_by_helper == 1);
 }
 
-TEST_CASE("who is pinged for another member proves to that one that it answers") {
+TEST_CASE("the subject of an indirect ping returns a proof for the requester") {
     stage s{quiet()};
-    puppet &helper = s.add_member(1), &asker = s.add_member(2);
+    puppet &helper = s.add_member(1), &requester = s.add_member(2);
     auto const answer = s.deliver(helper, [&](auto& packet) {
         packet.ping(5, 1);
-        packet.prove_to(77, asker.key());
+        packet.prove_to(77, requester.key());
     });
     REQUIRE(answer.size() == 1);
     CHECK(answer[0].to == helper.where);
     REQUIRE(answer[0].find(message_type::proof_for) != nullptr);
-    CHECK(answer[0].find(message_type::proof_for)->record == asker.answer_of(s->id(), 77));
+    CHECK(answer[0].find(message_type::proof_for)->record == requester.answer_of(s->id(), 77));
 }
 
-TEST_CASE("a helper passes on no answer but the subject's") {
+TEST_CASE("a helper forwards only the subject's ack") {
     stage s{quiet()};
-    puppet& asker = s.add_member(1);
+    puppet& requester = s.add_member(1);
     puppet& subject = s.add_member(2);
     puppet& other = s.add_member(3);
     s.forget();
-    auto const out = s.deliver(asker, [&](auto& packet) { packet.indirect_ping(77, subject.key()); });
+    auto const out = s.deliver(requester, [&](auto& packet) { packet.indirect_ping(77, subject.key()); });
     REQUIRE(out.size() == 1);
     std::uint64_t const nonce = out[0].messages.front().nonce;
     CHECK(s.deliver(other, [&](auto& packet) { packet.ack(nonce, 1); }).empty());
@@ -475,10 +475,10 @@ TEST_CASE("a helper passes on no answer but the subject's") {
     CHECK(s.deliver(subject, [&](auto& packet) { packet.ack(nonce, 1); }).size() == 1);
 }
 
-TEST_CASE("whose datagrams are not taken says by stream who it is, and hears there that it is held dead") {
+TEST_CASE("a TCP ping carries the sender's record, and an accusation in the response is refuted") {
     probing s;
     puppet& p = s.add_member(1);
-    while (s.dials.empty()) s.now_is_next();
+    while (s.dials.empty()) s.tick_at_next_deadline();
     auto const id = s.dials[0].id;
     s.opened(id);
     puppet_stream stream{p, puppet_stream::side::acceptor};
@@ -497,7 +497,7 @@ TEST_CASE("whose datagrams are not taken says by stream who it is, and hears the
     CHECK(s.fault == "");
 }
 
-TEST_CASE("behaviour 6: with the stream fallback switched off no stream is tried") {
+TEST_CASE("behaviour 6: with the TCP fallback disabled, no connection is opened") {
     auto t = probing_only();
     t.stream_fallback = false;
     probing s{t};
@@ -507,17 +507,17 @@ TEST_CASE("behaviour 6: with the stream fallback switched off no stream is tried
     CHECK(s.state_of(p) == member_state::suspect);
 }
 
-TEST_CASE("a stream that opens after its probe ended does not speak for the next probe") {
+TEST_CASE("a TCP connection that opens after its probe has ended is not used for the next probe") {
     probing s;
     puppet& slow = s.add_member(1);
     puppet& other = s.add_member(2);
     std::vector<dialled> early;
-    // Until the probe after the one that dialled is under way, of the other member.
+    // Run until one probe has dialled and the next one, of the other member, is in flight.
     ip_endpoint dialled_to;
     bool found = false;
     for (int i = 0; i < 5000 && !found; ++i) {
         s.sent.clear();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         if (early.empty()) {
             early = s.dials;
             if (!early.empty()) dialled_to = early[0].to;
@@ -534,21 +534,21 @@ TEST_CASE("a stream that opens after its probe ended does not speak for the next
     (void)other;
 }
 
-TEST_CASE("a helper pings the subject for the asker, passes its answer on, and to the asker's source only") {
+TEST_CASE("a helper pings the subject and forwards the ack to the request's source address only") {
     stage s{quiet()};
-    puppet& asker = s.add_member(1);
+    puppet& requester = s.add_member(1);
     puppet& subject = s.add_member(2);
     s.forget();
-    ip_endpoint const elsewhere{asker.where.address, 4444};
-    auto const out = s.deliver(asker, [&](auto& packet) { packet.indirect_ping(77, subject.key()); }, elsewhere);
+    ip_endpoint const elsewhere{requester.where.address, 4444};
+    auto const out = s.deliver(requester, [&](auto& packet) { packet.indirect_ping(77, subject.key()); }, elsewhere);
     REQUIRE(out.size() == 1);
     CHECK(out[0].to == subject.where);
     auto const* ping = out[0].find(message_type::ping);
     REQUIRE(ping != nullptr);
     CHECK(ping->nonce != 77);
-    REQUIRE(out[0].find(message_type::prove_to, asker.key()) != nullptr);
-    CHECK(out[0].find(message_type::prove_to, asker.key())->nonce == 77);
-    bytes const proof = subject.answer_to(asker.id(), 77);
+    REQUIRE(out[0].find(message_type::prove_to, requester.key()) != nullptr);
+    CHECK(out[0].find(message_type::prove_to, requester.key())->nonce == 77);
+    bytes const proof = subject.answer_to(requester.id(), 77);
     auto const answer = s.deliver(subject, [&](auto& packet) {
         packet.proof_for(proof);
         packet.ack(ping->nonce, 1);
@@ -564,65 +564,65 @@ TEST_CASE("a helper pings the subject for the asker, passes its answer on, and t
     CHECK(s.sent_count(message_type::nack) == 0);
 }
 
-TEST_CASE("behaviour 5: a helper repeats its ping once and then answers nack") {
+TEST_CASE("behaviour 5: a helper retransmits its ping once and then sends a nack") {
     stage s{quiet()};
     s.polite = false;
-    puppet& asker = s.add_member(1);
+    puppet& requester = s.add_member(1);
     puppet& subject = s.add_member(2);
     s.advance(5s);
     s.forget();
     time_point const start = s.now();
-    s.deliver(asker, [&](auto& packet) { packet.indirect_ping(77, subject.key()); });
+    s.deliver(requester, [&](auto& packet) { packet.indirect_ping(77, subject.key()); });
     s.advance(3s);
-    CHECK(times(s, subject, message_type::ping, start) == std::vector<duration>{0ms, 150ms});
-    CHECK(times(s, asker, message_type::nack, start) == std::vector<duration>{350ms});
-    for (auto const& d : s.sent_to(asker)) {
+    CHECK(send_times(s, subject, message_type::ping, start) == std::vector<duration>{0ms, 150ms});
+    CHECK(send_times(s, requester, message_type::nack, start) == std::vector<duration>{350ms});
+    for (auto const& d : s.sent_to(requester)) {
         if (auto const* nack = d.find(message_type::nack)) CHECK(nack->nonce == 77);
     }
 }
 
-TEST_CASE("only members are pinged for others, never this node, a stranger, or on a stream's behalf") {
+TEST_CASE("a ping-req is refused if it names this node or a non-member, or arrives over TCP") {
     stage s{quiet()};
-    puppet& asker = s.add_member(1);
+    puppet& requester = s.add_member(1);
     puppet& stranger = s.add(9);
     s.forget();
-    s.deliver(asker, [&](auto& packet) { packet.indirect_ping(1, stranger.key()); });
-    s.deliver(asker, [&](auto& packet) { packet.indirect_ping(2, s->id().short_id()); });
+    s.deliver(requester, [&](auto& packet) { packet.indirect_ping(1, stranger.key()); });
+    s.deliver(requester, [&](auto& packet) { packet.indirect_ping(2, s->id().short_id()); });
     CHECK(s.refused(gossip_error::unknown_subject) == 2);
     CHECK(s.sent.empty());
-    auto const id = s.accept(asker.where);
+    auto const id = s.accept(requester.where);
     REQUIRE(id.has_value());
-    puppet_stream stream{asker, puppet_stream::side::dialer};
-    s.frame(*id, stream.frame([&](auto& packet) { packet.indirect_ping(3, asker.key()); }));
+    puppet_stream stream{requester, puppet_stream::side::dialer};
+    s.frame(*id, stream.frame([&](auto& packet) { packet.indirect_ping(3, requester.key()); }));
     CHECK(s.refused(gossip_error::message_out_of_place) == 1);
     CHECK(s.sent.empty());
 }
 
-TEST_CASE("probes for others are capped") {
+TEST_CASE("concurrent indirect probes are limited by max_relays") {
     auto t = quiet();
     t.max_relays = 3;
     stage s{t};
     s.polite = false;
-    puppet& asker = s.add_member(1);
+    puppet& requester = s.add_member(1);
     puppet& subject = s.add_member(2);
     s.advance(5s);
     s.forget();
     for (std::uint64_t n = 1; n <= 10; ++n)
-        s.deliver(asker, [&](auto& packet) { packet.indirect_ping(n, subject.key()); });
+        s.deliver(requester, [&](auto& packet) { packet.indirect_ping(n, subject.key()); });
     CHECK(s.sent_count(message_type::ping) == 3);
     CHECK(s.refused(gossip_error::too_many_relays) == 7);
     s.advance(1s);
-    s.deliver(asker, [&](auto& packet) { packet.indirect_ping(11, subject.key()); });
+    s.deliver(requester, [&](auto& packet) { packet.indirect_ping(11, subject.key()); });
     CHECK(s.refused(gossip_error::too_many_relays) == 7);
 }
 
-TEST_CASE("a node that slept through a probe accuses nobody and gives suspects their time back") {
+TEST_CASE("a node that was paused during a probe accuses nobody and extends its suspicion timeouts") {
     probing s;
     puppet& probed = s.add_member(1);
     puppet& accused = s.add_member(2);
     puppet& other = s.add_member(3);
     s.accuse(other, message_type::suspect, accused, 1);
-    REQUIRE(s.until_ping(probed) != 0);
+    REQUIRE(s.run_until_pinged(probed) != 0);
     s.sleep(1h);
     s.tick();
     CHECK(s->counters().pauses == 1);
@@ -634,7 +634,7 @@ TEST_CASE("a node that slept through a probe accuses nobody and gives suspects t
     CHECK(s.state_of(accused) == member_state::suspect);
 }
 
-TEST_CASE("what waited in the socket while the node slept counts as one sleep") {
+TEST_CASE("datagrams that queued up during a pause do not count as further pauses") {
     auto t = probing_only();
     t.contact_period = 10s; // something is due before the timer is served again
     probing s{t};
@@ -645,12 +645,12 @@ TEST_CASE("what waited in the socket while the node slept counts as one sleep") 
     for (int i = 0; i < 20; ++i) s.deliver(other, [&](auto& packet) { packet.ack(1, 1); });
     s.tick();
     CHECK(s->counters().pauses == 1);
-    // It was up to 24 s, and is not 20 minutes.
+    // The suspicion lasts at most 24 s more, not 20 times the pause.
     s.keep_alive(other, 30s);
     CHECK(s.state_of(accused) == member_state::dead);
 }
 
-TEST_CASE("a timer that is a little late accuses nobody who was not asked in every way") {
+TEST_CASE("a late timer does not fail a probe before its indirect pings have had time") {
     auto t = gossip::local();
     t.exchange_period = t.contact_period = 100h;
     t.tombstone_time = 1000h;
@@ -658,22 +658,22 @@ TEST_CASE("a timer that is a little late accuses nobody who was not asked in eve
     puppet& p = s.add_member(1);
     puppet& helper = s.add_member(2);
     s.keep_alive(helper, 1ms);
-    REQUIRE(s.until_ping(p) != 0);
+    REQUIRE(s.run_until_pinged(p) != 0);
     s.forget();
-    s.sleep(480ms); // later than the verdict, less than a sleep
+    s.sleep(480ms); // past the probe's timeout, but too short to count as a pause
     s.tick();
     CHECK(s->counters().pauses == 0);
     CHECK(s.state_of(p) == member_state::alive);
 }
 
-TEST_CASE("a probe whose member is forgotten on the way ends without a word to whoever took its row") {
+TEST_CASE("a probe whose subject is removed does not contact the member that reuses its slot") {
     auto t = probing_only();
     t.max_members = 3;
-    t.direct_tries = 1; // so that the helpers' turn is the next step
+    t.direct_tries = 1; // so that the indirect pings are the next step
     probing s{t};
     puppet& p = s.add_member(1);
     puppet& other = s.add_member(2);
-    REQUIRE(s.until_ping(p) != 0);
+    REQUIRE(s.run_until_pinged(p) != 0);
     s.accuse(other, message_type::dead, p, 1);
     puppet& heir = s.add_member(3); // evicts the tombstone and takes its row
     REQUIRE(s.state_of(heir) == member_state::alive);
@@ -683,7 +683,7 @@ TEST_CASE("a probe whose member is forgotten on the way ends without a word to w
     CHECK(s.count(event_kind::member_suspected) == 0);
 }
 
-TEST_CASE("without loss nobody is ever suspected, with half of the datagrams lost nobody is declared dead") {
+TEST_CASE("nobody is suspected without packet loss, and nobody is declared dead at 50% loss") {
     cluster c{5};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -696,7 +696,7 @@ TEST_CASE("without loss nobody is ever suspected, with half of the datagrams los
     CHECK(c.fault == "");
 }
 
-TEST_CASE("where all datagrams are lost streams keep everybody alive") {
+TEST_CASE("TCP pings keep every member alive when all datagrams are lost") {
     cluster c{3};
     c.drops = [](std::size_t, std::size_t) { return true; };
     c.join_all();
@@ -710,19 +710,23 @@ TEST_CASE("where all datagrams are lost streams keep everybody alive") {
 namespace {
 
 /// The second and third address of a puppet, on other subnets than the first.
-ip_endpoint second_of(puppet const& p) { return {ip_address::v4(100, 64, 0, static_cast<std::uint8_t>(p.seed)), 9000}; }
-ip_endpoint third_of(puppet const& p) { return {ip_address::v4(192, 168, 1, static_cast<std::uint8_t>(p.seed)), 9000}; }
+ip_endpoint second_address(puppet const& p) {
+    return {ip_address::v4(100, 64, 0, static_cast<std::uint8_t>(p.seed)), 9000};
+}
+ip_endpoint third_address(puppet const& p) {
+    return {ip_address::v4(192, 168, 1, static_cast<std::uint8_t>(p.seed)), 9000};
+}
 /// A member that announces three addresses, its first being `where`.
-puppet& add_with_three(stage& s, std::uint64_t seed) {
+puppet& add_multihomed(stage& s, std::uint64_t seed) {
     puppet& p = s.add(seed);
-    p.self.addresses.push_back({second_of(p).address, 0, address_kind::overlay});
-    p.self.addresses.push_back({third_of(p).address, 0, address_kind::local});
+    p.self.addresses.push_back({second_address(p).address, 0, address_kind::overlay});
+    p.self.addresses.push_back({third_address(p).address, 0, address_kind::local});
     s.announce(p);
     s.prove(p);
     return p;
 }
-/// The nonces of pings by the address they went to, and how often.
-std::map<ip_endpoint, std::set<std::uint64_t>> pings_of(stage const& s) {
+/// The nonces of the pings sent, by destination.
+std::map<ip_endpoint, std::set<std::uint64_t>> pings_by_address(stage const& s) {
     std::map<ip_endpoint, std::set<std::uint64_t>> found;
     for (auto const& d : s.sent) {
         if (auto const* ping = d.find(message_type::ping)) found[d.to].insert(ping->nonce);
@@ -730,11 +734,11 @@ std::map<ip_endpoint, std::set<std::uint64_t>> pings_of(stage const& s) {
     return found;
 }
 /// Lets probes run for `time`; the member hears and answers only what is sent to `reachable`.
-void answer_at(probing& s, puppet& p, ip_endpoint const& reachable, duration time) {
+void ack_only_at(probing& s, puppet& p, ip_endpoint const& reachable, duration time) {
     time_point const end = s.now() + time;
     while (s->next_deadline() <= end) {
         std::size_t const before = s.sent.size();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         for (std::size_t i = before; i < s.sent.size(); ++i) {
             auto const* ping = s.sent[i].find(message_type::ping);
             if (ping == nullptr || s.sent[i].to != reachable) continue;
@@ -747,15 +751,15 @@ void answer_at(probing& s, puppet& p, ip_endpoint const& reachable, duration tim
 
 } // namespace
 
-TEST_CASE("a member is asked at its other addresses before helpers are, and each ping has a nonce of its own") {
+TEST_CASE("a member's other addresses are pinged before helpers are asked, each with its own nonce") {
     probing s;
-    puppet& p = add_with_three(s, 1);
-    REQUIRE(s.until_ping(p) != 0);
-    CHECK(pings_of(s).size() == 1);
+    puppet& p = add_multihomed(s, 1);
+    REQUIRE(s.run_until_pinged(p) != 0);
+    CHECK(pings_by_address(s).size() == 1);
     s.advance(110ms);
-    CHECK(pings_of(s).size() == 1);
+    CHECK(pings_by_address(s).size() == 1);
     s.advance(360ms);
-    auto const pings = pings_of(s);
+    auto const pings = pings_by_address(s);
     REQUIRE(pings.size() == 3);
     std::set<std::uint64_t> all;
     std::size_t sum = 0;
@@ -768,46 +772,47 @@ TEST_CASE("a member is asked at its other addresses before helpers are, and each
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that answers at its last address only is never suspected, and is then asked there at once") {
+TEST_CASE("a member that acks only at its last address is never suspected, and is then pinged there first") {
     probing s;
-    puppet& p = add_with_three(s, 1);
-    answer_at(s, p, third_of(p), 10s);
+    puppet& p = add_multihomed(s, 1);
+    ack_only_at(s, p, third_address(p), 10s);
     CHECK(s.count(event_kind::member_suspected) == 0);
     CHECK(s->counters().probes_failed == 0);
     CHECK(s->counters().probes > 5);
-    CHECK(s->find(p.id())->endpoint() == third_of(p));
+    CHECK(s->find(p.id())->endpoint() == third_address(p));
     std::uint64_t const before = s->counters().probes;
     s.forget();
-    answer_at(s, p, third_of(p), 40s);
+    ack_only_at(s, p, third_address(p), 40s);
     std::uint64_t const probes = s->counters().probes - before;
-    // What works is asked first; another one now and then, in case it works again.
+    // The working address is pinged first, and another only occasionally, in case it has recovered.
     std::size_t at_others = 0;
-    for (auto const& d : s.sent) at_others += d.find(message_type::ping) != nullptr && d.to != third_of(p) ? 1U : 0U;
+    for (auto const& d : s.sent)
+        at_others += d.find(message_type::ping) != nullptr && d.to != third_address(p) ? 1U : 0U;
     CHECK(at_others < probes / 2);
     CHECK(at_others > 0);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an address that works again is found again if it is the better one") {
+TEST_CASE("a better address is used again once it recovers") {
     probing s;
-    puppet& p = add_with_three(s, 1);
-    answer_at(s, p, second_of(p), 5s);
-    REQUIRE(s->find(p.id())->endpoint() == second_of(p));
-    answer_at(s, p, p.where, 3s);
+    puppet& p = add_multihomed(s, 1);
+    ack_only_at(s, p, second_address(p), 5s);
+    REQUIRE(s->find(p.id())->endpoint() == second_address(p));
+    ack_only_at(s, p, p.where, 3s);
     CHECK(s->find(p.id())->endpoint() == p.where);
     CHECK(s.count(event_kind::member_suspected) == 0);
 }
 
-TEST_CASE("a better address is tried now and then although the one in use works") {
+TEST_CASE("a better address is retried occasionally even while the current one works") {
     probing s;
-    puppet& p = add_with_three(s, 1);
-    answer_at(s, p, second_of(p), 5s);
-    REQUIRE(s->find(p.id())->endpoint() == second_of(p));
+    puppet& p = add_multihomed(s, 1);
+    ack_only_at(s, p, second_address(p), 5s);
+    REQUIRE(s->find(p.id())->endpoint() == second_address(p));
     // From now on it answers everywhere.
     time_point const end = s.now() + 60s;
     while (s.now() < end && s->find(p.id())->endpoint() != p.where) {
         std::size_t const before = s.sent.size();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         for (std::size_t i = before; i < s.sent.size(); ++i) {
             if (auto const* ping = s.sent[i].find(message_type::ping)) s.ack(p, ping->nonce);
         }
@@ -817,10 +822,10 @@ TEST_CASE("a better address is tried now and then although the one in use works"
 
 TEST_CASE("a member that answers at none of its addresses is suspected in the usual time") {
     probing s;
-    puppet& p = add_with_three(s, 1);
+    puppet& p = add_multihomed(s, 1);
     puppet& helper = s.add_member(2);
     std::uint64_t nonce = 0;
-    while (nonce == 0) nonce = s.until_ping(p);
+    while (nonce == 0) nonce = s.run_until_pinged(p);
     s.advance(890ms);
     CHECK(s.state_of(p) == member_state::alive);
     s.deliver(helper, [&](auto& packet) { packet.nack(nonce); });
@@ -828,28 +833,28 @@ TEST_CASE("a member that answers at none of its addresses is suspected in the us
     CHECK(s.state_of(p) == member_state::suspect);
 }
 
-TEST_CASE("an acknowledgement of a nonce for an address the member does not have is refused") {
+TEST_CASE("an ack whose nonce encodes an address that the member lacks is refused") {
     probing s;
-    puppet& p = add_with_three(s, 1);
-    std::uint64_t const nonce = s.until_ping(p);
+    puppet& p = add_multihomed(s, 1);
+    std::uint64_t const nonce = s.run_until_pinged(p);
     s.ack(p, nonce ^ 6U);
     CHECK(s.refused(gossip_error::unexpected_ack) == 1);
     s.ack(p, nonce ^ 4U);
     CHECK(s.refused(gossip_error::unexpected_ack) == 1);
-    CHECK(s->find(p.id())->endpoint() == third_of(p));
+    CHECK(s->find(p.id())->endpoint() == third_address(p));
 }
 
-TEST_CASE("what a helper passes on says nothing of the addresses") {
+TEST_CASE("an ack through a helper does not change the member's address") {
     probing s;
-    puppet& p = add_with_three(s, 1);
+    puppet& p = add_multihomed(s, 1);
     puppet& helper = s.add_member(2);
-    answer_at(s, p, second_of(p), 3s);
-    REQUIRE(s->find(p.id())->endpoint() == second_of(p));
+    ack_only_at(s, p, second_address(p), 3s);
+    REQUIRE(s->find(p.id())->endpoint() == second_address(p));
     // A probe that begins with the better address, which a helper reaches and this node does not.
     std::uint64_t nonce = 0;
     for (int i = 0; i < 2000 && nonce == 0; ++i) {
         std::size_t const before = s.sent.size();
-        s.now_is_next();
+        s.tick_at_next_deadline();
         for (std::size_t k = before, end = s.sent.size(); k < end; ++k) {
             auto const* ping = s.sent[k].find(message_type::ping);
             if (ping == nullptr) continue;
@@ -862,70 +867,70 @@ TEST_CASE("what a helper passes on says nothing of the addresses") {
     }
     REQUIRE(nonce != 0);
     s.forget();
-    while (s.sent_count(message_type::indirect_ping) == 0) s.now_is_next();
+    while (s.sent_count(message_type::indirect_ping) == 0) s.tick_at_next_deadline();
     s.ack_through(helper, p, nonce);
     CHECK(s->counters().probes_by_helper == 1);
-    CHECK(s->find(p.id())->endpoint() == second_of(p));
+    CHECK(s->find(p.id())->endpoint() == second_address(p));
 }
 
-TEST_CASE("a probe tries other addresses by stream too, each once, when one is refused and with the second wave") {
+TEST_CASE("a probe dials each address once, moving on after a refusal and with the second wave") {
     probing s;
-    puppet& p = add_with_three(s, 1);
-    REQUIRE(s.until_ping(p) != 0);
+    puppet& p = add_multihomed(s, 1);
+    REQUIRE(s.run_until_pinged(p) != 0);
     s.advance(490ms);
     REQUIRE(s.dials.size() == 1);
     CHECK(s.dials[0].to == p.where);
     s.closed(s.dials[0].id, error{gossip_error::stream_refused});
     REQUIRE(s.dials.size() == 2);
-    CHECK(s.dials[1].to == second_of(p));
+    CHECK(s.dials[1].to == second_address(p));
     s.advance(200ms);
     REQUIRE(s.dials.size() == 3);
-    CHECK(s.dials[2].to == third_of(p));
+    CHECK(s.dials[2].to == third_address(p));
     s.closed(s.dials[2].id, error{gossip_error::stream_refused});
     s.advance(100ms);
     CHECK(s.dials.size() == 3);
 }
 
-TEST_CASE("a helper repeats its ping to another address of the subject as well") {
+TEST_CASE("a helper's retransmission also goes to the subject's second address") {
     stage s{quiet()};
     s.polite = false;
-    puppet& asker = s.add_member(1);
-    puppet& subject = add_with_three(s, 2);
+    puppet& requester = s.add_member(1);
+    puppet& subject = add_multihomed(s, 2);
     s.forget();
-    s.deliver(asker, [&](auto& packet) { packet.indirect_ping(77, subject.key()); });
-    CHECK(pings_of(s).size() == 1);
+    s.deliver(requester, [&](auto& packet) { packet.indirect_ping(77, subject.key()); });
+    CHECK(pings_by_address(s).size() == 1);
     s.advance(200ms);
-    auto const pings = pings_of(s);
+    auto const pings = pings_by_address(s);
     CHECK(pings.size() == 2);
     CHECK(pings.count(subject.where) == 1);
-    CHECK(pings.count(second_of(subject)) == 1);
+    CHECK(pings.count(second_address(subject)) == 1);
 }
 
-TEST_CASE("where this host's subnets are known, the address on one of them is asked first") {
+TEST_CASE("an address on one of this host's subnets is pinged first") {
     auto options = with(probing_only());
     options.subnets = {{ip_address::v4(192, 168, 1, 200), 24}};
     basic_stage<fake_engine> s{options};
     s.polite = false;
     REQUIRE(s.start());
     puppet& p = s.add(1);
-    p.self.addresses.push_back({second_of(p).address, 0, address_kind::overlay});
-    p.self.addresses.push_back({third_of(p).address, 0, address_kind::local});
+    p.self.addresses.push_back({second_address(p).address, 0, address_kind::overlay});
+    p.self.addresses.push_back({third_address(p).address, 0, address_kind::local});
     s.announce(p);
-    CHECK(s->find(p.id())->endpoint() == third_of(p));
-    CHECK(s.last(event_kind::member_up)->where == third_of(p));
+    CHECK(s->find(p.id())->endpoint() == third_address(p));
+    CHECK(s.last(event_kind::member_up)->where == third_address(p));
     s.forget();
     s.advance(1s);
     auto const first =
         std::find_if(s.sent.begin(), s.sent.end(), [](auto const& d) { return d.find(message_type::ping) != nullptr; });
     REQUIRE(first != s.sent.end());
-    CHECK(first->to == third_of(p));
+    CHECK(first->to == third_address(p));
     // The interface is gone: the overlay, of which this host has an address now, is next.
     s->set_subnets({{ip_address::v4(100, 64, 0, 200), 32}});
-    CHECK(s->find(p.id())->endpoint() == second_of(p));
+    CHECK(s->find(p.id())->endpoint() == second_address(p));
     CHECK(s->subnets().size() == 1);
 }
 
-TEST_CASE("the dead are called at each of their addresses in turn") {
+TEST_CASE("a dead member is contacted at each of its addresses in turn") {
     auto t = gossip::lan();
     t.exchange_period = 100h;
     t.probe_period = 50h;
@@ -934,7 +939,7 @@ TEST_CASE("the dead are called at each of their addresses in turn") {
     t.stream_timeout = 60h;
     stage s{t};
     s.polite = false;
-    puppet& p = add_with_three(s, 1);
+    puppet& p = add_multihomed(s, 1);
     puppet& other = s.add_member(2);
     s.accuse(other, message_type::dead, p, 1);
     s.advance(1h);
@@ -943,11 +948,11 @@ TEST_CASE("the dead are called at each of their addresses in turn") {
     std::map<ip_endpoint, int> hellos;
     for (auto const& d : s.sent) hellos[d.to] += d.find(message_type::hello) != nullptr ? 1 : 0;
     CHECK(hellos[p.where] >= 2);
-    CHECK(hellos[second_of(p)] >= 2);
-    CHECK(hellos[third_of(p)] >= 2);
+    CHECK(hellos[second_address(p)] >= 2);
+    CHECK(hellos[third_address(p)] >= 2);
 }
 
-TEST_CASE("a member that is measured is pinged once, and nothing follows if it does not answer") {
+TEST_CASE("an RTT measurement pings once, and a timeout has no consequences") {
     stage s{quiet()};
     puppet &near = s.add_member(1), &silent = s.add_member(2);
     s.forget();

@@ -14,23 +14,23 @@ using gossip::detail::witness_set;
 using membership::member_state;
 using world = tests::table_of_members;
 
-TEST_CASE("every accuser draws the same jury, without itself and the subject") {
+TEST_CASE("every accuser picks the same witnesses, excluding itself and the subject") {
     world const w{60};
     short_id const subject = w.keys[9];
     std::set<short_id> all;
     for (std::size_t const accuser : {0U, 1U, 2U, 3U, 4U}) {
-        witness_set const j{w.table, w.keys[accuser], subject, 1'700'000'000'000'000};
-        REQUIRE(j.size() == witness_set::most);
-        for (std::size_t i = 0; i < j.size(); ++i) {
-            CHECK(j[i] != subject);
-            CHECK(j[i] != w.keys[accuser]);
-            all.insert(j[i]);
+        witness_set const witnesses{w.table, w.keys[accuser], subject, 1'700'000'000'000'000};
+        REQUIRE(witnesses.size() == witness_set::most);
+        for (std::size_t i = 0; i < witnesses.size(); ++i) {
+            CHECK(witnesses[i] != subject);
+            CHECK(witnesses[i] != w.keys[accuser]);
+            all.insert(witnesses[i]);
         }
     }
     CHECK(all.size() <= witness_set::most + 5);
 }
 
-TEST_CASE("a refutation does not draw another jury, another subject does; the dead do not sit") {
+TEST_CASE("witnesses depend on the subject, survive a refutation and exclude dead members") {
     world w{60};
     witness_set const before{w.table, w.keys[0], w.keys[9], 0x600};
     witness_set const after{w.table, w.keys[0], w.keys[9], 0x601};
@@ -46,7 +46,7 @@ TEST_CASE("a refutation does not draw another jury, another subject does; the de
     CHECK(without[0] == before[1]);
 }
 
-TEST_CASE("a small cluster has a small jury") {
+TEST_CASE("a small cluster has fewer witnesses") {
     world const w{4};
     CHECK(witness_set{w.table, w.keys[0], w.keys[1], 1}.size() == 2);
     world const two{2};

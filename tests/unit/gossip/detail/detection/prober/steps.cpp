@@ -17,8 +17,8 @@ using gossip::detail::running_probe;
 
 namespace {
 
-struct probed : part_stage<> {
-    probed() {
+struct one_probe : part_stage<> {
+    one_probe() {
         subject = &add_member(1);
         use([&](auto& node) {
             auto const at = node.table().find(subject->key());
@@ -33,22 +33,22 @@ struct probed : part_stage<> {
 
 } // namespace
 
-TEST_CASE("news travel with the first ping of an own probe only") {
-    for (bool const own : {true, false}) {
-        probed s;
-        puppet& newcomer = s.add_member(2); // news
+TEST_CASE("updates are piggybacked only on the first ping of a periodic probe") {
+    for (bool const periodic : {true, false}) {
+        one_probe s;
+        puppet& newcomer = s.add_member(2); // queues an update
         s.forget();
-        s.r.why = own ? probe_reason::turn : probe_reason::doubt;
+        s.r.reason = periodic ? probe_reason::periodic : probe_reason::extra;
         s.use([&](auto& node) { prober::take_step(node, s.r, s.r.probe.due(node.now())); });
         auto const sent = s.sent_to(*s.subject);
         REQUIRE(sent.size() == 1);
         CHECK(sent[0].find(message_type::ping) != nullptr);
-        CHECK((sent[0].find(message_type::announce, newcomer.key()) != nullptr) == own);
+        CHECK((sent[0].find(message_type::announce, newcomer.key()) != nullptr) == periodic);
     }
 }
 
 TEST_CASE("helpers are asked for an indirect ping of the subject") {
-    probed s;
+    one_probe s;
     puppet& helper = s.add_member(2);
     s.forget();
     s.use([&](auto& node) { prober::take_step(node, s.r, probe_step::ask); });
@@ -57,9 +57,9 @@ TEST_CASE("helpers are asked for an indirect ping of the subject") {
     CHECK(sent[0].find(message_type::indirect_ping, s.subject->key()) != nullptr);
 }
 
-TEST_CASE("a round trip is measured by a datagram of the subject, not by a stream") {
+TEST_CASE("an ack over UDP gives an RTT sample, and one over TCP does not") {
     for (bool const over_stream : {true, false}) {
-        probed s;
+        one_probe s;
         s.polite = false;
         s.use([&](auto& node) { node.prober().start_extra_probe(node, node.table().find(s.subject->key())); });
         s.tick();
