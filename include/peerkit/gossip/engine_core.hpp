@@ -64,16 +64,16 @@ namespace gossip {
 /// The result of `engine_core::rival`.
 using rival = detail::identity_conflict;
 
-/// The functions of `engine` that do not depend on its policies. Programs make an `engine`, or a `node::node_logic`,
-/// and call these functions on it.
+/// The part of `engine` that does not depend on its policies: a sans-I/O implementation of SWIM membership, with
+/// messaging on top. Programs create an `engine` or a `node::node_logic`, and call these functions on it.
 ///
-/// Functions that take an `outbox` append actions to it, which the host carries out afterwards. `now` is the present
-/// time on a steady clock; it must never go back. These functions of the base class can be called as well:
+/// Functions that take an `outbox` append actions to it, which the host performs afterwards. `now` comes from a steady
+/// clock and must never go back. These inherited functions are public too:
 /// - `id()`, `incarnation()` and `network()` identify this node and its network.
-/// - `running()` is true from `start` until a leave has ended, and `leaving()` while this node leaves.
-/// - `joined()` is true while other members are alive, from the first exchange with one of them on.
-/// - `access()` returns the access lists. `admitted(node_id)` and `refuses(short_id)` apply them and the policy, and
-///   `guarded()` is true if some nodes are not admitted.
+/// - `running()` is true from `start` until a leave has finished, and `leaving()` during the leave.
+/// - `joined()` is true from the first state exchange until no other member is alive.
+/// - `access()` returns the access lists. `admitted(node_id)` and `refuses(short_id)` apply them and the policy.
+/// - `guarded()` is true if any node is excluded.
 ///
 /// @par Example
 /// @code
@@ -82,12 +82,12 @@ using rival = detail::identity_conflict;
 /// @endcode
 class engine_core : protected detail::engine_context {
 public:
-    /// What an engine is made from. `node::node_options` has fields of the same names and describes them; here
-    /// `may_contact` takes the place of `may_dial`.
+    /// The engine's configuration. `node::node_options` documents the fields of the same names; `may_contact`
+    /// corresponds to its `may_dial`.
     using options = detail::engine_context::options;
 
-    /// Limits for TCP connections from nodes that have not proven their identity yet: in all, from one address, and the
-    /// longest time for each. They do not count for `tunables::max_streams`.
+    /// Limits on unauthenticated inbound TCP connections: in total, per address, and their lifetime. They do not count
+    /// towards `tunables::max_streams`.
     /// @{
     static constexpr std::size_t unproven_streams = 64;
     static constexpr std::size_t unproven_per_source = 8;
@@ -104,9 +104,9 @@ public:
 
     /// Handles a received datagram. Returns its sender, or zero if the datagram was dropped. Changes `bytes`.
     PEERKIT_DECL short_id on_datagram(byte_span bytes, ip_endpoint const& from, time_point now, outbox& out);
-    /// Handles a report of the network that no program listens at `where`, to which this node has sent a datagram: on
-    /// Linux the error ECONNREFUSED of a UDP socket. A member at that address is probed now, and not in its turn. The
-    /// report need not be true: it alone never makes this node suspect a member.
+    /// Handles an ICMP port unreachable error (ECONNREFUSED on a Linux UDP socket) for a datagram sent to `where`. A
+    /// member at that address is probed immediately. Such errors can be forged, so one never causes a suspicion by
+    /// itself.
     PEERKIT_DECL void on_unreachable(ip_endpoint const& where, time_point now, outbox& out);
     /// Handles an accepted TCP connection. Returns the id under which to report its frames and its end.
     /// @par Errors
@@ -121,18 +121,18 @@ public:
     /// Handles a failed `open_stream` action, or the end of a connection that the other side closed. Do not call this
     /// after a `close_stream` action.
     PEERKIT_DECL void on_stream_closed(stream_id stream, std::optional<error> why, time_point now, outbox& out);
-    /// Handles timers. Call it when the time of `next_deadline()` has come.
+    /// Handles timers. Call it when `next_deadline()` is reached.
     PEERKIT_DECL void on_tick(time_point now, outbox& out);
-    /// Returns when to call `on_tick`. It can change with every other call.
+    /// Returns when to call `on_tick`. Any other call can change it.
     [[nodiscard]] PEERKIT_DECL time_point next_deadline() const noexcept;
 
-    /// Loads memory that the next input needs into the processor's caches. This is only for speed, where one thread
-    /// runs many nodes. Call it for each step from 0 to `steps_ahead - 1`, a few hundred nanoseconds apart, before
-    /// `on_datagram`, or with empty bytes before `on_tick`.
+    /// Prefetches the memory that the next input needs. This is only an optimisation, for threads that run many nodes.
+    /// Call it for each step from 0 to `steps_ahead - 1`, a few hundred nanoseconds apart, before `on_datagram`, or
+    /// with no bytes before `on_tick`.
     PEERKIT_DECL void expect(unsigned step, byte_view datagram, ip_endpoint const& from) const noexcept;
     static constexpr unsigned steps_ahead = 4;
-    /// Loads memory for the datagram after the next one. Where several were received at once, call it before each
-    /// `on_datagram`; with empty bytes if none follows. With the datagram `after_that` too, less time is spent waiting.
+    /// Prefetches for a batch of received datagrams. Call it before each `on_datagram` with the datagram that follows,
+    /// or with no bytes if none does. Passing the one `after_that` too hides more latency.
     [[gnu::flatten]] PEERKIT_DECL void expect_following(byte_view datagram, byte_view after_that = {}) noexcept;
 
     // The cluster and this node.
@@ -142,16 +142,16 @@ public:
     /// @par Errors
     /// `not_running`, `too_many_streams`; `ruled_out` if the host does not allow the address
     [[nodiscard]] PEERKIT_DECL result<void> join(ip_endpoint const& where, time_point now, outbox& out);
-    /// Returns true if an earlier `join` is still under way and makes another one at `where` needless.
+    /// Returns true if a `join` in flight makes another one at `where` redundant.
     [[nodiscard]] bool is_joining(ip_endpoint const& where) const noexcept {
         return detail::push_pull::is_redundant(*this, where);
     }
     /// Sends one datagram to the node at `where`. If it answers, this node joins its cluster. Does nothing if the host
     /// does not allow the address.
     PEERKIT_DECL void hello(ip_endpoint const& where, time_point now, outbox& out);
-    /// Adds a member from its signed record, which the host has from elsewhere, such as a registry. The record is
-    /// checked like one from the network, and probes show whether the member is alive. Has no effect if the record is
-    /// that of this node, not newer than the known one, without an address, or that of a member that left.
+    /// Adds a member from a signed record that came from elsewhere, such as a registry. It is verified like any other,
+    /// and probes show whether the member is alive. Ignores this node's own record, stale ones, those without an
+    /// address, and those of members that left.
     /// @par Errors
     /// `not_running`, `not_admitted`, `bad_signature`, `refused_by_handler`, `short_id_taken`, `other_version`,
     /// `table_full`; `name_taken` if a live member has the name and `name_policy` is not `allow`; those of
@@ -162,7 +162,7 @@ public:
     /// @par Errors
     /// `not_running`, `unusable_address`; `empty` without an address; those of `normalize` and `wire::encode_record`
     [[nodiscard]] PEERKIT_DECL result<void> update(description changed, time_point now, outbox& out);
-    /// Replaces the subnets of this host, which decide at which address other members are contacted. To announce other
+    /// Replaces this host's subnets, which decide which of a member's addresses is used. To announce different
     /// addresses, call `update`.
     PEERKIT_DECL void set_subnets(std::vector<ip_prefix> own);
     /// Calls `options::may_contact` again for the addresses that it did not allow.
@@ -171,13 +171,13 @@ public:
     /// `tunables::leave_patience`. After that this node sends nothing more.
     PEERKIT_DECL void leave(time_point now, outbox& out);
 
-    // Which nodes may be members. The policy and the lists both have to admit a node. A member that is not admitted any
-    // more is dropped at once, with the events `member_dead` and `member_removed` and the cause `not_admitted`.
+    // Access control. Both the policy and the lists must admit a node. A member that loses access is removed at once,
+    // with the events `member_dead` and `member_removed` and the cause `not_admitted`.
 
     /// Replaces the access lists. Can be called before `start`. This node itself is always admitted.
     PEERKIT_DECL void set_access(access_lists lists, time_point now, outbox& out);
-    /// Asks the announcement handler again which members it admits, and whether it accepts their present announcements.
-    /// Without this call it is asked which members it admits within `tunables::contact_period`.
+    /// Re-runs the announcement handler on all members and their current records. Without this call, admission is
+    /// rechecked within `tunables::contact_period`.
     PEERKIT_DECL void recheck_access(time_point now, outbox& out);
     /// @copydoc net::node_base::ban
     [[nodiscard]] PEERKIT_DECL result<void> ban(node_id const& id, time_point now, outbox& out);
@@ -196,8 +196,8 @@ public:
     /// `too_many_requests`: 64 members are being measured already
     [[nodiscard]] PEERKIT_DECL result<void> measure(node_id const& id, time_point now, outbox& out);
 
-    // User messages. What arrives, and the results of requests, appear as actions `deliver`. A topic has 1 to 63
-    // characters: letters, digits and `-_./:`.
+    // Application messages. Incoming messages and the results of requests appear as `deliver` actions. A topic has 1 to
+    // 63 characters: letters, digits and `-_./:`.
 
     /// Sends a message to all other live members. Each gets it at most once. A member that cannot be reached now gets
     /// it later, within `tunables::message_keep`. Returns the number of this broadcast, counted from 1.
@@ -239,8 +239,8 @@ public:
     /// @par Errors
     /// `no_such_request`
     [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which, time_point now);
-    /// Returns when the sender of a request or reliable message that waits for this host gives up; `never` if there is
-    /// no such request. A host that gets to it later should not begin it.
+    /// Returns when the sender of a pending request or reliable message times out, or `never` if there is no such
+    /// request. The host should not start handling it after that.
     [[nodiscard]] time_point deadline_of(request_id which) const noexcept { return request_server_.deadline_of(which); }
     /// Returns whether the sender of a delivered message still has access. A host that queues messages checks this
     /// before it handles one, if `removals` has changed since the delivery.
@@ -265,8 +265,7 @@ public:
     /// `no_such_request`, `not_running`
     [[nodiscard]] PEERKIT_DECL result<void> report_failure(request_id which, time_point now, outbox& out);
 
-    // Entries. Each member has a map of keys to bytes. Only the member itself can change it, and all members have a
-    // copy.
+    // Entries. Each member owns a map from keys to bytes, which is replicated to all the others.
 
     /// Sets an entry of this node. Other members get it soon. Does nothing if the entry has this value already.
     /// @par Errors
@@ -299,7 +298,7 @@ public:
             entries_.store().for_each(at, prefix, [&](wire::entry_view const& e) { f(view(at, row), e); });
         });
     }
-    /// Returns the number of entries of all members. Entries that were erased lately count as well.
+    /// Returns the number of entries of all members, including tombstones.
     [[nodiscard]] std::size_t entry_count() const noexcept { return entries_.store().size(); }
     /// Returns how many bytes of memory they take.
     [[nodiscard]] std::size_t entry_memory() const noexcept { return entries_.store().memory(); }
@@ -318,8 +317,7 @@ public:
     using detail::engine_context::running;
     /// Returns the tunables.
     [[nodiscard]] gossip::tunables const& numbers() const noexcept { return tuning(); }
-    /// Signs random bytes that another program has chosen, to prove that this node has the private key of its id. See
-    /// `crypto::sign_challenge`.
+    /// Signs another program's challenge, to prove that this node holds its private key. See `crypto::sign_challenge`.
     [[nodiscard]] PEERKIT_DECL result<crypto::signature> sign_challenge(byte_view challenge,
                                                                         byte_view subject = {}) const;
     /// Returns the signed record of this node in the form for registries: other nodes can `introduce` it.
@@ -330,11 +328,11 @@ public:
     [[nodiscard]] description const& self() const noexcept { return options_.self; }
     /// Returns the subnets of this host: those of the options, or of the latest `set_subnets`.
     [[nodiscard]] PEERKIT_DECL std::span<ip_prefix const> subnets() const noexcept;
-    /// Returns the address at which other members see this node, if it does not announce that address itself. Empty if
-    /// too few members report one, or they do not agree.
+    /// Returns this node's address as other members observe it, if it does not announce that itself. Empty if too few
+    /// members report one, or they disagree.
     [[nodiscard]] ip_endpoint observed(ip_family family) const noexcept { return own_addresses_.observed(family); }
-    /// Returns the addresses of this host that members use: those at which they see this node, and those in whose
-    /// subnet a member is. For a host that has more addresses than a node can announce.
+    /// Returns the local addresses that members use: the observed ones, and those that share a subnet with a member.
+    /// This helps a host that has more addresses than a node can announce.
     [[nodiscard]] PEERKIT_DECL std::vector<ip_address> used_addresses() const;
     /// Returns the number of members that are alive or suspected, this node included.
     [[nodiscard]] std::size_t alive_count() const noexcept { return table_.reachable(); }
@@ -376,8 +374,8 @@ public:
     [[nodiscard]] PEERKIT_DECL std::optional<explanation> explain(node_id const& id, time_point now) const;
     /// Returns how this node reaches a member; nothing if it is not known.
     [[nodiscard]] PEERKIT_DECL std::optional<member_path> path_to(short_id key) const noexcept;
-    /// Calls `f(member_view, time_point since)` for the live members that this node does not reach because they are
-    /// hidden and have no relay.
+    /// Calls `f(member_view, time_point since)` for each live member that is unreachable because it is behind NAT and
+    /// has no relay.
     template <typename F>
     void for_each_cut_off(F&& f) const {
         if (!paths_.uses_nat_traversal()) return;
@@ -394,10 +392,10 @@ public:
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> probing_order() const;
     /// Returns the totals of what this node has sent, received and refused.
     [[nodiscard]] gossip::counters const& counters() const noexcept { return counters_; }
-    /// Returns the addresses that lately sent frames of another network, and those that two machines have. The senders
-    /// are not authenticated.
+    /// Returns the addresses that recently sent frames of another network, and those that two machines share. The
+    /// senders are unauthenticated.
     [[nodiscard]] contact_notes const& other_networks() const noexcept { return other_networks_; }
-    /// Returns the two nodes at an address that two machines have, as text.
+    /// Names the two nodes at an address that two machines share.
     [[nodiscard]] PEERKIT_DECL std::string nodes_at(ip_endpoint const& where) const;
     /// Returns what is known of another node that uses the identity of this one.
     [[nodiscard]] gossip::rival const& rival() const noexcept { return own_record_.conflict(); }
@@ -410,95 +408,93 @@ public:
     [[nodiscard]] std::size_t most_relayed_streams() const noexcept {
         return relay_server_.is_enabled() ? options_.relay_limits.streams : 0U;
     }
-    /// Returns the number of updates about members that are still being sent.
+    /// Returns the number of membership updates that are still being gossiped.
     [[nodiscard]] std::size_t queued() const noexcept { return updates_.size(); }
 
-    /// Checks the internal state, for tests. Returns 0 if all is well, and otherwise the number of the first fault: 1
-    /// to 5 member table, 11 to 14 suspicions, 21 to 23 updates, 31 to 35 this node and its connections, 61 to 67
-    /// messages, 71 to 76 entries.
+    /// Checks internal invariants, for tests. Returns 0, or the number of the first violation: 1 to 5 member table, 11
+    /// to 14 suspicions, 21 to 23 updates, 31 to 35 this node and its connections, 61 to 67 messages, 71 to 76 entries.
     [[nodiscard]] PEERKIT_DECL int check_invariants() const noexcept;
 
 protected:
-    /// Called by `engine`. `first_words` are random numbers, which seed the hash functions.
+    /// Called by `engine`. `seeds` are random numbers for the hash functions.
     PEERKIT_DECL engine_core(options chosen, node_id const& id, detail::policy_traits const& traits,
-                             std::array<std::uint64_t, 2> const& first_words);
+                             std::array<std::uint64_t, 2> const& seeds);
     /// Moves the engine.
     engine_core(engine_core&&) = default;
     PEERKIT_DECL ~engine_core() override;
 
-    /// Begins a call of the host: all parts take its time and its outbox from here. `out` may be null if nothing can be
-    /// sent.
+    /// Starts handling an input: sets the time and outbox for all components. `out` may be null if nothing can be sent.
     void enter(time_point now, outbox* out) noexcept {
         out_ = out;
-        if (time_point const awake = std::exchange(now_, now); now - awake > tuning().pause_gap)
-            resume_if_paused(awake, now);
+        if (time_point const last_input = std::exchange(now_, now); now - last_input > tuning().pause_gap)
+            resume_if_paused(last_input, now);
     }
-    [[gnu::noinline]] PEERKIT_DECL void resume_if_paused(time_point awake, time_point now) noexcept;
+    [[gnu::noinline]] PEERKIT_DECL void resume_if_paused(time_point last_input, time_point now) noexcept;
 
 private:
-    /// A node that sent something, and its row if it is a member.
     struct sender_at {
         short_id key{};
         slot row = no_slot;
     };
-    /// Finds the row of a sender, and loads what is kept of it.
+    /// Finds a sender's row and prefetches its data.
     [[nodiscard]] PEERKIT_DECL sender_at expect_sender(short_id key) const noexcept;
-    /// Loads what is kept of a member beside its row. It lies in several places, which are loaded at once.
-    PEERKIT_DECL void expect_notes(slot at) const noexcept;
+    /// Prefetches the per-member data that is stored outside the table.
+    PEERKIT_DECL void expect_columns(slot at) const noexcept;
 
     [[nodiscard]] bool has_pending_updates() const noexcept {
         return !updates_.empty() || entries_.store().queued() != 0;
     }
 
     // impl/engine_packets.ipp
-    [[nodiscard, gnu::always_inline]] inline short_id on_member_frame(wire::envelope const& head, byte_span bytes,
-                                                                      ip_endpoint const& from);
+    [[nodiscard, gnu::always_inline]] inline short_id on_paired_datagram(wire::envelope const& head, byte_span bytes,
+                                                                         ip_endpoint const& from);
     [[nodiscard]] static bool is_overtaken(crypto::replay_verdict verdict, member const& sender,
                                            wire::envelope const& head, byte_view plain) noexcept;
     [[nodiscard]] bool accept_datagram(member& sender, ip_endpoint const& from) noexcept;
-    enum class ping_outcome : std::uint8_t { unusual, refused, answered };
-    [[nodiscard, gnu::flatten]] ping_outcome on_usual_ping(wire::detail::lone_ping const& ping, std::uint64_t session,
+    enum class ping_outcome : std::uint8_t { slow_path, refused, answered };
+    [[nodiscard, gnu::flatten]] ping_outcome try_fast_ping(wire::detail::lone_ping const& ping, std::uint64_t session,
                                                            std::uint64_t counter, slot sender, ip_endpoint const& from);
     PEERKIT_DECL void on_packet(wire::packet_view const& packet, origin const& source, std::size_t received);
     template <typename F>
     void for_each_message(wire::packet_view const& packet, F&& f) const;
     PEERKIT_DECL void apply(wire::message const& m, origin const& from, reply& answer);
-    PEERKIT_DECL void meet(std::uint64_t incarnation, origin const& from, reply& answer) noexcept;
+    PEERKIT_DECL void compare_incarnation(std::uint64_t incarnation, origin const& from, reply& answer) noexcept;
     PEERKIT_DECL void on_ack(wire::message const& m, origin const& from, reply& answer);
     [[nodiscard]] membership::announced_address note_source(reply const& answer, origin const& from,
                                                             slot sender) noexcept;
     PEERKIT_DECL void send_reply(reply const& answer, origin const& from);
-    PEERKIT_DECL void reply_to_comparison(reply& answer, origin const& from);
-    [[nodiscard]] PEERKIT_DECL static std::optional<std::uint64_t> question_in(
+    PEERKIT_DECL void reply_to_digest(reply& answer, origin const& from);
+    [[nodiscard]] PEERKIT_DECL static std::optional<std::uint64_t> ping_nonce_unless_ack(
         wire::packet_view const& packet) noexcept;
-    [[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> counter_when_asked(wire::packet_view const& packet,
-                                                                               member const& sender,
-                                                                               std::uint64_t session,
-                                                                               ip_endpoint const& from) const noexcept;
-    PEERKIT_DECL void follow_back(member& sender, std::uint64_t session, std::uint64_t counter,
-                                  std::uint64_t counter_before) noexcept;
+    [[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> counter_before_ping(wire::packet_view const& packet,
+                                                                                member const& sender,
+                                                                                std::uint64_t session,
+                                                                                ip_endpoint const& from) const noexcept;
+    PEERKIT_DECL void rewind_replay_window(member& sender, std::uint64_t session, std::uint64_t counter,
+                                           std::uint64_t counter_before) noexcept;
 
-    // impl/engine_first_contact.ipp
-    struct contact;
-    [[nodiscard]] PEERKIT_DECL short_id on_open_frame(byte_span bytes, ip_endpoint const& from);
-    PEERKIT_DECL void on_call(contact const& said, wire::envelope const& head, byte_view frame,
-                              ip_endpoint const& from);
-    PEERKIT_DECL void on_called_back(contact const& said, wire::envelope const& head, ip_endpoint const& source);
-    [[nodiscard]] PEERKIT_DECL bool may_work_for(std::uint32_t cost, wire::envelope const& head,
-                                                 ip_endpoint const& from);
-    [[nodiscard]] PEERKIT_DECL static bool has_tag(byte_view proof) noexcept;
-    PEERKIT_DECL void ask_back(slot sender, wire::envelope const& head, std::uint64_t asked, ip_endpoint const& from);
-    [[nodiscard]] PEERKIT_DECL bool proves(crypto::pair_key const& key, byte_view proof, wire::envelope const& head,
-                                           byte_view frame) const noexcept;
-    PEERKIT_DECL void call_back(std::uint64_t nonce, slot tell, ip_endpoint const& to, std::size_t received);
-    PEERKIT_DECL void begin_exchange(origin const& with);
+    // impl/connections/engine_first_contact.ipp
+    struct hello_packet;
+    [[nodiscard]] PEERKIT_DECL short_id on_unpaired_datagram(byte_span bytes, ip_endpoint const& from);
+    PEERKIT_DECL void on_hello(hello_packet const& message, wire::envelope const& head, byte_view frame,
+                               ip_endpoint const& from);
+    PEERKIT_DECL void on_hello_ack(hello_packet const& message, wire::envelope const& head, ip_endpoint const& source);
+    [[nodiscard]] PEERKIT_DECL bool try_spend_unproven(std::uint32_t cost, wire::envelope const& head,
+                                                       ip_endpoint const& from);
+    [[nodiscard]] PEERKIT_DECL static bool claims_pair_key(byte_view proof) noexcept;
+    PEERKIT_DECL void challenge_stale_session(slot sender, wire::envelope const& head, std::uint64_t ping_nonce,
+                                              ip_endpoint const& from);
+    [[nodiscard]] PEERKIT_DECL bool verify_hello(crypto::pair_key const& key, byte_view proof,
+                                                 wire::envelope const& head, byte_view frame) const noexcept;
+    PEERKIT_DECL void send_hello_ack(std::uint64_t nonce, slot subject, ip_endpoint const& to, std::size_t received);
+    PEERKIT_DECL void begin_exchange(origin const& from);
     PEERKIT_DECL void exchange_at(ip_endpoint const& where);
-    PEERKIT_DECL void contact_dead();
-    [[nodiscard]] PEERKIT_DECL bool older_than_held(byte_view record) const noexcept;
-    PEERKIT_DECL void count_unopened(error const& why, byte_view frame, ip_endpoint const& from) noexcept;
+    PEERKIT_DECL void reconnect_dead();
+    [[nodiscard]] PEERKIT_DECL bool is_stale_record(byte_view record) const noexcept;
+    PEERKIT_DECL void count_undecryptable(error const& why, byte_view frame, ip_endpoint const& from) noexcept;
 
     // impl/engine_members.ipp
-    /// Whether this node has exactly this record. Notes that another member has it too.
+    /// Whether this node already has this exact record. Counts it as a duplicate if so.
     [[nodiscard]] PEERKIT_DECL bool is_held(byte_view record, bool in_exchange) noexcept;
     PEERKIT_DECL void on_new_record(byte_view bytes, origin const& from, reply& answer);
     PEERKIT_DECL void on_record(byte_view bytes, origin const& from, reply& answer);
@@ -510,8 +506,8 @@ private:
     [[nodiscard]] PEERKIT_DECL result<void> introduce_revocation(wire::record_view const& record);
     /// @param late see `is_late`
     PEERKIT_DECL void insert(wire::record_view const& record, bool late, origin const& from);
-    /// Puts a record in place of the one held. If it names another run, nothing of the old one counts any more.
-    /// True if its first address is another one.
+    /// Replaces a member's record, and discards per-session state if the session changed. Returns true if its first
+    /// address changed.
     PEERKIT_DECL bool replace(slot at, wire::record_view const& record);
     PEERKIT_DECL void resolve_conflict(slot at, wire::record_view const& record, origin const& from);
     PEERKIT_DECL void renew(slot at, wire::record_view const& record, origin const& from);
@@ -519,7 +515,7 @@ private:
     PEERKIT_DECL void force_out(slot at);
     PEERKIT_DECL void forget(slot at, cause why);
     PEERKIT_DECL void drop(slot at, cause why, short_id by);
-    /// Another living member with the name in a record; none where names may repeat.
+    /// Another live member with the record's name, if names must be unique.
     [[nodiscard]] PEERKIT_DECL slot name_holder(wire::record_view const& record, slot own) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool claim_name(wire::record_view const& record, slot own);
 
@@ -548,13 +544,13 @@ private:
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
 
     // impl/engine_access.ipp
-    PEERKIT_DECL void apply_access(bool ask_about_records);
-    PEERKIT_DECL void drop_refused(bool ask_about_records);
-    /// Asks the announcement handler about a record with a good signature. `at` is the row of the node, if it has one.
+    PEERKIT_DECL void apply_access(bool recheck_records);
+    PEERKIT_DECL void drop_refused(bool recheck_records);
+    /// Runs the announcement handler on a verified record. `at` is the node's row, if it has one.
     [[nodiscard]] PEERKIT_DECL bool accepts(wire::record_view const& record, announcement_context const& how, slot at);
-    [[nodiscard]] PEERKIT_DECL bool accepts_somehow(wire::record_view const& record, slot at);
+    [[nodiscard]] PEERKIT_DECL bool accepts_by_any_route(wire::record_view const& record, slot at);
     PEERKIT_DECL void exclude(slot at);
-    PEERKIT_DECL void cut_off(slot at);
+    PEERKIT_DECL void sever(slot at);
     PEERKIT_DECL void check_keys();
     PEERKIT_DECL void close_refused_streams();
     template <typename Predicate>
@@ -562,22 +558,22 @@ private:
     [[nodiscard]] PEERKIT_DECL std::span<short_id const> admitted_accusers(
         wire::message const& m, std::array<short_id, limits::accusers>& kept) const noexcept;
 
-    // impl/engine_streams.ipp
-    PEERKIT_DECL void dial_elsewhere(stream_state const& failed);
-    PEERKIT_DECL void begin_stream(stream_state& s);
+    // impl/connections/engine_streams.ipp
+    PEERKIT_DECL void dial_next_address(stream_state const& failed);
+    PEERKIT_DECL void on_established(stream_state& s);
     [[nodiscard]] PEERKIT_DECL bool apply_stream_message(stream_id id, wire::message const& m, bool as_dead,
                                                          reply& answer);
-    [[nodiscard]] PEERKIT_DECL bool answer_frame(stream_state& s, reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool reply_on_stream(stream_state& s, reply& answer);
     PEERKIT_DECL void tick_streams();
     PEERKIT_DECL void share(stream_state& s);
     PEERKIT_DECL void on_progress(stream_state& s, std::uint64_t bytes_read);
     PEERKIT_DECL void report_progress();
     PEERKIT_DECL void on_report_overdue(stream_state& s);
-    PEERKIT_DECL void make_place(ip_address const& from);
+    PEERKIT_DECL void evict_unproven(ip_address const& from);
     [[nodiscard]] PEERKIT_DECL bool write_handshake(stream_state& s);
     [[nodiscard]] PEERKIT_DECL short_id dialled_for(stream_state const& s) noexcept;
     PEERKIT_DECL void read_handshake(stream_state& s, byte_span message);
-    PEERKIT_DECL void meet_peer(stream_state& s, detail::stream_session::peer const& who);
+    PEERKIT_DECL void on_authenticated(stream_state& s, detail::stream_session::peer const& peer);
     [[nodiscard]] PEERKIT_DECL bool dial_with_other_key(stream_state const& refused);
 
     // impl/engine_running.ipp
@@ -590,22 +586,22 @@ private:
                                                                duration timeout);
     [[nodiscard]] PEERKIT_DECL explanation::witness witness(short_id key) const;
 
-    std::array<sender_at, 2> senders_{}; ///< of this datagram and the next, if `expect_following` was called for them
+    std::array<sender_at, 2> senders_{}; ///< prefetched for this datagram and the next
     service_versions services_;
 
-    gossip::detail::push_pull push_pull_;
-    source_budget sources_;
-    shared_bucket wants_{100, 100};
-    token_bucket reports_{50, 50}; ///< that no program listens at an address
+    detail::push_pull push_pull_;
+    source_budget source_limits_;
+    shared_bucket record_requests_{100, 100};
+    token_bucket icmp_errors_{50, 50}; ///< limits the calls of `on_unreachable` that search the table
     contact_notes other_networks_;
     membership::forgotten forgotten_;
     detail::address_conflicts address_conflicts_;
     bool is_watching_addresses_ = false; ///< `address_conflicts_` needs to see each packet's source
     std::uint64_t removals_ = 0;
     time_point next_sweep_ = never;
-    time_point next_contact_ = never; ///< of dead members
-    unsigned contacted_ = 0;          ///< dead members, so far
-    contact_budget unproven_;         ///< of first contacts and new streams
+    time_point next_reconnect_ = never;
+    unsigned reconnect_attempts_ = 0;
+    contact_budget unproven_budget_; ///< for hellos and TCP handshakes
 };
 
 } // namespace gossip

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's inputs: what is dropped unread, what is answered, how much, and to whom.
+// Tests of the engine's receive path: what it drops, what it answers, how much and to whom.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <doctest/doctest.h>
@@ -14,7 +14,7 @@
 using namespace peerkit;
 using namespace tests;
 
-TEST_CASE("behaviour 38: what does not authenticate changes nothing and gets not one byte in reply") {
+TEST_CASE("behaviour 38: an unauthenticated datagram changes nothing and gets no reply") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.advance(10s);
@@ -77,13 +77,13 @@ TEST_CASE("behaviour 38: what does not authenticate changes nothing and gets not
     CHECK(s->counters().malformed > 0);
 }
 
-TEST_CASE("behaviour 35: a frame that opens but does not parse is dropped whole") {
+TEST_CASE("behaviour 35: a frame that decrypts but does not parse is dropped entirely") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet& other = s.add_member(2);
     s.advance(10s);
     std::uint64_t const before = s.digest();
-    // A good accusation in front of a message that is cut short.
+    // A valid accusation, followed by a truncated message.
     bytes plain(200);
     wire::packet_writer writer{plain};
     writer.accuse(message_type::dead, other.key(), 1, std::array{p.key()});
@@ -100,7 +100,7 @@ TEST_CASE("behaviour 35: a frame that opens but does not parse is dropped whole"
     CHECK(s.state_of(other) == member_state::dead);
 }
 
-TEST_CASE("messages a receiver may skip are skipped and counted") {
+TEST_CASE("unknown optional messages are skipped and counted") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     bytes plain(100);
@@ -115,7 +115,7 @@ TEST_CASE("messages a receiver may skip are skipped and counted") {
     CHECK(s->counters().messages_skipped == 1);
 }
 
-TEST_CASE("a ping is answered to its source, with its nonce, and once") {
+TEST_CASE("a ping is acked once, to its source and with its nonce") {
     stage s{quiet(), 30};
     puppet& p = s.add_member(1);
     ip_endpoint const elsewhere{ip_address::v4(203, 0, 113, 9), 4000};
@@ -130,7 +130,7 @@ TEST_CASE("a ping is answered to its source, with its nonce, and once") {
     CHECK(s.refused(gossip_error::replayed) == 1);
 }
 
-TEST_CASE("the call that introduced its sender is not accepted a second time") {
+TEST_CASE("the hello that introduced a member cannot be replayed") {
     stage s{quiet()};
     puppet& p = s.add(1);
     bytes const first = p.call(s->id());
@@ -142,7 +142,7 @@ TEST_CASE("the call that introduced its sender is not accepted a second time") {
     CHECK(s.digest() == before);
 }
 
-TEST_CASE("who does not know this run of the node is told who is here, and nothing is kept of it") {
+TEST_CASE("an anonymous hello gets this node's record and leaves no state") {
     stage s{quiet()};
     puppet& p = s.add(1);
     std::uint64_t const before = s.digest();
@@ -167,7 +167,7 @@ TEST_CASE("a node that also speaks a later version of the protocol becomes a mem
     CHECK(s.state_of(p) == member_state::alive);
 }
 
-TEST_CASE("a node without a common version is refused, and both sides can tell their hosts") {
+TEST_CASE("a node without a common version is refused, and both sides can report why") {
     stage s{quiet()};
     puppet& p = s.add(1);
     p.versions = {3, 4};
@@ -185,20 +185,20 @@ TEST_CASE("a node without a common version is refused, and both sides can tell t
           "contact: requires an upgrade of this node, which does not support its protocol version: 3");
 }
 
-TEST_CASE("a record without a common version is not taken over from another member") {
+TEST_CASE("a forwarded record without a common version is refused") {
     stage s{quiet()};
     puppet &p = s.add_member(1), &other = s.add(2);
     other.versions = {1, 1};
     s.deliver(p, [&](auto& packet) { packet.announce(other.record()); });
     CHECK_FALSE(s.state_of(other));
     CHECK(s.refused(gossip_error::other_version) == 1);
-    CHECK(s->counters().signatures_checked == 1); // that of the member
+    CHECK(s->counters().signatures_checked == 1); // the member's
     auto const* const note = s->other_networks().find(other.where, s.now());
     REQUIRE(note != nullptr);
     CHECK(*note->why == gossip::contact_error::older_version);
 }
 
-TEST_CASE("a member cannot speak for another") {
+TEST_CASE("a member cannot impersonate another") {
     stage s{quiet()};
     puppet &p = s.add_member(1), &liar = s.add_member(2);
     std::uint64_t const before = s.digest();
@@ -214,24 +214,24 @@ TEST_CASE("a member cannot speak for another") {
     CHECK(s.digest() == before);
 }
 
-TEST_CASE("frames of an earlier run of a member do not open any more") {
+TEST_CASE("frames of a member's earlier session no longer decrypt") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     bytes const recorded = p.datagram(s->id(), [](auto& packet) { packet.ping(1, 1); });
-    p.session = p.incarnation = 2; // it was started anew
+    p.session = p.incarnation = 2; // it has restarted
     s.announce(p);
     REQUIRE(s.state_of(p) == member_state::alive);
     CHECK(s.deliver_raw(recorded, p.where).empty());
     CHECK(s->counters().malformed == 1);
 }
 
-TEST_CASE("a member that goes on from an earlier state is heard again once it has answered a question") {
+TEST_CASE("a member that was rolled back is accepted again once it acks a ping") {
     stage s{gossip::lan()};
     s.polite = false;
     puppet& p = s.add_member(1);
     p.counter = 100'000;
     s.deliver(p, [](auto& packet) { packet.ping(1, 1); });
-    p.counter = 10; // as after the restoring of a machine
+    p.counter = 10; // as if restored from a snapshot
     CHECK(s.deliver(p, [](auto& packet) { packet.ping(2, 1); }).empty());
     CHECK(s.deliver(p, [](auto& packet) { packet.ack(12345, 1); }).empty());
     CHECK(s.refused(gossip_error::replayed) == 2);
@@ -246,7 +246,7 @@ TEST_CASE("a member that goes on from an earlier state is heard again once it ha
     CHECK(s.refused(gossip_error::replayed) == 3);
 }
 
-TEST_CASE("an answer that was overtaken by many frames is heard, and those stay received") {
+TEST_CASE("an overtaken ack is accepted without rewinding the replay window") {
     stage s{gossip::lan()};
     s.polite = false;
     puppet& p = s.add_member(1);
@@ -263,7 +263,7 @@ TEST_CASE("an answer that was overtaken by many frames is heard, and those stay 
     CHECK(s.refused(gossip_error::replayed) == 2);
 }
 
-TEST_CASE("a datagram that memory was loaded for is handled by who its sender is then") {
+TEST_CASE("a prefetched datagram is attributed correctly after the table changes") {
     stage s{quiet()};
     puppet &a = s.add_member(1), &b = s.add_member(2);
     auto const ping = [&](puppet& by) {
@@ -288,7 +288,7 @@ TEST_CASE("a frame that claims to be from this node itself is refused") {
     CHECK(s->known_count() == 1);
 }
 
-TEST_CASE("a ping that tells a newer incarnation is answered with a request for the record") {
+TEST_CASE("a ping with a newer incarnation triggers a request for the record") {
     stage s{quiet()};
     puppet& p = s.add_member(1, 5);
     auto answer = s.deliver(p, [&](auto& packet) { packet.ping(1, 5); });
@@ -298,7 +298,7 @@ TEST_CASE("a ping that tells a newer incarnation is answered with a request for 
     CHECK(answer[0].find(message_type::want, p.key())->incarnation == 5);
 }
 
-TEST_CASE("a node that forgot its incarnation is told its own newer record") {
+TEST_CASE("a node that lost its incarnation is sent its own newer record") {
     stage s{quiet()};
     puppet& p = s.add_member(1, 50);
     auto const answer = s.deliver(p, [&](auto& packet) { packet.ping(1, 2); });
@@ -307,7 +307,7 @@ TEST_CASE("a node that forgot its incarnation is told its own newer record") {
     CHECK(answer[0].find(message_type::announce, p.key())->view().incarnation() == 50);
 }
 
-TEST_CASE("a member held dead that speaks is told so, and can refute at once") {
+TEST_CASE("a dead member that sends a packet is told so, and can refute at once") {
     stage s{quiet()};
     puppet& other = s.add_member(1);
     puppet& p = s.add_member(2, 5);
@@ -319,7 +319,7 @@ TEST_CASE("a member held dead that speaks is told so, and can refute at once") {
     CHECK(s.state_of(p) == member_state::dead);
 }
 
-TEST_CASE("hello is answered with this node's record; who asked for a known record gets newer ones only") {
+TEST_CASE("a hello gets this node's record, and a record request gets only a newer one") {
     stage s{quiet(), 12};
     puppet& p = s.add_member(1, 5);
     auto answer = s.deliver(p, [&](auto& packet) { packet.hello(8, 5); });
@@ -336,7 +336,7 @@ TEST_CASE("hello is answered with this node's record; who asked for a known reco
     CHECK(s.refused(gossip_error::unknown_subject) == 1);
 }
 
-TEST_CASE("messages of an exchange are out of place in a datagram") {
+TEST_CASE("state exchange messages are refused in a datagram") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.forget();
@@ -349,7 +349,7 @@ TEST_CASE("messages of an exchange are out of place in a datagram") {
     CHECK(s.frames.empty());
 }
 
-TEST_CASE("an answered hello of this node leads to an exchange with whoever answered, once") {
+TEST_CASE("an acked hello starts one state exchange with the responder") {
     stage s{quiet()};
     puppet& p = s.add(1);
     ip_endpoint const where{ip_address::v4(203, 0, 113, 1), 9000};
@@ -372,7 +372,7 @@ TEST_CASE("an answered hello of this node leads to an exchange with whoever answ
     CHECK(s.dials.size() == 1);
 }
 
-TEST_CASE("a hello that is answered beside a join to the same place leads to no second stream") {
+TEST_CASE("a hello acked during a join to the same address opens no second connection") {
     stage s{quiet()};
     puppet& p = s.add(1);
     s.call([&](auto& e, auto now, auto& out) {
@@ -386,7 +386,7 @@ TEST_CASE("a hello that is answered beside a join to the same place leads to no 
     CHECK(s.dials.size() == 1);
 }
 
-TEST_CASE("an address at which its sender has not answered gets at most three times what it sent") {
+TEST_CASE("an unproven address gets at most three times what it sent") {
     stage s{quiet()};
     std::vector<puppet*> members;
     for (std::uint64_t i = 1; i <= 20; ++i) {
@@ -415,13 +415,13 @@ TEST_CASE("an address at which its sender has not answered gets at most three ti
         packet.ping(1, 1);
         packet.announce(members[1]->record());
     });
-    // With a comparison, and with something else to reply.
+    // With a digest, and with something else that needs a reply.
     ratio(*members[0], [&](auto& packet) {
         packet.ping(1, 1);
         packet.want(members[2]->key(), 0);
         packet.digest(wire::digest_kind::ask, 20, 1);
     });
-    // Through a helper's relay: the answer of the subject is passed on to where the request came from.
+    // As a helper, the node returns the target's ack to the source of the request.
     {
         s.forget();
         bytes const frame =
@@ -435,7 +435,7 @@ TEST_CASE("an address at which its sender has not answered gets at most three ti
         CHECK(out > 0);
         CHECK(out <= 3 * frame.size());
     }
-    // An address that the member has answered at gets news beside its answer.
+    // A proven address also gets piggybacked updates.
     s.prove(*members[0]);
     s.forget();
     auto const full = s.deliver(*members[0], [](auto& packet) { packet.ping(1, 1); });
@@ -443,7 +443,7 @@ TEST_CASE("an address at which its sender has not answered gets at most three ti
     CHECK(full[0].frame.size() > 600);
 }
 
-TEST_CASE("packets of one source beyond its budget are dropped, and junk and recordings do not count") {
+TEST_CASE("a source over its rate limit is dropped, and junk and replays do not count towards it") {
     auto t = quiet();
     t.packets_per_source = 50;
     stage s{t};
@@ -461,7 +461,7 @@ TEST_CASE("packets of one source beyond its budget are dropped, and junk and rec
     CHECK(s.deliver(p, [&](auto& packet) { packet.ping(1, 1); }).size() == 1);
 }
 
-TEST_CASE("requests for records are limited per second") {
+TEST_CASE("record requests are rate-limited") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     std::size_t wants = 0;
@@ -474,7 +474,7 @@ TEST_CASE("requests for records are limited per second") {
     CHECK(wants == 100);
 }
 
-TEST_CASE("replaying every datagram of a run, shuffled, changes no state and tells nothing") {
+TEST_CASE("replaying all datagrams in random order changes no state and raises no event") {
     cluster c{4};
     std::vector<cluster::recorded> tape;
     c.tape = &tape;
@@ -514,7 +514,7 @@ TEST_CASE("replaying every datagram of a run, shuffled, changes no state and tel
     CHECK(c.fault == "");
 }
 
-TEST_CASE("a datagram from any announced address at which its sender has answered gets a full answer") {
+TEST_CASE("a datagram from any proven address gets a full reply") {
     auto const answer_from = [](ip_endpoint const& source, std::optional<ip_endpoint> proven) {
         stage s{quiet()};
         puppet& p = s.add(1);
@@ -531,7 +531,7 @@ TEST_CASE("a datagram from any announced address at which its sender has answere
         return records;
     };
     ip_endpoint const overlay{ip_address::v4(100, 64, 0, 1), 9000};
-    CHECK(answer_from(address_of(1), std::nullopt) <= 1); // three times what was asked with
+    CHECK(answer_from(address_of(1), std::nullopt) <= 1); // three times the request
     CHECK(answer_from(address_of(1), address_of(1)) >= 4);
     CHECK(answer_from(overlay, overlay) >= 4);
     CHECK(answer_from(overlay, address_of(1)) <= 1);
@@ -539,7 +539,7 @@ TEST_CASE("a datagram from any announced address at which its sender has answere
     CHECK(answer_from({ip_address::v4(100, 64, 0, 2), 9000}, address_of(1)) <= 1);
 }
 
-TEST_CASE("whoever asks from where it does not announce is told where it was seen, with the answer") {
+TEST_CASE("the ack of a ping from an unannounced address reports that address") {
     stage s{quiet()};
     puppet& p = s.add(1);
     p.self.addresses.push_back({ip_address::v4(198, 51, 100, 9), 4009, address_kind::observed});
@@ -556,14 +556,14 @@ TEST_CASE("whoever asks from where it does not announce is told where it was see
     CHECK(told(p.where) == ip_endpoint{});
     CHECK(told(outside) == outside);
     CHECK(told({p.where.address, 4444}) == ip_endpoint{p.where.address, 4444});
-    // What it knows from others only is confirmed, so that it knows when that ends.
+    // An observed address is reported too, so that the member notices when it changes.
     CHECK(told({ip_address::v4(198, 51, 100, 9), 4009}) == ip_endpoint{ip_address::v4(198, 51, 100, 9), 4009});
-    // Without a question there is no answer.
+    // A packet that asks nothing gets no reply.
     CHECK(s.deliver(p, [&](auto& packet) { packet.want(p.key(), 99); }, outside).empty());
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a newcomer that says hello from behind address translation is told where it was seen") {
+TEST_CASE("a new node behind NAT is told its observed address") {
     stage s{quiet()};
     puppet& p = s.add(1);
     ip_endpoint const outside{ip_address::v4(198, 51, 100, 7), 4001};

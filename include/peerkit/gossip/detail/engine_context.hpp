@@ -183,7 +183,7 @@ protected:
     membership::suspicion_set suspicions_;
     gossip::ring ring_;
     membership::contact_log contacts_;
-    membership::detail::source_cache sources_known_;
+    membership::detail::source_cache source_cache_;
     path_selector paths_;
     tcp_fallback tcp_fallback_;
     reordered_frames reordered_frames_;
@@ -194,7 +194,7 @@ protected:
     gossip::journal journal_;
     access_lists access_;
     name_index names_; ///< empty unless names must be unique
-    membership::detail::endpoint_index places_;
+    membership::detail::endpoint_index endpoints_;
     evidence evidence_; ///< see `save_evidence`
 
     own_record own_record_;

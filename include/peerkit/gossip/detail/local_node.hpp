@@ -118,8 +118,8 @@ public:
     /// When the latest authenticated datagram arrived.
     [[nodiscard]] time_point last_received() const noexcept { return last_received_; }
     /// The number of records and entries accepted so far. Anti-entropy uses it to see whether a round achieved anything.
-    [[nodiscard]] std::uint64_t updates_accepted() const noexcept { return news_; }
-    void count_accepted_update() noexcept { ++news_; }
+    [[nodiscard]] std::uint64_t updates_accepted() const noexcept { return updates_accepted_; }
+    void count_accepted_update() noexcept { ++updates_accepted_; }
     /// @}
 
 protected:
@@ -139,7 +139,7 @@ protected:
     std::uint64_t frames_ = 0;
     life life_ = life::fresh;
     bool joined_ = false;
-    std::uint64_t news_ = 0;
+    std::uint64_t updates_accepted_ = 0;
     time_point now_{}; ///< of the input that is being handled
     time_point last_received_{};
     membership::detail::plain_vector<std::uint32_t> keys_in_use_;

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// engine: which nodes may be members, and how a member is removed.
+// Access control: which nodes may be members, and how one is removed.
 #ifndef PEERKIT_GOSSIP_IMPL_ENGINE_ACCESS_IPP
 #define PEERKIT_GOSSIP_IMPL_ENGINE_ACCESS_IPP
 
@@ -8,8 +8,6 @@
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
-
-// ---- Host calls ----------------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void engine_core::set_access(access_lists lists, time_point now, outbox& out) {
     enter(now, &out);
@@ -22,9 +20,9 @@ PEERKIT_DECL void engine_core::recheck_access(time_point now, outbox& out) {
     apply_access(true);
 }
 
-PEERKIT_DECL void engine_core::apply_access(bool ask_about_records) {
+PEERKIT_DECL void engine_core::apply_access(bool recheck_records) {
     if (!running()) return;
-    drop_refused(ask_about_records);
+    drop_refused(recheck_records);
     updates_.schedule(*this);
 }
 
@@ -62,7 +60,7 @@ PEERKIT_DECL result<void> engine_core::force_leave(node_id const& id, time_point
         transport_.send_hello(*this, paths_.current_path(*this, at), at);
     }
     force_out(at);
-    updates_.enqueue(*this, at); // also if this node has never seen the member alive
+    updates_.enqueue(*this, at); // even if this node never saw it alive
     updates_.schedule(*this);
     return {};
 }
@@ -85,7 +83,7 @@ PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now
     return {};
 }
 
-// ---- Members that are not admitted any more ------------------------------------------------------------------------
+// ---- Removing members --------------------------------------------------------------------------------------------------
 //
 // A datagram needs a current network key and a pair key, which only a member that is served has. Streams, relayed
 // streams and pending requests are authenticated once, so every kind of removal has to end them here.
@@ -128,12 +126,12 @@ PEERKIT_DECL void engine_core::check_keys() {
     }
 }
 
-PEERKIT_DECL void engine_core::drop_refused(bool ask_about_records) {
+PEERKIT_DECL void engine_core::drop_refused(bool recheck_records) {
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
         if (!row.used || at == self_) continue;
-        bool const asks = ask_about_records && row.state <= member_state::suspect;
-        if (!admitted(row.record().id()) || (asks && !accepts_somehow(row.record(), at))) exclude(at);
+        bool const recheck = recheck_records && row.state <= member_state::suspect;
+        if (!admitted(row.record().id()) || (recheck && !accepts_by_any_route(row.record(), at))) exclude(at);
     }
     close_refused_streams();
     notify_if_alone();
@@ -142,7 +140,7 @@ PEERKIT_DECL void engine_core::drop_refused(bool ask_about_records) {
 PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announcement_context const& how, slot at) {
     if (on_announcement(record, how) == verdict::accept) return true;
     refuse(gossip_error::refused_by_handler);
-    if (!is_live(at) || accepts_somehow(record, at)) return false;
+    if (!is_live(at) || accepts_by_any_route(record, at)) return false;
     std::uint64_t const accepted = table_[at].incarnation();
     exclude(at);
     forgotten_.add(record.short_id(), accepted); // other members may still send the record that was accepted
@@ -150,9 +148,9 @@ PEERKIT_DECL bool engine_core::accepts(wire::record_view const& record, announce
     return false;
 }
 
-/// Whether the announcement handler accepts the record of a member in any way in which it can arrive. A handler that
-/// refuses a way, such as forwarded records, has nothing against the member.
-PEERKIT_DECL bool engine_core::accepts_somehow(wire::record_view const& record, slot at) {
+/// A handler that only objects to how a record arrived, such as by forwarding, has nothing against the member. So try
+/// every combination before evicting it.
+PEERKIT_DECL bool engine_core::accepts_by_any_route(wire::record_view const& record, slot at) {
     ip_endpoint const where = paths_.direct_path(*this, at);
     for (bool const direct : {false, true}) {
         for (bool const over_stream : {false, true}) {
@@ -162,16 +160,16 @@ PEERKIT_DECL bool engine_core::accepts_somehow(wire::record_view const& record, 
     return false;
 }
 
-/// Drops a member and everything that came from it or was meant for it.
+/// Removes a member, along with everything from it or for it.
 PEERKIT_DECL void engine_core::exclude(slot at) {
     refuse(gossip_error::not_admitted);
     request_client_.forget(*this, table_[at].key, gossip_error::not_admitted);
-    cut_off(at);
+    sever(at);
     drop(at, cause::not_admitted, key_);
 }
 
 /// Ends every route of an excluded or revoked member, and withdraws its broadcasts and accusations.
-PEERKIT_DECL void engine_core::cut_off(slot at) {
+PEERKIT_DECL void engine_core::sever(slot at) {
     short_id const key = table_[at].key;
     ++removals_;
     request_client_.forget(*this, key, gossip_error::not_reachable);
@@ -191,12 +189,12 @@ PEERKIT_DECL void engine_core::cut_off(slot at) {
     }
 }
 
-/// The accusers of a message that count, in `kept`: members, or nodes that could be.
+/// Filters out the accusers that are revoked or could not be admitted. `kept` is the storage for the result.
 PEERKIT_DECL std::span<short_id const> engine_core::admitted_accusers(
     wire::message const& m, std::array<short_id, limits::accusers>& kept) const noexcept {
-    auto const named = m.accuser_list();
-    if (!guarded()) return named;
-    auto const end = std::copy_if(named.begin(), named.end(), kept.begin(), [&](short_id key) {
+    auto const accusers = m.accuser_list();
+    if (!guarded()) return accusers;
+    auto const end = std::copy_if(accusers.begin(), accusers.end(), kept.begin(), [&](short_id key) {
         slot const at = table_.find(key);
         return at == no_slot ? !traits_.selective && !refuses(key) : !table_[at].revoked();
     });

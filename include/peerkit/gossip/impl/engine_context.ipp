@@ -12,7 +12,7 @@ namespace gossip::detail {
 PEERKIT_DECL engine_context::engine_context(options chosen, node_id const& id, policy_traits const& traits,
                                             std::array<std::uint64_t, 2> const& seeds)
     : local_node{std::move(chosen), id, traits}, table_{tuning().max_members, seeds[0], options_.shared},
-      suspicions_{tuning().max_suspicions}, sources_known_{seeds[1]},
+      suspicions_{tuning().max_suspicions}, source_cache_{seeds[1]},
       paths_{std::move(options_.subnets), std::move(options_.may_contact)}, transport_{{seeds[1], seeds[0]}},
       signatures_{tuning(), seeds[1]}, prober_{tuning()}, accusations_{tuning()}, entries_{tuning()},
       digest_sync_{tuning()}, broadcasts_{tuning(), key_}, request_client_{tuning()}, request_server_{tuning()},

@@ -95,7 +95,7 @@ PEERKIT_DECL void engine_core::resolve_conflict(slot at, wire::record_view const
     if (!copy && first_conflict(key.subject, key.incarnation))
         notify(event_kind::conflict, cause_of_update(from, key.subject), at, from.sender);
     if (wins && record.revoked()) {
-        cut_off(at);
+        sever(at);
         drop_refused(false); // the successor that the other revocation named
     }
 }
@@ -171,11 +171,11 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
         close_refused_streams();
     if (forgotten_.may_cover(table_[at].key, record.incarnation())) table_[at].window.close();
     paths_.choose_address(table_[at]);
-    (void)places_.note(at, record);
+    (void)endpoints_.note(at, record);
     paths_.on_record(*this, at, false);
     if (late) return; // kept, contacted now and then, and not forwarded (`member::hearsay`)
     note_name(at);
-    ++news_;
+    ++updates_accepted_;
     if (record.revoked()) updates_.enqueue(*this, at);
     if (record.left()) return;
     mark_shared_addresses(at);
@@ -199,7 +199,7 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     connections_.outdate_stale(*this, table_[at].record(), record);
     table_.replace(at, record);
     if (named || record.revoked()) find_successors();
-    sources_known_.forget(at);
+    source_cache_.forget(at);
     if (!same_run) {
         broadcasts_.tallies().on_new_session(at);
         transport_.keys().forget(at);
@@ -208,7 +208,7 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     }
     paths_.choose_address(table_[at]);
     paths_.on_record(*this, at, same_run);
-    return places_.note(at, record);
+    return endpoints_.note(at, record);
 }
 
 PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now, outbox& out) {
@@ -287,7 +287,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     bool const moved = replace(at, record);
     if (row.several && row.proven == 0) mark_shared_addresses(at);
     note_name(at);
-    ++news_;
+    ++updates_accepted_;
     updates_.enqueue(*this, at);
     if (record.left()) {
         set_state(at, member_state::left);
@@ -295,7 +295,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
             notify(event_kind::member_left, record.revoked() ? cause::revoked : cause::said_goodbye, at, from.sender);
             notify_if_alone();
         }
-        if (record.revoked()) cut_off(at);
+        if (record.revoked()) sever(at);
         return;
     }
     set_state(at, member_state::alive);
@@ -482,9 +482,9 @@ PEERKIT_DECL void engine_core::forget(slot at, cause why) {
     updates_.forget(*this, at);
     suspicions_.stop(table_, at);
     contacts_.forget(at);
-    sources_known_.forget(at);
+    source_cache_.forget(at);
     names_.clear(at);
-    places_.clear(at);
+    endpoints_.clear(at);
     paths_.forget(*this, at);
     relay_server_.forget(*this, table_[at].key);
     // Once it is admitted again, it may come back with the record it has.

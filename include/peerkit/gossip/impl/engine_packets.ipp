@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// engine: the way of a datagram, from its bytes to the answer.
+// The receive path of a datagram: authenticate, check for replay, dispatch its messages, reply.
 #ifndef PEERKIT_GOSSIP_IMPL_ENGINE_PACKETS_IPP
 #define PEERKIT_GOSSIP_IMPL_ENGINE_PACKETS_IPP
 
@@ -13,15 +13,16 @@ PEERKIT_DECL short_id engine_core::on_datagram(byte_span bytes, ip_endpoint cons
     enter(now, &out);
     ++counters_.datagrams_received;
     counters_.bytes_received += bytes.size();
-    // No function gets the address of this head, so only the parts that a member's frame needs are read.
+    // The header's address does not escape, so the compiler decodes only the fields that the paired path needs.
     auto const head = wire::envelope::decode(bytes);
-    return head && head->paired ? on_member_frame(*head, bytes, from) : on_open_frame(bytes, from);
+    return head && head->paired ? on_paired_datagram(*head, bytes, from) : on_unpaired_datagram(bytes, from);
 }
 
-/// A datagram that only the member it names can have sent.
-inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_span bytes, ip_endpoint const& from) {
-    slot const likely = senders_[0].key == head.sender ? senders_[0].row : expect_sender(head.sender).row;
-    slot const sender = table_.find(head.sender, likely);
+/// Handles a datagram under a pair key, which only the member that it names can have sealed. The checks run in order of
+/// cost, and nothing changes until the datagram is authenticated.
+inline short_id engine_core::on_paired_datagram(wire::envelope const& head, byte_span bytes, ip_endpoint const& from) {
+    slot const hint = senders_[0].key == head.sender ? senders_[0].row : expect_sender(head.sender).row;
+    slot const sender = table_.find(head.sender, hint);
     crypto::pair_key const* key = transport_.keys().find(sender);
     if (key == nullptr && sender != no_slot && sender != self_) key = transport_.pair_key(*this, sender);
     if (key == nullptr) {
@@ -36,8 +37,8 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     }
     byte_span const plain = text.first(text.size() - wire::envelope::tail);
     if (auto const ping = wire::detail::lone_ping::parse(plain)) {
-        ping_outcome const outcome = on_usual_ping(*ping, head.session, head.counter, sender, from);
-        if (outcome != ping_outcome::unusual) return outcome == ping_outcome::answered ? head.sender : short_id{};
+        ping_outcome const outcome = try_fast_ping(*ping, head.session, head.counter, sender, from);
+        if (outcome != ping_outcome::slow_path) return outcome == ping_outcome::answered ? head.sender : short_id{};
     }
     auto const packet = transport_.decode(*this, plain, limits::packet);
     if (!packet) {
@@ -46,17 +47,18 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     }
     member& row = table_[sender];
     crypto::replay_verdict const verdict = row.window.accept(head.session, head.counter);
-    bool const is_unheard =
+    bool const is_unseen =
         !reordered_frames_.empty() && reordered_frames_.note(head.sender, head.session, head.counter);
-    if (verdict != crypto::replay_verdict::fresh && !(is_unheard && is_overtaken(verdict, row, head, plain))) {
-        auto const counter_before = counter_when_asked(*packet, row, head.session, from);
+    if (verdict != crypto::replay_verdict::fresh && !(is_unseen && is_overtaken(verdict, row, head, plain))) {
+        auto const counter_before = counter_before_ping(*packet, row, head.session, from);
         if (!counter_before) {
             refuse(gossip_error::replayed);
-            // Nothing follows on an answer, or two nodes could go on like this for ever.
-            if (auto const asked = question_in(*packet)) ask_back(sender, *wire::envelope::decode(bytes), *asked, from);
+            // Never reply to an ack, or two nodes could bounce packets forever.
+            if (auto const nonce = ping_nonce_unless_ack(*packet))
+                challenge_stale_session(sender, *wire::envelope::decode(bytes), *nonce, from);
             return {};
         }
-        follow_back(row, head.session, head.counter, *counter_before);
+        rewind_replay_window(row, head.session, head.counter, *counter_before);
     }
     if (!accept_datagram(row, from)) return {};
     counters_.messages_skipped += packet->skipped();
@@ -68,18 +70,18 @@ inline short_id engine_core::on_member_frame(wire::envelope const& head, byte_sp
     return head.sender;
 }
 
-/// Whether the replay window has refused a frame only because later ones of the same run came first. Lone pings do not
-/// count, because `reordered_frames_` does not learn of those that take the short way.
+/// Whether the replay window rejected a frame only because of reordering. Lone pings are excluded, because
+/// `reordered_frames_` does not see those that take the fast path.
 inline bool engine_core::is_overtaken(crypto::replay_verdict verdict, member const& sender, wire::envelope const& head,
                                       byte_view plain) noexcept {
     return verdict == crypto::replay_verdict::too_old && head.session == sender.window.session &&
            !wire::detail::lone_ping::parse(plain);
 }
 
-/// Takes a new datagram of a member from the budget of its source. That is done last: junk and recordings that an
-/// attacker sends with a member's source address must not use up its budget.
+/// Applies the per-address rate limit. It comes last, so that junk and replays with a spoofed source cannot use up a
+/// member's allowance.
 inline bool engine_core::accept_datagram(member& sender, ip_endpoint const& from) noexcept {
-    if (!sources_.take(from.address, now())) [[unlikely]] {
+    if (!source_limits_.take(from.address, now())) [[unlikely]] {
         refuse(gossip_error::source_over_budget);
         return false;
     }
@@ -89,33 +91,33 @@ inline bool engine_core::accept_datagram(member& sender, ip_endpoint const& from
     return true;
 }
 
-/// A short way for the most frequent datagram: a new one with nothing but a ping, of a living member, from an address
-/// where it has answered, while there is no news to pass on. Does what the long way does. For all other pings it does
-/// nothing.
-inline engine_core::ping_outcome engine_core::on_usual_ping(wire::detail::lone_ping const& ping, std::uint64_t session,
+/// The fast path for the most frequent datagram: a fresh, lone ping from an alive member at a proven address, while no
+/// updates are waiting to be piggybacked. It must have the same effect as `on_packet`; ping_equivalence.cpp checks
+/// that.
+inline engine_core::ping_outcome engine_core::try_fast_ping(wire::detail::lone_ping const& ping, std::uint64_t session,
                                                             std::uint64_t counter, slot sender,
                                                             ip_endpoint const& from) {
     member& row = table_[sender];
-    auto const source = sources_known_.find(sender, from, ping.incarnation);
-    bool const is_usual = source && row.has_answered(*source) && row.state == member_state::alive &&
-                          !has_pending_updates() && updates_.next() == never && !is_watching_addresses_ && active();
-    // Without the hint g++ takes the rest for rare, and makes it small instead of fast.
-    if (!is_usual || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
-        return ping_outcome::unusual;
+    auto const source = source_cache_.find(sender, from, ping.incarnation);
+    bool const is_fast = source && row.has_answered(*source) && row.state == member_state::alive &&
+                         !has_pending_updates() && updates_.next() == never && !is_watching_addresses_ && active();
+    // Without this hint, g++ treats the rest as cold and optimises it for size.
+    if (!is_fast || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
+        return ping_outcome::slow_path;
     if (!accept_datagram(row, from)) return ping_outcome::refused;
 
     contacts_.heard.note(sender, now());
     own_record_.on_ping(now());
     ring_.hear(ping.epoch);
     paths_.on_announced_source(row, {announced_as::endpoint, *source});
-    constexpr bool is_direct = true; // `sources_known_` holds no way through a relay
+    constexpr bool is_direct = true; // `source_cache_` never holds a relayed path
     transport_.respond<is_direct>(*this, from, sender, limits::packet, [&](wire::packet_writer& packet) {
         packet.ack(ping.nonce, incarnation_, ring_.epoch());
     });
     return ping_outcome::answered;
 }
 
-/// Applies a packet that came as a datagram of `received` bytes, and answers it.
+/// Dispatches the messages of a datagram of `received` bytes. Their handlers collect one combined reply in `answer`.
 PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin const& source, std::size_t received) {
     contacts_.heard.note(source.row, now());
     transport_.on_datagram(received);
@@ -124,43 +126,42 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
     reply answer;
     answer.sender_was_alive = table_[source.row].state == member_state::alive;
     for_each_message(packet, [&](wire::message const& m, bool as_dead) {
-        bool const compares = answer.compared.has_value();
-        if (m.type == wire::message_type::announce && is_held(m.record, compares)) return; // as most of them are
+        bool const is_digest = answer.compared.has_value();
+        if (m.type == wire::message_type::announce && is_held(m.record, is_digest)) return; // the common case
         origin from = source;
-        from.in_exchange = compares;
+        from.in_exchange = is_digest;
         from.as_dead = as_dead;
         apply(m, from, answer);
     });
     if (answer.compared)
-        reply_to_comparison(answer, source);
+        reply_to_digest(answer, source);
     else if (!answer.empty())
         send_reply(answer, source);
     if (answer.contact_made && !answer.sender_was_alive) begin_exchange(source);
     updates_.schedule(*this);
 }
 
-/// The nonce of the ping in a packet, 0 without one; nothing if the packet answers a question.
-PEERKIT_DECL std::optional<std::uint64_t> engine_core::question_in(wire::packet_view const& packet) noexcept {
-    std::uint64_t asked = 0;
+/// Returns the nonce of the packet's ping, or 0 if it has none. Returns nothing if the packet contains an ack.
+PEERKIT_DECL std::optional<std::uint64_t> engine_core::ping_nonce_unless_ack(wire::packet_view const& packet) noexcept {
+    std::uint64_t nonce = 0;
     auto messages = packet.messages();
     for (wire::message m; messages.next(m);) {
         if (m.type == wire::message_type::ack) return std::nullopt;
-        if (m.type == wire::message_type::ping) asked = m.nonce;
+        if (m.type == wire::message_type::ping) nonce = m.nonce;
     }
-    return asked;
+    return nonce;
 }
 
-/// If a packet answers an open question of this node: the counter of the sender's latest frame before the question.
-/// Such an answer is no replay, whatever the window says: the sender may go on from an earlier state, as a restored
-/// machine does.
-PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_when_asked(wire::packet_view const& packet,
-                                                                          member const& sender, std::uint64_t session,
-                                                                          ip_endpoint const& from) const noexcept {
+/// If the packet acks an outstanding ping, returns the sender's highest counter from before that ping. Such a packet is
+/// fresh whatever the replay window says: the sender may have been rolled back, like a VM restored from a snapshot.
+PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_before_ping(wire::packet_view const& packet,
+                                                                           member const& sender, std::uint64_t session,
+                                                                           ip_endpoint const& from) const noexcept {
     auto messages = packet.messages();
     for (wire::message m; messages.next(m);) {
         if (m.type != wire::message_type::ack || m.nonce == 0) continue;
-        if (detail::running_probe const* const asked = prober_.find_awaiting(sender.key, m.nonce))
-            return asked->counter_before;
+        if (detail::running_probe const* const pending = prober_.find_awaiting(sender.key, m.nonce))
+            return pending->counter_before;
         if (accusations_.acks_final_probe(*this, m, sender)) return accusations_.counter_before_final_probe(sender);
         if (sender.window.session > session && transport_.acks_challenge(m.nonce, sender.key, from, now()))
             return sender.window.highest;
@@ -168,10 +169,10 @@ PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_when_asked(wire::
     return std::nullopt;
 }
 
-/// Moves the replay window back to an answer of the member, if the window was ahead of it before the question. An
-/// answer that was only overtaken by many later frames changes nothing, or requests would be handled twice.
-PEERKIT_DECL void engine_core::follow_back(member& sender, std::uint64_t session, std::uint64_t counter,
-                                           std::uint64_t counter_before) noexcept {
+/// Follows a sender that was rolled back, which shows in a window that was already ahead before the ping. An ack that
+/// was merely overtaken must not rewind it, or requests would be handled twice.
+PEERKIT_DECL void engine_core::rewind_replay_window(member& sender, std::uint64_t session, std::uint64_t counter,
+                                                    std::uint64_t counter_before) noexcept {
     crypto::replay_window const before{sender.window.session, std::min(sender.window.highest, counter_before)};
     if (!before.is_astray(session, counter)) return;
     if (before.session == session)
@@ -181,16 +182,17 @@ PEERKIT_DECL void engine_core::follow_back(member& sender, std::uint64_t session
     sender.window.restart(session, counter);
 }
 
-/// Calls `f(message, as_dead)`; the second says that the message is a record whose subject the next one declares dead.
+/// Calls `f(message, as_dead)`. It looks one message ahead to prefetch rows, and to set `as_dead` for a record that is
+/// followed by its subject's death, which must not make that member appear alive first.
 template <typename F>
 void engine_core::for_each_message(wire::packet_view const& packet, F&& f) const {
-    auto const ahead = [&](byte_view record) { table_.expect(wire::record_view::trusted(record).short_id()); };
+    auto const prefetch_row = [&](byte_view record) { table_.expect(wire::record_view::trusted(record).short_id()); };
     auto messages = packet.messages();
-    std::array<wire::message, 2> read;
-    wire::message *current = &read[0], *following = &read[1];
+    std::array<wire::message, 2> buffers;
+    wire::message *current = &buffers[0], *following = &buffers[1];
     for (bool more = messages.next(*current); more; std::swap(current, following)) {
         more = messages.next(*following);
-        if (more && following->type == wire::message_type::announce) ahead(following->record);
+        if (more && following->type == wire::message_type::announce) prefetch_row(following->record);
         bool as_dead = false;
         if (more && current->type == wire::message_type::announce && following->type == wire::message_type::dead) {
             auto const key = wire::record_view::peek(current->record);
@@ -200,7 +202,7 @@ void engine_core::for_each_message(wire::packet_view const& packet, F&& f) const
     }
 }
 
-/// Handles a message. An announcement must be one that this node does not have yet.
+/// Dispatches one message to its component. The caller filters out the records that this node already has.
 PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from, reply& answer) {
     using enum wire::message_type;
     switch (m.type) {
@@ -210,16 +212,16 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         [[fallthrough]];
     case hello:
         answer.ack(m.nonce);
-        meet(m.incarnation, from, answer);
+        compare_incarnation(m.incarnation, from, answer);
         break;
     case ack:
         ring_.hear(m.epoch);
-        meet(m.incarnation, from, answer);
+        compare_incarnation(m.incarnation, from, answer);
         on_ack(m, from, answer);
         break;
     case nack:
-        if (probe* const asked = prober_.find(m.nonce); asked != nullptr && m.nonce == asked->nonce()) {
-            asked->nack();
+        if (probe* const pending = prober_.find(m.nonce); pending != nullptr && m.nonce == pending->nonce()) {
+            pending->nack();
             ++counters_.nacks_received;
         } else {
             refuse(gossip_error::unexpected_ack);
@@ -258,7 +260,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case entry: entries_.on_entry(*this, m.record, from, answer); break;
     case wire::message_type::heartbeat:
         prober_.on_heartbeat(from.sender, now());
-        meet(m.incarnation, from, answer);
+        compare_incarnation(m.incarnation, from, answer);
         break;
     case check: prober_.on_check(*this, m, from, answer); break;
     case heard:
@@ -278,66 +280,69 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     }
 }
 
-/// The sender reports its incarnation: finds out whether one of the two nodes has an old record.
-PEERKIT_DECL void engine_core::meet(std::uint64_t incarnation, origin const& from, reply& answer) noexcept {
+/// Pings, acks and heartbeats carry the sender's incarnation, which reveals whether either side has a stale record.
+PEERKIT_DECL void engine_core::compare_incarnation(std::uint64_t incarnation, origin const& from,
+                                                   reply& answer) noexcept {
     slot const at = sender_slot(from);
-    answer.source = at == no_slot ? std::nullopt : sources_known_.find(at, from.source, incarnation);
+    answer.source = at == no_slot ? std::nullopt : source_cache_.find(at, from.source, incarnation);
     if (!answer.source) {
         if (at == no_slot || table_[at].incarnation() < incarnation) {
             answer.want(from.sender, at == no_slot ? 0 : table_[at].incarnation());
             return;
         }
-        // It was restarted and does not know its last incarnation: it gets its own record.
+        // The sender restarted and lost its incarnation. Its old record tells it where to continue.
         if (table_[at].incarnation() > incarnation) answer.announce(at);
     }
+    // Only the sender can refute a suspicion, so make sure that it knows.
     if (table_[at].state != member_state::alive) answer.accuse_sender = true;
 }
 
 PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from, reply& answer) {
     if (from.over_stream) {
-        if (probe* const asked = prober_.find(m.nonce); asked != nullptr && from.sender != asked->subject_key())
-            return on_ack_from_other_node(*asked, from);
+        if (probe* const pending = prober_.find(m.nonce); pending != nullptr && from.sender != pending->subject_key())
+            return on_ack_from_other_node(*pending, from);
     }
+    // Offer the nonce to each kind of ping in turn: probe, leave, final probe, hello and address challenge.
     answer.has_ack = true;
     if (prober_.on_ack(*this, m.nonce, from, answer)) return;
     if (updates_.on_leave_ack(m.nonce, from.sender)) return;
     slot const at = sender_slot(from);
-    bool const is_call = transport_.acks_hello(m.nonce, from.source, now());
-    // A suspected member answers the last pings. The same packet refutes the accusation.
-    if (!is_call && at != no_slot && accusations_.acks_final_probe(*this, m, table_[at])) {
+    bool const acks_hello = transport_.acks_hello(m.nonce, from.source, now());
+    // A suspect has acked its final probe, and the same packet carries its refutation.
+    if (!acks_hello && at != no_slot && accusations_.acks_final_probe(*this, m, table_[at])) {
         answer.answered = true;
         return suspicions_.answered(table_, at, now());
     }
     bool const direct = at != no_slot && !from.over_stream;
-    if (!is_call && !(direct && transport_.acks_challenge(m.nonce, from.sender, from.source, now())))
+    if (!acks_hello && !(direct && transport_.acks_challenge(m.nonce, from.sender, from.source, now())))
         return refuse(gossip_error::unexpected_ack);
     answer.answered = true;
-    if (is_call) answer.contact_made = true;
+    if (acks_hello) answer.contact_made = true;
     if (direct) paths_.on_challenge_ack(*this, at, from.source);
 }
 
-/// Notes where a member was heard that asks something. @returns which of its addresses that is
+/// Records the source address of a packet that needs a reply, and returns how the sender's record lists it.
 inline membership::announced_address engine_core::note_source(reply const& answer, origin const& from,
                                                               slot sender) noexcept {
     if (detail::is_relayed(from.source)) return paths_.announced(*this, sender, from.source);
-    membership::announced_address const known =
+    membership::announced_address const listed =
         answer.source ? membership::announced_address{announced_as::endpoint, *answer.source}
                       : paths_.announced(*this, sender, from.source);
-    if (!answer.source && known.as == announced_as::endpoint)
-        sources_known_.note(sender, from.source, table_[sender].incarnation(), known.index);
-    // Every member asks now and then, so it is enough to look at the addresses that questions come from.
-    if (sender != no_slot) paths_.on_announced_source(table_[sender], known);
-    if (sender != no_slot && known.as < announced_as::observed) paths_.on_other_source(table_, sender, from.source);
-    return known;
+    if (!answer.source && listed.as == announced_as::endpoint)
+        source_cache_.note(sender, from.source, table_[sender].incarnation(), listed.index);
+    // Every member pings eventually, so other packets can skip this work.
+    if (sender != no_slot) paths_.on_announced_source(table_[sender], listed);
+    if (sender != no_slot && listed.as < announced_as::observed) paths_.on_other_source(table_, sender, from.source);
+    return listed;
 }
 
 PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& from) {
     slot const sender = sender_slot(from);
-    membership::announced_address const known = note_source(answer, from, sender);
-    bool const proven = sender != no_slot && paths_.is_proven(*this, sender, from.source, known);
+    membership::announced_address const listed = note_source(answer, from, sender);
+    bool const proven = sender != no_slot && paths_.is_proven(*this, sender, from.source, listed);
     if (!proven && transport_.allowance() < detail::transport::overhead) return refuse(gossip_error::address_unproven);
-    std::size_t const room = proven ? limits::packet : transport_.allowance() - detail::transport::overhead;
-    transport_.send(*this, from.source, sender, room, [&](wire::packet_writer& packet) {
+    std::size_t const limit = proven ? limits::packet : transport_.allowance() - detail::transport::overhead;
+    transport_.send(*this, from.source, sender, limit, [&](wire::packet_writer& packet) {
         if (answer.question_of != short_id{})
             transport_.write_ack_proof(*this, answer.question, answer.question_of, packet);
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
@@ -345,27 +350,28 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
         for (std::size_t i = 0; i < answer.announce_count; ++i)
             updates_.write_member(*this, answer.announces[i], packet);
         for (std::size_t i = 0; i < answer.entry_count; ++i) {
-            auto const& held = entries_.store();
-            if (held.holds(answer.entries[i])) (void)entries_.write(held[answer.entries[i]].bytes(), packet);
+            auto const& store = entries_.store();
+            if (store.holds(answer.entries[i])) (void)entries_.write(store[answer.entries[i]].bytes(), packet);
         }
-        // It does not know this address of its own, or knows it only from other members.
-        if (answer.ack_count != 0 && sender != no_slot && known.as != announced_as::endpoint)
+        // As in STUN, tell the sender its source address unless it already announces that as its own.
+        if (answer.ack_count != 0 && sender != no_slot && listed.as != announced_as::endpoint)
             packet.observed(from.source);
         for (std::size_t i = 0; i < answer.want_count; ++i) {
             if (refuses(answer.wants[i].subject)) continue;
-            if (try_spend(from, wants_)) packet.want(answer.wants[i].subject, answer.wants[i].known);
+            if (try_spend(from, record_requests_)) packet.want(answer.wants[i].subject, answer.wants[i].known);
         }
-        // Not in answer to an answer, or two nodes could go on like this for ever.
+        // Never challenge in reply to an ack, or two nodes could bounce packets forever.
         if (sender != no_slot && !proven && !answer.has_ack && !answer.proof_asked)
             transport_.write_challenge(*this, sender, from.source, packet);
-        // The sender of an ack has just got the news with the ping. Copies for it would be missing for others.
+        // An ack's sender has just received these updates with the ping, so sending them again would waste
+        // transmissions.
         if (has_pending_updates() && (!answer.has_ack || updates_.size() > storm)) updates_.piggyback(*this, packet);
     });
 }
 
-/// Answers a packet that compares. The next step of the comparison takes acknowledgements along, and the request for a
-/// proof of the sender's address: in a datagram of their own they may come after the partner needs them.
-PEERKIT_DECL void engine_core::reply_to_comparison(reply& answer, origin const& from) {
+/// The next anti-entropy step carries the acks and the address challenge too. In a separate datagram they might arrive
+/// after the partner needs them.
+PEERKIT_DECL void engine_core::reply_to_digest(reply& answer, origin const& from) {
     slot const sender = sender_slot(from);
     bool const proven =
         sender != no_slot && paths_.is_proven(*this, sender, from.source, note_source(answer, from, sender));
@@ -374,11 +380,11 @@ PEERKIT_DECL void engine_core::reply_to_comparison(reply& answer, origin const& 
     if (!answer.empty()) send_reply(answer, from);
 }
 
-// ---- Memory loaded ahead --------------------------------------------------------------------------------------------
+// ---- Prefetching ---------------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endpoint const& from) const noexcept {
     bool const tick = datagram.size() < wire::envelope::head;
-    if (step == 0) { // the engine itself: nothing of it is read yet
+    if (step == 0) { // the engine itself, which must not be read yet
         prefetch(&key_, &table_);
         table_.expect();
         prefetch(&suspicions_);
@@ -388,7 +394,7 @@ PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endp
         prefetch(&counters_);
         prober_.expect();
         accusations_.expect();
-        prefetch(&sources_);
+        prefetch(&source_limits_);
         return;
     }
     slot at = no_slot;
@@ -399,14 +405,14 @@ PEERKIT_DECL void engine_core::expect(unsigned step, byte_view datagram, ip_endp
     } else {
         short_id const sender = wire::envelope::sender_of(datagram);
         if (step == 1) {
-            sources_.expect(from.address);
+            source_limits_.expect(from.address);
             return table_.expect(sender);
         }
         at = table_.expect_row(sender);
     }
     if (step == 2 || at == no_slot) return;
     if (tick) table_.expect_record(at);
-    expect_notes(at);
+    expect_columns(at);
 }
 
 PEERKIT_DECL void engine_core::expect_following(byte_view datagram, byte_view after_that) noexcept {
@@ -417,14 +423,14 @@ PEERKIT_DECL void engine_core::expect_following(byte_view datagram, byte_view af
 
 PEERKIT_DECL engine_core::sender_at engine_core::expect_sender(short_id key) const noexcept {
     slot const at = table_.expect_row(key);
-    expect_notes(at);
+    expect_columns(at);
     return {key, at};
 }
 
-PEERKIT_DECL void engine_core::expect_notes(slot at) const noexcept {
+PEERKIT_DECL void engine_core::expect_columns(slot at) const noexcept {
     transport_.keys().expect(at);
     contacts_.expect(at);
-    sources_known_.expect(at);
+    source_cache_.expect(at);
 }
 
 PEERKIT_DECL bool engine_core::is_held(byte_view record, bool in_exchange) noexcept {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// engine: its start, its clock, its own record, and how it leaves.
+// The engine's lifecycle: starting, timers, updating its own record, and leaving.
 #ifndef PEERKIT_GOSSIP_IMPL_ENGINE_RUNNING_IPP
 #define PEERKIT_GOSSIP_IMPL_ENGINE_RUNNING_IPP
 
@@ -9,9 +9,9 @@ PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
 PEERKIT_DECL engine_core::engine_core(options chosen, node_id const& id, detail::policy_traits const& traits,
-                                      std::array<std::uint64_t, 2> const& first_words)
-    : engine_context{std::move(chosen), id, traits, first_words}, push_pull_{first_words[1]},
-      sources_{tuning().packets_per_source, first_words[1]}, unproven_{sources_.hash_key()} {}
+                                      std::array<std::uint64_t, 2> const& seeds)
+    : engine_context{std::move(chosen), id, traits, seeds}, push_pull_{seeds[1]},
+      source_limits_{tuning().packets_per_source, seeds[1]}, unproven_budget_{source_limits_.hash_key()} {}
 
 PEERKIT_DECL engine_core::~engine_core() = default;
 
@@ -37,12 +37,11 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     last_received_ = now;
     prober_.begin(*this);
     digest_sync_.start(*this);
-    next_contact_ = now + uniform(rng(), tuning().contact_period);
+    next_reconnect_ = now + uniform(rng(), tuning().contact_period);
     next_sweep_ = now + tuning().tombstone_time / 16;
     return {};
 }
 
-/// A node announces at least one address, and none that no node can have.
 PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) noexcept {
     if (self.addresses.empty()) return fail(core_error::empty, 0, "addresses");
     for (typed_address const& a : self.addresses) {
@@ -53,27 +52,28 @@ PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) 
 
 // ---- Time -----------------------------------------------------------------------------------------------------------
 
-/// A timer that fires much too late means that this process did not run, not that the other members have failed.
-/// The call itself shows that the process runs again: one pause counts once, however many inputs waited for its end.
+/// A very late timer means that this process was paused, not that the other members have failed, so all timeouts are
+/// extended by the gap. Measuring from the last input makes a pause count once, however many inputs queued up during
+/// it.
 // Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
-void engine_core::resume_if_paused(time_point awake, time_point now) noexcept {
-    time_point const due = next_deadline(), asleep = std::max(due, awake);
-    if (due == never || now <= asleep || now - asleep <= tuning().pause_gap) return;
-    duration const gap = now - asleep;
+void engine_core::resume_if_paused(time_point last_input, time_point now) noexcept {
+    time_point const due = next_deadline(), pause_start = std::max(due, last_input);
+    if (due == never || now <= pause_start || now - pause_start <= tuning().pause_gap) return;
+    duration const gap = now - pause_start;
     ++counters_.pauses;
     prober_.resume(*this, gap);
     accusations_.clear();
     last_received_ = saturating_add(last_received_, gap);
     suspicions_.postpone(gap);
     broadcasts_.postpone(gap);
-    request_server_.on_resume(now, now - awake);
+    request_server_.on_resume(now, now - last_input);
     connections_.postpone(gap);
 }
 
 PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
     if (!running()) return never;
     return std::min({prober_.next(), accusations_.next(), suspicions_.next(), updates_.next(), digest_sync_.next(),
-                     active() ? next_contact_ : never, next_sweep_, connections_.next(), broadcasts_.next(),
+                     active() ? next_reconnect_ : never, next_sweep_, connections_.next(), broadcasts_.next(),
                      request_client_.next(), request_server_.next(), updates_.leave_deadline(), own_record_.next(),
                      paths_.next()});
 }
@@ -97,10 +97,10 @@ PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (request_server_.next() <= now) request_server_.tick(*this);
     if (request_client_.next() <= now) request_client_.tick(*this);
     if (paths_.next() <= now) paths_.tick(*this);
-    if (connections_.next() <= now) report_progress(); // last, because requests and answers take the reports along
-    if (active() && next_contact_ <= now) {
+    if (connections_.next() <= now) report_progress(); // last, since other frames piggyback the reports
+    if (active() && next_reconnect_ <= now) {
         if (traits_.selective) drop_refused(false);
-        contact_dead();
+        reconnect_dead();
     }
     if (own_record_.next() <= now) own_record_.tick(*this);
     if (next_sweep_ <= now) tick_tombstones();
@@ -124,10 +124,9 @@ PEERKIT_DECL void engine_core::tick_tombstones() {
 
 // ---- This node ------------------------------------------------------------------------------------------------------
 
-/// Signs this node's record anew and queues it.
 PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t incarnation, bool left) {
-    byte_span const room = out().room(limits::record);
-    auto const record = own_addresses_.sign(*this, incarnation, left, room);
+    byte_span const buffer = out().room(limits::record);
+    auto const record = own_addresses_.sign(*this, incarnation, left, buffer);
     if (!record) return fail(record.error());
     incarnation_ = incarnation;
     own_record_.on_announced();
@@ -139,7 +138,7 @@ PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t in
         table_.replace(self_, *record);
     }
     paths_.on_own_record(table_[self_]);
-    if (places_.note(self_, table_[self_].record())) own_addresses_.on_addresses_changed();
+    if (endpoints_.note(self_, table_[self_].record())) own_addresses_.on_addresses_changed();
     relay_server_.set_enabled(*this, table_[self_].record().has_capability(relay_capability));
     note_name(self_);
     if (left) table_.set_state(self_, member_state::left, now());
@@ -160,10 +159,10 @@ PEERKIT_DECL result<void> engine_core::update(description changed, time_point no
     changed.takes_compressed = options_.self.takes_compressed;
     if (changed.addresses != options_.self.addresses) own_relays_.on_addresses_changed(*this);
     std::swap(options_.self, changed);
-    auto const minted = announce_self(incarnation_ + 1, false);
-    if (!minted) std::swap(options_.self, changed);
+    auto const announced = announce_self(incarnation_ + 1, false);
+    if (!announced) std::swap(options_.self, changed);
     updates_.schedule(*this);
-    return minted;
+    return announced;
 }
 
 PEERKIT_DECL void engine_core::leave(time_point now, outbox& out) {
@@ -171,14 +170,13 @@ PEERKIT_DECL void engine_core::leave(time_point now, outbox& out) {
     enter(now, &out);
     life_ = life::leaving;
     if (incarnation_ + 1 >= limits::last_incarnation || !announce_self(incarnation_ + 1, true)) {
-        // There is no higher incarnation for a leave message: the others will find out by probing.
+        // No higher incarnation is left for a leave message, so the others must find out by probing.
         table_.set_state(self_, member_state::left, now);
         return finish_leaving();
     }
     begin_leaving();
 }
 
-/// The identity of this node was given up for good: the node tells the others, and leaves.
 PEERKIT_DECL void detail::engine_context::retire(wire::record_view const& revocation) {
     if (!active()) return;
     life_ = life::leaving;

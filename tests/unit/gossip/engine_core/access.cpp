@@ -49,7 +49,7 @@ struct guarded_stage : stage {
     }
 };
 
-/// Admits what the test says, and says nothing when it changes its mind.
+/// Admits the nodes that the test chooses, without notifying the engine of changes.
 struct changing_policy {
     std::set<node_id>* refused = nullptr;
 
@@ -70,7 +70,7 @@ struct policy_stage : basic_stage<gossip::engine<fake_policies<changing_policy>>
     }
 };
 
-/// Accepts the sites in a set that the test changes, and counts the questions.
+/// Accepts the sites in a set that the test changes, and counts its calls.
 struct site_policy {
     static constexpr bool admits_all = true;
     std::set<std::string>* sites = nullptr;
@@ -82,7 +82,7 @@ struct site_policy {
                                                                                      : gossip::verdict::refuse;
     }
 };
-/// Accepts only what a node says itself.
+/// Accepts only a node's own announcements, not forwarded ones.
 struct direct_policy : gossip::accept_announcements {
     [[nodiscard]] gossip::verdict on_announcement(wire::record_view const&,
                                                   gossip::announcement_context const& how) noexcept {
@@ -178,7 +178,7 @@ TEST_CASE("recheck_access drops the members whose announcements the handler no l
     CHECK(s.fault.empty());
 }
 
-TEST_CASE("a handler that refuses only the way on which announcements come drops no member") {
+TEST_CASE("a handler that only refuses forwarded announcements removes no member") {
     auto const stays = [](auto& s) {
         puppet &a = s.add(1), &b = s.add(2);
         for (puppet* const p : {&a, &b}) s.announce(*p);
@@ -212,7 +212,7 @@ TEST_CASE("a banned member is removed at once, and the events say why") {
     CHECK(s.fault.empty());
 }
 
-TEST_CASE("a banned member gets no answer, whatever it sends, and does not come back") {
+TEST_CASE("a banned member gets no response to anything, and cannot return") {
     guarded_stage s;
     REQUIRE(s.ban(s.a));
     s.forget();
@@ -228,7 +228,7 @@ TEST_CASE("a banned member gets no answer, whatever it sends, and does not come 
     CHECK(s.digest() == before);
 }
 
-TEST_CASE("a request to a member that is banned fails at once with the reason") {
+TEST_CASE("a request to a banned member fails at once with the reason") {
     guarded_stage s;
     auto const id = ask(s, s.a, text("?"), 60s);
     REQUIRE(id);
@@ -239,7 +239,7 @@ TEST_CASE("a request to a member that is banned fails at once with the reason") 
     CHECK(*s.delivered.back().what.why == gossip_error::not_admitted);
 }
 
-TEST_CASE("a request of a member that is banned can no longer be answered") {
+TEST_CASE("a banned member's pending request can no longer be answered") {
     guarded_stage s;
     request(s, s.a, 5, "ask", text("?"));
     REQUIRE(delivered(s, delivery_kind::request) == 1);
@@ -252,7 +252,7 @@ TEST_CASE("a request of a member that is banned can no longer be answered") {
     CHECK(s.sent.empty());
 }
 
-TEST_CASE("a broadcast of a member that is banned is not passed on, and those of others are") {
+TEST_CASE("a banned member's broadcast is no longer forwarded, while others are") {
     guarded_stage s;
     tell(s, s.a, spoken(s.a, 1, text("of a")));
     tell(s, s.b, spoken(s.b, 1, text("of b")));
@@ -273,7 +273,7 @@ TEST_CASE("a broadcast of a member that is banned is not passed on, and those of
     CHECK(of_b != 0);
 }
 
-TEST_CASE("the streams of a member that is banned are closed") {
+TEST_CASE("a banned member's connections are closed") {
     guarded_stage s;
     auto const of_a = s.accept(s.a.where), of_b = s.accept(s.b.where);
     s.frame(*of_a,
@@ -285,7 +285,7 @@ TEST_CASE("the streams of a member that is banned are closed") {
     CHECK_FALSE(s.closed_by_engine(*of_b));
 }
 
-TEST_CASE("a member that only a banned one accuses is alive again, and one that others accuse stays suspected") {
+TEST_CASE("banning the only accuser clears a suspicion, but other accusers sustain it") {
     guarded_stage s;
     s.accuse(s.a, message_type::suspect, s.b, 1);
     s.accuse(s.a, message_type::suspect, s.c, 1, {s.a.key(), s.b.key()});
@@ -298,7 +298,7 @@ TEST_CASE("a member that only a banned one accuses is alive again, and one that 
     CHECK(s.fault.empty());
 }
 
-TEST_CASE("an accusation that only names nodes which are not admitted does not count") {
+TEST_CASE("an accusation by excluded nodes alone is ignored") {
     guarded_stage s;
     puppet const other{66};
     REQUIRE(s.ban(other));
@@ -309,7 +309,7 @@ TEST_CASE("an accusation that only names nodes which are not admitted does not c
     CHECK(s.last(event_kind::member_suspected)->by == s.c.key());
 }
 
-TEST_CASE("a member that is banned while this node pings another one for it gets no answer") {
+TEST_CASE("a member banned during its indirect probe gets no result") {
     guarded_stage s;
     auto const pings = s.deliver(s.a, [&](auto& packet) { packet.indirect_ping(5, s.b.key()); });
     REQUIRE(pings.size() == 1);
@@ -321,7 +321,7 @@ TEST_CASE("a member that is banned while this node pings another one for it gets
     CHECK(s.sent_to(s.a).empty());
 }
 
-TEST_CASE("with a list of allowed nodes, members that are not on it go and others cannot join") {
+TEST_CASE("an allow list removes unlisted members and keeps others from joining") {
     guarded_stage s;
     s.allow_only({&s.a, &s.b});
     CHECK(s->alive_count() == 3);
@@ -336,17 +336,17 @@ TEST_CASE("with a list of allowed nodes, members that are not on it go and other
     CHECK(s->alive_count() == 3);
 }
 
-TEST_CASE("the first contact of a node that is not on the list gets no answer") {
+TEST_CASE("the hello of an unlisted node gets no response") {
     guarded_stage s;
     puppet& other = s.add(66);
-    other.others_session = 2; // it does not know this run, so an answer would tell it
+    other.others_session = 2; // an ack would reveal the session to it
     auto const answered = [&] { return !s.deliver_raw(other.call(s->id()), other.where).empty(); };
     REQUIRE(answered());
     s.allow_only({&s.a, &s.b, &s.c});
     CHECK_FALSE(answered());
 }
 
-TEST_CASE("a list that names every node but this one keeps this one, and a ban of itself is refused") {
+TEST_CASE("a node stays even if its own allow list omits it, and cannot ban itself") {
     guarded_stage s;
     s.allow_only({&s.a});
     CHECK(s->find(s->id())->state() == member_state::alive);
@@ -355,7 +355,7 @@ TEST_CASE("a list that names every node but this one keeps this one, and a ban o
     CHECK(done.error() == gossip::contact_error::is_this_node);
 }
 
-TEST_CASE("a node that is unbanned joins again with the record it has") {
+TEST_CASE("an unbanned node rejoins with its existing record") {
     guarded_stage s;
     REQUIRE(s.ban(s.a));
     REQUIRE(s.unban(s.a));
@@ -369,7 +369,7 @@ TEST_CASE("a node that is unbanned joins again with the record it has") {
     CHECK(again.error() == core_error::not_found);
 }
 
-TEST_CASE("the last other member that goes leaves this node isolated") {
+TEST_CASE("removing the last other member isolates this node") {
     stage s{quiet()};
     puppet& p = s.add(1);
     bytes const record = p.record();
@@ -379,7 +379,7 @@ TEST_CASE("the last other member that goes leaves this node isolated") {
     CHECK(s.count(event_kind::isolated) == 1);
 }
 
-TEST_CASE("a node that lists guard sends everything to an unknown node that it admits") {
+TEST_CASE("a node with access lists sends its full state to an admitted new node") {
     guarded_stage s;
     puppet& fresh = s.add(66);
     REQUIRE(s.ban(s.a));
@@ -398,7 +398,7 @@ TEST_CASE("a node that lists guard sends everything to an unknown node that it a
     CHECK(s->joined());
 }
 
-TEST_CASE("a join that ends at a node which is not admitted fails with that reason") {
+TEST_CASE("a join to an excluded node fails with that reason") {
     guarded_stage s;
     puppet& other = s.add(66);
     REQUIRE(s.ban(other));
@@ -418,7 +418,7 @@ TEST_CASE("a join that ends at a node which is not admitted fails with that reas
 
 // ---- Policies ------------------------------------------------------------------------------------------------------
 
-TEST_CASE("a node that the policy refused is not asked again, until the policy admits it") {
+TEST_CASE("a node that the policy refused is not contacted again until it is admitted") {
     puppet const number{2};
     std::set<node_id> refused{number.id()};
     policy_stage s{refused};
@@ -433,7 +433,7 @@ TEST_CASE("a node that the policy refused is not asked again, until the policy a
     CHECK(s.state_of(p) == member_state::alive);
 }
 
-TEST_CASE("members that the policy refuses after a change go when the host says so, and soon if it does not") {
+TEST_CASE("a policy change removes members at once on request, and otherwise soon") {
     std::set<node_id> refused;
     policy_stage s{refused};
     puppet& p = s.add_member(1);
@@ -460,7 +460,7 @@ TEST_CASE("a member that is forced to leave has left immediately, and the others
     CHECK(s->count(member_state::left) == 1);
     CHECK(s->count(member_state::dead) == 0);
     CHECK(s.last(event_kind::member_dead)->why == cause::requested);
-    REQUIRE(s.sent_to(s.a).size() == 1); // its answer is told the same, so that it can refute
+    REQUIRE(s.sent_to(s.a).size() == 1); // the reply to its ack says so, so that it can refute
     CHECK(s.sent_to(s.a)[0].find(message_type::hello) != nullptr);
     s.advance(5s);
     CHECK((s.sent_to(s.b).size() + s.sent_to(s.c).size()) != 0);
@@ -470,7 +470,7 @@ TEST_CASE("a member that is forced to leave has left immediately, and the others
     }));
 }
 
-TEST_CASE("a node answers a plain death of a member that was forced to leave with the flag") {
+TEST_CASE("a plain death of a forced-out member is answered with the flag") {
     guarded_stage s;
     REQUIRE(s.force_leave(s.a.id()));
     s.forget();
@@ -481,7 +481,7 @@ TEST_CASE("a node answers a plain death of a member that was forced to leave wit
     CHECK(answer.find(message_type::dead, s.a.key())->flags == wire::dead_flags::forced_out);
 }
 
-TEST_CASE("a node that believes the deaths that others report also takes their flag") {
+TEST_CASE("a node that trusts reported deaths also adopts their flag") {
     guarded_stage s;
     s.deliver(s.b, [&](auto& packet) {
         packet.accuse(message_type::dead, s.a.key(), s.a.incarnation, std::array{s.b.key()},
@@ -500,7 +500,7 @@ TEST_CASE("a live member that is forced to leave refutes and stays") {
     CHECK(s.fault.empty());
 }
 
-TEST_CASE("forcing out this node or a node that is not known is refused with the reason") {
+TEST_CASE("forcing out this node or an unknown one fails with the reason") {
     guarded_stage s;
     auto const itself = s.force_leave(s->id()), unknown = s.force_leave(puppet{66}.id());
     REQUIRE_FALSE(itself);

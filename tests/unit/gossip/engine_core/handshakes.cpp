@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of streams between engines whose sealing policy has keys for each stream.
+// Tests of TCP handshakes between engines with per-connection keys.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <peerkit/core/rng.hpp>
@@ -34,7 +34,7 @@ crypto::network_key key_of(unsigned char seed) {
     return crypto::network_key::from_bytes(raw).value();
 }
 
-/// Two engines, and everything that goes over their streams.
+/// Two engines, and all their TCP traffic.
 struct two_nodes {
     two_nodes(unsigned char first_key, unsigned char second_key) : nodes{make(0, first_key), make(1, second_key)} {}
 
@@ -84,17 +84,17 @@ struct two_nodes {
 
 } // namespace
 
-TEST_CASE("two nodes join over a stream with its own keys") {
+TEST_CASE("two nodes join over TCP with per-connection keys") {
     two_nodes n{1, 1};
     n.join();
     CHECK(n.nodes[0].joined());
     CHECK(n.nodes[1].joined());
     CHECK(n.dials == 1);
-    REQUIRE(n.wire.size() == 5); // the handshake, then what each of them holds
+    REQUIRE(n.wire.size() == 5); // the handshake, then the full state of each
     CHECK(n.wire[1].size() <= n.wire[0].size());
 }
 
-TEST_CASE("a dial that is refused for its network key is repeated with the other key that the node accepts") {
+TEST_CASE("a dial refused for its network key is retried with the other key") {
     two_nodes n{1, 2};
     SUBCASE("it accepts another one") {
         REQUIRE(n.nodes[0].seal().install(key_of(2)));
@@ -109,7 +109,7 @@ TEST_CASE("a dial that is refused for its network key is repeated with the other
     }
 }
 
-TEST_CASE("a node that dials itself notices that") {
+TEST_CASE("a node detects that it has dialled itself") {
     two_nodes n{1, 1};
     keyed_engine& self = n.nodes[0];
     gossip::outbox& out = n.outs[0];
@@ -131,7 +131,7 @@ TEST_CASE("a node that dials itself notices that") {
     CHECK(*out.events()[0].what == gossip::contact_error::is_this_node);
 }
 
-TEST_CASE("a first message that an outsider sends back to its writer does not keep it from joining") {
+TEST_CASE("a reflected first handshake message does not prevent a join") {
     two_nodes n{1, 1};
     for (std::size_t i = 0; i < 2; ++i) REQUIRE(n.nodes[i].start(n.now, n.outs[i]));
     REQUIRE(n.nodes[0].join(address_of(1), n.now, n.outs[0]));

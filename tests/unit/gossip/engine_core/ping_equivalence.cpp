@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Gives the same random traffic to engines with and without the short way for pings, and compares them.
+// Gives the same random traffic to engines with and without the fast path for pings, and compares them.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <peerkit/gossip/output_digest.hpp>
@@ -22,14 +22,14 @@ using namespace tests;
 
 namespace {
 
-/// Compresses nothing, but makes the engine call `expand` at the start of the long way.
+/// Compresses nothing, but makes the engine call `expand` at the start of the slow path.
 struct idle_compression : wire::no_compression {
     static constexpr std::uint8_t algorithm = wire::compression_algorithms::lz4_block;
 };
 using default_policies = gossip::policies<crypto::fake_identity, crypto::fake_sealing, seeded_rng>;
 
-/// The short way lies between the calls of `open` and `expand`. To switch it off, this engine hides the type of a ping
-/// from the first call to the second. A ping that never reaches `expand` took the short way.
+/// The fast path lies between the calls of `open` and `expand`. To switch it off, this engine hides the type of a ping
+/// from the first call to the second. A ping that never reaches `expand` took the fast path.
 class switchable_engine : public gossip::engine<default_policies::with_compression<idle_compression>> {
 public:
     using engine::engine;
@@ -228,7 +228,7 @@ private:
         REQUIRE(advance(11s));
         ping(peer);
     }
-    /// Another node calls from the address of a member, while the member goes on pinging.
+    /// Another node sends a hello from the address of a member, while the member goes on pinging.
     void share_address(puppet& peer) {
         puppet other{50 + peer.seed};
         other.self.addresses = peer.self.addresses;
@@ -259,7 +259,7 @@ void require_same(random_traffic& fast, random_traffic& slow) {
 
 } // namespace
 
-TEST_CASE("an engine behaves the same with and without the short way for pings") {
+TEST_CASE("an engine behaves the same with and without the fast path for pings") {
     constexpr int steps = 200;
     std::size_t short_pings = 0;
     std::map<std::string, std::uint64_t> reached;

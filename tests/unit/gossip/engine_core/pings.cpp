@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of pings of a member that has pinged before, for which the engine has a short way.
+// Tests of repeated pings, which take the fast path.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <doctest/doctest.h>
@@ -14,7 +14,7 @@ using namespace tests;
 
 namespace {
 
-/// A node without news, and two members that have pinged it.
+/// A node with no pending updates, and two members that have pinged it.
 struct pinged : stage {
     explicit pinged(gossip::tunables const& t = quiet()) : stage{t, 30} { advance(60s); }
 
@@ -31,7 +31,7 @@ struct pinged : stage {
 
 } // namespace
 
-TEST_CASE("a member that pings again gets an acknowledgement and nothing else") {
+TEST_CASE("a repeated ping gets an ack and nothing else") {
     pinged s;
     sent_datagram const answer = s.ping(s.first);
     CHECK(answer.to == s.first.where);
@@ -41,7 +41,7 @@ TEST_CASE("a member that pings again gets an acknowledgement and nothing else") 
     CHECK(answer.messages[0].incarnation == 30);
 }
 
-TEST_CASE("the ping of a member that has pinged before is not answered twice") {
+TEST_CASE("a replayed ping is not acked twice") {
     pinged s;
     bytes const ping = s.first.datagram(s->id(), [](auto& packet) { packet.ping(77, 1); });
     REQUIRE(s.deliver_raw(ping, s.first.where).size() == 1);
@@ -49,7 +49,7 @@ TEST_CASE("the ping of a member that has pinged before is not answered twice") {
     CHECK(s.refused(gossip_error::replayed) == 1);
 }
 
-TEST_CASE("a member that pings again and again is answered as often as its address has datagrams in a second") {
+TEST_CASE("repeated pings are subject to the per-address rate limit") {
     auto t = quiet();
     t.packets_per_source = 100;
     pinged s{t};
@@ -59,26 +59,26 @@ TEST_CASE("a member that pings again and again is answered as often as its addre
     CHECK(s.refused(gossip_error::source_over_budget) == 50);
 }
 
-TEST_CASE("a member that pings again counts as heard") {
+TEST_CASE("a repeated ping counts as hearing from the member") {
     pinged s;
     s.ping(s.first);
     CHECK(s.now() - s->find(s.first.id())->last_heard(s.now()).value_or(time_point{}) <= 2s);
 }
 
-TEST_CASE("a member that pings again moves the order of watching on") {
+TEST_CASE("a repeated ping advances the ring epoch") {
     pinged s;
     std::uint32_t const before = s.ping(s.first).messages[0].epoch;
     CHECK(s.ping(s.first, std::nullopt, before + 2).messages[0].epoch == before + 1);
 }
 
-TEST_CASE("a member that pings again gets the news") {
+TEST_CASE("the ack of a repeated ping carries pending updates") {
     pinged s;
     ++s.second.incarnation;
     s.announce(s.second);
     CHECK(s.ping(s.first).find(message_type::announce, s.second.key()) != nullptr);
 }
 
-TEST_CASE("the answer to the ping of a dead member says that it is dead, also after gossip has ended") {
+TEST_CASE("the ack to a dead member reports its death, even after gossip has ended") {
     pinged s;
     s.polite = false;
     s.accuse(s.second, message_type::dead, s.first, 1);
@@ -88,12 +88,12 @@ TEST_CASE("the answer to the ping of a dead member says that it is dead, also af
     CHECK(s.ping(s.first).find(message_type::dead, s.first.key()) != nullptr);
 }
 
-TEST_CASE("a member that pings again from elsewhere is asked to prove that address") {
+TEST_CASE("a ping from a new address is challenged") {
     pinged s;
     CHECK(s.ping(s.first, ip_endpoint{ip_address::v4(203, 0, 113, 9), 4000}).find(message_type::ping) != nullptr);
 }
 
-TEST_CASE("a member that pings again and again but never answers is asked each time to prove its address") {
+TEST_CASE("every ping is challenged until the member acks a challenge") {
     pinged s;
     s.polite = false;
     puppet& silent = s.add(3);
@@ -103,7 +103,7 @@ TEST_CASE("a member that pings again and again but never answers is asked each t
     for (int i = 0; i < 3; ++i) CHECK(s.ping(silent).find(message_type::ping) != nullptr);
 }
 
-TEST_CASE("a message behind the ping of a member that has pinged before is handled") {
+TEST_CASE("a message that follows a repeated ping is handled") {
     pinged s;
     auto const answer = s.deliver(s.first, [&](auto& packet) {
         packet.ping(77, 1);

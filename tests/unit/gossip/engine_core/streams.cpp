@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's streams: what is not allowed there, caps, time limits.
+// Tests of the engine's TCP connections: protocol errors, limits and timeouts.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <doctest/doctest.h>
@@ -21,7 +21,7 @@ using gossip::detail::stream_session;
 
 namespace {
 
-/// A stream on which `p` has shown that it holds the key, and which stays open.
+/// An open connection on which `p` has authenticated.
 stream_id accept_member(stage& s, puppet& p) {
     auto const id = s.accept(p.where);
     REQUIRE(id.has_value());
@@ -32,7 +32,7 @@ stream_id accept_member(stage& s, puppet& p) {
 
 } // namespace
 
-TEST_CASE("what is not allowed at that point of a stream ends it, and nothing more of it counts") {
+TEST_CASE("an out-of-place message ends the connection, and the rest of its frame is ignored") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet& fresh = s.add(2);
@@ -64,7 +64,7 @@ TEST_CASE("what is not allowed at that point of a stream ends it, and nothing mo
     }
 }
 
-TEST_CASE("frames that are changed, repeated, left out or moved to another stream end the stream") {
+TEST_CASE("a modified, replayed, skipped or transplanted frame ends the connection") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     std::uint64_t const before = s.digest();
@@ -96,7 +96,7 @@ TEST_CASE("frames that are changed, repeated, left out or moved to another strea
     CHECK(s->counters().malformed == 1);
 }
 
-TEST_CASE("behaviour 39: an exchange larger than its cap ends") {
+TEST_CASE("behaviour 39: a state exchange that exceeds its size limit is aborted") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const id = s.accept(p.where);
@@ -118,7 +118,7 @@ TEST_CASE("behaviour 39: an exchange larger than its cap ends") {
     CHECK(s.refused(gossip_error::stream_too_large) == 1);
 }
 
-TEST_CASE("streams are capped, and those accepted leave room for those dialled") {
+TEST_CASE("connections are limited, and inbound ones leave room for outbound ones") {
     auto t = quiet();
     t.max_streams = 8;
     stage s{t};
@@ -132,7 +132,7 @@ TEST_CASE("streams are capped, and those accepted leave room for those dialled")
         return s.closed_by_engine(*id);
     };
     for (int i = 0; i < 3; ++i) accept_member(s, p);
-    CHECK(refuses(p)); // one member gets half of the places
+    CHECK(refuses(p)); // one member gets half of the slots
     for (int i = 0; i < 3; ++i) accept_member(s, other);
     CHECK(refuses(s.add_member(3)));
     join(s, p);
@@ -146,7 +146,7 @@ TEST_CASE("streams are capped, and those accepted leave room for those dialled")
     CHECK(s.accept(p.where).has_value());
 }
 
-TEST_CASE("unknown nodes take no stream from members: the oldest at an address yields to the next one there") {
+TEST_CASE("unauthenticated connections evict the oldest from their address, never a member's") {
     auto t = quiet();
     t.max_streams = 8;
     stage s{t};
@@ -165,7 +165,7 @@ TEST_CASE("unknown nodes take no stream from members: the oldest at an address y
     CHECK(s.fault == "");
 }
 
-TEST_CASE("unknown nodes at many addresses share 64 streams for three seconds") {
+TEST_CASE("unauthenticated peers share 64 connections of three seconds each") {
     stage s{quiet()};
     std::vector<stream_id> all;
     for (std::uint64_t i = 0; i < 64; ++i) all.push_back(s.accept(address_of(100 + i)).value());
@@ -181,7 +181,7 @@ TEST_CASE("unknown nodes at many addresses share 64 streams for three seconds") 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("nodes of one IPv6 network of 64 bits share the places of one address") {
+TEST_CASE("an IPv6 /64 shares the connection limit of one address") {
     stage s{quiet()};
     auto const at = [](int network, int host) {
         std::string const text = "2001:db8:0:" + std::to_string(network) + "::" + std::to_string(host);
@@ -194,7 +194,7 @@ TEST_CASE("nodes of one IPv6 network of 64 bits share the places of one address"
     CHECK(s.closes.size() == 1);
 }
 
-TEST_CASE("a first message that is shorter than its answer gets none") {
+TEST_CASE("a first handshake message shorter than its response is ignored") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     bytes opening(stream_session::first_message_size);
@@ -209,7 +209,7 @@ TEST_CASE("a first message that is shorter than its answer gets none") {
     CHECK(s.closed_by_engine(*shorter));
 }
 
-TEST_CASE("a node that speaks first on a stream that was dialled to it is not listened to") {
+TEST_CASE("a dialled node that speaks first is disconnected") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     stream_id const id = join(s, p);
@@ -222,7 +222,7 @@ TEST_CASE("a node that speaks first on a stream that was dialled to it is not li
     CHECK(s.refused(gossip_error::stream_protocol) == 1);
 }
 
-TEST_CASE("a member that was dialled gets nothing if another node answers at its address") {
+TEST_CASE("nothing is sent if another node answers at the dialled address") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet& other = s.add(2);
@@ -237,7 +237,7 @@ TEST_CASE("a member that was dialled gets nothing if another node answers at its
     CHECK(s.sent_count(message_type::hello) == 1); // it may be new there
 }
 
-TEST_CASE("a message may open or end other streams: what follows it in the same frame still counts") {
+TEST_CASE("the rest of a frame is handled after a message opens or closes other connections") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const exchange_behind = [&](stream_id id, auto&& fill) {
@@ -279,7 +279,7 @@ TEST_CASE("a message may open or end other streams: what follows it in the same 
     }
 }
 
-TEST_CASE("a stream that only trickles is ended at its time all the same") {
+TEST_CASE("a trickling connection still times out") {
     stage s{};
     puppet& p = s.add_member(1);
     auto const id = s.accept(p.where);
@@ -294,7 +294,7 @@ TEST_CASE("a stream that only trickles is ended at its time all the same") {
     CHECK(s.refused(gossip_error::stream_timed_out) >= 1);
 }
 
-TEST_CASE("a ping on a stream is answered on the stream") {
+TEST_CASE("a ping over TCP is acked on the same connection") {
     stage s{quiet(), 9};
     puppet& p = s.add(1);
     auto const id = s.accept(p.where);
@@ -309,7 +309,7 @@ TEST_CASE("a ping on a stream is answered on the stream") {
     CHECK(s.sent.empty());
 }
 
-TEST_CASE("reports about streams that are over are ignored") {
+TEST_CASE("inputs for closed connections are ignored") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     std::uint64_t const before = s.digest();
@@ -321,7 +321,7 @@ TEST_CASE("reports about streams that are over are ignored") {
     CHECK(s.state_of(p) == member_state::alive);
 }
 
-TEST_CASE("the next exchange comes within its period, with a member that is alive") {
+TEST_CASE("the next state exchange comes within its period, with an alive member") {
     auto t = quiet();
     t.probe_period = 1s;
     t.exchange_period = 30s;
@@ -345,7 +345,7 @@ TEST_CASE("the next exchange comes within its period, with a member that is aliv
     for (dialled const& d : s.dials) CHECK(d.to == p.where);
 }
 
-TEST_CASE("an exchange with a member is tried at its other addresses when a dial is refused or comes to nothing") {
+TEST_CASE("a state exchange tries the member's other addresses after a refusal or timeout") {
     auto t = quiet();
     t.stream_fallback = false; // probes dial, too
     stage s{t};

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// engine: streams: how they begin, what arrives over them, and how they end.
+// The life of a TCP connection: handshake, frames, timeouts and fallback to other addresses.
 #ifndef PEERKIT_GOSSIP_IMPL_CONNECTIONS_ENGINE_STREAMS_IPP
 #define PEERKIT_GOSSIP_IMPL_CONNECTIONS_ENGINE_STREAMS_IPP
 
@@ -12,33 +12,33 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
 
-/// Makes room for one more accepted stream. Nodes that have not proven anything yet compete with each other only: first
-/// with those at their own address (of IPv6: in their /64), then with all. The oldest of them yields.
-PEERKIT_DECL void engine_core::make_place(ip_address const& from) {
-    auto const is_near = [&](ip_address const& other) {
-        byte_view const one = from.bytes(), two = other.bytes();
-        return one.size() == two.size() &&
-               equal(one.first(one.size() == 16 ? 8 : 4), two.first(one.size() == 16 ? 8 : 4));
+/// Makes room for an inbound connection. Unauthenticated connections compete only with each other, first within their
+/// address (or IPv6 /64) and then overall, and the oldest is evicted.
+PEERKIT_DECL void engine_core::evict_unproven(ip_address const& from) {
+    auto const same_source = [&](ip_address const& other) {
+        byte_view const ours = from.bytes(), theirs = other.bytes();
+        return ours.size() == theirs.size() &&
+               equal(ours.first(ours.size() == 16 ? 8 : 4), theirs.first(ours.size() == 16 ? 8 : 4));
     };
-    stream_state const *oldest = nullptr, *oldest_near = nullptr;
-    std::size_t all = 0, all_near = 0;
+    stream_state const *oldest = nullptr, *oldest_of_source = nullptr;
+    std::size_t total = 0, of_source = 0;
     auto const count = [](stream_state const& s, std::size_t& number, stream_state const*& first) {
         ++number;
         if (first == nullptr || s.id < first->id) first = &s;
     };
     for (stream_state const& s : connections_.all()) {
         if (!s.unproven()) continue;
-        count(s, all, oldest);
-        if (is_near(s.where.address)) count(s, all_near, oldest_near);
+        count(s, total, oldest);
+        if (same_source(s.where.address)) count(s, of_source, oldest_of_source);
     }
-    // Programs of this host share one address, and could take all places whatever the limit.
-    bool const crowded = all_near >= unproven_per_source && !from.is_loopback();
-    if (!crowded && all < unproven_streams) return;
+    // Local nodes all share one address, and a local attacker could use others anyway.
+    bool const crowded = of_source >= unproven_per_source && !from.is_loopback();
+    if (!crowded && total < unproven_streams) return;
     refuse(gossip_error::too_many_streams);
-    connections_.drop(*this, (crowded ? oldest_near : oldest)->id, std::nullopt, true);
+    connections_.drop(*this, (crowded ? oldest_of_source : oldest)->id, std::nullopt, true);
 }
 
-/// Sends the next message of a handshake. False if the stream has ended.
+/// Returns false if the connection has been dropped.
 PEERKIT_DECL bool engine_core::write_handshake(stream_state& s) {
     byte_span const buffer = out().room(wire::stream_prefix + detail::stream_session::max_message_size);
     auto const size = s.session.write(as_stream_owner(*this), buffer.subspan(wire::stream_prefix));
@@ -52,7 +52,7 @@ PEERKIT_DECL bool engine_core::write_handshake(stream_state& s) {
 PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message) {
     stream_id const id = s.id;
     bool const first = !s.session.began();
-    // The other side speaks before this node does, or sends more than any handshake has: that costs no decryption.
+    // Reject a peer that speaks out of turn or at excessive length before spending any time on decryption.
     if ((first && s.use != purpose::serve) || message.size() > limits::datagram) {
         refuse(gossip_error::stream_protocol);
         return connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, "handshake"}, true);
@@ -62,99 +62,98 @@ PEERKIT_DECL void engine_core::read_handshake(stream_state& s, byte_span message
     if (!first) ++counters_.signatures_checked;
     if (!read) {
         if (first)
-            count_unopened(read.error(), message, {s.where.address, 0});
+            count_undecryptable(read.error(), message, {s.where.address, 0});
         else
             ++counters_.malformed;
         if (read.error() == gossip_error::stream_unproven) refuse(gossip_error::stream_unproven);
         return connections_.drop(*this, id, read.error(), true);
     }
-    if (*read) return meet_peer(s, **read);
-    if (!may_work_for(contact_budget::handshake, *head, s.where))
+    if (*read) return on_authenticated(s, **read);
+    if (!try_spend_unproven(contact_budget::handshake, *head, s.where))
         return connections_.drop(*this, id, error{gossip_error::contact_over_budget, 0, "handshake"}, true);
     (void)write_handshake(s);
 }
 
-/// The member that a stream was dialled for; zero if it was dialled for an address.
+/// Returns zero if the connection was dialled to a bare address.
 PEERKIT_DECL short_id engine_core::dialled_for(stream_state const& s) noexcept {
-    probe const* const asked = s.use == purpose::probe ? prober_.find(s.nonce) : nullptr;
-    return asked != nullptr ? asked->subject_key() : s.partner;
+    probe const* const pending = s.use == purpose::probe ? prober_.find(s.nonce) : nullptr;
+    return pending != nullptr ? pending->subject_key() : s.partner;
 }
 
-/// The other side has proven which node it is.
-PEERKIT_DECL void engine_core::meet_peer(stream_state& s, detail::stream_session::peer const& who) {
+/// The handshake has established the peer's identity. Checks that it is admitted, and is the node that was dialled.
+PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_session::peer const& peer) {
     stream_id const id = s.id;
-    auto const end = [&](gossip_error why) {
+    auto const reject = [&](gossip_error why) {
         refuse(why);
         connections_.drop(*this, id, error{why, 0, "stream"}, true);
     };
-    if (who.id == id_) {
+    if (peer.id == id_) {
         refuse(gossip_error::from_self);
-        bool const itself = who.session == session_; // another node with this identity has another session
-        auto const why = itself ? contact_error::is_this_node : contact_error::identity_in_use;
+        bool const is_self = peer.session == session_; // a clone would have another session
+        auto const why = is_self ? contact_error::is_this_node : contact_error::identity_in_use;
         return connections_.drop(*this, id, error{why}, true);
     }
     // The key may have been removed since the first message.
-    if (!serves(who.id) || !holds_key(s.session.key_id())) return end(gossip_error::not_admitted);
+    if (!serves(peer.id) || !holds_key(s.session.key_id())) return reject(gossip_error::not_admitted);
     depend_on_key(s.session.key_id());
-    short_id const key = who.id.short_id();
+    short_id const key = peer.id.short_id();
     slot const at = table_.find(key);
-    s.identity = who.id;
-    s.partner_session = who.session;
-    s.lasting = who.lasting;
-    s.reports = who.reports;
+    s.identity = peer.id;
+    s.partner_session = peer.session;
+    s.lasting = peer.lasting;
+    s.reports = peer.reports;
     if (s.use == purpose::serve) {
-        unproven_.give_back(contact_budget::handshake, s.where.address, now());
-        if (s.partner != short_id{} && s.partner != key) return end(gossip_error::other_node_answers); // beyond a relay
+        unproven_budget_.give_back(contact_budget::handshake, s.where.address, now());
+        if (s.partner != short_id{} && s.partner != key) return reject(gossip_error::other_node_answers); // via a relay
         if (!connections_.may_stay(*this, key) &&
             !(connections_.drop_idlest(*this) && connections_.may_stay(*this, key)))
-            return end(gossip_error::too_many_streams);
-        stream_state& kept = *connections_.find(id); // it has moved if another one had to end
-        kept.partner = key;
-        kept.deadline = now() + tuning().stream_timeout;
-        connections_.arm(kept, now());
+            return reject(gossip_error::too_many_streams);
+        stream_state& accepted = *connections_.find(id); // an eviction may have moved it
+        accepted.partner = key;
+        accepted.deadline = now() + tuning().stream_timeout;
+        connections_.arm(accepted, now());
         return;
     }
-    short_id const meant = dialled_for(s);
-    if (meant != short_id{} && meant != key) {
-        // The member may be at another of its addresses. A node that is not known yet is contacted (`suspect_displaced`).
+    short_id const expected = dialled_for(s);
+    if (expected != short_id{} && expected != key) {
+        // The member may be at another of its addresses. An unknown node here may have replaced it, so say hello.
         stream_state const failed = std::move(s);
-        end(gossip_error::other_node_answers);
+        reject(gossip_error::other_node_answers);
         if (at == no_slot && !detail::is_relayed(failed.where)) transport_.send_hello(*this, failed.where, no_slot);
-        return dial_elsewhere(failed);
+        return dial_next_address(failed);
     }
     s.partner = key;
-    // It has answered at its own address just now. A counter that was further ahead was forged.
+    // A handshake at an announced address is fresh evidence, so it overrides a replay window that ran ahead.
     if (at != no_slot) {
-        if (table_[at].window.session >= who.session &&
+        if (table_[at].window.session >= peer.session &&
             paths_.announced(*this, at, s.where).as == announced_as::endpoint)
-            follow_back(table_[at], who.session, who.counter, s.counter_before);
+            rewind_replay_window(table_[at], peer.session, peer.counter, s.counter_before);
         paths_.on_handshake(table_[at], s.where);
     }
-    if (write_handshake(s)) begin_stream(s);
+    if (write_handshake(s)) on_established(s);
 }
 
-/// A node that closes without an answer may not have the network key that the first message was sealed with. Where this
-/// node accepts another one, it dials once more. False if there is nothing to try.
+/// During a key rotation, a peer that closes silently may lack the network key that was used, so retry with the other
+/// one. Returns false if there is nothing to try.
 PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) {
     if (!active() || !traits_.keys_streams || !refused.session.unanswered() || other_key() == refused.session.key_id())
         return false;
-    auto const made = connections_.dial(*this, refused.where, refused.use, refused.reason);
-    if (!made) return false;
-    stream_state& next = *connections_.find(*made);
+    auto const dialled = connections_.dial(*this, refused.where, refused.use, refused.reason);
+    if (!dialled) return false;
+    stream_state& next = *connections_.find(*dialled);
     next.session.use_other_key();
     next.partner = refused.partner;
     next.beyond = refused.beyond;
     next.tried = refused.tried;
     next.nonce = refused.nonce;
-    if (refused.use == purpose::fetch) broadcasts_.on_redial(refused.id, *made);
-    if (refused.use == purpose::request) request_client_.on_redial(refused.id, *made);
+    if (refused.use == purpose::fetch) broadcasts_.on_redial(refused.id, *dialled);
+    if (refused.use == purpose::request) request_client_.on_redial(refused.id, *dialled);
     return true;
 }
 
 // ---- Frames ---------------------------------------------------------------------------------------------------------
 
-/// A dial failed: tries another address of the same member.
-PEERKIT_DECL void engine_core::dial_elsewhere(stream_state const& failed) {
+PEERKIT_DECL void engine_core::dial_next_address(stream_state const& failed) {
     if (!active()) return;
     if (failed.use == purpose::probe) {
         if (probe* const p = prober_.find(failed.nonce)) {
@@ -189,7 +188,7 @@ PEERKIT_DECL result<void> engine_core::join(ip_endpoint const& where, time_point
 PEERKIT_DECL result<stream_id> engine_core::on_stream_accepted(ip_endpoint const& from, time_point now, outbox& out) {
     if (!running()) return fail(gossip_error::not_running, 0, "stream");
     enter(now, &out);
-    make_place(from.address);
+    evict_unproven(from.address);
     return connections_.add(*this, from, std::min(handshake_time, tuning().stream_timeout)).id;
 }
 
@@ -203,8 +202,8 @@ PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, ou
     (void)write_handshake(*s);
 }
 
-/// The member that was dialled has answered: sends what the stream is for.
-PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
+/// An outbound handshake is complete, so send whatever the connection was dialled for.
+PEERKIT_DECL void engine_core::on_established(stream_state& s) {
     bool used = true;
     switch (s.use) {
     case purpose::exchange: detail::push_pull::begin(*this, s); break;
@@ -221,7 +220,7 @@ PEERKIT_DECL void engine_core::begin_stream(stream_state& s) {
         if (!used) break;
         transport_.send_frame(*this, s, [&](wire::packet_writer& packet) {
             packet.ping(s.nonce, incarnation_, ring_.epoch());
-            // Datagrams of this node may be refused, and with them its record.
+            // TCP may be the only working path, so send everything that normally travels over UDP.
             (void)updates_.write_update(*this, self_, packet);
             updates_.piggyback(*this, packet);
             broadcasts_.write_offer(*this, packet);
@@ -255,11 +254,11 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     }
     depend_on_key(s->session.key_id());
     if (slot const at = table_.find(s->partner); at != no_slot) contacts_.heard.note(at, now);
-    if (s->shared || s->is_tunnel) { // for as long as it is used
+    if (s->shared || s->is_tunnel) { // only idleness ends it
         s->received = 0;
         s->deadline = now + tuning().stream_timeout;
     }
-    s->received += packet->bytes().size(); // what a compressed frame expands to is work, too
+    s->received += packet->bytes().size(); // the decompressed size, which is the actual work
     s->flow.on_read(detail::bytes_to_report(packet->bytes()));
     transport_.allowance() = frame.size() * 3;
     reply answer;
@@ -280,26 +279,26 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
     if (!datagram.empty()) return on_tunnelled(*s, datagram);
     if (last_refusal_) s->refused = last_refusal_;
     s->brought += push_pull_.newcomer_count() - newcomers;
-    // Two members that probe over a stream take turns until one of them has nothing to say.
+    // In a TCP probe, the two sides continue anti-entropy in turns until one has nothing to add.
     if (answer.compared)
-        done = done || !answer_frame(*s, answer);
+        done = done || !reply_on_stream(*s, answer);
     else if (s->use == purpose::probe)
         done = true;
     else if (!done && s->use == purpose::serve && !s->exchanging && !answer.empty())
-        (void)answer_frame(*s, answer);
+        (void)reply_on_stream(*s, answer);
     if (done) {
         if (s->exchanging) detail::push_pull::finish(*this, *s);
         connections_.drop(*this, id, std::nullopt, true);
     }
     if (answer.compared && answer.compared->whole) {
-        if (slot const with = table_.find(partner); with != no_slot) digest_sync_.start_push_pull(*this, with);
+        if (slot const at = table_.find(partner); at != no_slot) digest_sync_.start_push_pull(*this, at);
     }
     updates_.schedule(*this);
 }
 
-/// Answers a frame that asks something or compares. False if there is nothing to say.
-PEERKIT_DECL bool engine_core::answer_frame(stream_state& s, reply& answer) {
-    bool said = false;
+/// Returns false if there was nothing to send.
+PEERKIT_DECL bool engine_core::reply_on_stream(stream_state& s, reply& answer) {
+    bool has_written = false;
     transport_.send_frame(*this, s, [&](wire::packet_writer& packet) {
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
         if (answer.accuse_sender) {
@@ -313,28 +312,28 @@ PEERKIT_DECL bool engine_core::answer_frame(stream_state& s, reply& answer) {
             origin const from{s.where, s.partner, true};
             digest_sync_.write_tcp_response(*this, answer, from, s.use != purpose::serve, packet);
         }
-        said = !packet.empty();
+        has_written = !packet.empty();
     });
-    return said;
+    return has_written;
 }
 
-/// True if the rest of the frame does not count. The stream is looked up for each message: the one before may have
-/// opened or ended others, and with that moved this one.
+/// Returns true to skip the rest of the frame. Takes an id, because the previous message may have opened or closed
+/// connections and so moved this one.
 PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message const& m, bool as_dead, reply& answer) {
     stream_state* const found = connections_.find(id);
     if (found == nullptr) return true;
     stream_state& s = *found;
     origin from{s.where, s.partner, true, s.exchanging || answer.compared, as_dead};
     from.key_id = s.session.key_id();
-    auto const misplaced = [&](char const* what) {
+    auto const protocol_error = [&](char const* field) {
         refuse(gossip_error::stream_protocol);
-        connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, what}, true);
+        connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, field}, true);
         return true;
     };
     switch (m.type) {
     case wire::message_type::exchange_begin:
-        return detail::push_pull::on_begin(*this, m, s) ? false : misplaced("exchange_begin");
-    case wire::message_type::exchange_end: return push_pull_.on_end(*this, s) ? true : misplaced("exchange_end");
+        return detail::push_pull::on_begin(*this, m, s) ? false : protocol_error("exchange_begin");
+    case wire::message_type::exchange_end: return push_pull_.on_end(*this, s) ? true : protocol_error("exchange_end");
     case wire::message_type::ack: on_ack(m, from, answer); return false;
     case wire::message_type::announce: on_record(m.record, from, answer); return false;
     case wire::message_type::progress: on_progress(s, m.nonce); return false;
@@ -354,13 +353,14 @@ PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<erro
     enter(now, &out);
     stream_state* const found = connections_.find(id);
     if (found == nullptr) return relay_server_.on_closed(*this, id);
-    stream_state const s = std::move(*found); // only its keys move; `drop_stream` reads the rest
+    stream_state const s = std::move(*found); // moves only the keys; `drop` reads the rest
     if (dial_with_other_key(s)) return connections_.drop(*this, id, std::nullopt, false);
     if (s.use == purpose::exchange) refuse(gossip_error::stream_refused);
     connections_.drop(*this, id, why ? *why : error{gossip_error::stream_refused, 0, "stream"}, false);
-    dial_elsewhere(s);
+    dial_next_address(s);
 }
 
+/// Dropping a connection moves another into its position, so the search then starts again.
 PEERKIT_DECL void engine_core::tick_streams() {
     for (std::size_t i = 0; (i = connections_.next_due(i, now())) != detail::deadline_tree::none;) {
         stream_state& s = connections_.all()[i];
@@ -384,17 +384,17 @@ PEERKIT_DECL void engine_core::tick_streams() {
             connections_.drop(*this, s.id, std::nullopt, true); // idle
             i = 0;
         } else {
-            stream_state const failed = std::move(s); // only its keys move; `drop_stream` reads the rest
+            stream_state const failed = std::move(s); // moves only the keys; `drop` reads the rest
             if (failed.session.proven()) paths_.on_stall(now());
             refuse(gossip_error::stream_timed_out);
             connections_.drop(*this, failed.id, error{gossip_error::stream_timed_out, 0, "stream"}, true);
-            dial_elsewhere(failed);
+            dial_next_address(failed);
             i = 0;
         }
     }
 }
 
-// ---- Connections that stay open for requests ------------------------------------------------------------------------
+// ---- Shared connections ------------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void engine_core::share(stream_state& s) {
     connections_.share(s);
@@ -415,8 +415,8 @@ PEERKIT_DECL void engine_core::report_progress() {
     }
 }
 
-/// Requests and answers take another connection, and this one stays for a while: its link may only be slow. Further
-/// connections would make that worse, so only one of each member counts as stalled.
+/// Moves traffic to another connection, but keeps this one for a while in case the link is only slow. More connections
+/// would then make matters worse, so at most one per member counts as stalled.
 PEERKIT_DECL void engine_core::on_report_overdue(stream_state& s) {
     s.flow.wait_until(now() + tuning().stream_timeout);
     paths_.on_stall(now());

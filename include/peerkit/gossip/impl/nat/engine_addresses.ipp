@@ -56,17 +56,17 @@ PEERKIT_DECL void engine_core::suspect_displaced(slot newcomer, origin const& fr
             suspect(at, std::span{&key_, 1}, cause::address_taken, table_[by].key);
     };
     // Only the few members that the newcomer contacts raise the suspicion. The rest receive it by gossip.
-    if (is_first_hand) suspect_if_displaced(places_.displaced_by(table_, newcomer), newcomer);
+    if (is_first_hand) suspect_if_displaced(endpoints_.displaced_by(table_, newcomer), newcomer);
     // Conversely, gossip may bring the record of a node that had this node's addresses before.
     if (!is_first_hand && paths_.is_self(table_[newcomer].record().first_endpoint()) &&
         membership::detail::covers(table_[self_].record(), table_[newcomer].record()) &&
-        places_.displaced_by(table_, self_) == newcomer)
+        endpoints_.displaced_by(table_, self_) == newcomer)
         suspect_if_displaced(newcomer, self_);
 }
 
 PEERKIT_DECL void engine_core::watch_for_address_conflict(wire::record_view const& record, wire::envelope const& head,
                                                           ip_endpoint const& from) {
-    slot const other = places_.other_at(table_, from, head.sender);
+    slot const other = endpoints_.other_at(table_, from, head.sender);
     if ((other == no_slot && !address_conflicts_.watches(from)) || !record.index_of(from)) return;
     using name = bounded_text<limits::name>;
     detail::address_conflicts::node const sender{head.sender, name::cut(record.name()), {head.session, head.counter}};
@@ -86,7 +86,7 @@ PEERKIT_DECL void engine_core::check_address_conflict(origin const& from) noexce
 
 PEERKIT_DECL void engine_core::mark_shared_addresses(slot newcomer) noexcept {
     if (table_.with_several() == 0) return; // no member has another address to fall back on
-    places_.for_each_at_same(table_, newcomer, [&](slot at, ip_endpoint const& where) {
+    endpoints_.for_each_at_same(table_, newcomer, [&](slot at, ip_endpoint const& where) {
         if (at == self_) return; // the address book already avoids this node's addresses
         paths_.on_shared_address(table_[at], where);
         paths_.on_shared_address(table_[newcomer], where);
@@ -96,7 +96,7 @@ PEERKIT_DECL void engine_core::mark_shared_addresses(slot newcomer) noexcept {
 PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
-    slot const at = reports_.take(now) ? find_by_path(where) : no_slot;
+    slot const at = icmp_errors_.take(now) ? find_by_path(where) : no_slot;
     if (leaving()) {
         if (at != no_slot) updates_.on_unreachable(table_[at].key);
         return updates_.schedule(*this);
