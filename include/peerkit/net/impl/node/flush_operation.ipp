@@ -102,7 +102,9 @@ PEERKIT_DECL std::vector<std::pair<std::size_t, char const*>> flush_operation::u
 }
 
 PEERKIT_DECL void flush_operation::warn_of_unconfirmed() const {
-    if (runtime_->logic().engine().alive_count() == 1) return; // nobody could have acknowledged anything
+    // The last member has nobody to deliver to. But members that seem dead may only be partitioned from this node.
+    auto const& engine = runtime_->logic().engine();
+    if (engine.alive_count() == 1 && engine.count(membership::member_state::dead) == 0) return;
     std::string text;
     std::size_t total = 0;
     for (auto const& [count, kind] : unconfirmed(0)) {

@@ -129,13 +129,14 @@ TEST_CASE("a node that never had a peer leaves without a notice") {
     CHECK(notices == 0);
 }
 
-TEST_CASE("a node whose only peer is dead leaves without a notice") {
+TEST_CASE("a node whose only peer seems dead warns about its unacknowledged entry") {
     sender_and_member s;
     s.member.stop();
     REQUIRE(eventually(s.loop, [&] { return s.sender.alive_count() == 1; }));
     REQUIRE(s.sender.put("key", "value"));
     s.leave();
-    CHECK(s.notices.empty());
+    REQUIRE(s.notices.size() == 1);
+    CHECK(s.notices[0].ends_with("(entries: 1)"));
 }
 
 TEST_CASE("a draining node rejects new work") {
