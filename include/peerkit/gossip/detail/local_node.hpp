@@ -117,7 +117,7 @@ public:
     }
     /// When the latest authenticated datagram arrived.
     [[nodiscard]] time_point last_received() const noexcept { return last_received_; }
-    /// The number of records and entries accepted so far. Anti-entropy uses it to see whether a round achieved anything.
+    /// The number of records and entries accepted so far. It shows whether an anti-entropy round helped.
     [[nodiscard]] std::uint64_t updates_accepted() const noexcept { return updates_accepted_; }
     void count_accepted_update() noexcept { ++updates_accepted_; }
     /// @}

@@ -32,7 +32,8 @@ void engine_core::on_relayed(byte_span packet, origin const& from) {
     if (is_accepted && row != no_slot) reordered_frames_.watch(sender, table_[row].window, now());
     if (is_accepted) return;
     // Hellos are never relayed, because the relay could read them. Ask the relay for the sender's record instead.
-    if ((row != no_slot && counters_.malformed == malformed) || refuses(sender) || !try_spend(from, record_requests_)) return;
+    if ((row != no_slot && counters_.malformed == malformed) || refuses(sender) || !try_spend(from, record_requests_))
+        return;
     transport_.send(
         *this, from.source, sender_slot(from), detail::transport::max_unproven,
         [&](wire::packet_writer& request) { request.want(sender, row == no_slot ? 0 : table_[row].incarnation()); });
