@@ -185,23 +185,23 @@ class Refusals(Case):
         ended = self.compose({"name": "lab", "discovery": "static", "nodes": [{"services": ["a=x"], "checks": checks}]})
         self.assertRefused(
             ended,
-            "network.json: nodes[0].services[0]: 'a=x': 'x' is not a port; write NAME=PORT\n",
-            "nodes[0].checks[0]: 'a=tcp:127.0.0.1': names no port",
+            "network.json: nodes[0].services[0]: 'a=x': 'x' is not a port; expected NAME=PORT\n",
+            "nodes[0].checks[0]: 'a=tcp:127.0.0.1': missing port",
             "nodes[0].checks[1]: 'a=ping:db1': a check is tcp:HOST:PORT",
-            "nodes[0].checks[2]: 'a=command:': names no program",
-            "a quote is not closed",
+            "nodes[0].checks[2]: 'a=command:': missing program name",
+            "unterminated quote",
         )
 
     def test_a_file_with_thousands_of_faults_gets_a_short_answer(self):
         ended = self.compose({"name": "lab", "discovery": "static", "nodes": [{}], **{f"k{i}": 0 for i in range(5000)}})
-        self.assertRefused(ended, "and 4950 more faults")
+        self.assertRefused(ended, "and 4950 more errors")
         self.assertLess(len(ended.stderr.splitlines()), 60)
 
     def test_the_command_line_and_files_that_are_no_json_are_refused(self):
         good = {"name": "lab", "discovery": "static", "nodes": [{}]}
         self.assertRefused(self.compose(good, "--mode", "staging"), "--mode", "production")
         self.assertRefused(self.compose(good, "--out", "x"), "--mode")
-        self.assertRefused(self.compose("name: lab"), "network.json: is not JSON")
+        self.assertRefused(self.compose("name: lab"), "network.json: is not valid JSON")
         self.assertFalse(self.out.exists())
 
     def test_a_file_is_read_however_it_was_saved_or_the_refusal_names_the_encoding(self):

@@ -2,11 +2,28 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # The data commands as scripts use them: exact bytes, pipes and exit statuses.
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
+import gzip
+import http.server
 import json
 import subprocess
+import threading
 
 from harness.api_case import ApiCase
 from replaced_nodes import PATIENCE, PROGRAM, main
+
+
+class OldNode(http.server.BaseHTTPRequestHandler):
+    """Rejects newer routes and parameters as release 0.2.0 does."""
+
+    def do_GET(self):
+        status, error = 404, f'there is no "{self.path}"; there are /, /health, /maps/, /members'
+        if self.path.startswith("/maps/"):
+            status, error = 400, "there is no parameter 'keys_only'; there are prefix, watch, after and limit"
+        body = json.dumps({"error": error}).encode()
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
 
 
 class DataCommands(ApiCase):
@@ -91,9 +108,45 @@ class DataCommands(ApiCase):
         self.assertEqual(done.returncode, 1)
         self.assertIn(b"No space left", done.stderr)
 
+    def test_errors_have_no_domain_and_no_field_name(self):
+        self.assertRegex(self.script("publish", "a b", "x", status=1).stderr, rb":\d+: invalid topic: [^()]*$")
+        self.assertRegex(self.script("query", "unknown", status=1).stdout, rb"^n0: (?!gossip)[^()]*$")
+
+    def test_the_api_names_a_missing_key(self):
+        status, body = self.request("GET", "/maps/m/zz")
+        self.assertEqual((status, json.loads(body)["error"]), (404, 'key "zz" not found'))
+
+    def test_restore_recognises_gzip_and_map_files(self):
+        self.start(1, "--map", "stored", "--state-dir", self.scratch / "state")
+        self.until(lambda: list((self.scratch / "state").glob("stored.map")), "the map file exists")
+        self.assertIn(b"is a map file", self.script("restore", "m", self.scratch / "state/stored.map", status=1).stderr)
+        (self.scratch / "m.gz").write_bytes(gzip.compress(b"peerkitB"))
+        self.assertIn(b"decompress it first", self.script("restore", "m", self.scratch / "m.gz", status=1).stderr)
+
+    def test_a_missing_route_is_explained(self):
+        def error(port, *words):
+            done = subprocess.run([PROGRAM, *words, "--api", f"127.0.0.1:{port}"], capture_output=True, timeout=PATIENCE, check=False)
+            self.assertEqual(done.returncode, 1, done.stderr)
+            return done.stderr
+
+        self.start(1)
+        self.assertIn(b"has no maps; start the node with --map", error(self.nodes[1].api, "get", "m", "k"))
+        with http.server.HTTPServer(("127.0.0.1", 0), OldNode) as old:
+            threading.Thread(target=old.serve_forever, daemon=True).start()
+            for words in (["list", "m"], ["count", "m", "k"], ["backup", "m", self.scratch / "backup"]):
+                self.assertIn(b"upgrade it first", error(old.server_port, *words))
+            old.shutdown()
+
+    def test_internal_entries_are_printed_only_on_request(self):
+        self.start(1, "--map", "sharded=1", "--output", "all")
+        self.until(lambda: "peerkit/shards/" in self.nodes[1].log.read_text(), "all events are printed")
+        self.assertEqual(self.request("PUT", "/entries/colour", b"red", node=1)[0], 200)
+        self.until(lambda: "colour" in self.nodes[0].log.read_text(), "an application's entry is printed")
+        self.assertNotIn("peerkit/shards/", self.nodes[0].log.read_text())
+
     def test_a_replication_factor_without_its_equals_sign_is_a_warning(self):
         command = [PROGRAM, "--open-network", "--check", "--map", "sessions", "3"]
-        self.assertIn(b"write NAME=3", subprocess.run(command, capture_output=True, timeout=PATIENCE, check=True).stderr)
+        self.assertIn(b"use NAME=3", subprocess.run(command, capture_output=True, timeout=PATIENCE, check=True).stderr)
 
 
 if __name__ == "__main__":

@@ -153,8 +153,9 @@ class Contents(Case):
         self.assertIn("strict = yes", settings((FILES / "etc/peerkit/node.conf").read_text()))
 
     def test_every_command_has_a_man_page_with_every_word_of_its_help(self) -> None:
-        refusal = subprocess.run([FILES / "usr/bin/peerkit-node", "?"], capture_output=True, text=True).stderr
-        commands = re.findall(r"is not one of ([^;\n]*)", refusal)[0].split(", ")
+        groups = re.findall(r"^  [A-Z]\w+ +(.+)$", run(FILES / "usr/bin/peerkit-node", "--help"), re.MULTILINE)
+        commands = ["run", *", ".join(groups).split(", ")]
+        self.assertIn("restore", commands)
         for program, *command in [*(["peerkit-node", one] for one in commands), *([one] for one in PROGRAMS[1:])]:
             with self.subTest(program=program, command=command):
                 page = FILES / f"usr/share/man/man1/{'-'.join([program, *command])}.1.gz"

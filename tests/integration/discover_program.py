@@ -268,7 +268,7 @@ class Lists(unittest.TestCase):
         self.assertEqual(addresses(run), ["192.0.2.1:9000"])
         self.assertEqual(run["watching"], ["/nonexistent/peers"])
         ended = call("first_of(none, static peers=192.0.2.1, environment)")
-        self.assertIn("\nenvironment: not asked\n", ended.stdout)
+        self.assertIn("\nenvironment: not queried\n", ended.stdout)
 
     def test_all_of_merges(self):
         run = look('all_of(static peers="192.0.2.1 zone=a, 192.0.2.2", environment)', PEERKIT_PEERS="192.0.2.1 role=db")

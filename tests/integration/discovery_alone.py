@@ -26,7 +26,7 @@ class Alone(DiscoveryCase):
         for phrase in phrases:
             self.assertEqual((status.count(phrase), info.count(phrase), len(host.logged(phrase))), (1, 1, 1), status + "\n".join(host.log))
         messages = collections.Counter(json.loads(line)["message"] for line in list(host.log))
-        self.assertEqual([text for text, count in messages.items() if count > 1], ["read the settings again"])
+        self.assertEqual([text for text, count in messages.items() if count > 1], ["reloaded the settings"])
 
     def test_a_node_without_a_source_has_no_problem_and_waits(self):
         first = self.host(1)

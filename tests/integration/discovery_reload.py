@@ -10,7 +10,7 @@ import time
 from harness.discovery_lab import DiscoveryCase, main
 from namespaces import PROGRAM, ip, until
 
-NOTHING_CHANGED = "The node has read its settings again.\n"
+NOTHING_CHANGED = "Reloaded the node's settings.\n"
 FETCH = "import sys, urllib.request as r; print(r.build_opener(r.ProxyHandler({})).open(sys.argv[1]).read().decode())"
 
 
@@ -123,7 +123,7 @@ class Registries(ReloadCase):
     def test_unchanged_discovery_settings_keep_the_registration_and_its_label(self):
         before = self.node.health()["incarnation"]
         self.assertEqual(self.reload(self.settings), NOTHING_CHANGED)
-        self.assertNotIn("Undone", self.reload(self.settings + "label = zone=a\n"))
+        self.assertNotIn("Reverted", self.reload(self.settings + "label = zone=a\n"))
         # A reload announces the node once; restoring a dropped label would take another announcement.
         self.assertLessEqual(self.node.health()["incarnation"], before + 2)
         self.registers_at(self.first)

@@ -60,7 +60,7 @@ class EventHandlers(NodeCase):
             self.until(lambda wanted=changes: node.log.read_text().count("entry-changed ") == wanted)
         go_on.touch()
         self.until(lambda: len(self.events()) == 257)
-        line = "is too slow: the oldest 43 events that waited for it were dropped"
+        line = "is too slow: dropped the oldest 43 queued events"
         self.until(lambda: line in node.log.read_text(), "the line is logged")
         printed = re.findall(r"entry-changed .*?(key\d+)", node.log.read_text())
         self.assertEqual([e["key"] for e in self.events()], [printed[0], *printed[-256:]])
@@ -72,13 +72,13 @@ class EventHandlers(NodeCase):
         self.until(lambda: len(node.alive()) == 2)
         self.put_entries(other, 2, b"x")
         self.until(lambda: len(self.events()) == 2)
-        line = "was killed, because it did not end within 1 s"
+        line = "timed out and was killed after 1 s"
         self.until(lambda: line in node.log.read_text(), "the line is logged")
 
     def test_what_a_failing_program_wrote_on_standard_error_is_in_the_log(self):
         program = self.script("echo no mail server >&2; exit 3")
         node = self.start(0, "--on-event", program)
-        self.until(lambda: f'{program} ended with status 3: "no mail server"' in node.log.read_text())
+        self.until(lambda: f'{program} exited with status 3: "no mail server"' in node.log.read_text())
 
     def test_the_last_events_are_handled_when_the_node_leaves(self):
         node = self.start(0, "--on-event", f"self-left={self.script(f'sleep 0.2; cat >> {self.seen}')}")
@@ -123,10 +123,10 @@ class EventHandlers(NodeCase):
         for asking, name, who in ((other, "n1", "1 of 1"), (node, "n0", "this node and 0 of 1")):
             printed = self.command(asking, "query", "load", "now")
             self.assertIn(f"n0: now for {name} \n", printed)
-            self.assertTrue(printed.endswith(f"\n{who} other members have answered\n"), printed)
-        self.assertIn("\n0 of 1 other members have answered", self.command(other, "query", "load", "fail"))
-        self.assertIn("\n0 of 1 other members have answered", self.command(other, "query", "unknown"))
-        self.until(lambda: f"--on-query: {program} ended with status 1" in node.log.read_text(), "the line is logged")
+            self.assertTrue(printed.endswith(f"\n{who} other members responded\n"), printed)
+        self.assertIn("\n0 of 1 other members responded", self.command(other, "query", "load", "fail"))
+        self.assertIn("\n0 of 1 other members responded", self.command(other, "query", "unknown"))
+        self.until(lambda: f"--on-query: {program} exited with status 1" in node.log.read_text(), "the line is logged")
 
     def test_an_interpreter_without_a_script_is_refused_wherever_it_is_configured(self):
         config, link = self.scratch / "node.conf", self.scratch / "link"
@@ -167,13 +167,13 @@ class EventHandlers(NodeCase):
 
     def test_a_wrong_program_or_event_is_refused_with_what_is_accepted(self):
         for text, phrase in (
-            ("/no/such/program", "'/no/such/program' cannot be run: No such file or directory"),
-            ("up=peerkit-no-such-program", "'peerkit-no-such-program' cannot be run"),
-            (f"{self.scratch}", "cannot be run: Is a directory"),
-            ("member_gone=cat", "'member_gone' is not an event; there are message, up, "),
-            ("=cat", "there is no event before the '='"),
-            ("up=", "names no program"),
-            ('cat "a', "a quote is not closed"),
+            ("/no/such/program", "cannot run '/no/such/program': No such file or directory"),
+            ("up=peerkit-no-such-program", "cannot run 'peerkit-no-such-program'"),
+            (f"{self.scratch}", f"cannot run '{self.scratch}': Is a directory"),
+            ("member_gone=cat", "'member_gone' is not an event kind; expected one of message, up, "),
+            ("=cat", "missing event kind before the '='"),
+            ("up=", "missing program name"),
+            ('cat "a', "unterminated quote"),
         ):
             with self.subTest(text):
                 command = [PROGRAM, "--check", "--open-network", "--on-event", text]

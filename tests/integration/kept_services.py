@@ -65,7 +65,7 @@ class KeptServices(NodeCase):
 
     def test_a_client_of_the_api_cannot_make_the_node_run_a_program(self):
         self.start(0)
-        self.assertIn("only the settings of a node may name a program",
+        self.assertIn("command checks cannot be set through the API",
                       self.done("set-service", "web=80", "--check", "Command:true", status=1))  # fmt: skip
         self.assertEqual(self.services(), {})
 
@@ -74,7 +74,7 @@ class KeptServices(NodeCase):
         self.done("set-service", "web=80")
         self.done("set-service", "sql=5432", "--keep")
         self.done("set-label", "zone=b")
-        self.assertIn("Undone: what commands had changed about the label zone and the service web", self.done("reload"))
+        self.assertIn("Reverted runtime changes to the label zone and the service web", self.done("reload"))
         self.assertEqual(self.services(), {"sql": "usable"})
 
     def test_what_is_kept_survives_a_crash_until_a_command_ends_it(self):

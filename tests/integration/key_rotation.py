@@ -159,7 +159,7 @@ class KeyRotation(unittest.TestCase):
         for _ in range(2):  # again: the command goes on where it was
             code, said = self.rotate("second.psk", "--wait", "1")
             self.assertEqual(code, 1, said)
-            self.assertIn("2 were away", said)
+            self.assertIn("2 were offline", said)
             for away in (dead, left):
                 self.assertIn(f"  n{away.number} {away.id}", said)
         self.assertIn("second.psk", said)

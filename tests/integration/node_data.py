@@ -162,7 +162,7 @@ class OneHolder(DataCase):
             ("GET", "/maps/sessions?prefix=" + "k" * 1025, None, 400, "1024"),
             ("GET", "/maps/flags?snapshot=yes", None, 400, "add watch=yes"),
             ("POST", "/counters/flags/c?confirm=1", b"", 503, "has applied the write"),
-            ("PUT", "/maps/flags", b"", 400, "name a key"),
+            ("PUT", "/maps/flags", b"", 400, "missing key"),
             ("PUT", "/maps/flags/k?ttl=soon", b"", 400, "ttl"),
             ("PUT", "/maps/sessions/k?confirm=1", b"", 400, "confirm"),
             ("PUT", "/maps/flags/" + "k" * 1025, b"", 400, "1024"),
@@ -187,7 +187,7 @@ class OneHolder(DataCase):
             self.assertEqual(self.request(method, path, headers={"X-Forwarded-For": "192.0.2.7"})[0], 403, path)
 
     def test_a_wrong_map_in_the_settings_is_refused(self):
-        for maps, reason in (("a/b", "name"), ("a=9", "1 to 8 copies"), ("a,a=2", "named twice")):
+        for maps, reason in (("a/b", "a name has up to 40 letters"), ("a:3", "expected NAME or NAME=COPIES"), ("a = 3", "without spaces"), ("a=9", "1 to 8 copies"), ("a,a=2", "listed twice")):
             command = [PROGRAM, "--open-network", "--check", "--map", maps]
             done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
             self.assertEqual(done.returncode, 2, done.stderr)

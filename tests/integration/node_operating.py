@@ -37,7 +37,7 @@ class Operating(NodeCase):
         self.assertNotIn("n2", members.stdout)
         self.assertEqual(members.stderr, "Not shown: 1 dead (n2). --departed lists them.\n")
         self.assertRegex(self.call("members", "--departed").stdout.splitlines()[1], r"^n2 .* dead ")
-        self.assertIn("n2  is dead\n1 of 1 other members answer; 1 more is dead", self.call("reachability").stdout)
+        self.assertIn("n2  is dead\n1 of 1 other members responded; 1 more is dead", self.call("reachability").stdout)
         self.assertRegex(self.call("services").stdout.splitlines()[1], r"^web +n2 .* critical .* its member is dead$")
         passing = self.call("services", "w*", "--passing").stdout
         self.assertIn("n1", passing)
@@ -205,12 +205,12 @@ class Operating(NodeCase):
 
     def test_words_of_serf_are_answered_with_ours(self):
         for words, advice in (
-            ("agent", "write `peerkit-node run`"),
-            ("-join=db1", "write --peers"),
-            ("members -status failed", "write --state"),
-            ("members --tag a=b", "write --filter"),
-            ("leave -rpc-addr 127.0.0.1:7373", "write --api"),
-            ("keys -install KEY", "write `peerkit-node rotate-key`"),
+            ("agent", "use `peerkit-node run`"),
+            ("-join=db1", "use --peers"),
+            ("members -status failed", "use --state"),
+            ("members --tag a=b", "use --filter"),
+            ("leave -rpc-addr 127.0.0.1:7373", "use --api"),
+            ("keys -install KEY", "use `peerkit-node rotate-key`"),
         ):
             done = subprocess.run([PROGRAM, *words.split()], capture_output=True, text=True, timeout=PATIENCE)
             self.assertEqual(done.returncode, 2)

@@ -132,7 +132,7 @@ class RealNodes(PageCase):
         self.addCleanup(first.kill)
         self.until(first.alive, "the first node runs")
         self.look_at(first)
-        self.says(r"api1 runs and is the only member\.")
+        self.says(r"api1 is running and is the only member\.")
         words = shlex.split(self.shown("#command")[0])
         second.command = [{"peerkit-node": PROGRAM, "KEY_FILE": self.scratch / "net.psk"}.get(w, w) for w in words]
         second.start()
@@ -181,10 +181,10 @@ def troubled():
 
 
 def rebalancing_maps(incoming):
-    flags = {"name": "flags", "kind": "replicated", "keys": 1200, "bytes": 150_000, "max_bytes": 1_000_000, "holders": 2,
+    flags = {"name": "flags", "kind": "replicated", "keys": 1200, "bytes": 80 << 20, "max_bytes": 512 << 20, "holders": 2,
              "nodes": [member(1)["id"], member(2)["id"]], "lag": 7, "ready": True}
     replication = {"replicas": 2, "incoming": incoming, "absent": [member(7)["id"]]}
-    carts = {"name": "carts", "kind": "partitioned", "bytes": 950_000, "lag": incoming, "stop_risk": "a risk"}
+    carts = {"name": "carts", "kind": "partitioned", "bytes": 487 << 20, "lag": incoming, "stop_risk": "a risk"}
     return [flags, flags | carts | {"replication": replication}]
 
 
@@ -254,7 +254,7 @@ class ScriptedAnswers(PageCase):
         self.says(r"lab01 is alone\.")
         self.sees("#details li", "mdns returned no candidates", "192.0.2.9:9000 from static: no answer")
         self.change(cluster(1), alone=[])
-        self.says(r"lab01 runs and is the only member\.")
+        self.says(r"lab01 is running and is the only member\.")
         self.sees("#details li", r"It has no discovery source, so it waits to be contacted\.")
 
     def test_the_page_works_without_the_list_of_services(self):
@@ -263,7 +263,7 @@ class ScriptedAnswers(PageCase):
 
     def test_maps_are_listed_with_their_replicas_fill_level_and_progress(self):
         self.show(troubled(), maps=rebalancing_maps(400), safe_to_stop=False)
-        self.sees("#maps tr", "flags replicated 2 replicas per key 1,200 15% full 150 kB of 1 MB lab01 and lab02 7 writes behind",
+        self.sees("#maps tr", "flags replicated 2 replicas per key 1,200 15% full 80 MiB of 512 MiB lab01 and lab02 7 writes behind",
                   "carts partitioned .* 95% full .* absent: lab07 rebalancing partitions: 400 to receive Not safe to stop: a risk")
         self.sees("#stop", "lab01 is not safe to stop")
         self.api.health["maps"] = rebalancing_maps(100)
@@ -271,7 +271,7 @@ class ScriptedAnswers(PageCase):
 
     def test_topics_are_listed_with_their_rates_and_gaps(self):
         self.show(troubled())
-        self.sees("#topics tr", "Total .*", r"orders/\* 2 (9\d|10\d)/s 0/s 2 kB 12 lost")
+        self.sees("#topics tr", "Total .*", r"orders/\* 2 (9\d|10\d)/s 0/s 2 KiB 12 lost")
 
     def test_the_headline_names_a_map_whose_disk_fails(self):
         self.show(cluster(3), maps=[rebalancing_maps(0)[0] | {"trouble": "the disk is full"}])

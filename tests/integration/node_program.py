@@ -217,7 +217,7 @@ class Flags(Case):
         self.assertRefused(call(*serve, "--registry-root-token-file", secret), 2, "--registry-token-file", "the same")
 
     def test_an_unknown_command_is_refused(self):
-        self.assertRefused(call("rnu"), 2, "'rnu'", "keygen")
+        self.assertRefused(call("rnu"), 2, "unknown command 'rnu'; did you mean run?")
 
     def test_variables_stand_for_flags_and_flags_win(self):
         self.assertRefused(call("--open-network", PEERKIT_PORT="x"), 2, "--port")
@@ -305,7 +305,7 @@ class Keys(Case):
                 for one in (member, node):
                     one.process.send_signal(signal.SIGHUP)
                     until(lambda: "the settings" in str(one.log), "the settings are read again", one)
-                    self.assertIn("info  read the settings again", str(one.log))
+                    self.assertIn("info  reloaded the settings", str(one.log))
                     one.log.clear()
 
     def test_bad_key_files_are_refused(self):
@@ -314,7 +314,7 @@ class Keys(Case):
             self.assertRefused(call("--network-key-file", self.key), 2, "--network-key-file", str(self.key))
         self.key.write_text("not an identity")
         self.assertRefused(call("--open-network", "--identity-file", self.key), 2, "--identity-file", str(self.key))
-        self.assertRefused(call("--network-key-file", self.scratch / "absent"), 2, "absent", "there is no such file")
+        self.assertRefused(call("--network-key-file", self.scratch / "absent"), 2, "absent", "no such file")
 
     def test_a_node_needs_a_key_or_the_flag_of_an_open_network_and_not_two_of_them(self):
         self.assertRefused(call(), 2, "--network-key-file", "PEERKIT_NETWORK_KEY", "--open-network")
@@ -346,7 +346,7 @@ class Ports(Case):
         first = self.node("--name", "first")
         second = self.node("--name", "second", "--api-port", first.api, "--peers", f"127.0.0.1:{first.listen}")
         self.assertGreater(second.api, first.api)
-        self.assertTrue(any("warning" in line and f"--api-port {first.api} is taken" in line for line in second.log))
+        self.assertTrue(any("warning" in line and f"--api-port {first.api} is in use" in line for line in second.log))
         until(lambda: "second" in first.states(), "they meet", first, second)
         told = next(m for m in first.health()["members"] if m["name"] == "second")
         self.assertEqual((told["api_port"], told["endpoint"]), (second.api, f"127.0.0.1:{second.listen}"))
@@ -397,7 +397,7 @@ class Api(Case):
             ("explain=12", 400, 'explain: "12": write a node id'),
             ("passing=maybe", 400, 'passing: "maybe": write yes or no'),
             ("role=a&role=b", 400, "give it once"),
-            ("explain=" + "7" * 64, 404, "not known"),
+            ("explain=" + "7" * 64, 404, "unknown member"),
             ("colour=red", 400, "unknown parameter 'colour'"),
         ):
             with self.assertRaises(urllib.error.HTTPError) as refused:
@@ -464,7 +464,7 @@ class Api(Case):
         seen = call("status", f"127.0.0.1:{node.api}")
         self.assertEqual((seen.returncode, json.loads(seen.stdout)["name"]), (0, "asked"))
         node.close()
-        self.assertRefused(call("status", f"127.0.0.1:{node.api}"), 1, f"No node answers at 127.0.0.1:{node.api}")
+        self.assertRefused(call("status", f"127.0.0.1:{node.api}"), 1, f"no node is listening at 127.0.0.1:{node.api}")
         self.assertRefused(call("status", "a:b:c"), 2, "a:b:c")
 
     def test_members_are_listed_as_a_table_and_as_the_api_answers(self):
@@ -523,7 +523,7 @@ class Operating(Case):
         node = self.node()
         for name in ("SIGUSR1", "SIGUSR2"):
             node.process.send_signal(getattr(signal, name))
-            until(lambda name=name: node.process.poll() is not None or f"{name} does nothing here" in str(node.log),
+            until(lambda name=name: node.process.poll() is not None or f"ignoring {name}" in str(node.log),
                   f"{name} is logged", node)
             self.assertIsNone(node.process.poll(), f"{name} ended the node")
         node.process.send_signal(signal.SIGTERM)
@@ -547,12 +547,12 @@ class Operating(Case):
 
         def loses_lines():
             urllib.request.urlopen(f"http://127.0.0.1:{node.api}/events/deploy", b"\1" * 5000, timeout=10).close()
-            return "the standard output is not read" in str(node.health()["troubles"])
+            return "standard output is not being read" in str(node.health()["troubles"])
 
         until(loses_lines, "lines are dropped", node)
         events = map(json.loads, output)  # each line is whole
         gap = next(event for event in events if event["event"] == "output")
-        self.assertRegex(gap["message"], r"lines dropped here, because this output was not read: \d+")
+        self.assertRegex(gap["message"], r"lines dropped here because the reader fell behind: \d+")
         self.assertEqual(node.health()["troubles"], [])
 
     def test_a_node_goes_on_when_its_reader_has_closed_the_output(self):
@@ -739,7 +739,7 @@ class Recording(Case):
         told = self.replay(self.file)
         self.assertEqual(told.returncode, 0)
         for what in ("suspected", "dead"):
-            self.assertRegex(told.stdout, rf"(?m)^    tell: {what} {two.id[:16]} \(")
+            self.assertRegex(told.stdout, rf"(?m)^    event: {what} {two.id[:16]} \(")
         self.assertRegex(told.stdout, r"(?m)^\d+\.\d{6} datagram from 127\.0\.0\.1:\d+, \d+ bytes: ")
 
     def test_one_byte_that_is_changed_is_noticed(self):

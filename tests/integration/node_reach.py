@@ -127,7 +127,7 @@ class CopiedIdentity(Case):
             until(lambda node=node: readiness(node)[0] == 503, "copied identities are not ready", seed, original, clone)
             place = f"127.0.0.1:{other.listen}"
             self.assertIn(f"{place} uses the identity of this node", readiness(node)[1][0])
-            warned = functools.partial(logged, node, place, "delete the identity file")
+            warned = functools.partial(logged, node, place, "delete the clone's identity file")
             until(warned, "a warning says what to do", node)
         clone.process.terminate()
         self.assertEqual(clone.ended(), 0)

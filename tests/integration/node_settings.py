@@ -227,16 +227,16 @@ class Flags(Case):
     def test_a_refusal_names_the_value_and_what_is_accepted(self):
         for words, phrases in (
             (["--discover", "telepathy"], ["'telepathy' is not one of", "static"]),
-            (["--open-network="], ["--open-network: has no value; it takes yes or no"]),
+            (["--open-network="], ["--open-network: missing value; expected yes or no"]),
             (["--prot", "1"], ["--port"]),
-            (["\u2013port", "1"], ["begins with a dash that is no hyphen"]),
-            (["--network-key-file", "ab" * 32], ["--network-key-file: this is a key"]),
+            (["\u2013port", "1"], ["begins with a typographic dash"]),
+            (["--network-key-file", "ab" * 32], ["--network-key-file: this looks like a key"]),
             (["--network-key", "ab" * 32], ["--network-key-file"]),
             (["--network", "ab" * 32], ["--network-key-file"]),
             (["--api-token=" + "ab" * 9], ["--api-token-file"]),
             (["--registry", "http://me:abab@db1:x"], ["--registry 'http://me:****@db1:x'"]),
             (["--peers", "db2,me:abab@db1"], ["--peers 'db2,me:****@db1'"]),
-            (["--port", ""], ["--port: has no value"]),
+            (["--port", ""], ["--port: missing value"]),
             (["--on-event", "message=/bin/sh", "./x.sh"], ["--on-event 'message=/bin/sh ./x.sh'"]),
         ):
             with self.subTest(words):
@@ -386,7 +386,7 @@ class Api(Case):
             api = f"127.0.0.1:{free.getsockname()[1]}"
         ended = self.run_program(NODE, "leave", "--api", api, PEERKIT_API="127.0.0.1:1")
         self.assertEqual(ended.returncode, 1)
-        self.assertIn(f"No node answers at {api}; start one with `peerkit-node", ended.stderr)
+        self.assertIn(f"no node is listening at {api}; start one with `peerkit-node", ended.stderr)
         port = api.rpartition(":")[2]
         registry = subprocess.Popen([REGISTRY, "--bind", "127.0.0.1", "--port", port], stderr=subprocess.PIPE, text=True)
         self.addCleanup(registry.stderr.close)
@@ -451,7 +451,7 @@ class Secrets(Case):
             with self.subTest(words=words, variables=variables):
                 ended = self.run_program(REGISTRY, *replica, *words, **variables)
                 self.assertEqual(ended.returncode, 0, ended.stderr)
-                self.assertEqual("write PEERKIT_REGISTRY_SECRET_FILE" in ended.stderr, warned, ended.stderr)
+                self.assertEqual("use PEERKIT_REGISTRY_SECRET_FILE" in ended.stderr, warned, ended.stderr)
                 self.assertNotIn("0123456789abcdef", ended.stdout + ended.stderr)
 
     def test_a_strategy_is_printed_without_its_token_and_password(self):

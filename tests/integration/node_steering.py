@@ -57,14 +57,14 @@ class Steering(NodeCase):
         (self.scratch / "node.conf").write_text("label = zone=d\nnetwork = other\n")
         self.nodes[0].process.send_signal(signal.SIGHUP)
         self.until(lambda: self.labels() == {"zone": "d"}, "the new label is known")
-        line = "--network has changed: restart this node to use it"
+        line = "--network has changed: restart this node to apply it"
         self.until(lambda: line in self.nodes[0].log.read_text(), "the line is logged")
 
     def test_settings_with_a_fault_change_nothing(self):
         (self.scratch / "node.conf").write_text("label = zone=d\nrecord-size = many\n")
         self.assertIn("record-size", self.call("reload", status=1))
         self.assertEqual(self.labels(), {"zone": "a"})
-        self.until(lambda: "the settings stay as they were" in self.nodes[0].log.read_text(), "the line is logged")
+        self.until(lambda: "reload failed, so the settings are unchanged" in self.nodes[0].log.read_text(), "the line is logged")
 
     def test_new_peers_of_the_settings_are_contacted(self):
         late = Node(self.scratch, 5)
@@ -95,10 +95,10 @@ class Steering(NodeCase):
         self.assertEqual((event["event"], event["name"]), ("dead", "n2"))
 
     def test_reachability_names_the_members_that_do_not_answer(self):
-        self.assertIn("2 of 2 other members answer", self.call("reachability"))
+        self.assertIn("2 of 2 other members responded", self.call("reachability"))
         self.nodes[2].process.send_signal(signal.SIGSTOP)
         self.addCleanup(self.nodes[2].process.send_signal, signal.SIGCONT)
-        self.assertRegex(self.call("reachability", status=1), "n2  does not answer")
+        self.assertRegex(self.call("reachability", status=1), "n2  did not respond")
 
     def test_round_trips_and_keys_are_told_for_members_elsewhere(self):
         self.until(lambda: "ms" in self.call("rtt", "n1", "n2"), "n1 has measured the way to n2")
@@ -125,7 +125,7 @@ class Steering(NodeCase):
             except ConnectionError:  # more than the node takes from one address
                 pass
         self.assertEqual(sum(answer.startswith(b"HTTP/1.1 200 ") for answer in answers), 256)
-        self.assertIn(b"256 clients follow the events already", answers[256])
+        self.assertIn(b"too many event streams (the limit is 256)", answers[256])
         self.until(lambda: len(self.nodes[0].alive()) == 3, "the node answers others")
 
     def test_pages_of_other_sites_change_nothing_and_the_token_opens_no_door_for_them(self):

@@ -31,7 +31,7 @@ class Revocation(ThreeNodes):
         self.revoke()
         for _ in range(2):
             self.assertEqual(self.nodes[2].process.wait(timeout=PATIENCE), 4)
-            self.assertIn("the identity of this node was revoked", self.nodes[2].log.read_text())
+            self.assertIn("this node's identity was revoked", self.nodes[2].log.read_text())
             self.nodes[2].start()
 
     def test_a_successor_joins_although_only_the_old_identity_is_listed(self):

@@ -123,15 +123,15 @@ class ServiceChecks(NodeCase):
 
     def test_a_wrong_check_is_refused_with_what_is_accepted(self):
         for text, phrase in (
-            ("sql", "write NAME=CHECK"),
+            ("sql", "expected NAME=CHECK"),
             ("sql=udp:127.0.0.1:1", "a check is tcp:HOST:PORT"),
-            ("sql=tcp:127.0.0.1", "names no port; write HOST:PORT"),
+            ("sql=tcp:127.0.0.1", "missing port; expected HOST:PORT"),
             ("sql=https://", "needs a URL such as http://127.0.0.1:8080/health"),
-            ("sql=https://127.0.0.1/ insecure", "write only ca_file=FILE"),
+            ("sql=https://127.0.0.1/ insecure", "followed only by ca_file=FILE"),
             ("sql=ttl:", "as in ttl:30s"),
-            ("sql=command:/no/such/program", "'/no/such/program' cannot be run: No such file or directory"),
-            ("sql=pid:", "the text is empty (pid file)"),
-            ("web=tcp:127.0.0.1:1", "announces no service 'web'; add --service web=PORT"),
+            ("sql=command:/no/such/program", "cannot run '/no/such/program': No such file or directory"),
+            ("sql=pid:", "invalid pid file: the text is empty"),
+            ("web=tcp:127.0.0.1:1", "has no service 'web'; add --service web=PORT"),
         ):
             with self.subTest(text):
                 command = [PROGRAM, "--check", "--open-network", "--service", "sql", "--check-service", text]

@@ -42,13 +42,13 @@ class StrictSettings(NodeCase):
             (f"{NODE} --config empty.conf", "empty.conf:1: allow-file: is empty"),
             (f"{NODE} --config empty.conf", "empty.conf:2: deny-file: is empty"),
             (f"PEERKIT_ALOW_FILE=ids {NODE}", "PEERKIT_ALOW_FILE is ignored"),
-            (f"{NODE} --state-dir $STATE/node", "without replacing"),
-            (f"{NODE} --network 'lab # 1'", "a flag has no comments"),
-            (f"{NODE} --on-event true false", "a value of its own"),
-            (f"{NODE} --on-event 'true | cat'", "no shell reads this command"),
+            (f"{NODE} --state-dir $STATE/node", "without expanding"),
+            (f"{NODE} --network 'lab # 1'", "flags cannot contain comments"),
+            (f"{NODE} --on-event true false", "a separate value"),
+            (f"{NODE} --on-event 'true | cat'", "this command is not run by a shell"),
             (f"{NODE} --on-query a=true --on-query a=false", "already has a handler"),
             (f"{NODE} --api-token-file token", "can be read by others"),
-            ("peerkit-node keygen $NAME.key", "without replacing"),
+            ("peerkit-node keygen $NAME.key", "without expanding"),
             ("peerkit-node compose lab.json --mode test", "other machines cannot reach"),
             ("peerkit-registry --check --client-token-file ''", "--client-token-file: is empty"),
             ("PEERKIT_REGISTRY_CLIENT_TOKEN_FILE= peerkit-registry --check", "TOKEN_FILE: is empty"),
@@ -74,7 +74,7 @@ class StrictSettings(NodeCase):
 
     def test_a_refused_node_creates_no_state(self):
         node = "peerkit-node --open-network --strict --bind 127.0.0.1 --state-dir state"
-        self.assert_refused(f"{node} --on-event 'true | cat'", "no shell")
+        self.assert_refused(f"{node} --on-event 'true | cat'", "not run by a shell")
         self.assert_refused(f"{node} --api-port 9100 --metrics-port 9100", "are both 9100")
         self.assertFalse((self.scratch / "state").exists())
 

@@ -109,7 +109,7 @@ class TwoHomes(LabTest):
         self.check_everything()
         one, two = self.homes
         relay = self.servers[0].name
-        self.assertIn(f"{two.name}  answers through {relay}", command(one, "reachability").stdout)
+        self.assertIn(f"{two.name}  responded through {relay}", command(one, "reachability").stdout)
         self.assertIn(f"reached through the relay {relay}", command(one, "explain", two.name).stdout)
 
     def test_homes_whose_routers_keep_ports_find_a_direct_path(self):
@@ -147,9 +147,9 @@ class TwoHomes(LabTest):
         self.check_answers(self.servers[0], self.machines)
         self.check_broadcasts()
         one, two = self.homes
-        self.assertRegex(command(one, "reachability").stdout, rf"{two.name}  does not answer: .*has no relay")
+        self.assertRegex(command(one, "reachability").stdout, rf"{two.name}  did not respond: .*has no relay")
         self.assertRegex(json.loads(command(one, "status").stdout)["troubles"][-1], rf"has no relay.*{two.name}")
-        self.assertRegex("\n".join(one.log), r"has no relay.*with --relay")
+        self.assertRegex("\n".join(one.log), r"has no relay.*use --relay")
 
 
 if __name__ == "__main__":

@@ -17,16 +17,16 @@ class TypedCommands(NodeCase):
         self.start(0, "--label", "zone=a", "--service", "web=80")
         before = self.call("members").stdout, self.call("services", "--passing").stdout.count("\n")
         for words, phrase in (
-            ("set-label zone b", "write 'zone=b'"),
+            ("set-label zone b", "use 'zone=b'"),
             ("set-label rack=1 =2", "Nothing was changed"),
-            ("set-label rack=1 rack=2", "is there twice"),
+            ("set-label rack=1 rack=2", "is listed twice"),
             ("set-service sql=5432 mail=smtp", "is not a port"),
             ("set-service sql=5432 --check udp:1", "a check is tcp:HOST:PORT"),
-            ("set-service sql=5432 --check pid:run/sql.pid", "write the whole path"),
-            ("set-health web critical disk full", "The form is peerkit-node set-health SERVICE"),
+            ("set-service sql=5432 --check pid:run/sql.pid", "use an absolute path"),
+            ("set-health web critical disk full", "Usage: peerkit-node set-health SERVICE"),
             ("remove-service web wbe", "has no service"),
             ("maintenance on wbe", "has no service"),
-            ("set-health web passing", "takes no reports"),
+            ("set-health web passing", "has no TTL check"),
         ):
             with self.subTest(words):
                 ended = self.call(*words.split())
@@ -37,14 +37,14 @@ class TypedCommands(NodeCase):
     def test_a_command_says_what_it_has_changed(self):
         self.start(0, "--label", "zone=a,rack=1")
         self.assertEqual(self.call("set-label", "zone=b", "rack").stdout.splitlines(),
-                         ["The label zone is 'b'; it was 'a'.", "The label rack is removed; it was '1'."])  # fmt: skip
-        self.assertRegex(self.call("set-service", "web=80").stdout, "^The service web is added, with port 80, until")
-        self.assertEqual(self.call("remove-service", "w*").stdout, "The service web is removed.\n")
+                         ["Set the label zone to 'b'; it was 'a'.", "Removed the label rack; it was '1'."])  # fmt: skip
+        self.assertRegex(self.call("set-service", "web=80").stdout, "^Added the service web on port 80, until")
+        self.assertEqual(self.call("remove-service", "w*").stdout, "Removed the service web.\n")
 
     def test_an_empty_choice_names_what_no_member_has(self):
         self.start(0, "--role", "web", "--label", "zone=a")
         self.assertIn("try --role", self.call("members", "--filter", "role=web").stderr)
-        self.assertIn("the nearest is zone", self.call("members", "--filter", "zome=a").stderr)
+        self.assertIn("did you mean zone?", self.call("members", "--filter", "zome=a").stderr)
         self.assertEqual(self.call("members", "--filter", "zone=b").stderr, "")
 
     def test_a_dead_member_has_no_round_trip(self):
@@ -53,22 +53,22 @@ class TypedCommands(NodeCase):
         self.until(lambda: len(self.nodes[0].alive()) == 2, "both are members")
         self.nodes[1].kill()
         self.until(lambda: "n1" in self.call("members", "--state", "dead").stdout, "n1 is dead")
-        self.assertIn("n1 is dead, so it has no round trip", self.call("rtt", "n1").stderr)
+        self.assertIn("n1 is dead, so it has no round-trip time", self.call("rtt", "n1").stderr)
 
     def test_a_setting_that_cannot_mean_what_it_says_gets_a_warning(self):
         for flags, phrase in (
-            (["--service", "web", "--check-service", "web=command:true | grep ok"], "write sh -c 'LINE'"),
-            (["--on-event", "up=true >>$LOG"], "no shell reads this command"),
+            (["--service", "web", "--check-service", "web=command:true | grep ok"], "use sh -c 'LINE'"),
+            (["--on-event", "up=true >>$LOG"], "this command is not run by a shell"),
             (["--advertise", "2001:db8::7:9100"], "write [2001:db8::7]:9100"),
         ):
             with self.subTest(flags):
                 self.assertIn(phrase, check(*flags).stderr)
-        self.assertNotIn("no shell", check("--service", "web", "--check-service", "web=command:sh -c 'true|true'").stderr)
+        self.assertNotIn("not run by a shell", check("--service", "web", "--check-service", "web=command:sh -c 'true|true'").stderr)
 
     def test_settings_that_cannot_work_are_refused(self):
         for flags, phrase in (
-            (["--discover", "kubernetes"], "write --strategy 'kubernetes service=...'"),
-            (["--dns-port", "9100", "--port", "9100"], "give each a port of its own"),
+            (["--discover", "kubernetes"], "use --strategy 'kubernetes service=...'"),
+            (["--dns-port", "9100", "--port", "9100"], "give each a different port"),
         ):
             with self.subTest(flags):
                 ended = check(*flags)

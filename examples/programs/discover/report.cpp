@@ -98,11 +98,11 @@ std::string as_text(run_report const& run) {
     for (provider_log const& one : *run.providers) {
         text += printable(one.text) + ": ";
         if (one.begun == 0) {
-            text += "not asked\n";
+            text += "not queried\n";
             continue;
         }
         text += !one.answer ? "cut off" : verdict(*one.answer) + " in " + milliseconds(one.took);
-        if (one.begun > 1) text += ", asked " + std::to_string(one.begun) + " times";
+        if (one.begun > 1) text += ", queried " + std::to_string(one.begun) + " times";
         if (one.answer && !*one.answer) text += ": " + one.answer->error().message();
         text += "\n";
         print(one.notices, "    ", text);

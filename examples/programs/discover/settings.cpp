@@ -87,7 +87,7 @@ program_settings::command_line declare_settings(settings& s) {
 
 void check(settings& s, program_settings::reader const& given) {
     if (s.providers) return;
-    if (s.text.empty()) throw refusal{"--strategy: is missing; write `peerkit-discover 'static peers=db1'`"};
+    if (s.text.empty()) throw refusal{"--strategy: is missing; try `peerkit-discover 'static peers=db1'`"};
     s.strategy = program_settings::read_strategy(s.text, given.where("--strategy"));
 }
 

@@ -45,7 +45,7 @@ public:
         warned_ = true;
         return std::to_string(open) + " of " + std::to_string(most) +
                " file descriptors are in use, and new connections will be refused: raise the limit (ulimit -n, "
-               "LimitNOFILE= of systemd)";
+               "or systemd's LimitNOFILE=)";
     }
 
 private:

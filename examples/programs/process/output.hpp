@@ -189,7 +189,7 @@ private:
     }
     void push_note(stream to) {
         std::uint64_t const count = std::exchange(places_[static_cast<std::size_t>(to)].dropped, 0);
-        push({to, note_(to, "lines dropped here, because this output was not read: " + std::to_string(count)), count});
+        push({to, note_(to, "lines dropped here because the reader fell behind: " + std::to_string(count)), count});
     }
 
     std::size_t most_;
@@ -240,7 +240,7 @@ public:
         if (&queue(to) == &queue(other) || !queue(to).closed(to)) return;
         std::call_once(told_[static_cast<std::size_t>(to)], [&] {
             queue(other).put(other,
-                             note_(other, name_of(to) + " was closed by its reader; this program goes on") + "\n");
+                             note_(other, name_of(to) + " was closed by its reader; continuing without it") + "\n");
         });
     }
     /// A sentence for each stream that loses lines now.
@@ -248,7 +248,7 @@ public:
         std::vector<std::string> all;
         for (stream const one : {stream::out, stream::error}) {
             if (auto const count = queue(one).dropped(one); count != 0)
-                all.push_back(name_of(one) + " is not read; lines dropped so far: " + std::to_string(count));
+                all.push_back(name_of(one) + " is not being read; lines dropped so far: " + std::to_string(count));
         }
         return all;
     }
@@ -259,12 +259,10 @@ private:
     static queue_pointer start(note_maker note) {
         auto made = std::make_shared<detail::line_queue>(most_waiting, std::move(note));
         if (int const failed = peerkit::net::run_detached([made] { made->write_all(); }); failed != 0)
-            throw std::system_error{failed, std::generic_category(), "no thread can be started"};
+            throw std::system_error{failed, std::generic_category(), "cannot start a thread"};
         return made;
     }
-    static std::string name_of(stream which) {
-        return which == stream::out ? "the standard output" : "the standard error output";
-    }
+    static std::string name_of(stream which) { return which == stream::out ? "standard output" : "standard error"; }
     [[nodiscard]] detail::line_queue& queue(stream of) const noexcept { return *queues_[static_cast<std::size_t>(of)]; }
 
     std::array<queue_pointer, 2> queues_;

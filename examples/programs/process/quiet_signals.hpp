@@ -51,8 +51,8 @@ private:
         signals_.async_wait([this](asio::error_code ec, int signal) {
             if (ec) return;
             log_(signal == hangup_signal
-                     ? "SIGHUP does nothing here: restart this program to read its settings again"
-                     : std::string{signal == first_user_signal ? "SIGUSR1" : "SIGUSR2"} + " does nothing here");
+                     ? "ignoring SIGHUP; restart this program to reload its settings"
+                     : std::string{"ignoring "} + (signal == first_user_signal ? "SIGUSR1" : "SIGUSR2"));
             if (!stopped_) wait();
         });
     }

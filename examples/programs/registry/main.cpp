@@ -37,8 +37,8 @@ public:
         auto server = net::registry_server::start(loop_.get_executor(), configure());
         if (!server) {
             bool const promotable = server.error() == registry::registry_error::needs_promotion;
-            throw refusal{exit_failed, "the registry does not start: " + server.error().message() +
-                                           (promotable ? "; if its root is lost: --promote" : "")};
+            throw refusal{exit_failed, "cannot start the registry: " + server.error().message() +
+                                           (promotable ? "; if its root is lost, use --promote" : "")};
         }
         auto const& logic = server->logic();
         print("registry " + logic.options().name + " (" + std::string{to_string(logic.options().role)} +

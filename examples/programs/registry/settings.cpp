@@ -97,19 +97,18 @@ void read_secrets(settings& s, program_settings::reader const& given) {
         flag = "--token-file";
         s.secret_file = s.token_file;
         if (given.where(flag) == old_variable)
-            s.warnings.push_back(
-                std::string{old_variable} +
-                " is read as the secret that registries share; write PEERKIT_REGISTRY_SECRET_FILE, "
-                "because peerkit-node reads the token that it shows to registries from the old variable");
+            s.warnings.push_back(std::string{old_variable} +
+                                 " is read as the secret that registries share; use PEERKIT_REGISTRY_SECRET_FILE, "
+                                 "because peerkit-node reads its client token from the old variable");
     } else if (!s.token_file.empty() && given.where("--token-file") != old_variable) { // the variable may be for a node
         refuse(given.where("--secret-file") + " and " + given.where("--token-file") +
-               ": are one setting; give one of them");
+               ": are the same setting; give only one");
     }
     if (!s.secret_file.empty())
         s.options.token = program_settings::read_secret(s.secret_file, given.where(flag));
     else if (s.options.role != registry::registry_role::root)
         refuse(given.where("--role") + " " + std::string{to_string(s.options.role)} +
-               ": a replica needs the secret of its root, --secret-file FILE (also "
+               ": a replica needs its root's secret, --secret-file FILE (also "
                "--token-file)");
     for (auto const& [name, file] : {std::pair<std::string, std::string const&>{flag, s.secret_file},
                                      {"--client-token-file", s.client_token_file}}) {
@@ -192,16 +191,17 @@ void check(settings& s, program_settings::reader const& given) {
     bool const replica = s.options.role != registry::registry_role::root;
     std::string const role = given.where("--role") + " " + std::string{to_string(s.options.role)};
     if (replica && s.root.empty()) refuse(role + ": a replica needs --root URL");
-    if (!replica && !s.root.empty()) refuse(given.where("--root") + ": a root has none; was --role secondary meant?");
+    if (!replica && !s.root.empty())
+        refuse(given.where("--root") + ": applies only to a replica; did you mean --role secondary?");
     if (program_settings::holds_key(s.network)) refuse(given.where("--network") + ": this is a key, not a name");
-    if (!crypto::ensure_sodium()) throw refusal{exit_failed, "libsodium does not work here"};
+    if (!crypto::ensure_sodium()) throw refusal{exit_failed, "cannot initialise libsodium"};
     s.options.network = crypto::network_id_of(s.network);
     read_secrets(s, given);
     if (s.database.empty() && !(s.snapshots.empty() && s.restore.empty()))
         refuse(given.where(s.snapshots.empty() ? "--restore" : "--snapshots") + ": needs --db FILE");
     if (s.promote && (replica || s.database.empty()))
         refuse(given.where("--promote") +
-               ": needs --db FILE and --role root: it makes a root of what is in the database");
+               ": needs --db FILE and --role root: it turns a replica's database into the root's");
     given.refuse_if_strict(s.warnings);
     check_system(s, given);
     s.options.beat_interval = std::min(s.options.beat_interval, s.options.heartbeat_interval);

@@ -186,8 +186,9 @@ std::vector<command_line::word> command_line::cut(std::vector<std::string> const
         } else if (next) {
             all.push_back({words[++i], s});
         } else {
-            throw refusal{s->flag() + ": has no value; it takes " + s->accepts +
-                          (i + 1 < words.size() ? ". Write one that begins with '-' as " + s->flag() + "=-..." : "")};
+            throw refusal{
+                s->flag() + ": missing value; expected " + s->accepts +
+                (i + 1 < words.size() ? ". Pass a value that begins with '-' as " + s->flag() + "=-..." : "")};
         }
     }
     return all;
@@ -198,7 +199,7 @@ void command_line::refuse_dash(std::string const& one) const {
     for (std::string_view const dash : {"\xe2\x80\x93", "\xe2\x80\x94", "\xe2\x88\x92"}) {
         std::string_view const name = std::string_view{one}.substr(0, one.find('='));
         if (name.starts_with(dash) && !nearest(name.substr(dash.size()), flags_of(*chosen_)).empty())
-            throw refusal{shown(name) + " begins with a dash that is no hyphen; flags begin with --"};
+            throw refusal{shown(name) + " begins with a typographic dash; flags begin with --"};
     }
 }
 
@@ -222,8 +223,8 @@ void command_line::take(std::vector<std::string> const& words) {
         if (has_form && !stands_alone(one.text, one.of->items)) {
             if (one.of->items != list_of::texts || !may_be_command(one.text)) refuse_word(all, i);
             chosen_->settings.warnings.push_back(one.of->flag() + " " + guarded(one.text) +
-                                                 ": is read as a value of its own; if it is an argument, put the "
-                                                 "program and its arguments into one pair of quotes");
+                                                 ": is read as a separate value; if it is an argument, quote the "
+                                                 "program together with its arguments");
         }
         setting* into = one.of;
         if (into == nullptr) {
@@ -252,8 +253,8 @@ void command_line::read_elsewhere() {
     }
     for (setting const& s : settings.all()) {
         if (s.is_needed && s.values.empty())
-            throw refusal{s.flag() + ": is missing" + (s.is_flag ? "; it takes " + s.accepts : "") + ". Write " +
-                          usage(*chosen_)};
+            throw refusal{s.flag() + ": is missing" + (s.is_flag ? "; expected " + s.accepts : "") +
+                          ". Usage: " + usage(*chosen_)};
     }
     if (settings.cross_check) settings.cross_check(settings);
     settings.finish();
@@ -264,13 +265,13 @@ void command_line::read_elsewhere() {
 void command_line::refuse_command(std::string const& name) const {
     for (foreign_word const& known : foreign_words) {
         if (known.command.empty() && known.word == name)
-            throw refusal{"there is no command " + name + "; " + std::string{known.advice}};
+            throw refusal{"unknown command " + shown(name) + "; " + std::string{known.advice}};
     }
     std::vector<std::string> names;
     for (command const& one : commands_) names.push_back(one.name);
     auto const meant = nearest(name, names);
-    throw refusal{(meant.empty() ? guarded(name) : shown(name)) + " is not one of " + joined(names, ", ", ", ") +
-                  (meant.empty() ? "" : "; the nearest is " + joined(meant))};
+    throw refusal{"unknown command " + (meant.empty() ? guarded(name) : shown(name)) +
+                  (meant.empty() ? "" : "; did you mean " + joined(meant) + "?")};
 }
 
 void command_line::refuse_flag(std::string const& one, setting const* before) const {
@@ -279,26 +280,25 @@ void command_line::refuse_flag(std::string const& one, setting const* before) co
     for (foreign_word const& known : foreign_words) {
         bool const same = known.word == std::string_view{name}.substr(name.starts_with("--") ? 1 : 0);
         if (same && (known.command == "*" || known.command == chosen_->name))
-            throw refusal{"there is no flag " + name + here + "; " + std::string{known.advice}};
+            throw refusal{"unknown flag " + name + here + "; " + std::string{known.advice}};
     }
     std::vector<std::string> elsewhere;
     for (command const& other : commands_) {
         if (other.settings.find(name) != nullptr) elsewhere.push_back(other.name);
     }
     if (elsewhere.size() > 3) {
-        throw refusal{"there is no flag " + name + here + "; commands such as " +
-                      in_backquotes({elsewhere[0], elsewhere[1]}) + " have it. Write the command first"};
+        throw refusal{"unknown flag " + name + here + "; it belongs to commands such as " +
+                      in_backquotes({elsewhere[0], elsewhere[1]}) + ", and goes after the command's name"};
     }
     if (!elsewhere.empty())
-        throw refusal{"there is no flag " + name + here + "; " + in_backquotes(elsewhere) + " " +
-                      (elsewhere.size() == 1 ? "has" : "have") + " it"};
+        throw refusal{"unknown flag " + name + here + "; it belongs to " + in_backquotes(elsewhere)};
     auto const meant = nearest(name, flags_of(*chosen_));
     std::string advice;
-    if (!meant.empty()) advice = (meant.size() == 1 ? "; the nearest is " : "; perhaps ") + joined(meant);
+    if (!meant.empty()) advice = "; did you mean " + joined(meant) + "?";
     if (before != nullptr && before->what == kind::list && before->items == list_of::texts)
-        advice += "; if it is for the program of " + before->flag() +
-                  ", put the program and its arguments into one pair of quotes";
-    throw refusal{"there is no flag " + (meant.empty() ? guarded(name) : name) + here + advice};
+        advice += (meant.empty() ? "; if" : " If") + (" it is an argument of the " + before->flag()) +
+                  " program, quote the program together with its arguments";
+    throw refusal{"unknown flag " + (meant.empty() ? guarded(name) : name) + here + advice};
 }
 
 void command_line::refuse_word(std::vector<word> const& all, std::size_t at) const {
@@ -306,14 +306,14 @@ void command_line::refuse_word(std::vector<word> const& all, std::size_t at) con
     std::string const what = guarded(one.text);
     auto const is_named = [&one](command const& other) { return !other.name.empty() && other.name == one.text; };
     if (std::any_of(commands_.begin(), commands_.end(), is_named))
-        throw refusal{what + " is a command; write it first: " + program_ + " " + one.text};
+        throw refusal{what + " is a command and must come first: " + program_ + " " + one.text};
     word const* const before = at == 0 ? nullptr : &all[at - 1];
     if (before == nullptr || (before->of != nullptr && before->of->what == kind::yes_no))
-        throw refusal{what + " is not expected here; flags begin with --. Write " + usage(*chosen_)};
+        throw refusal{"unexpected argument " + what + "; flags begin with --. Usage: " + usage(*chosen_)};
     // "--name 'db 1'"
     std::string const together = shown(before->text), flag = before->of == nullptr ? "" : before->of->flag() + " ";
-    std::string const form = flag.empty() ? ". The form is " + usage(*chosen_) : "";
-    throw refusal{what + " is too much; put quotes around a value that has blanks: " + flag +
+    std::string const form = flag.empty() ? ". Usage: " + usage(*chosen_) : "";
+    throw refusal{"unexpected argument " + what + "; quote a value that contains spaces: " + flag +
                   together.substr(0, together.size() - 1) + " " + what.substr(1) + form};
 }
 

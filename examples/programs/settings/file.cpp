@@ -67,7 +67,7 @@ std::string_view as_utf8(std::string_view text, std::string const& path) {
         auto number = std::count(before.begin(), before.end(), '\n');
         if (number == 0) number = std::count(before.begin(), before.end(), '\r');
         throw refusal{path + ":" + std::to_string(number + 1) +
-                      ": is not UTF-8, but perhaps Windows-1252 or Latin-1; save the file as UTF-8"};
+                      ": is not UTF-8 (perhaps Windows-1252 or Latin-1); save the file as UTF-8"};
     }
     return text;
 }
@@ -85,7 +85,8 @@ std::string read_file(std::string const& path, std::string const& where) {
     errno = 0;
     text.resize(std::fread(text.data(), 1, text.size(), file.get()));
     if (std::ferror(file.get()) != 0) throw refusal{named + std::strerror(errno)};
-    if (text.size() > most) throw refusal{named + "has more than 1 MiB; a settings file has lines `name = value`"};
+    if (text.size() > most)
+        throw refusal{named + "is larger than 1 MiB; expected a settings file of `name = value` lines"};
     std::error_code ignored;
     if (std::filesystem::is_fifo(process::path_of(path), ignored)) from_pipes.emplace(path, text);
     return text;
@@ -102,8 +103,8 @@ std::string read_secret(std::string const& path, std::string const& where) {
     std::string line = first_line(path, where);
     bool const clean = std::all_of(line.begin(), line.end(), [](char c) { return c > 0x20 && c < 0x7f; });
     if (clean && line.size() >= least) return line;
-    throw refusal{where + " " + shown(path) + ": the first line has to be " + std::to_string(least) +
-                  " characters or more, letters, digits and signs without blanks"};
+    throw refusal{where + " " + shown(path) + ": the first line must have at least " + std::to_string(least) +
+                  " printable ASCII characters and no spaces"};
 }
 
 bool is_there(std::string const& path) {
@@ -169,7 +170,7 @@ std::vector<line> read_lines(std::string_view text, std::string const& path) {
         if (one.value.starts_with('[') && open_brackets(one.value) > 0) {
             std::string const begins = lines.here();
             while (open_brackets(one.value) > 0) {
-                if (!lines.next(now)) throw refusal{begins + ": " + one.name + ": the list has no ']' at its end"};
+                if (!lines.next(now)) throw refusal{begins + ": " + one.name + ": the list has no closing ']'"};
                 one.value.append(" ").append(now);
             }
         }

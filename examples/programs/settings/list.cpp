@@ -74,7 +74,8 @@ std::string read_label(std::string_view text, list_of what, std::string const& w
     if (is_quoted(value)) return key + "=" + unquoted(value, where);
     if (what != list_of::changes && goes_on(value))
         throw refusal{where + " " + shown(text) +
-                      ": looks like two values; write a comma between two, and quotes around one: " + key + "=\"...\""};
+                      ": looks like two values; separate them with a comma, or quote a single value: " + key +
+                      "=\"...\""};
     return key + "=" + std::string{value};
 }
 

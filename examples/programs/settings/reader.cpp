@@ -136,13 +136,13 @@ std::string type_of(unit counted) {
 std::string describe_number(unit counted, double least, double most) {
     constexpr double any = std::numeric_limits<std::uint32_t>::max();
     std::string const range = most < any   ? " from " + written(least) + " to " + written(most)
-                              : least != 0 ? " from " + written(least) + " on"
+                              : least != 0 ? " of at least " + written(least)
                                            : "";
     switch (counted) {
     case unit::number: return "a number" + range;
     case unit::port: return "a port" + range;
-    case unit::seconds: return "a number of seconds" + range + ", also written as 30s or 5m";
-    case unit::mebibytes: return "a number of MiB" + range + ", also written as 64M or 1G";
+    case unit::seconds: return "a number of seconds" + range + ", or a duration such as 30s or 5m";
+    case unit::mebibytes: return "a number of MiB" + range + ", or a size such as 64M or 1G";
     case unit::percent: return "a percentage" + range;
     }
     return {};
@@ -180,7 +180,7 @@ bool has_separating_semicolon(std::string_view text) {
 /// @param quoted whether the user has written quotes
 std::string doubt_about(setting const& s, std::string const& text, bool quoted) {
     if (names_files(s) && looks_unexpanded(at_home(text)))
-        return "is used as it is written, without replacing ~ or a variable; write the whole path";
+        return "is used literally, without expanding ~ or variables; give the full path";
     bool const own_syntax = s.what == kind::free || s.items == list_of::texts || s.items == list_of::peers;
     if (!quoted && !own_syntax && has_separating_semicolon(text))
         return "the ';' is read as part of the value; a comma separates two values, and '#' begins a comment";
@@ -234,7 +234,7 @@ peerkit::endpoint read_endpoint(value const& v, std::string_view text, std::uint
 
 peerkit::ip_prefix read_subnet(value const& v, std::string const& advice) {
     auto const found = peerkit::ip_prefix::parse(v.text);
-    if (!found) throw refusal{v.named() + ": " + found.error().message() + advice};
+    if (!found) throw refusal{v.named() + ": " + plain_text(found.error()) + advice};
     return *found;
 }
 
@@ -264,8 +264,7 @@ setting& reader::text(std::string flag, std::string& into, std::string type, std
     setting& made = declare(kind::text, std::move(flag), std::move(type), std::move(help), [&into](setting const& s) {
         value const& v = s.values.back();
         if (has_unseen(v.text))
-            throw refusal{v.named() +
-                          ": holds a character that cannot be seen, written here with a backslash; take it out"};
+            throw refusal{v.named() + ": contains an invisible character, shown here as a backslash escape; remove it"};
         into = v.text;
     });
     made.standard = into;
@@ -293,9 +292,9 @@ setting& reader::secret_file(std::string flag, std::string& into, std::string he
         into = at_home(v.text);
         if (is_there(into)) return;
         if (holds_key(into) && into.find_first_of("/\\") == into.npos)
-            throw refusal{v.where + ": this is a key; write it into a file, and give the file's name"};
+            throw refusal{v.where + ": this looks like a key; put it in a file and give the file's name"};
         if (!made && may_be_secret(v.text))
-            throw refusal{v.where + ": there is no such file; if this is the secret itself, write it into a file, and "
+            throw refusal{v.where + ": no such file; if this is the secret itself, put it in a file and "
                                     "give the file's name"};
     });
 }
@@ -444,7 +443,7 @@ void reader::take(setting& s, std::string_view text, std::string const& where, b
     if (auto const bad = any_bytes ? std::nullopt : peerkit::find_invalid_utf8(text))
         throw refusal{where + " " + shown(text.substr(0, *bad)) + "...: what follows is not UTF-8"};
     if (names_hosts(s) && text.find('@') != text.npos && masked(std::string{text}) != text)
-        throw refusal{where + " " + shown(text) + ": a host has no user and password here"};
+        throw refusal{where + " " + shown(text) + ": a user name and password are not allowed here"};
     auto const keep = [&](std::string one) {
         value const& v = s.values.emplace_back(value{std::move(one), where});
         std::string const doubt = doubt_about(s, v.text, text.find_first_of("\"'") != text.npos);
@@ -462,7 +461,7 @@ void reader::take(setting& s, std::string_view text, std::string const& where, b
             s.values.back().text += "=" + one;
             continue;
         }
-        if (port) warnings.push_back(where + " " + shown(one) + ": is read as a name; for a port, write NAME=" + one);
+        if (port) warnings.push_back(where + " " + shown(one) + ": is read as a name; for a port, use NAME=" + one);
         keep(std::move(one));
     }
 }
@@ -474,8 +473,9 @@ void reader::take_flag(setting& s, std::string_view text) {
     if (auto const [plain, comment] = without_comments(text); !comment.empty()) {
         if (names_hosts(s))
             throw refusal{s.flag() + " " + shown(text) + ": is " + shown(comment) +
-                          " a comment? It has no place in a flag"};
-        warnings.push_back(s.flag() + ": " + shown(comment) + " is read as part of the value; a flag has no comments");
+                          " a comment? Flags cannot contain comments"};
+        warnings.push_back(s.flag() + ": " + shown(comment) +
+                           " is read as part of the value; flags cannot contain comments");
     }
     std::size_t const before = s.values.size();
     take(s, text, s.flag());
@@ -486,10 +486,10 @@ void reader::take_empty_flag(setting& s) {
     bool const always_has_value =
         s.what == kind::number || s.what == kind::yes_no || (s.what == kind::choice && !s.standard.empty());
     if (!s.is_flag || s.is_needed || always_has_value)
-        throw refusal{s.flag() + (s.is_flag ? ": has no value; it takes " + s.accepts : ": is empty")};
+        throw refusal{s.flag() + (s.is_flag ? ": missing value; expected " + s.accepts : ": is empty")};
     s.is_cleared = true;
     if (s.what == kind::text) s.values.push_back({{}, s.flag()});
-    warnings.push_back(s.flag() + ": is empty, so the setting has no value; it takes " + s.accepts);
+    warnings.push_back(s.flag() + ": is empty, so the setting has no value; expected " + s.accepts);
 }
 
 void reader::take_environment(std::function<char const*(char const*)> const& look_up) {
@@ -505,7 +505,7 @@ void reader::take_environment(std::function<char const*(char const*)> const& loo
         std::string_view const text = whole_name ? whole : trimmed(plain);
         if (!comment.empty() && !whole_name)
             warnings.push_back(s.variable + ": " + shown(comment) +
-                               " is read as a comment; if it is part of the value, put quotes around the value");
+                               " is read as a comment; if it is part of the value, quote the value");
         if (s.what == kind::number && is_service_link(text)) {
             warnings.push_back(s.variable + "=" + std::string{text} +
                                " is ignored: Kubernetes sets it for a Service '" + service_of(s.variable) +
@@ -513,9 +513,10 @@ void reader::take_environment(std::function<char const*(char const*)> const& loo
             continue;
         }
         if (s.what == kind::list && s.items == list_of::labels && text.find(',') != text.npos && is_quoted(text)) {
-            throw refusal{s.variable + " " + shown(text) +
-                          ": the quotes are part of the value, as `docker run --env-file` leaves them there; take them "
-                          "away, and write a value that holds a comma as KEY=\"a,b\""};
+            throw refusal{
+                s.variable + " " + shown(text) +
+                ": the quotes are part of the value, because `docker run --env-file` does not strip them; remove "
+                "them, and write a value that contains a comma as KEY=\"a,b\""};
         }
         if (!text.empty()) take(s, text, s.variable);
     }
@@ -545,15 +546,15 @@ void reader::look_for_typos(std::vector<std::string> const& environment, std::ve
         if (meant.empty()) {
             // A command that soon ends keeps quiet about what resembles nothing.
             if (ours && find("--config") != nullptr)
-                warnings.push_back("the variable " + name + " is ignored: no setting has it");
+                warnings.push_back("the variable " + name + " is ignored: it matches no setting");
             continue;
         }
         setting const& s = *std::find_if(all_.begin(), all_.end(), [&](setting const& one) {
             return one.name == meant.front() || one.variable == std::string{of_all} + meant.front();
         });
         warnings.push_back("the variable " + name + " is ignored; " +
-                           (s.variable.empty() ? s.flag() + " has none, so write the flag"
-                                               : "the one of " + s.flag() + " is " + s.variable));
+                           (s.variable.empty() ? s.flag() + " has no variable, so use the flag"
+                                               : "the variable for " + s.flag() + " is " + s.variable));
     }
 }
 
@@ -564,9 +565,9 @@ std::string reader::explain_line(line const& one) const {
     }
     std::string_view const name = one.name;
     auto const meant = nearest(name.starts_with(of_all) ? name.substr(of_all.size()) : name, names);
-    return (meant.empty() ? guarded(name) : shown(name)) + " is no setting" +
-           (one.has_value ? "" : "; a line has the form `name = value`") +
-           (meant.empty() ? "" : "; the nearest is '" + joined(meant, "', '", "' or '") + "'");
+    return "unknown setting " + (meant.empty() ? guarded(name) : shown(name)) +
+           (one.has_value ? "" : "; expected `name = value`") +
+           (meant.empty() ? "" : "; did you mean '" + joined(meant, "', '", "' or '") + "'?");
 }
 
 void reader::take_file(std::string_view text, std::string const& path, std::vector<std::string> const& headings) {
@@ -578,8 +579,8 @@ void reader::take_file(std::string_view text, std::string const& path, std::vect
         std::string const heading = lower(one.heading);
         if (!heading.empty() && heading != "default" && heading != "peerkit" &&
             std::find(headings.begin(), headings.end(), heading) == headings.end())
-            throw refusal{path + ":" + std::to_string(one.number) + ": " + shown(one.name) + " stands below [" +
-                          one.heading + "], which is none of this program; write the settings without headings"};
+            throw refusal{path + ":" + std::to_string(one.number) + ": " + shown(one.name) + " is in the section [" +
+                          one.heading + "], which this program does not read; remove the section header"};
         take_line(one, path, elsewhere);
     }
 }
@@ -591,16 +592,16 @@ void reader::take_line(line const& one, std::string const& path, std::vector<set
         return s.is_flag && (s.name == one.name || (!s.variable.empty() && s.variable == one.name));
     });
     if (found == all_.end()) throw refusal{here + explain_line(one)};
-    if (!found->in_files) throw refusal{here + shown(one.name) + " has no place in a settings file; use the flag"};
+    if (!found->in_files) throw refusal{here + shown(one.name) + " is not allowed in a settings file; use the flag"};
     std::string const where = here + one.name;
     found->mentioned_at = where;
     if (!one.has_value && found->what != kind::yes_no)
-        throw refusal{where + ": has no value; a line has the form `" + one.name + " = value`"};
+        throw refusal{where + ": missing value; expected `" + one.name + " = value`"};
     std::string_view const written = one.has_value ? std::string_view{one.value} : "yes";
     if (written.empty() || std::find(elsewhere.begin(), elsewhere.end(), &*found) != elsewhere.end()) return;
     if (found->what != kind::list && past_quotes(written, 0) == 0 && written.find(" ;") != written.npos)
         throw refusal{where + " " + shown(written) +
-                      ": is the ';' part of the value? Then put quotes around it; a comment begins with '#'"};
+                      ": is the ';' part of the value? If so, quote the value; a comment begins with '#'"};
     std::size_t const before = found->values.size();
     take(*found, written, where, true);
     if (found->what == kind::list || before == 0 || found->values.size() == before) return;
@@ -630,7 +631,7 @@ void reader::refuse_if_strict(std::vector<std::string> const& found) const {
 }
 
 std::string reader::describe() const {
-    std::string text = "# Read and accepted. All other settings have their defaults.\n";
+    std::string text = "# The settings are valid. All other settings have their defaults.\n";
     for (setting const& s : all_) {
         if (!s.in_files) continue;
         for (value const& v : s.values) {

@@ -246,6 +246,26 @@ std::string joined(std::vector<std::string> const& words, std::string_view betwe
     return all;
 }
 
+std::string plain_text(std::string_view message) {
+    constexpr std::array<std::string_view, 10> domains{"core",   "crypto", "contact",  "data",  "discovery",
+                                                       "gossip", "net",    "registry", "store", "wire"};
+    for (std::size_t start = 0, end = 0; (end = message.find(": ", start)) != message.npos; start = end + 2) {
+        std::string_view const domain = message.substr(start, end - start);
+        if (std::ranges::find(domains, domain) == domains.end()) continue;
+        std::string text{message.substr(0, start)};
+        std::string_view sentence = message.substr(end + 2);
+        if (std::size_t const open = sentence.rfind(" ("); open != sentence.npos && sentence.ends_with(')')) {
+            std::string_view const field = sentence.substr(open + 2, sentence.size() - open - 3);
+            if (!field.starts_with("errno ") && field.find_first_of(".()") == field.npos) {
+                if (domain == "core") text.append("invalid ").append(field).append(": ");
+                sentence = sentence.substr(0, open);
+            }
+        }
+        return text.append(sentence);
+    }
+    return std::string{message};
+}
+
 bool has_unseen(std::string_view text) {
     for (std::size_t at = 0; at < text.size();) {
         peerkit::utf8_character const c = peerkit::utf8_at(text, at);

@@ -3,6 +3,8 @@
 #ifndef PEERKIT_SETTINGS_TEXT_HPP
 #define PEERKIT_SETTINGS_TEXT_HPP
 
+#include <peerkit/core/error.hpp>
+
 #include <cstddef>
 #include <optional>
 #include <stdexcept>
@@ -77,6 +79,12 @@ std::vector<std::string> nearest(std::string_view name, std::vector<std::string>
 /// "a, b or c"
 std::string joined(std::vector<std::string> const& words, std::string_view between = ", ",
                    std::string_view last = " or ");
+
+/// Rewrites the `error::message()` that ends `message` for a terminal, without its domain and field: "net: the port is
+/// in use (udp)" becomes "the port is in use". Core errors are generic, so their field moves to the front ("invalid
+/// topic: ..."). A field that names an option or a file stays. Works on text because the API returns errors as text.
+std::string plain_text(std::string_view message);
+inline std::string plain_text(peerkit::error const& failure) { return plain_text(failure.message()); }
 
 /// Whether the text has control characters, non-breaking spaces or others that a person cannot see.
 bool has_unseen(std::string_view text);

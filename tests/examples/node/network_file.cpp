@@ -167,19 +167,19 @@ TEST_CASE("a wrong role, service or check is reported once, with its path and th
     struct {
         std::string fields, path, phrase;
     } const wrong[] = {
-        {R"("roles": "db")", "roles", "write a list"},
-        {R"("roles": [7])", "roles[0]", "write a text"},
-        {R"("roles": ["db,web"])", "roles[0]", "'db,web' is not the name of a role"},
+        {R"("roles": "db")", "roles", "expected a list"},
+        {R"("roles": [7])", "roles[0]", "expected a string"},
+        {R"("roles": ["db,web"])", "roles[0]", "'db,web' is not a valid role name"},
         {R"("roles": ["db", "db"])", "roles[1]", "twice"},
         {R"("roles": ["a", "b", "c", "d", "e", "f", "g", "h", "i"])", "roles", "has 9 entries; the limit is 8"},
-        {R"("services": [""])", "services[0]", "names no service"},
-        {R"("services": ["web", "80"])", "services[1]", "'80' names no service"},
-        {R"("services": ["web=80", "web:81"])", "services[1]", "'web' is there twice"},
-        {R"("services": ["my web=80"], "checks": ["my web=pid:x"])", "services[0]", "not the name of a service"},
+        {R"("services": [""])", "services[0]", "has no service name"},
+        {R"("services": ["web", "80"])", "services[1]", "'80' has no service name"},
+        {R"("services": ["web=80", "web:81"])", "services[1]", "'web' is listed twice"},
+        {R"("services": ["my web=80"], "checks": ["my web=pid:x"])", "services[0]", "not a valid service name"},
         {R"("services": ["web=80=)" + std::string(128, 'x') + "\"]", "services[0]", "128 bytes; the limit is 127"},
         {R"("services": ["web"], "checks": ["sql=pid:x"])", "checks[0]", "add it to nodes[0].services"},
         {R"("services": ["web"], "checks": ["web=pid:x", "web=pid:y"])", "checks[1]", "already has a check"},
-        {R"("services": ["web"], "checks": ["web=pid:x\nport = 1"])", "checks[0]", "line end"},
+        {R"("services": ["web"], "checks": ["web=pid:x\nport = 1"])", "checks[0]", "newline"},
     };
     for (auto const& one : wrong) {
         CAPTURE(one.fields);

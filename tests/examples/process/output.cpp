@@ -109,11 +109,11 @@ TEST_CASE("lines wait for their reader, further ones are dropped, and their numb
         lines = lines_of(text);
     }
     REQUIRE(troubles.size() == 1);
-    CHECK(troubles[0].starts_with("the standard output is not read; lines dropped so far: "));
+    CHECK(troubles[0].starts_with("standard output is not being read; lines dropped so far: "));
     REQUIRE(lines.size() > 100);
     for (std::size_t i = 0; i + 2 < lines.size(); ++i) REQUIRE(lines[i] == numbered(i, i % 7 == 0 ? 20000 : 300));
     CHECK(lines[lines.size() - 2] ==
-          "note: lines dropped here, because this output was not read: " + std::to_string(2002 + more - lines.size()));
+          "note: lines dropped here because the reader fell behind: " + std::to_string(2002 + more - lines.size()));
 }
 
 TEST_CASE("a program whose output is not read ends, and leaves no part of a line behind") {
@@ -167,7 +167,7 @@ TEST_CASE("a program goes on when a reader has closed its end, and says so on th
         }
         CHECK(out.troubles().empty());
     }
-    CHECK(said.find("note: the standard output was closed by its reader; this program goes on\n") != said.npos);
+    CHECK(said.find("note: standard output was closed by its reader; continuing without it\n") != said.npos);
     CHECK(error_pipe.rest().find("note: ") == std::string::npos); // once
 }
 

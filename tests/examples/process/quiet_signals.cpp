@@ -21,6 +21,6 @@ TEST_CASE("hang-up and user signals do not end a program, and each is logged") {
         std::raise(signal);
         loop.run();
         REQUIRE(logged.size() == 1);
-        CHECK(logged[0].find("does nothing here") != std::string::npos);
+        CHECK(logged[0].find("ignoring SIG") != std::string::npos);
     }
 }

@@ -58,8 +58,8 @@ TEST_CASE("the first command is meant where none is named") {
         REQUIRE(s.all.read(words) != nullptr);
         CHECK(s.name == "db1");
     }
-    CHECK(why_not({"--json", "look"}) == "'look' is a command; write it first: example look");
-    CHECK(why_not({"lok"}) == "'lok' is not one of run, look, find; the nearest is look");
+    CHECK(why_not({"--json", "look"}) == "'look' is a command and must come first: example look");
+    CHECK(why_not({"lok"}) == "unknown command 'lok'; did you mean look?");
 }
 
 TEST_CASE("words after a value of a list belong to the list") {
@@ -72,9 +72,9 @@ TEST_CASE("words after a value of a list belong to the list") {
 
 TEST_CASE("arguments of a program without quotes are refused with the quotes") {
     CHECK(why_not({"--on-event", "up=/bin/sh", "./notify.sh"}) ==
-          "'./notify.sh' is too much; put quotes around a value that has blanks: --on-event 'up=/bin/sh ./notify.sh'");
-    CHECK(why_not({"--on-event", "/bin/sh", "-c", "x"})
-              .find("put the program and its arguments into one pair of quotes") != std::string::npos);
+          "unexpected argument './notify.sh'; quote a value that contains spaces: --on-event 'up=/bin/sh ./notify.sh'");
+    CHECK(why_not({"--on-event", "/bin/sh", "-c", "x"}).find("quote the program together with its arguments") !=
+          std::string::npos);
     CHECK(why_not({"--label", "note=rack", "3"}).find("--label 'note=rack 3'") != std::string::npos);
     CHECK(why_not({"--name", "db", "1"}).find("--name 'db 1'") != std::string::npos);
     sample s;
@@ -107,9 +107,9 @@ TEST_CASE("words without flags are read in their order, and those behind -- as t
     CHECK(s.member == "db1");
     CHECK(s.text == "--text # 1 ");
     CHECK(s.api == "db2:8000");
-    CHECK(why_not({"look"}) == "MEMBER: is missing. Write example look MEMBER [TEXT] [FLAG...]");
+    CHECK(why_not({"look"}) == "MEMBER: is missing. Usage: example look MEMBER [TEXT] [FLAG...]");
     CHECK(why_not({"look", ""}) == "MEMBER: is empty");
-    CHECK(why_not({"look", "a", "b", "c"}).starts_with("'c' is too much"));
+    CHECK(why_not({"look", "a", "b", "c"}).starts_with("unexpected argument 'c'"));
 }
 
 TEST_CASE("a flag wins over its variable, which only the commands read that have it") {
@@ -126,21 +126,21 @@ TEST_CASE("a flag wins over its variable, which only the commands read that have
 }
 
 TEST_CASE("a flag without a value is refused, whatever follows") {
-    CHECK(why_not({"--name"}) == "--name: has no value; it takes NAME");
-    CHECK(why_not({"--name", "--json"}).starts_with("--name: has no value; it takes NAME"));
-    CHECK(why_not({"--json="}) == "--json: has no value; it takes yes or no");
+    CHECK(why_not({"--name"}) == "--name: missing value; expected NAME");
+    CHECK(why_not({"--name", "--json"}).starts_with("--name: missing value; expected NAME"));
+    CHECK(why_not({"--json="}) == "--json: missing value; expected yes or no");
     CHECK(why_not({"--name", "-5"}) == "it was read");
 }
 
 TEST_CASE("an unknown flag is named with the command that has it, or with the nearest, and never with its value") {
-    CHECK(why_not({"look", "--role", "a"}) == "there is no flag --role for `look`; `run` has it");
-    CHECK(why_not({"--nmae=0123456789abcdef"}) == "there is no flag --nmae for `run`; the nearest is --name");
-    CHECK(why_not({"--0123456789abcdef0123"}) == "there is no flag '**********************' for `run`");
+    CHECK(why_not({"look", "--role", "a"}) == "unknown flag --role for `look`; it belongs to `run`");
+    CHECK(why_not({"--nmae=0123456789abcdef"}) == "unknown flag --nmae for `run`; did you mean --name?");
+    CHECK(why_not({"--0123456789abcdef0123"}) == "unknown flag '**********************' for `run`");
     CHECK(why_not({"0123456789abcdef0123"}).find("0123") == std::string::npos);
     CHECK(why_not({"look", "x", "--api", "me:geheim@db1"}) ==
-          "--api 'me:******@db1': a host has no user and password here");
+          "--api 'me:******@db1': a user name and password are not allowed here");
     CHECK(why_not({"--name", "a", "0123456789abcdef0123"}).find("0123") == std::string::npos);
-    CHECK(why_not({"\xe2\x80\x93name", "a"}).find("no hyphen") != std::string::npos);
+    CHECK(why_not({"\xe2\x80\x93name", "a"}).find("typographic dash") != std::string::npos);
 }
 
 TEST_CASE("--help has a page for the program and one for each command") {

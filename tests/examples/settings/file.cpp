@@ -58,7 +58,7 @@ TEST_CASE("a list in brackets may span lines, and an address in brackets does no
     CHECK(pairs("role = [\"web\", # first\n  \"db\"]\nname = a") ==
           expected{{"role", "[\"web\", \"db\"]"}, {"name", "a"}});
     CHECK(pairs("peers = [2001:db8::7]:9100\nname = a") == expected{{"peers", "[2001:db8::7]:9100"}, {"name", "a"}});
-    CHECK(why_not("name = a\nrole = [web,\n db\n") == "node.conf:2: role: the list has no ']' at its end");
+    CHECK(why_not("name = a\nrole = [web,\n db\n") == "node.conf:2: role: the list has no closing ']'");
 }
 
 TEST_CASE("a line has its heading, and none of a shell's words") {

@@ -97,7 +97,7 @@ TEST_CASE("an empty flag clears a setting, with a warning") {
     CHECK(s.roles.empty());
     CHECK(s.key_file.empty());
     REQUIRE(s.all.warnings.size() == 3);
-    CHECK(s.all.warnings[1] == "--role: is empty, so the setting has no value; it takes NAME,...");
+    CHECK(s.all.warnings[1] == "--role: is empty, so the setting has no value; expected NAME,...");
 }
 
 TEST_CASE("a value that is perhaps a mistake is read as it is written, with a warning") {
@@ -107,17 +107,18 @@ TEST_CASE("a value that is perhaps a mistake is read as it is written, with a wa
         CHECK(s.all.find(flag)->values.at(0).text == text);
         return s.all.warnings.empty() ? "" : s.all.warnings[0];
     };
-    CHECK(warning("--network", "lab # 1") == "--network: '# 1' is read as part of the value; a flag has no comments");
+    CHECK(warning("--network", "lab # 1") ==
+          "--network: '# 1' is read as part of the value; flags cannot contain comments");
     CHECK(warning("--label", "zone=a;rack=3").starts_with("--label 'zone=a;rack=3': the ';' is read as part"));
     CHECK(warning("--network", "lab;").starts_with("--network 'lab;': the ';' is read as part"));
-    CHECK(warning("--key-file", "$STATE/key").starts_with("--key-file '$STATE/key': is used as it is written"));
-    CHECK(warning("--service", "5432") == "--service '5432': is read as a name; for a port, write NAME=5432");
+    CHECK(warning("--key-file", "$STATE/key").starts_with("--key-file '$STATE/key': is used literally"));
+    CHECK(warning("--service", "5432") == "--service '5432': is read as a name; for a port, use NAME=5432");
     CHECK(warning("--label", "note=a;b").empty());
 }
 
 TEST_CASE("an empty flag is refused if its setting needs a value") {
-    CHECK(of_flag("--level", "") == "--level: has no value; it takes one of info|debug");
-    CHECK(of_flag("--port", " ") == "--port: has no value; it takes a port from 0 to 65535");
+    CHECK(of_flag("--level", "") == "--level: missing value; expected one of info|debug");
+    CHECK(of_flag("--port", " ") == "--port: missing value; expected a port from 0 to 65535");
 }
 
 TEST_CASE("a comment that a file of variables leaves in the value is removed, with a warning") {
@@ -129,8 +130,8 @@ TEST_CASE("a comment that a file of variables leaves in the value is removed, wi
     CHECK(s.roles == texts{"web", "db"});
     CHECK(s.port == 9000);
     REQUIRE(s.all.warnings.size() == 3);
-    CHECK(s.all.warnings[0] == "PEERKIT_NETWORK: '# of site A' is read as a comment; if it is part of the value, put "
-                               "quotes around the value");
+    CHECK(s.all.warnings[0] == "PEERKIT_NETWORK: '# of site A' is read as a comment; if it is part of the value, "
+                               "quote the value");
     sample quoted;
     quoted.environment({{"PEERKIT_NETWORK", "\"lab # of site A\""}, {"PEERKIT_STRATEGY", "mdns #1"}});
     quoted.all.finish();
@@ -178,16 +179,16 @@ TEST_CASE("a warning names a variable that no setting has, and the nearest one t
     };
     for (std::string const variable : {"PEERKIT_LABEL=a=b", "PEERKIT_LABLES=", "PEERKIT_LABELLS=x"}) {
         std::string const name = variable.substr(0, variable.find('='));
-        CHECK(told(variable) == "the variable " + name + " is ignored; the one of --label is PEERKIT_LABELS");
+        CHECK(told(variable) == "the variable " + name + " is ignored; the variable for --label is PEERKIT_LABELS");
     }
     CHECK(told("PEERKIT_RESTORE=x") ==
-          "the variable PEERKIT_RESTORE is ignored; --restore has none, so write the flag");
+          "the variable PEERKIT_RESTORE is ignored; --restore has no variable, so use the flag");
     CHECK(told("PEERKIT_TELEMETRY=x").empty());
     sample runs; // which only programs with a settings file do
     std::string file;
     runs.all.path("--config", file, "FILE", "");
     runs.all.look_for_typos({"PEERKIT_TELEMETRY=x"}, {});
-    CHECK(runs.all.warnings == texts{"the variable PEERKIT_TELEMETRY is ignored: no setting has it"});
+    CHECK(runs.all.warnings == texts{"the variable PEERKIT_TELEMETRY is ignored: it matches no setting"});
     for (char const* const variable :
          {"PEERKIT_LABELS=a=b", "PEERKIT_OF_ANOTHER_COMMAND=x", "PATH=/bin", "PEERKIT_SERVICE_HOST=10.0.0.1",
           "PEERKIT_API_PORT_8000_TCP=tcp://10.0.0.1:8000", "PEERKIT_PORT_9000_UDP_ADDR=10.0.0.1",
@@ -225,7 +226,7 @@ TEST_CASE("a file of variables is a settings file, and so is one with the headin
     CHECK(s.port == 9100);
     CHECK(s.network == "lab");
     CHECK(s.roles == texts{"web"});
-    CHECK(of_file("[registry]\nport = 1").find("below [registry]") != std::string::npos);
+    CHECK(of_file("[registry]\nport = 1").find("in the section [registry]") != std::string::npos);
 }
 
 TEST_CASE("a number may have its unit") {
@@ -259,8 +260,9 @@ TEST_CASE("a number may have its unit") {
     CHECK(precise == std::chrono::milliseconds{250});
     for (char const* const text :
          {"500ms", "2d", "5G", "1m30", "-5", "inf", "0x5", "s", "1e3", "5 apples", "5.5.5", "5-1", "."})
-        CHECK(read("--time", text) == "--time '" + std::string{text} +
-                                          "': takes a number of seconds from 1 to 86400, also written as 30s or 5m");
+        CHECK(read("--time", text) ==
+              "--time '" + std::string{text} +
+                  "': takes a number of seconds from 1 to 86400, or a duration such as 30s or 5m");
     CHECK(read("--size", "64s").find("a number of MiB from 1 to 4096") != std::string::npos);
 }
 
@@ -295,13 +297,13 @@ TEST_CASE("a service and its port may be two words") {
 TEST_CASE("a secret in place of the file that should have it is not shown") {
     std::string const key(64, 'b');
     CHECK(of_flag("--key-file", key.c_str()) ==
-          "--key-file: this is a key; write it into a file, and give the file's name");
+          "--key-file: this looks like a key; put it in a file and give the file's name");
     CHECK(of_flag("--key-file", "0123456789abcdef0123").find("0123") == std::string::npos);
     CHECK(of_flag("--port", "0123456789abcdef0123").find("0123") == std::string::npos);
     CHECK(of_file(key).find("bbbb") == std::string::npos);
     CHECK(of_file("token-of-node-a-0001").find("0001") == std::string::npos);
     CHECK(of_file("network-key = 0123456789abcdef0123") ==
-          "node.conf:1: 'network-key' is no setting; the nearest is 'network'");
+          "node.conf:1: unknown setting 'network-key'; did you mean 'network'?");
 }
 
 TEST_CASE("an open network has to be asked for") {
@@ -313,7 +315,7 @@ TEST_CASE("an open network has to be asked for") {
         CHECK(s.open);
     }
     CHECK(of_file("open-network = maybe") == "node.conf:1: open-network 'maybe': --open-network takes yes or no");
-    CHECK(of_flag("--open-network", "") == "--open-network: has no value; it takes yes or no");
+    CHECK(of_flag("--open-network", "") == "--open-network: missing value; expected yes or no");
 }
 
 TEST_CASE("a text without quotes may hold blanks, commas and quotes") {
@@ -324,25 +326,24 @@ TEST_CASE("a text without quotes may hold blanks, commas and quotes") {
 }
 
 TEST_CASE("an unknown line is refused with the nearest known one") {
-    CHECK(of_file("# of db1\n\nprot = 1") == "node.conf:3: 'prot' is no setting; the nearest is 'port'");
-    CHECK(of_file("PORT = 1") == "node.conf:1: 'PORT' is no setting; the nearest is 'port'");
+    CHECK(of_file("# of db1\n\nprot = 1") == "node.conf:3: unknown setting 'prot'; did you mean 'port'?");
+    CHECK(of_file("PORT = 1") == "node.conf:1: unknown setting 'PORT'; did you mean 'port'?");
     CHECK(of_file("--open_network = yes") ==
-          "node.conf:1: '--open_network' is no setting; the nearest is 'open-network'");
-    CHECK(of_file("port: 9100")
-              .starts_with("node.conf:1: 'port: 9100' is no setting; a line has the form `name = value`"));
-    CHECK(of_file("port") == "node.conf:1: port: has no value; a line has the form `port = value`");
+          "node.conf:1: unknown setting '--open_network'; did you mean 'open-network'?");
+    CHECK(of_file("port: 9100").starts_with("node.conf:1: unknown setting 'port: 9100'; expected `name = value`"));
+    CHECK(of_file("port") == "node.conf:1: port: missing value; expected `port = value`");
 }
 
 TEST_CASE("a refusal names the place, the value and what is accepted") {
     CHECK(of_flag("--port", "x") == "--port 'x': takes a port from 0 to 65535");
     CHECK(of_variable("PEERKIT_PORT", "70000") == "PEERKIT_PORT '70000': --port takes a port from 0 to 65535");
     CHECK(of_file("port = 9000 ; main") ==
-          "node.conf:1: port '9000 ; main': is the ';' part of the value? Then put quotes "
-          "around it; a comment begins with '#'");
+          "node.conf:1: port '9000 ; main': is the ';' part of the value? If so, quote the "
+          "value; a comment begins with '#'");
     CHECK(of_file("level = loud") == "node.conf:1: level 'loud': --level takes one of info|debug");
     CHECK(of_variable("PEERKIT_NETWORK", "lab\xc2\xa0"
                                          "1")
-              .find("'lab\\u00A01': holds a character that cannot be seen") != std::string::npos);
+              .find("'lab\\u00A01': contains an invisible character") != std::string::npos);
     CHECK(of_variable("PEERKIT_NETWORK", "lab\xfc").find("UTF-8") != std::string::npos);
     CHECK(of_variable("PEERKIT_NETWORK", "\xe2\x80\x9clab\xe2\x80\x9d").find("typographic") != std::string::npos);
     CHECK(why_not([](sample& s) {

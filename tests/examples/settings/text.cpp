@@ -35,6 +35,15 @@ TEST_CASE("a quote that does not enclose the value and a typographic quote are r
     }
 }
 
+TEST_CASE("an error is shown without its domain and field") {
+    CHECK(plain_text("gossip: no handler (request)") == "no handler");
+    CHECK(plain_text("cannot save: store: disk full (errno 28) (write)") == "cannot save: disk full (errno 28)");
+    CHECK(plain_text("store: disk full (errno 28)") == "disk full (errno 28)");
+    CHECK(plain_text("core: too long (topic)") == "invalid topic: too long");
+    CHECK(plain_text("discovery: missing option (dns_pattern.domain)") == "missing option (dns_pattern.domain)");
+    CHECK(plain_text("the map data: too few replicas (1 did)") == "the map data: too few replicas (1 did)");
+}
+
 TEST_CASE("a message shows no key, no token and no password") {
     std::string const key(64, 'a');
     CHECK(shown(key).find("aaaa") == std::string::npos);

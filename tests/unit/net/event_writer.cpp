@@ -48,6 +48,15 @@ TEST_CASE("an event names the members that are known, and the others by their id
     CHECK(json_of(writer, death()).ends_with(R"("cause":"accused","by":"db2"})"));
 }
 
+TEST_CASE("the text of a joined event leaves out the connection's address, and its JSON keeps it") {
+    event joined = death();
+    joined.kind = event_kind::joined;
+    joined.where = {*peerkit::ip_address::parse("192.0.2.7"), 51234};
+    event_writer const writer;
+    CHECK(writer.text(joined).find("51234") == std::string::npos);
+    CHECK(json_of(writer, joined).find(R"("endpoint":"192.0.2.7:51234")") != std::string::npos);
+}
+
 TEST_CASE("a member keeps its name for the event of its removal, and no longer") {
     asio::io_context loop;
     node of = make(loop.get_executor(), quick("a"));

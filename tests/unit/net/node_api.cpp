@@ -218,7 +218,7 @@ TEST_CASE("a node joins the address that it is given") {
     REQUIRE(s.b->start());
     CHECK(has(s.ask("POST /join/" + s.b->local().to_string()), " 200 "));
     CHECK(eventually(s.loop, [&] { return s.a->alive_count() == 2; }));
-    CHECK(has(s.ask("POST /join/name.example"), "write an address"));
+    CHECK(has(s.ask("POST /join/name.example"), "expected an IP address"));
 }
 
 TEST_CASE("the host adds routes, and completes the health document") {

@@ -37,11 +37,11 @@ peerkit::description own_description(api_target const& api) {
 [[noreturn]] void refuse_all(std::string const& why) { throw refusal{exit_failed, why + ". Nothing was changed"}; }
 
 void require(peerkit::result<void> const& ok, std::string const& text) {
-    if (!ok) refuse_all(shown(text) + ": " + ok.error().message());
+    if (!ok) refuse_all(shown(text) + ": " + plain_text(ok.error()));
 }
 
 void require_once(std::set<std::string>& seen, std::string const& name) {
-    if (!seen.insert(name).second) refuse_all(shown(name) + " is there twice");
+    if (!seen.insert(name).second) refuse_all(shown(name) + " is listed twice");
 }
 
 struct label_change {
@@ -61,7 +61,7 @@ std::vector<label_change> checked_labels(std::vector<std::string> const& texts, 
             require(set_label(self, one.key, *one.value), text);
         } else if (!erase_label(self, one.key)) {
             bool const follows_key = all.size() > 1 && !all[all.size() - 2].value;
-            refuse_all("the node has no label " + shown(text) + " to remove; to set a label, write " +
+            refuse_all("the node has no label " + shown(text) + " to remove; to set a label, use " +
                        (follows_key ? shown(all[all.size() - 2].key + "=" + text) : "KEY=VALUE"));
         }
     }
@@ -79,14 +79,15 @@ int set_labels(change_request const& what) {
     for (auto const& [key, value] : checked_labels(what.texts, before)) {
         change(what.api, value ? "PUT" : "DELETE", "/labels/" + escaped(key), value.value_or(""));
         auto const was = before.label_value(key);
-        put_line("The label " + key + (value ? " is " + shown(*value) : " is removed") +
+        put_line((value ? "Set the label " + key + " to " + shown(*value) : "Removed the label " + key) +
                  (was && was != value ? "; it was " + shown(*was) : "") + ".");
     }
     return exit_ok;
 }
 
 int set_services(service_request const& what) {
-    if (!what.check.empty() && what.texts.size() > 1) refuse("--check: is for one service; set each by itself");
+    if (!what.check.empty() && what.texts.size() > 1)
+        refuse("--check: applies to a single service; set each one separately");
     peerkit::description const before = own_description(what.api);
     peerkit::description self = before;
     std::vector<peerkit::service> all;
@@ -106,8 +107,8 @@ int set_services(service_request const& what) {
     for (peerkit::service const& one : all) {
         std::string const path = with_parameters("/services/" + escaped(one.name), parameters);
         node_answer const done = send(what.api, "PUT", path, std::to_string(one.port) + "=" + one.info);
-        put_line("The service " + one.name + (before.find_service(one.name) != nullptr ? " is changed" : " is added") +
-                 (one.port == 0 ? ", without a port" : ", with port " + std::to_string(one.port)) +
+        put_line((before.find_service(one.name) != nullptr ? "Updated" : "Added") + (" the service " + one.name) +
+                 (one.port == 0 ? " without a port" : " on port " + std::to_string(one.port)) +
                  (field_of<bool>(done.root(), "kept") ? ", until `peerkit-node remove-service`."
                                                       : ", until the node reloads or restarts."));
     }
@@ -128,29 +129,29 @@ int remove_services(change_request const& what) {
     }
     for (std::string const& name : names) {
         change(what.api, "DELETE", "/services/" + escaped(name));
-        put_line("The service " + name + " is removed.");
+        put_line("Removed the service " + name + ".");
     }
     return exit_ok;
 }
 
 int maintain(maintenance_request const& what) {
-    if (!what.begins && !what.reason.empty()) refuse("--reason: belongs to `maintenance on`");
-    if (!what.begins && what.keeps) refuse("--keep: belongs to `maintenance on`");
+    if (!what.begins && !what.reason.empty()) refuse("--reason: applies only to `maintenance on`");
+    if (!what.begins && what.keeps) refuse("--keep: applies only to `maintenance on`");
     std::string const path = "/maintenance/" + escaped(what.service) + (what.keeps ? "?keep=yes" : "");
     node_answer const done = send(what.api, what.begins ? "PUT" : "DELETE", path, what.reason);
     std::string names = program_settings::joined(texts_in(done.root(), "services"), ", ", " and ");
     if (names.empty()) names = "the node, which has no services yet";
     std::string const until = field_of<bool>(done.root(), "kept") ? "" : " or a restart";
-    put_line(what.begins ? "In maintenance, until `peerkit-node maintenance off`" + until + ": " + names
-                         : "Not in maintenance any more: " + names);
+    put_line(what.begins ? "In maintenance until `peerkit-node maintenance off`" + until + ": " + names
+                         : "No longer in maintenance: " + names);
     return exit_ok;
 }
 
 int set_health(health_request const& what) {
-    if (what.health == "passing" && !what.reason.empty()) refuse("--reason: belongs to warning and critical");
+    if (what.health == "passing" && !what.reason.empty()) refuse("--reason: applies only to warning and critical");
     constexpr std::size_t max_sent = 4096; // the node keeps only the beginning
     change(what.api, "PUT", "/checks/" + escaped(what.service), what.health + " " + what.reason.substr(0, max_sent));
-    put_line("The service " + what.service + " is reported as " + what.health + ".");
+    put_line("Reported the service " + what.service + " as " + what.health + ".");
     return exit_ok;
 }
 

@@ -54,9 +54,11 @@ std::vector<peerkit::label> labels_in(element const& member) {
 
 node_answer::node_answer(std::string const& api, api_reply reply) : reply_{std::move(reply)} {
     if (parser_.parse(reply_.document).get(root_) != simdjson::SUCCESS)
-        throw refusal{exit_failed, api + " does not answer as a node does"};
+        throw refusal{exit_failed, api + " is not the API of a peerkit node"};
     if (reply_.status == 200 || reply_.status == 503) return;
-    throw refusal{reply_.status == 400 ? exit_bad_usage : exit_failed, peerkit::printable(text_of(root_, "error"))};
+    std::string const reason = reason_in(reply_.document);
+    if (reply_.status == 404) refuse_unsupported(api, reason);
+    throw refusal{reply_.status == 400 ? exit_bad_usage : exit_failed, reason};
 }
 
 known_member member_of(element const& member) {
@@ -80,14 +82,14 @@ known_member find_member(std::vector<known_member> const& among, std::string con
     for (known_member const& m : among) {
         if (m.name == text || (text.size() >= 4 && m.id.starts_with(text))) found.push_back(m);
     }
-    if (found.empty()) refuse("no member has the name '" + text + "', or an id that begins so");
+    if (found.empty()) refuse("no member name or id prefix matches '" + text + "'");
     // A successor often has the name of the identity that it replaces.
     if (std::any_of(found.begin(), found.end(), [](known_member const& m) { return !m.revoked; }))
         std::erase_if(found, [](known_member const& m) { return m.revoked; });
     if (found.size() == 1) return found.front();
     std::string ids;
     for (known_member const& m : found) ids += ' ' + m.id + " (" + m.state + ")";
-    refuse("'" + text + "' means several members; write one of these ids:" + ids);
+    refuse("'" + text + "' matches several members; use one of these ids:" + ids);
 }
 
 std::string keys_at(std::string const& api) {

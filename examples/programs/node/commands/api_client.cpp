@@ -66,13 +66,13 @@ private:
         bool const is_unknown = why == unresolved || why == server_failed;
         if (!is_unknown && why != peerkit::net::net_error::dial_failed) {
             if (there_.port() == peerkit::default_gossip_port)
-                return where + " is the usual port for other nodes; write the port of the API, usually 8000";
-            return where + " does not answer as a node does: " + why.message() + "; write the --api-port of the node";
+                return where + " is the default gossip port; use the API port, usually 8000";
+            return where + " is not the API of a peerkit node: " + plain_text(why) + "; use the node's --api-port";
         }
-        std::string const advice = there_.is_host_name() ? ". To choose a member by its name, write --name" : "";
-        if (is_unknown) return "The API at " + where + " cannot be asked, because this host is not known" + advice;
-        return "No node answers at " + where +
-               "; start one with `peerkit-node --network-key-file FILE`, or name another with --api" + advice;
+        std::string const advice = there_.is_host_name() ? ". To select a member by name, use --name" : "";
+        if (is_unknown) return "cannot reach the API at " + where + ": unknown host" + advice;
+        return "no node is listening at " + where +
+               "; start one with `peerkit-node --network-key-file FILE`, or select another with --api" + advice;
     }
 
     static peerkit::endpoint parse(std::string const& api) {
@@ -99,7 +99,8 @@ private:
         std::string text = net::http_request_text(request, there_.to_string(), false);
         net::http_exchange const ended = co_await net::exchange_http(socket, std::move(text), parser, on_part);
         if (!parser.complete() && parser.message().status == 200 && !guard.timed_out())
-            throw refusal{exit_failed, there_.to_string() + " has ended its response early; the output is incomplete"};
+            throw refusal{exit_failed,
+                          there_.to_string() + " closed the connection mid-response; the output is incomplete"};
         if (!parser.complete()) co_return fail(net::why_ended(guard, patience_, ended.failure(longest)));
         co_return parser.take();
     }
@@ -127,13 +128,14 @@ void refuse_registry(std::string const& api, std::string const& document) {
     simdjson::dom::parser parser;
     std::string_view epoch;
     if (parser.parse(document)["epoch"].get(epoch) == simdjson::SUCCESS)
-        throw refusal{exit_failed, api + " is a registry, not a node; name a node with --api"};
+        throw refusal{exit_failed, api + " is a registry, not a node; point --api at a node"};
 }
 
 /// The document itself if it is none of a node.
 [[noreturn]] void refuse_answer(std::string const& api, std::string const& document) {
     refuse_registry(api, document);
     std::string const reason = reason_in(document);
+    refuse_unsupported(api, reason);
     throw refusal{exit_failed, api + ": " + (reason.empty() ? peerkit::printable(document) : reason)};
 }
 
@@ -152,10 +154,29 @@ http_message send_with_token(api_target const& api, std::string const& method, s
 
 } // namespace
 
+void refuse_unsupported(std::string const& api, std::string_view reason) {
+    // These responses have no error code, so they are recognised by their wording in this and earlier releases.
+    bool const lacks_route = reason.starts_with("there is no \"/");
+    bool const lacks_parameter =
+        reason.starts_with("unknown parameter ") || reason.starts_with("there is no parameter ");
+    if (!lacks_route && !lacks_parameter) return;
+    if (lacks_route) {
+        std::string_view const path = reason.substr(reason.find('/')), routes = reason.substr(reason.rfind('"'));
+        if (routes.find(" /members") == routes.npos)
+            throw refusal{exit_failed, api + " is a --metrics-port; use the node's --api-port"};
+        // A node has these routes only if it has a map.
+        for (char const* const route : {"/maps/", "/counters/", "/backup/", "/restore/", "/accept-loss/"}) {
+            if (path.starts_with(route) && routes.find(" /maps/") == routes.npos)
+                throw refusal{exit_failed, api + " has no maps; start the node with --map NAME"};
+        }
+    }
+    throw refusal{exit_failed, api + " runs a release without this command; upgrade it first"};
+}
+
 std::string reason_in(std::string const& document) {
     simdjson::dom::parser parser;
     std::string_view why;
-    return parser.parse(document)["error"].get(why) == simdjson::SUCCESS ? peerkit::printable(why) : "";
+    return parser.parse(document)["error"].get(why) == simdjson::SUCCESS ? peerkit::printable(plain_text(why)) : "";
 }
 
 std::string escaped(std::string_view text) {

@@ -58,6 +58,9 @@ api_page fetch_page(api_target const& api, std::string const& path, std::chrono:
 void follow(api_target const& api, std::string const& method, std::string const& path, std::string const& body,
             api_parameters const& parameters, std::function<void(std::string_view line)> const& take);
 
+/// If `reason` says that the node lacks a route or a parameter, throws a refusal that names the likely cause.
+void refuse_unsupported(std::string const& api, std::string_view reason);
+
 /// The reason in an answer of a node: its field "error". Empty if there is none.
 std::string reason_in(std::string const& document);
 

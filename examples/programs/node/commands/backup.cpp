@@ -12,8 +12,13 @@
 #include <peerkit/store/detail/backup_file.hpp>
 #include <peerkit/store/error.hpp>
 
+#include <process/system.hpp>
+
+#include <array>
 #include <chrono>
+#include <fstream>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <type_traits>
 #include <utility>
@@ -24,16 +29,28 @@ namespace {
 /// Longer than a node tries: a replicated map may wait for its initial sync, and then for the other replicas.
 constexpr std::chrono::seconds step_timeout{130};
 
-std::string backup_failure(peerkit::error const& reason) {
+/// Recognises the files that are most often mistaken for a backup by their magic numbers.
+std::string describe_bad_backup(std::string const& path) {
+    std::array<char, 8> bytes{};
+    std::ifstream{process::path_of(path), std::ios::binary}.read(bytes.data(), bytes.size());
+    std::string_view const magic{bytes.data(), bytes.size()};
+    if (magic.starts_with("\x1f\x8b")) return "is compressed with gzip; decompress it first";
+    if (magic == "peerkitM")
+        return "is a map file from a --state-dir, not a backup; start a node on that directory and run "
+               "`peerkit-node backup`";
+    return "damaged, or not written by 'peerkit-node backup'";
+}
+
+std::string backup_failure(peerkit::error const& reason, std::string const& path) {
     if (std::error_code const code = reason.system_code()) return code.message();
     if (reason == peerkit::store::store_error::not_regular) return "not a regular file";
-    if (reason == peerkit::data::data_error::bad_backup) return "damaged, or not written by 'peerkit-node backup'";
-    return reason.message();
+    if (reason == peerkit::data::data_error::bad_backup) return describe_bad_backup(path);
+    return plain_text(reason);
 }
 
 template <typename T>
 T checked(peerkit::result<T> outcome, backup_request const& request) {
-    if (!outcome) throw refusal{exit_failed, request.file + ": " + backup_failure(outcome.error())};
+    if (!outcome) throw refusal{exit_failed, request.file + ": " + backup_failure(outcome.error(), request.file)};
     if constexpr (!std::is_void_v<T>) return std::move(*outcome);
 }
 

@@ -37,7 +37,7 @@ std::vector<peerkit::ip_endpoint> look_up(std::string const& peer) {
     std::vector<peerkit::ip_endpoint> found;
     for (auto const& one : asio::ip::tcp::resolver{loop}.resolve(std::string{there->host_name()}, "", ec))
         found.push_back({peerkit::net::from_asio(one.endpoint().address()), there->port()});
-    if (found.empty()) throw refusal{exit_failed, "'" + peer + "' cannot be looked up: " + ec.message()};
+    if (found.empty()) throw refusal{exit_failed, "cannot resolve '" + peer + "': " + ec.message()};
     return found;
 }
 
@@ -63,11 +63,11 @@ join_outcome outcome_of(std::string const& peer, node_answer const& health) {
         return {true, peer + " is " +
                           (field_of<bool>(member, "self") ? "this node" : "the member " + text_of(member, "name"))};
     }
-    if (answered) return {true, peer + " has answered"};
+    if (answered) return {true, peer + " responded"};
     for (std::string const& trouble : texts_in(health.root(), "troubles")) {
         if (trouble.starts_with(peer + " ") || trouble.starts_with(peer + ":")) return {false, trouble};
     }
-    return {false, peer + " has not answered; check its address, its port and the firewalls"};
+    return {false, peer + " did not respond; check its address and port, and any firewalls"};
 }
 
 std::string flags_text(std::vector<std::string> names) {
@@ -95,17 +95,17 @@ int join(change_request const& what) {
     for (std::size_t i = 0; i < peers.size(); ++i) {
         bool const is_api = !outcomes[i].joined && peers[i].ends_with(":" + std::to_string(peerkit::default_api_port));
         put_line(outcomes[i].line +
-                 (is_api ? "; 8000 is the usual port of the API: write the --port of that node" : ""));
+                 (is_api ? "; 8000 is the default API port, so use that node's --port instead" : ""));
     }
     if (std::any_of(outcomes.begin(), outcomes.end(), has_joined)) return exit_ok;
-    throw refusal{exit_failed, "no peer was joined in 5 seconds; the node keeps trying"};
+    throw refusal{exit_failed, "could not join any peer within 5 seconds; the node keeps trying"};
 }
 
 int send_event(event_request const& what) {
     std::string const reason =
         reason_in(change(what.api, "POST", "/events/" + escaped(what.topic), what.payload.read()));
     if (!reason.empty()) std::fprintf(stderr, "peerkit-node: sent to the other members; %s\n", reason.c_str());
-    confirm("The event " + what.topic + " is sent.");
+    confirm("Sent the event " + what.topic + ".");
     return exit_ok;
 }
 
@@ -124,11 +124,11 @@ int query_members(query_request const& what) {
                if (name.empty()) return; // the sum
                all.add(one, error.empty());
                if (!what.json)
-                   put_line(
-                       name + ": " +
-                       on_one_line(error.empty() ? text_of(one, "answer") + text_of(one, "answer_base64") : error));
+                   put_line(name + ": " +
+                            on_one_line(error.empty() ? text_of(one, "answer") + text_of(one, "answer_base64")
+                                                      : plain_text(error)));
            });
-    if (!what.json) put_line((all.self_answered() ? "this node and " : "") + all.text() + " have answered");
+    if (!what.json) put_line((all.self_answered() ? "this node and " : "") + all.text() + " responded");
     if (!all.any()) explain_empty_choice({.api = what.api, .filter = what.filter, .name = what.name});
     return all.any() ? exit_ok : exit_failed;
 }
@@ -143,25 +143,26 @@ int force_leave(member_choice const& which) {
     for (known_member const& m : chosen) {
         change(which.api, "POST", "/force-leave/" + m.id);
         put_line(m.name + " [" + m.id.substr(0, 16) + "] has left" +
-                 (m.state == "alive" || m.state == "suspect" ? "; if it still runs, it comes back by itself" : ""));
+                 (m.state == "alive" || m.state == "suspect" ? "; if it is still running, it will rejoin automatically"
+                                                             : ""));
     }
     return exit_ok;
 }
 
 int leave(api_target const& node) {
     change(node, "POST", "/leave");
-    put_line("The node at " + node.where + " leaves and stops.");
+    put_line("The node at " + node.where + " is leaving the cluster and will stop.");
     return exit_ok;
 }
 
 int reload(api_target const& node) {
     node_answer const answer{node.where, api_reply{200, change(node, "POST", "/reload")}};
     auto const applied = texts_in(answer.root(), "applied"), waiting = texts_in(answer.root(), "need_restart");
-    put_line("The node has read its settings again.");
+    put_line("Reloaded the node's settings.");
     if (!applied.empty()) put_line("In effect now: " + flags_text(applied));
     if (!waiting.empty()) put_line("In effect after a restart: " + flags_text(waiting));
     if (auto const undone = texts_in(answer.root(), "undone"); !undone.empty())
-        put_line("Undone: what commands had changed about " + program_settings::joined(undone, ", ", " and "));
+        put_line("Reverted runtime changes to " + program_settings::joined(undone, ", ", " and "));
     for (std::string const& warning : texts_in(answer.root(), "warnings"))
         std::fprintf(stderr, "warning: %s\n", peerkit::printable(warning).c_str());
     return exit_ok;

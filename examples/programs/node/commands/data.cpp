@@ -53,7 +53,7 @@ std::int64_t parse_amount(std::string const& text) {
     std::int64_t amount = 0;
     auto const parsed = std::from_chars(digits.data(), end, amount);
     if (parsed.ec != std::errc{} || parsed.ptr != end)
-        refuse("AMOUNT " + peerkit::in_quotes(text) + ": write a 64-bit integer such as 5 or -1");
+        refuse("AMOUNT " + peerkit::in_quotes(text) + ": expected a 64-bit integer such as 5 or -1");
     return amount;
 }
 
@@ -85,21 +85,21 @@ std::string text_or_base64(element const& line, std::string const& name) {
         if (what.json) return put_data(line);
         put_line(in_words(one));
     });
-    throw refusal{exit_failed, what.api.where + " has ended the stream"};
+    throw refusal{exit_failed, what.api.where + " closed the stream"};
 }
 
 } // namespace
 
 int publish(data_request const& what) {
     change(what.api, "POST", "/topics/" + escaped(what.key), what.value.read(), timeout);
-    confirm("The message is published.");
+    confirm("Published the message.");
     return exit_ok;
 }
 
 int subscribe(data_request const& what) {
     print_stream(what, "/topics", {{"prefix", what.key}}, [](element const& line) {
         std::uint64_t const lost = number_of(line, "lost");
-        if (lost != 0) return std::to_string(lost) + " messages of " + text_of(line, "from") + " are lost";
+        if (lost != 0) return "lost " + count_text(lost, "message") + " from " + text_of(line, "from");
         return text_of(line, "topic") + ": " + text_or_base64(line, "payload");
     });
 }
@@ -116,13 +116,13 @@ int print_value(data_request const& what) {
 
 int set_value(data_request const& what) {
     change(what.api, "PUT", target_of(what), what.value.read(), timeout);
-    confirm("The key " + what.key + " of " + what.map + " is set.");
+    confirm("Set the key " + what.key + " in " + what.map + ".");
     return exit_ok;
 }
 
 int erase_value(data_request const& what) {
     change(what.api, "DELETE", target_of(what, what.is_counter ? "/counters/" : "/maps/"), {}, timeout);
-    confirm("The key " + what.key + " of " + what.map + " is erased.");
+    confirm("Erased the key " + what.key + " from " + what.map + ".");
     return exit_ok;
 }
 

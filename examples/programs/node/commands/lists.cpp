@@ -112,7 +112,7 @@ void explain_empty_choice(member_request const& which) {
         if (wanted.empty() || std::any_of(names.begin(), names.end(), fits)) return;
         auto const meant = program_settings::nearest(wanted, names);
         std::string const line = "No member has the " + kind + " " + program_settings::shown(wanted) + advice +
-                                 (meant.empty() ? "" : "; the nearest is " + program_settings::joined(meant));
+                                 (meant.empty() ? "" : "; did you mean " + program_settings::joined(meant) + "?");
         std::fprintf(stderr, "%s.\n", peerkit::printable(line).c_str());
     };
     explain("name", which.name, "");
@@ -120,7 +120,7 @@ void explain_empty_choice(member_request const& which) {
     explain("service", which.service, "");
     for (std::string const& key : keys_of_filter(which.filter)) {
         bool const has_flag = key == "role" || key == "name" || key == "service" || key == "state";
-        explain("label", key, has_flag ? "; --filter reads only labels, so try --" + key : "");
+        explain("label", key, has_flag ? "; --filter matches only labels, so try --" + key : "");
     }
 }
 

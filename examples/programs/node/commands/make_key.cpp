@@ -18,7 +18,7 @@ using namespace peerkit;
 namespace {
 
 [[noreturn]] void fail_to_make(std::string const& file, error const& why) {
-    throw refusal{exit_failed, "'" + file + "': " + why.message()};
+    throw refusal{exit_failed, "'" + file + "': " + plain_text(why)};
 }
 
 } // namespace

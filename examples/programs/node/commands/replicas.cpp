@@ -121,7 +121,7 @@ int forget_replica(member_choice const& which) {
     for (std::string const& id : chosen) {
         for (auto const& [name, map] : maps)
             change(which.api, "POST", "/forget/" + escaped(name) + "/" + id, {}, operation_timeout);
-        confirm("The replica " + id.substr(0, 16) + " is forgotten.");
+        confirm("Forgot the replica " + id.substr(0, 16) + ".");
     }
     return exit_ok;
 }

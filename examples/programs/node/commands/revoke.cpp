@@ -33,17 +33,17 @@ constexpr std::chrono::seconds time_to_join{30};
 
 std::vector<std::byte> sign(run_settings const& settings, node_id const& successor) {
     auto made = crypto::sign_revocation(*settings.identity, crypto::network_id_of(settings.network), successor);
-    if (!made) throw refusal{exit_failed, "the revocation cannot be signed: " + made.error().message()};
+    if (!made) throw refusal{exit_failed, "cannot sign the revocation: " + plain_text(made.error())};
     return std::move(*made);
 }
 
 /// Zero: none.
 node_id find_successor(revocation_settings const& settings, program_settings::reader const& given) {
     run_settings const& node = settings.node;
-    if (node.open_network) refuse(given.where("--open-network") + ": this command needs the key of a network");
-    if (node.identity_file.empty()) refuse("--identity-file is missing: it names the identity to give up");
+    if (node.open_network) refuse(given.where("--open-network") + ": this command needs a network key");
+    if (node.identity_file.empty()) refuse("--identity-file is missing: it names the identity to revoke");
     if (!std::filesystem::exists(process::path_of(node.identity_file)))
-        refuse(given.named("--identity-file", node.identity_file) + ": there is no such file");
+        refuse(given.named("--identity-file", node.identity_file) + ": no such file");
     return settings.successor.empty() ? node_id{} : read_node_id(given.find("--successor")->values.back());
 }
 
@@ -65,17 +65,18 @@ int revoke(revocation_settings& wanted, program_settings::reader const& given) {
         if (what.kind == gossip::event_kind::joined) {
             patience.cancel();
             if (auto const ok = node.revoke(revocation); !ok) {
-                print.say("not revoked: " + ok.error().message());
+                print.say("not revoked: " + plain_text(ok.error()));
                 node.stop();
             }
         } else if (what.kind == gossip::event_kind::self_left) {
-            print.say("revoked " + node.id().to_string() + ": the members drop it, and nodes that use it leave");
+            print.say("revoked " + node.id().to_string() +
+                      ": members now reject it, and any node that uses it will leave");
             code = exit_ok;
             node.stop();
         }
     });
     if (auto const ok = node.start(); !ok)
-        throw refusal{exit_failed, "the node does not start: " + ok.error().message()};
+        throw refusal{exit_failed, "cannot start the node: " + plain_text(ok.error())};
     patience.async_wait([&](asio::error_code ec) {
         if (ec) return;
         print.say("no other member was found in 30 seconds; nothing has changed");

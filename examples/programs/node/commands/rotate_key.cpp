@@ -45,8 +45,8 @@ crypto::network_keys keys_to_change(crypto::network_keys const& present, crypto:
     bool const begun = present.other && (present.first == next || *present.other == next);
     if (present.other && !begun)
         refuse(
-            "the network key file has two keys, and neither is the new one: an earlier change was not finished. Finish "
-            "it first: name a file with one of them as --new-key-file");
+            "the network key file has two keys, and neither is the new one: an earlier rotation is unfinished. Finish "
+            "it first by passing a file with one of those keys as --new-key-file");
     crypto::network_key const* old = present.first == next ? nullptr : &present.first;
     if (old == nullptr && present.other) old = &*present.other;
     crypto::network_keys::text room;
@@ -56,9 +56,9 @@ crypto::network_keys keys_to_change(crypto::network_keys const& present, crypto:
 std::string_view phase_text(key_rotation::step which) {
     switch (which) {
     case key_rotation::step::asking: return "asking all members which key they have";
-    case key_rotation::step::opening: return "1 of 3: giving all members the new key beside the old one";
-    case key_rotation::step::sealing: return "2 of 3: all members use the new key from now on";
-    case key_rotation::step::removing: return "3 of 3: all members forget the old key";
+    case key_rotation::step::opening: return "1 of 3: installing the new key on all members";
+    case key_rotation::step::sealing: return "2 of 3: switching all members to the new key";
+    case key_rotation::step::removing: return "3 of 3: removing the old key from all members";
     default: return {};
     }
 }
@@ -67,10 +67,11 @@ std::string_view phase_text(key_rotation::step which) {
 std::string_view heading_of(outcome what) {
     switch (what) {
     case outcome::followed: return {};
-    case outcome::not_stored: return "have the new key, but could not store it: put it where they read their key from";
+    case outcome::not_stored:
+        return "have the new key, but could not store it: update their key file or variable manually";
     case outcome::refused: return "refused: start them with this node's id in --key-operators";
-    case outcome::unanswered: return "did not answer";
-    case outcome::away: return "were away and do not have the new key:";
+    case outcome::unanswered: return "did not respond";
+    case outcome::away: return "were offline and do not have the new key:";
     }
     return {};
 }
@@ -91,10 +92,10 @@ public:
                 reporter_.log(log_level::warning, trouble);
         });
         if (auto const ok = node_.start(); !ok)
-            throw refusal{exit_failed, "the node does not start: " + ok.error().message()};
+            throw refusal{exit_failed, "cannot start the node: " + plain_text(ok.error())};
         signals_.async_wait([this](asio::error_code ec, int) {
             if (ec) return;
-            say("interrupted; to go on, run the same command again");
+            say("interrupted; run the same command again to resume");
             leave();
         });
         asio::co_spawn(loop_, change(), [this](std::exception_ptr thrown) {
@@ -129,9 +130,8 @@ private:
             say("no other member was found in 30 seconds; nothing has changed");
             co_return;
         }
-        say(settings_.node.allow_file.empty()
-                ? "every member that is present gets the new key, because there is no --allow-file"
-                : "members that --allow-file lists get the new key");
+        say(settings_.node.allow_file.empty() ? "every live member gets the new key, because there is no --allow-file"
+                                              : "members listed in --allow-file get the new key");
         net::key_change_options options{settings_.patience, [this](key_rotation const& now) { show(now); },
                                         [](gossip::member_view const& m) { return m.record().name() != visitor_name; }};
         auto const done = co_await net::change_network_key(node_, std::move(keys_), std::move(options));
@@ -154,7 +154,7 @@ private:
             awaited += (awaited.empty() ? "" : ", ") + name_of(id) + " (" + std::string{node::to_string(what)} + ")";
         });
         if (!awaited.empty() && awaited != awaited_)
-            say("waiting for " + awaited + ", for at most " + std::to_string(settings_.patience.count()) + " s");
+            say("waiting for " + awaited + ", for up to " + std::to_string(settings_.patience.count()) + " s");
         awaited_ = std::move(awaited);
     }
 
@@ -163,8 +163,8 @@ private:
             std::array<std::byte, 4> id;
             store_big(id.data(), done.third_key().key);
             return say("stopped: " + name_of(done.third_key().holder) + " has the key " + to_hex(id) +
-                       ", which is neither the present nor the new one. Another change is under way, or was not "
-                       "finished: finish it first, or take that key out of the file of the member");
+                       ", which is neither the current nor the new one. Another rotation is in progress or "
+                       "unfinished: finish it first, or remove that key from the member's key file");
         }
         std::array<std::vector<std::string>, 5> members;
         done.for_each([&](node_id const& id, outcome what) {
@@ -186,7 +186,7 @@ private:
             for (std::string const& one : members[i]) say("  " + one);
         }
         if (auto const& away = members[static_cast<std::size_t>(outcome::away)]; !away.empty())
-            say("Before they start again, replace the network key of each by that in " +
+            say("Before they start again, replace their network key with the one in " +
                 program_settings::shown(settings_.new_key_file) +
                 ": without it they cannot join. Ignore those that never come back.");
     }
@@ -216,10 +216,9 @@ private:
 int rotate_key(rotation_settings& settings, program_settings::reader const& given) {
     program_settings::print_warnings(given.warnings);
     check(settings.node, given);
-    if (settings.node.open_network)
-        refuse(given.where("--open-network") + ": an open network has no key that could be changed");
+    if (settings.node.open_network) refuse(given.where("--open-network") + ": an open network has no key to rotate");
     if (settings.node.identity_file.empty())
-        refuse("--identity-file is missing: members list the identity that may change their key in --key-operators");
+        refuse("--identity-file is missing: it names an identity listed in the members' --key-operators");
     if (settings.new_key_file.empty()) refuse("--new-key-file is missing: it names the file for the new network key");
     // May make a file, so it comes last.
     auto const next = load_or_make_network_key(settings.new_key_file, given.where("--new-key-file"));

@@ -127,7 +127,7 @@ void print_words(std::string const& api, node_answer const& health, readiness co
     add_some(failing_services(api), "services", problems);
     std::vector<std::string> const findings = texts_in(root, "alone");
     if (!problems.empty() || findings.empty()) put_line(problems.empty() ? "No problems." : "Problems:");
-    for (std::string const& one : problems) put_line("  " + one);
+    for (std::string const& one : problems) put_line("  " + plain_text(one));
     if (!findings.empty()) put_line("This node is alone:");
     for (std::string const& finding : findings) put_line("  " + finding);
     if (!findings.empty() && !texts_in(root, "troubles").empty()) put_line("  see also the problems above");

@@ -32,7 +32,7 @@ std::string line_of(std::string_view name, element const& what) {
 /// Why the API of a member cannot be asked from here.
 std::string why_closed(known_member const& m) {
     return m.api.empty() ? "its API is closed to other machines (--api-bind, --api-port 0)"
-                         : "its API does not answer at " + m.api;
+                         : "its API is unreachable at " + m.api;
 }
 
 } // namespace
@@ -59,7 +59,7 @@ int monitor_events(monitor_request const& which) {
         if (which.json) return put_data(text);
         put_line(text_of(what, "time") + "  " + on_one_line(line_of(name, what)));
     });
-    throw refusal{exit_failed, which.api.where + " has ended"};
+    throw refusal{exit_failed, which.api.where + " closed the stream"};
 }
 
 int print_round_trips(trip_request const& which) {
@@ -69,11 +69,12 @@ int print_round_trips(trip_request const& which) {
         known_member const first = find_member(members, from);
         if (!first.self) {
             try {
-                if (first.api.empty()) refuse("it announces none");
+                if (first.api.empty()) refuse("it advertises no API");
                 members = known_members(first.api);
             } catch (refusal const&) {
-                throw refusal{exit_failed, "only " + first.name + " knows its round trips, and " + why_closed(first) +
-                                               "; run `peerkit-node rtt " + to + "` on its machine"};
+                throw refusal{exit_failed, "only " + first.name + " knows its round-trip times, and " +
+                                               why_closed(first) + "; run `peerkit-node rtt " + to +
+                                               "` on its machine"};
             }
         }
     }
@@ -82,7 +83,7 @@ int print_round_trips(trip_request const& which) {
         members = {find_member(members, wanted)};
         if (std::string const& state = members.front().state; state == "dead" || state == "left")
             throw refusal{exit_failed,
-                          wanted + (state == "dead" ? " is dead" : " has left") + ", so it has no round trip"};
+                          wanted + (state == "dead" ? " is dead" : " has left") + ", so it has no round-trip time"};
     }
     if (wanted.empty()) std::erase_if(members, [](known_member const& m) { return m.self || m.state != "alive"; });
     std::sort(members.begin(), members.end(), [](known_member const& a, known_member const& b) {
@@ -111,8 +112,10 @@ int print_keys(api_target const& node) {
         if (!keys.empty()) different.insert(keys);
     }
     print_table(rows);
-    if (!complete) put_line("a member shows its keys at its API, or at --metrics-port if its API is on loopback");
-    if (different.size() > 1) put_line("the members have different keys; `peerkit-node rotate-key` finishes a change");
+    if (!complete)
+        put_line("keys are read from each member's API, or from its --metrics-port if the API is on loopback");
+    if (different.size() > 1)
+        put_line("the members have different keys; run `peerkit-node rotate-key` to finish the rotation");
     return complete && different.size() == 1 ? exit_ok : exit_failed;
 }
 
@@ -129,7 +132,8 @@ int check_reachability(api_target const& api) {
         std::string const name = text_of(one, "name");
         if (name.empty() || all.is_self(one)) return;
         auto const reached = field_of<bool>(one, "reached");
-        put_line(name + (reached ? "  answers" + path_of(one) : "  does not answer: " + text_of(one, "error")));
+        put_line(name +
+                 (reached ? "  responded" + path_of(one) : "  did not respond: " + plain_text(text_of(one, "error"))));
         all.add(one, reached);
     });
     std::size_t dead = 0;
@@ -138,7 +142,7 @@ int check_reachability(api_target const& api) {
         put_line(m.name + "  is dead");
         ++dead;
     }
-    put_line(all.text() + " answer" +
+    put_line(all.text() + " responded" +
              (dead == 0 ? "" : "; " + std::to_string(dead) + (dead == 1 ? " more is dead" : " more are dead")));
     return all.all() ? exit_ok : exit_failed;
 }

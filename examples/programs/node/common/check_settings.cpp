@@ -48,10 +48,10 @@ void check_secret_files(run_settings& s, reader const& given) {
 /// "lab03" for --prefix lab and --node-id 3.
 std::string name_by_number(run_settings const& s, reader const& given) {
     std::string const where = given.where("--node-id"), &prefix = s.discovery.value_of("--prefix");
-    if (prefix.empty()) refuse(where + ": the name needs --prefix as well, or write the whole name with --name");
+    if (prefix.empty()) refuse(where + ": also needs --prefix; or set the full name with --name");
     if (prefix.find_first_of("*?{") != std::string::npos)
         refuse(where + ": " + given.named("--prefix", prefix) +
-               " is a pattern, so the name of this node is not known; write it with --name");
+               " is a pattern, so this node's name cannot be derived from it; set --name");
     return numbered_name(prefix, s.number);
 }
 
@@ -71,7 +71,7 @@ void check_description(run_settings& s, reader const& given) {
                                   : field == "addresses"         ? given.where("--advertise")
                                                                  : given.named("--name", self.name);
         bool const in_name = ok.error() == core_error::bad_character && !field.ends_with("value");
-        refuse(where + ": " + ok.error().message() + (in_name ? "; use letters, digits and the signs -_./:" : ""));
+        refuse(where + ": " + plain_text(ok.error()) + (in_name ? "; use only letters, digits and -_./:" : ""));
     }
     if (!has_name) self.name.clear();
 }
@@ -122,7 +122,7 @@ void check_ports(run_settings& s, reader const& given) {
                                      std::to_string(later.port);
             if (later.moves && (s.check_only || given.is_strict()))
                 s.warnings.push_back(both + ", so the API takes the next free port");
-            if (!later.moves) throw refusal{exit_failed, both + "; give each a port of its own"};
+            if (!later.moves) throw refusal{exit_failed, both + "; give each a different port"};
         }
     }
 }
@@ -137,16 +137,16 @@ void check_services(run_settings const& s, reader const& given) {
         // In a running node, this makes only its own service critical.
         if (s.check_only && !one->file_fault.empty()) refuse(one->file_fault);
         if (s.self.find_service(service) == nullptr)
-            refuse(named() + ": this node announces no service '" + service + "'; add --service " + service + "=PORT");
+            refuse(named() + ": this node has no service '" + service + "'; add --service " + service + "=PORT");
         if (std::any_of(all.begin(), one, [&](auto const& other) { return other.service == service; }))
-            refuse(named() + ": the service '" + service + "' has a check already; a command can check several things");
+            refuse(named() + ": the service '" + service + "' already has a check; a command can check several things");
     }
 }
 
 void check_maps(run_settings const& s, reader const& given) {
     for (held_map const& map : s.maps) {
         if (std::ranges::count(s.maps, map.name, &held_map::name) > 1)
-            refuse(given.where("--map") + ": the map " + map.name + " is named twice");
+            refuse(given.where("--map") + ": the map " + map.name + " is listed twice");
     }
     if (s.map_keep_on_stop && s.state_directory.empty())
         refuse(given.where("--map-keep-on-stop") + " needs --state-dir; without one, a stopped node keeps nothing");
@@ -187,16 +187,17 @@ void check_hosted_registry(run_settings& s, reader const& given) {
     bool const replica = *r.role != registry::registry_role::root;
     if (replica && r.root.empty()) refuse(where + ": a replica needs --registry-root URL");
     if (!replica && !r.root.empty())
-        refuse(given.where("--registry-root") + ": a root has none; was --serve-registry secondary meant?");
+        refuse(given.where("--registry-root") +
+               ": applies only to a replica; did you mean --serve-registry secondary?");
     if (replica && r.token_file.empty())
-        refuse(where + ": a replica needs the secret of its root, --registry-root-token-file FILE");
+        refuse(where + ": a replica needs its root's secret, --registry-root-token-file FILE");
     if (r.token_file.empty()) return;
     std::string const of_secret = given.where("--registry-root-token-file");
     r.token = program_settings::read_secret(r.token_file, of_secret);
     std::string const& of_node = s.discovery.value_of("--registry-token-file");
     if (std::filesystem::exists(process::path_of(of_node)) && program_settings::first_line(of_node, "") == r.token)
         refuse(of_secret + ": has the same content as " + given.where("--registry-token-file") +
-               ", which this node shows to registries; make another secret");
+               ", which this node sends to registries; use a different secret");
 }
 
 /// Refuses a file with faults. The node would report them as well, but without the name of the flag.
@@ -238,7 +239,7 @@ crypto::ed25519_identity find_identity(run_settings const& s, reader const& give
 void check(run_settings& s, reader const& given) {
     if (program_settings::holds_key(s.network))
         refuse(given.where("--network") +
-               ": this is a key, and a name is shown in every log; write it into a file, and name that with "
+               ": this looks like a key, and names appear in logs; put it in a file and pass that with "
                "--network-key-file");
     check_secret_files(s, given);
     check_timing(s.timing, given);
@@ -256,10 +257,10 @@ void check(run_settings& s, reader const& given) {
     if (!s.discovery.value_of("--registry-token-file").empty() && s.discovery.value_of("--registry").empty() &&
         s.discovery.registry_protocol == "registry")
         s.warnings.push_back(given.where("--registry-token-file") +
-                             ": no registry receives this token, because --registry names none");
+                             ": no registry receives this token, because --registry is not set");
     if (!s.running) s.keys = load_network_keys(s.key_file, s.open_network, given); // takes its variable away
     if (!s.key_operators.empty() && s.open_network)
-        refuse(given.where("--key-operators") + ": an open network has no key that could be changed");
+        refuse(given.where("--key-operators") + ": an open network has no key to rotate");
     check_node_ids(s.allow_file, net::node_id_file::use::allowed, given.where("--allow-file"));
     check_node_ids(s.deny_file, net::node_id_file::use::banned, given.where("--deny-file"));
     given.refuse_if_strict(s.warnings);

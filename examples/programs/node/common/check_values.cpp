@@ -23,7 +23,7 @@ using program_settings::trimmed;
 /// "https://HOST/PATH ca_file=FILE cert_file=FILE key_file=FILE server_name=HOST"
 net::https_check read_https_check(std::string const& text, std::string const& named, std::string& file_fault) {
     auto const words = command_words(text);
-    if (!words) refuse(named + ": a quote is not closed");
+    if (!words) refuse(named + ": unterminated quote");
     net::https_check made{.url = words->front()};
     for (std::string const& word : std::span{*words}.subspan(1)) {
         std::string const key = word.substr(0, word.find('='));
@@ -36,13 +36,14 @@ net::https_check read_https_check(std::string const& text, std::string const& na
                                   : key == "key_file"  ? &made.key_file
                                                        : nullptr;
         if (file == nullptr || !file->empty() || word.size() <= key.size() + 1)
-            refuse(named + ": after the URL, write only ca_file=FILE, cert_file=FILE, key_file=FILE and "
+            refuse(named + ": the URL may be followed only by ca_file=FILE, cert_file=FILE, key_file=FILE and "
                            "server_name=HOST, each once");
         *file = program_settings::at_home(word.substr(key.size() + 1));
         if (auto const why = net::pem_fault(*file, key == "key_file" ? "PRIVATE KEY" : "CERTIFICATE"))
             file_fault = std::string{named}.append(": ").append(key).append(": ").append(*why);
     }
-    if (made.cert_file.empty() != made.key_file.empty()) refuse(named + ": write both cert_file and key_file");
+    if (made.cert_file.empty() != made.key_file.empty())
+        refuse(named + ": cert_file and key_file must be given together");
     return made;
 }
 
@@ -53,7 +54,7 @@ net::ttl_check read_ttl_check(std::string const& text, std::string const& named)
     one.time("ttl", time_to_live, "", 1, 86400);
     if (!text.empty()) one.all().front().values.push_back({text, named + ": ttl"});
     one.finish();
-    if (time_to_live.count() == 0) refuse(named + ": write how long a report holds, as in ttl:30s");
+    if (time_to_live.count() == 0) refuse(named + ": expected a TTL, as in ttl:30s");
     return {time_to_live};
 }
 
@@ -64,7 +65,7 @@ check_setting::kind read_check(std::string const& text, std::string const& named
         if (rest.starts_with("//")) rest.erase(0, 2);
         if (rest.ends_with('/')) rest.pop_back();
         if (auto const there = endpoint::parse(rest, 0); there && there->port() == 0)
-            refuse(named + ": names no port; write HOST:PORT");
+            refuse(named + ": missing port; expected HOST:PORT");
         return net::tcp_check{std::move(rest)};
     }
     if (kind == "http") return net::http_check{kind + ":" + rest};
@@ -101,7 +102,7 @@ check_setting read_service_check(program_settings::value const& v) {
     std::size_t const equals = v.text.find('=');
     std::string_view const all = v.text, text = equals == all.npos || equals == 0 ? "" : all.substr(equals + 1);
     std::string const named = v.named();
-    if (text.empty()) refuse(named + ": write NAME=CHECK, such as NAME=tcp:HOST:PORT");
+    if (text.empty()) refuse(named + ": expected NAME=CHECK, such as NAME=tcp:HOST:PORT");
     return read_valid_check(std::string{trimmed(all.substr(0, equals))},
                             program_settings::unquoted(trimmed(text), named), named);
 }
@@ -110,12 +111,13 @@ std::optional<check_setting> read_added_check(std::string const& service, std::s
     if (text.empty() || text == "none") return std::nullopt;
     std::string const named = "the check " + program_settings::shown(text);
     if (program_settings::lower(text.substr(0, text.find(':'))) == "command")
-        refuse(named + ": only the settings of a node may name a program, or every user of its machine could run one "
-                       "as the node's user; use --check-service, or ttl:TIME with `peerkit-node set-health`");
+        refuse(named +
+               ": command checks cannot be set through the API, because any local user could then run a program "
+               "as the node's user; use --check-service, or ttl:TIME with `peerkit-node set-health`");
     check_setting made = read_valid_check(service, text, named);
     for (std::string const& file : files_of(made.how)) {
         if (!file.empty() && process::path_of(file).is_relative())
-            refuse(named + ": the node has another working directory; write the whole path of " + file);
+            refuse(named + ": the node has a different working directory; use an absolute path for " + file);
     }
     return made;
 }

@@ -14,6 +14,7 @@ namespace node_program {
 using program_settings::exit_bad_usage;
 using program_settings::exit_failed;
 using program_settings::exit_ok;
+using program_settings::plain_text;
 using program_settings::refusal;
 using program_settings::refuse;
 
@@ -25,7 +26,7 @@ enum node_exit_code : int {
 };
 
 [[noreturn]] inline void refuse(std::string const& flag, peerkit::error const& why) {
-    refuse(flag + ": " + why.message());
+    refuse(flag + ": " + plain_text(why));
 }
 
 /// Which exit code says why the system refused to make a file: a wrong path is the user's to mend, a full disk is not.

@@ -67,8 +67,8 @@ void check_modes(std::vector<std::string> const& modes, discovery::provider_tabl
             }
             refuse(where + ": '" + mode + "' is not one of " + names);
         }
-        if (std::count(modes.begin(), modes.end(), mode) > 1) refuse(where + ": '" + mode + "' is there twice");
-        if (mode == "none" && modes.size() > 1) refuse(where + ": 'none' goes with no other mode");
+        if (std::count(modes.begin(), modes.end(), mode) > 1) refuse(where + ": '" + mode + "' is listed twice");
+        if (mode == "none" && modes.size() > 1) refuse(where + ": 'none' cannot be combined with other modes");
     }
 }
 
@@ -99,7 +99,8 @@ void check_effects(run_settings const& s, std::vector<std::string> const& modes,
     if (why == discovery::discovery_error::missing_option && named != d.sources.end() && named->value.empty())
         refuse(where + ": needs " + named->flag);
     if (why == discovery::discovery_error::missing_option && named == d.sources.end())
-        refuse(where + ": needs more; write --strategy '" + part.name + " " + std::string{field} + "=...' instead");
+        refuse(where + ": needs more options; use --strategy '" + part.name + " " + std::string{field} +
+               "=...' instead");
     for (program_settings::value const& server : given.find("--registry")->values) {
         std::string_view const text = server.text;
         std::string_view host = text.substr(text.find("://") == text.npos ? 0 : text.find("://") + 3);
@@ -157,7 +158,8 @@ void check_certificates(discovery_settings const& d, reader const& given) {
 discovery::provider_text describe_strategy(run_settings const& s, reader const& given) {
     discovery_settings const& d = s.discovery;
     if (!d.text.empty()) {
-        if (!d.modes.empty()) refuse(given.where("--discover") + ": does not go with " + given.where("--strategy"));
+        if (!d.modes.empty())
+            refuse(given.where("--discover") + ": cannot be combined with " + given.where("--strategy"));
         discovery::provider_text written = program_settings::read_strategy(d.text, given.where("--strategy"));
         check_effects(s, {}, uses(written, "environment"), given);
         return written;

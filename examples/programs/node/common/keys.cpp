@@ -47,8 +47,9 @@ std::optional<crypto::network_keys> load_network_keys(std::string const& file, b
     bool const in_variable = variable != nullptr && *variable != '\0';
     int const ways = (file.empty() ? 0 : 1) + (in_variable ? 1 : 0) + (open_network ? 1 : 0);
     if (ways == 0) {
-        refuse("the network key is missing: make one with `peerkit-node psk FILE` and give every member "
-               "--network-key-file FILE, or PEERKIT_NETWORK_KEY; --open-network if every node may join and listen");
+        refuse("the network key is missing: create one with `peerkit-node psk FILE` and give every member "
+               "--network-key-file FILE or PEERKIT_NETWORK_KEY, or use --open-network to let anyone join and read the "
+               "traffic");
     }
     if (ways > 1) {
         std::vector<std::string> all;

@@ -84,7 +84,7 @@ peerkit::net::node_base make_visitor(asio::any_io_executor const& executor, run_
     config.self = std::move(settings.self);
     config.self.name = std::move(name);
     auto made = peerkit::net::node::create(executor, std::move(config));
-    if (!made) throw refusal{exit_failed, "the node cannot be made: " + made.error().message()};
+    if (!made) throw refusal{exit_failed, "cannot create the node: " + made.error().message()};
     return std::move(*made);
 }
 

@@ -2,8 +2,6 @@
 // Compares each search and each attempt to join with the one before.
 #include "news.hpp"
 
-#include <peerkit/net/health_checks.hpp>
-
 #include <utility>
 
 namespace node_program {
@@ -26,8 +24,9 @@ bool news_filter::is_news(peerkit::gossip::event const& what) {
     // The lines "up" and "updated" have all that these say.
     case peer_found:
     case peer_named: return false;
+    // The library's own entries, such as those of maps and health checks, mean nothing to an operator.
     case entry_changed:
-    case entry_erased: return !what.key.view().starts_with(peerkit::net::health_reason_prefix);
+    case entry_erased: return !what.key.view().starts_with("peerkit/");
     default: return true;
     }
 }

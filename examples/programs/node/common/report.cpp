@@ -143,7 +143,7 @@ void reporter::counted(gossip::counters const& now) {
         return std::to_string(now.*which - before.*which);
     };
     log(log_level::debug, "datagrams received " + grown(&gossip::counters::datagrams_received) + ", sent " +
-                              grown(&gossip::counters::datagrams_sent) + ", malformed or sealed otherwise " +
+                              grown(&gossip::counters::datagrams_sent) + ", malformed or undecryptable " +
                               grown(&gossip::counters::malformed) + "; probes " + grown(&gossip::counters::probes) +
                               ", failed " + grown(&gossip::counters::probes_failed) + "; state exchanges " +
                               grown(&gossip::counters::exchanges) + refused);

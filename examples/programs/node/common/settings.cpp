@@ -193,7 +193,7 @@ void add_maps(reader& all, run_settings& s) {
         .variable = "PEERKIT_MAPS";
     all.find("--map")->doubt = [](std::string_view name) -> std::string {
         if (name.find_first_not_of("0123456789") != name.npos) return {};
-        return "is read as the name of another map; for a replication factor, write NAME=" + std::string{name};
+        return "is read as the name of another map; for a replication factor, use NAME=" + std::string{name};
     };
     all.number("--map-size", s.map_size, unit::mebibytes, "Size limit per map on this node", 1, 1'048'576);
     all.yes_no("--map-evict", s.map_evict, "Evict old values from a full map instead of rejecting writes");

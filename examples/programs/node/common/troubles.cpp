@@ -28,24 +28,24 @@ std::string what_to_do(error const& why, std::uint16_t port) {
                "--deny-file";
     if (why == contact_error::refused) return "; start a node there, or correct its address and port";
     if (why == contact_error::timed_out)
-        return "; correct its address and port, or let UDP and TCP pass the firewalls between the nodes";
+        return "; correct its address and port, or allow UDP and TCP through the firewalls between the nodes";
     if (why == contact_error::not_connected || why == net::net_error::dial_failed)
         return "; check the address, and that this machine has a route to it";
     if (why == contact_error::no_datagrams)
         return "; open UDP port " + std::to_string(port) + " in this machine's firewall";
     if (why == contact_error::datagrams_blocked)
-        return "; let UDP port " + std::to_string(port) + " pass the firewall of that machine, as TCP does";
+        return "; open UDP port " + std::to_string(port) + " in that machine's firewall; TCP already gets through";
     if (why == contact_error::identity_in_use)
-        return "; delete the identity file of the copy (identity.key in its --state-dir) and start it again";
-    if (why == contact_error::double_address) return "; give one of them another address";
+        return "; delete the clone's identity file (identity.key in its --state-dir) and restart it";
+    if (why == contact_error::double_address) return "; give one of them a different address";
     if (why == data::data_error::map_full) return " (--map-size, --map-evict)";
-    if (why == contact_error::no_relay) return "; start a node that all members reach with --relay";
+    if (why == contact_error::no_relay) return "; use --relay on a node that all members can reach";
     if (why == contact_error::unreachable_address) {
         std::string const published = std::to_string(port) + ":" + std::to_string(port);
-        return "; start that node with --advertise and an address that others reach, or with --advertise-observed; in "
+        return "; start that node with --advertise and a reachable address, or with --advertise-observed; in "
                "a container, also publish its port (docker run -p " +
                published + "/udp -p " + published +
-               "/tcp); behind a router, start a node that all members reach with --relay";
+               "/tcp); behind NAT, use --relay on a node that all members can reach";
     }
     return "";
 }

@@ -70,7 +70,7 @@ std::vector<std::string> read_handler(std::string_view text, std::string const& 
 
 label read_label(value const& v) {
     if (v.text.find('=') == v.text.npos)
-        refuse(v.named() + ": is not KEY=VALUE; a value that holds a comma or blank is written KEY=\"a b\"");
+        refuse(v.named() + ": expected KEY=VALUE; quote a value that contains a comma or space: KEY=\"a b\"");
     auto [key, text] = split(v.text);
     return {std::move(key), std::move(text)};
 }
@@ -79,14 +79,14 @@ service read_service(value const& v) {
     auto [name, rest] = split(v.text);
     auto [number, info] = split(rest);
     auto const port = parse_port(number.empty() ? "0" : number);
-    if (!port) refuse(v.named() + ": " + program_settings::guarded(number) + " is not a port; write NAME=PORT");
+    if (!port) refuse(v.named() + ": " + program_settings::guarded(number) + " is not a port; expected NAME=PORT");
     return {std::move(name), *port, std::move(info)};
 }
 
 std::vector<std::string> read_program(std::string_view text, std::string const& named, std::string* file_fault) {
     auto words = command_words(text);
-    if (!words) refuse(named + ": a quote is not closed; within double quotes, write \\\" and \\\\ for \" and \\");
-    if (words->empty() || words->front().empty()) refuse(named + ": names no program");
+    if (!words) refuse(named + ": unterminated quote; within double quotes, write \\\" and \\\\ for \" and \\");
+    if (words->empty() || words->front().empty()) refuse(named + ": missing program name");
     words->front() = program_settings::at_home(words->front());
     int const why = process::try_program(words->front());
     if (why == 0) return std::move(*words);
@@ -98,9 +98,8 @@ std::vector<std::string> read_program(std::string_view text, std::string const& 
     // A path with an apostrophe, and another apostrophe further on.
     if (auto plain = peerkit::detail::split_command(text, false); plain && process::try_program(plain->front()) == 0)
         return std::move(*plain);
-    std::string fault =
-        named + ": the program " + program_settings::shown(words->front()) + " cannot be run: " + std::strerror(why) +
-        "; write a path or a name in PATH, and put the program and its arguments into one pair of quotes";
+    std::string fault = named + ": cannot run " + program_settings::shown(words->front()) + ": " + std::strerror(why) +
+                        "; give a path or a name in PATH, and quote the program together with its arguments";
     if (file_fault == nullptr) refuse(fault);
     *file_fault = std::move(fault);
     return std::move(*words);
@@ -121,25 +120,27 @@ std::string doubt_about_program(std::vector<std::string> const& argv) {
         return is_for_shell(word) && (script == argv.end() || &word != &*script + 1);
     });
     if (found == argv.end()) return {};
-    return "no shell reads this command, so " + program_settings::shown(*found) + " is an argument of " +
-           program_settings::shown(argv.front()) + "; for a line of the shell, write sh -c 'LINE'";
+    return "this command is not run by a shell, so " + program_settings::shown(*found) + " is an argument of " +
+           program_settings::shown(argv.front()) + "; for shell syntax, use sh -c 'LINE'";
 }
 
-ip_prefix read_subnet(value const& v) { return program_settings::read_subnet(v, "; write a network as 10.0.0.0/8"); }
+ip_prefix read_subnet(value const& v) {
+    return program_settings::read_subnet(v, "; expected a subnet such as 10.0.0.0/8");
+}
 
 typed_address read_own_address(value const& v) {
     endpoint const there = program_settings::read_endpoint(v, v.text, 0);
-    if (there.is_host_name()) refuse(v.named() + ": has to be an address, not a name");
+    if (there.is_host_name()) refuse(v.named() + ": must be an IP address, not a host name");
     if (!can_be_reached(there.address()))
-        refuse(v.named() + ": others cannot reach a node there; give the address of this machine that they use");
+        refuse(v.named() + ": other nodes cannot reach this address; give the one they use for this machine");
     return {there.address(), there.port(), kind_of(there.address())};
 }
 
 std::pair<ip_address, ip_endpoint> read_translation(value const& v, std::uint16_t port) {
     auto const [from, to] = split(v.text);
-    if (to.empty()) refuse(v.named() + ": write ADDRESS=ADDRESS[:PORT]");
+    if (to.empty()) refuse(v.named() + ": expected ADDRESS=ADDRESS[:PORT]");
     endpoint const there = program_settings::read_endpoint(v, to, port);
-    if (there.is_host_name()) refuse(v.named() + ": has to lead to an address, not to a name");
+    if (there.is_host_name()) refuse(v.named() + ": must map to an IP address, not a host name");
     auto const address = ip_address::parse(from);
     if (!address) refuse(v.named() + ": " + advice_for(from, address.error()));
     return {*address, there.ip()};
@@ -148,7 +149,7 @@ std::pair<ip_address, ip_endpoint> read_translation(value const& v, std::uint16_
 node_id read_node_id(value const& v) {
     auto const id = node_id::parse(v.text);
     if (!id || !*id)
-        refuse(v.named() + ": is not a node id; write the 64 hexadecimal digits that `peerkit-node keygen` prints");
+        refuse(v.named() + ": is not a node id; expected the 64 hexadecimal digits that `peerkit-node keygen` prints");
     return *id;
 }
 
@@ -168,7 +169,7 @@ event_program read_event_program(value const& v) {
                 made.kinds.push_back(
                     static_cast<gossip::event_kind>(std::find(all.begin(), all.end(), name) - all.begin()));
         }
-        if (made.kinds.empty() && !made.messages) refuse(named + ": there is no event before the '='");
+        if (made.kinds.empty() && !made.messages) refuse(named + ": missing event kind before the '='");
     }
     made.argv = read_handler(text.substr(end == text.npos ? 0 : end + 1), named);
     return made;
@@ -176,18 +177,19 @@ event_program read_event_program(value const& v) {
 
 query_program read_query_program(value const& v) {
     auto const [name, program] = split(v.text);
-    if (name.size() == v.text.size()) refuse(v.named() + ": write TOPIC=PROGRAM");
+    if (name.size() == v.text.size()) refuse(v.named() + ": expected TOPIC=PROGRAM");
     std::string topic{trimmed(name)};
-    if (auto const ok = wire::check_topic(topic); !ok) refuse(v.named() + ": " + ok.error().message());
+    if (auto const ok = wire::check_topic(topic); !ok) refuse(v.named() + ": " + plain_text(ok.error()));
     return {std::move(topic), read_handler(program, v.named())};
 }
 
 held_map read_map(value const& v) {
     auto const [name, copies] = split(v.text);
-    if (auto const ok = data::check_map_name(name); !ok) refuse(v.named() + ": " + ok.error().message());
+    std::string const expected = v.named() + ": expected NAME or NAME=COPIES";
+    if (name.empty()) refuse(expected + ", without spaces around the '='");
+    if (!data::check_map_name(name)) refuse(expected + "; a name has up to 40 letters, digits, '-', '_' and '.'");
     if (name.size() == v.text.size()) return {name};
-    if (copies.size() != 1 || copies[0] < '1' || copies[0] > '8')
-        refuse(v.named() + ": write NAME, or NAME=COPIES with 1 to 8 copies");
+    if (copies.size() != 1 || copies[0] < '1' || copies[0] > '8') refuse(expected + ", with 1 to 8 copies");
     return {name, static_cast<std::size_t>(copies[0] - '0')};
 }
 
@@ -200,7 +202,7 @@ std::string doubt_about_filter(std::string_view filter) {
         std::string const key{trimmed(name)};
         std::string_view const wanted = trimmed(std::string_view{rest}.substr(rest.starts_with('=') ? 1 : 0));
         bool const again = !wanted.empty() && !key.ends_with('!') && std::count(keys.begin(), keys.end(), key) != 0;
-        if (again) return "a label has one value; write " + key + "=a|b for one of several";
+        if (again) return "a label has only one value; use " + key + "=a|b to match any of several";
         if (wanted.starts_with('~') || wanted.find_first_of("=!&", wanted.find_first_of(" |")) != wanted.npos)
             return program_settings::shown(wanted) + " is read as values of " + key + "; " + label_filter_words;
         if (!wanted.empty()) keys.push_back(key);
@@ -215,7 +217,7 @@ std::string read_event_name(std::string_view word, std::string const& named) {
     std::vector<std::string> all = event_names();
     all.insert(all.begin(), "message");
     if (std::find(all.begin(), all.end(), printed) != all.end()) return printed;
-    refuse(named + ": " + program_settings::shown(word) + " is not an event; there are " +
+    refuse(named + ": " + program_settings::shown(word) + " is not an event kind; expected one of " +
            program_settings::joined(all, ", ", ", "));
 }
 

@@ -19,7 +19,7 @@ char const* type_of(json_value const& value) {
     case element_type::INT64:
     case element_type::UINT64:
     case element_type::DOUBLE: return "a number";
-    case element_type::STRING: return "a text";
+    case element_type::STRING: return "a string";
     case element_type::BOOL: return "true or false";
     case element_type::NULL_VALUE: break;
     }
@@ -27,7 +27,7 @@ char const* type_of(json_value const& value) {
 }
 
 std::string is_but(json_value const& value, char const* wanted) {
-    return std::string{"is "} + type_of(value) + "; write " + wanted;
+    return std::string{"is "} + type_of(value) + "; expected " + wanted;
 }
 
 /// As it is, or in quotes where a message could not show it.
@@ -58,7 +58,7 @@ json_fields::json_fields(json_value const& object, std::string path, std::vector
         if (std::find(known.begin(), known.end(), name) == known.end())
             report(fault_kind::unknown_key, readable(name), "is not one of " + joined(known));
         else if (find(name) != nullptr)
-            report(fault_kind::twice, name, "is there twice");
+            report(fault_kind::twice, name, "is listed twice");
         else
             fields_.emplace_back(name, value);
     }
@@ -121,7 +121,7 @@ std::optional<std::string> read_text(json_value const& value, std::string const&
                                      std::vector<network_fault>& faults) {
     std::string_view found;
     if (value.get(found) == simdjson::SUCCESS) return std::string{found};
-    faults.push_back({fault_kind::wrong_type, path, is_but(value, "a text in quotes")});
+    faults.push_back({fault_kind::wrong_type, path, is_but(value, "a string")});
     return std::nullopt;
 }
 

@@ -53,7 +53,7 @@ bool is_domain(std::string const& text) {
 /// Why the settings file of a node cannot hold this value of a label; empty if it can.
 std::string label_fault(std::string const& value) {
     if (!check_text(value, limits::label_value, ""))
-        return "write at most " + std::to_string(limits::label_value) + " bytes, without line ends and tabs";
+        return "use at most " + std::to_string(limits::label_value) + " bytes, without newlines or tabs";
     if (value.find('\'') != value.npos && value.find('\\') != value.npos) return "a value cannot have both ' and \\";
     return {};
 }
@@ -61,8 +61,8 @@ std::string label_fault(std::string const& value) {
 /// @param what "role" @throws refusal
 void check_announced_name(std::string const& name, std::size_t most, std::string const& what) {
     if (!check_name(name, most, ""))
-        refuse(shown(name) + " is not the name of a " + what + "; write 1 to " + std::to_string(most) +
-               " letters, digits and the signs -_./:");
+        refuse(shown(name) + " is not a valid " + what + " name; use 1 to " + std::to_string(most) +
+               " letters, digits and -_./:");
 }
 
 /// Whether the announcement of the node has room for its labels, roles and services, and for all that the node adds.
@@ -105,7 +105,7 @@ public:
             made_.image = *image;
             if (!is_image(*image))
                 all.report(fault_kind::bad_value, "image",
-                           shown(*image) + " is not the name of an image; write one such as registry.example/node:1.0");
+                           shown(*image) + " is not an image name such as registry.example/node:1.0");
         }
         read_discovery(all);
         made_.publish_api = all.yes_no("publish_api").value_or(false);
@@ -113,7 +113,7 @@ public:
             all.report(fault_kind::bad_value, "publish_api", "applies only to discovery static and dns_pattern");
         all.each("nodes", most_nodes, [&](json_value const& one, std::string const& path) { read_node(one, path); });
         if (all.find("nodes") != nullptr && all.find("nodes")->is_array() && made_.nodes.empty())
-            all.report(fault_kind::bad_value, "nodes", "is empty; write {} for each node");
+            all.report(fault_kind::bad_value, "nodes", "is empty; add {} for each node");
         all.each("extensions", most_extensions,
                  [&](json_value const& one, std::string const& path) { check_extension(one, path); });
         return std::move(made_);
@@ -125,8 +125,8 @@ private:
         if (!text) return;
         if (!is_host_label(*text, longest_prefix)) {
             all.report(fault_kind::bad_value, key,
-                       shown(*text) + " does not begin with a lowercase letter, or has more than " +
-                           std::to_string(longest_prefix) + " characters, or others than a-z, 0-9, '-' and '_'");
+                       shown(*text) + " must begin with a lowercase letter and have at most " +
+                           std::to_string(longest_prefix) + " characters from a-z, 0-9, '-' and '_'");
             return;
         }
         into = std::move(*text);
@@ -150,8 +150,7 @@ private:
         if (made_.discovery != network_discovery::dns_pattern)
             all.report(fault_kind::bad_value, "domain", "applies only to discovery dns_pattern");
         else if (!is_domain(*domain))
-            all.report(fault_kind::bad_value, "domain",
-                       shown(*domain) + " is not a domain; write one such as example.org");
+            all.report(fault_kind::bad_value, "domain", shown(*domain) + " is not a domain such as example.org");
     }
 
     void read_node(json_value const& value, std::string const& path) {
@@ -166,8 +165,8 @@ private:
         bool const found_by_name = made_.discovery != network_discovery::static_peers;
         if (found_by_name && !made_.prefix.empty() && !is_numbered(one.name))
             all.report(fault_kind::bad_value, "name",
-                       shown(one.name) + " is not found by its name; write " + made_.prefix + "01 to " + made_.prefix +
-                           "99");
+                       shown(one.name) + " cannot be discovered by name; use " + made_.prefix + "01 to " +
+                           made_.prefix + "99");
         if (auto const [first, is_new] = names_.emplace(one.name, path); !is_new)
             all.report(fault_kind::twice, "name", shown(one.name) + " is also the name of " + first->second);
         read_address(all, one);
@@ -202,7 +201,7 @@ private:
             one.address = *address;
         else
             all.report(fault_kind::bad_value, "address",
-                       shown(*text) + " is not the address of a machine; write one such as 192.0.2.7");
+                       shown(*text) + " is not a machine's IP address, such as 192.0.2.7");
     }
 
     void read_ports(json_fields const& all, network_node& one, std::size_t number) {
@@ -218,7 +217,7 @@ private:
         use_port(one.address, one.gossip_port, all.path_of("gossip_port"));
         if (made_.discovery == network_discovery::dns_pattern && one.address && one.gossip_port != default_gossip_port)
             all.report(fault_kind::bad_value, "gossip_port",
-                       "a node with an address of its own is found at port 9000 only, because DNS names no port");
+                       "a node with its own address must use port 9000, because DNS address records have no port");
     }
 
     void use_port(ip_address const& machine, std::uint16_t port, std::string const& path) {
@@ -233,7 +232,7 @@ private:
         if (value == nullptr) return;
         simdjson::dom::object labels;
         if (value->get(labels) != simdjson::SUCCESS)
-            return all.report(fault_kind::wrong_type, "labels", "is not an object; write {\"zone\": \"a\"}");
+            return all.report(fault_kind::wrong_type, "labels", "expected an object such as {\"zone\": \"a\"}");
         std::vector<std::string> keys;
         for (auto const& [key, text] : labels) keys.emplace_back(key);
         json_fields const texts{*value, all.path_of("labels"), keys, faults_};
@@ -243,8 +242,8 @@ private:
             if (!text) continue;
             if (!check_name(key, limits::label_key, ""))
                 texts.report(fault_kind::bad_value, shown(key),
-                             "write a key of at most " + std::to_string(limits::label_key) +
-                                 " letters, digits and the signs -_./:");
+                             "use a key of at most " + std::to_string(limits::label_key) +
+                                 " letters, digits and -_./:");
             else if (std::string const fault = label_fault(*text); !fault.empty())
                 texts.report(fault_kind::bad_value, key, fault);
             else
@@ -255,7 +254,7 @@ private:
                        "has " + std::to_string(keys.size()) + " entries; the limit is " +
                            std::to_string(limits::labels));
         else if (!can_be_announced(one))
-            all.report(fault_kind::too_many, "labels", "have too many bytes together; shorten or remove some");
+            all.report(fault_kind::too_many, "labels", "are too large in total; shorten or remove some");
     }
 
     /// Calls `use` with each text of the list. Reports what `use` refuses.
@@ -266,7 +265,7 @@ private:
             if (!text) return;
             try {
                 if (program_settings::has_unseen(*text))
-                    refuse(shown(*text) + " has a line end, a tab or another invisible character; remove it");
+                    refuse(shown(*text) + " contains a newline, a tab or another invisible character; remove it");
                 use(*text);
             } catch (program_settings::refusal const& why) {
                 faults_.push_back({fault_kind::bad_value, path, std::string{program_settings::trimmed(why.what())}});
@@ -277,7 +276,7 @@ private:
     void read_roles(json_fields const& all, network_node& one) {
         each_text(all, "roles", limits::roles, [&](std::string const& text) {
             check_announced_name(text, limits::role, "role");
-            if (std::count(one.roles.begin(), one.roles.end(), text) != 0) refuse(shown(text) + " is there twice");
+            if (std::count(one.roles.begin(), one.roles.end(), text) != 0) refuse(shown(text) + " is listed twice");
             one.roles.push_back(text);
         });
     }
@@ -292,7 +291,7 @@ private:
         each_text(all, "services", limits::services, [&](std::string const& text) {
             // A settings file takes a bare number as the port of the service before it.
             if (text.find_first_not_of("0123456789") == text.npos)
-                refuse(shown(text) + " names no service; write NAME, NAME=PORT or NAME=PORT=INFO");
+                refuse(shown(text) + " has no service name; expected NAME, NAME=PORT or NAME=PORT=INFO");
             using program_settings::list_of;
             service made =
                 flags_.service(program_settings::read_list(setting_value(text), list_of::services, "").at(0));
@@ -300,7 +299,7 @@ private:
             if (!check_text(made.info, limits::service_info, ""))
                 refuse("INFO has " + std::to_string(made.info.size()) + " bytes; the limit is " +
                        std::to_string(limits::service_info));
-            if (has(made.name)) refuse("the service " + shown(made.name) + " is there twice");
+            if (has(made.name)) refuse("the service " + shown(made.name) + " is listed twice");
             found.push_back(std::move(made));
             one.services.push_back(text);
         });
@@ -363,7 +362,7 @@ tl::expected<network_file, std::vector<network_fault>> read_network(std::string_
         std::size_t const line = line_of_json_fault(json);
         faults.push_back({fault_kind::not_json,
                           {},
-                          "is not JSON" + (line == 0 ? "" : ", see line " + std::to_string(line)) + ": " +
+                          "is not valid JSON" + (line == 0 ? "" : ", see line " + std::to_string(line)) + ": " +
                               simdjson::error_message(code)});
         return tl::unexpected{std::move(faults)};
     }

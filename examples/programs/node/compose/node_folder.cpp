@@ -48,7 +48,7 @@ std::string key_file_in(std::string const& folder) { return folder + "/network.k
 
 file_owner file_owner::current() {
 #if defined(_WIN32)
-    throw refusal{exit_failed, "Windows cannot give files to the users of a container: run this command in WSL"};
+    throw refusal{exit_failed, "Windows cannot set file ownership for a container's users; run this command in WSL"};
 #else
     return {::geteuid(), ::getegid()};
 #endif
@@ -93,14 +93,14 @@ crypto::network_keys common_keys(std::vector<std::string> const& folders) {
         if (!keys) refuse_key(path, keys.error());
         if (found && !(found->first == keys->first && found->other == keys->other))
             throw refusal{exit_failed, program_settings::shown(from) + " and " + program_settings::shown(path) +
-                                           " have different keys; finish the change of the network key, or copy the "
+                                           " have different keys; finish the key rotation, or copy the "
                                            "file with the right one"};
         from = path;
         found = std::move(*keys);
     }
     if (found) return std::move(*found);
     auto made = crypto::network_key::generate();
-    if (!made) throw refusal{exit_failed, "the network key cannot be made: " + made.error().message()};
+    if (!made) throw refusal{exit_failed, "cannot generate the network key: " + plain_text(made.error())};
     return {std::move(*made), std::nullopt};
 }
 

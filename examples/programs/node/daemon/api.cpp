@@ -27,13 +27,13 @@ net::node_api open_api(asio::any_io_executor const& executor, run_settings const
     auto made = net::node_api::listen(executor, std::move(options));
     if (made) return std::move(*made);
     if (made.error() == net::net_error::no_free_port)
-        throw refusal{exit_failed, "--api-port: none of the " + std::to_string(ports) + " ports from " +
-                                       std::to_string(settings.api_port) + " on is free"};
+        throw refusal{exit_failed, "--api-port: all " + std::to_string(ports) + " ports from " +
+                                       std::to_string(settings.api_port) + " up are in use"};
     std::string const where = address ? address.to_string() + ":" : "port ";
     throw refusal{exit_failed, std::string{settings.api_bind ? "--api-bind"
                                            : settings.bind   ? "--bind"
                                                              : "--api-port"} +
-                                   ": " + where + std::to_string(settings.api_port) + ": " + made.error().message()};
+                                   ": " + where + std::to_string(settings.api_port) + ": " + plain_text(made.error())};
 }
 
 net::node_api open_metrics(asio::any_io_executor const& executor, run_settings const& settings) {
@@ -42,8 +42,8 @@ net::node_api open_metrics(asio::any_io_executor const& executor, run_settings c
     if (made) return std::move(*made);
     bool const taken = made.error() == net::net_error::no_free_port;
     throw refusal{exit_failed, "--metrics-port " + std::to_string(settings.metrics_port) + ": " +
-                                   (taken ? "this port is taken; choose one that differs from --port and --api-port"
-                                          : made.error().message())};
+                                   (taken ? "this port is in use; choose one that differs from --port and --api-port"
+                                          : plain_text(made.error()))};
 }
 
 bool hides_api(run_settings const& settings, description const& self) {

@@ -19,17 +19,17 @@ net::dns_server open_dns(asio::any_io_executor const& executor, run_settings con
     options.zone.order = settings.nearest_first ? node::dns_order::nearest : node::dns_order::shuffled;
     auto made = net::dns_server::listen(executor, std::move(options));
     if (made) return std::move(*made);
-    if (made.error() == core_error::too_long) refuse("--dns-suffix: has more than 178 characters; write a shorter one");
+    if (made.error() == core_error::too_long) refuse("--dns-suffix: is too long; the limit is 178 characters");
     if (made.error().domain() != "net") refuse("--dns-suffix", made.error());
     bool const of_address = made.error().system_code() == std::errc::address_not_available;
     throw refusal{exit_failed, (of_address ? "--dns-bind: " : "--dns-port: ") +
                                    ip_endpoint{settings.bind, settings.port}.to_string() + ": " +
-                                   made.error().message()};
+                                   plain_text(made.error())};
 }
 
 void add_dns_troubles(net::dns_server const& server, std::vector<std::string>& to) {
     for (auto const& [address, why] : server.missing_addresses())
-        to.push_back("--dns-bind: no answers at " + address.to_string() + ": " + why.message());
+        to.push_back("--dns-bind: cannot serve DNS on " + address.to_string() + ": " + why.message());
 }
 
 } // namespace node_program

@@ -78,8 +78,9 @@ void event_handlers::finish(std::chrono::milliseconds patience) {
 asio::awaitable<void> event_handlers::work(std::shared_ptr<handler> one) {
     while (!one->waiting.empty() && !runner_->stopped()) {
         if (std::size_t const dropped = std::exchange(one->dropped, 0); dropped != 0)
-            log_.log(log_level::warning, "--on-event: " + one->program.argv.front() + " is too slow: the oldest " +
-                                             std::to_string(dropped) + " events that waited for it were dropped");
+            log_.log(log_level::warning, "--on-event: " + one->program.argv.front() +
+                                             " is too slow: dropped the oldest " + std::to_string(dropped) +
+                                             " queued events");
         net::child_input next = std::move(one->waiting.front());
         one->waiting.pop_front();
         (void)co_await runner_->run(one->program.argv, std::move(next));

@@ -49,7 +49,7 @@ void health_reports::load() {
     if (!text) return;
     simdjson::dom::parser parser;
     simdjson::dom::element const root = parser.parse(*text);
-    if (std::uint64_t{root["format"]} != reports_format) refuse("it has a later format");
+    if (std::uint64_t{root["format"]} != reports_format) refuse("it was written by a newer release");
     for (auto const [service, stored] : root["reports"].get_object()) {
         // A clock that has gone back must not extend a report by more than one TTL.
         auto const time = std::clamp(std::chrono::milliseconds{std::int64_t{stored["time_ms"]}}, {}, unix_time());

@@ -82,7 +82,7 @@ void check_state(run_settings const& settings) {
     scratch_directory const scratch;
     if (settings.state_directory.empty()) return;
     if (scratch.path().empty()) {
-        std::fprintf(stderr, "warning: --state-dir was not checked: no temporary directory can be made\n");
+        std::fprintf(stderr, "warning: --state-dir was not checked: cannot create a temporary directory\n");
         return;
     }
     bool any = false;

@@ -44,7 +44,8 @@ own_services::own_services(run_settings const& settings, reporter const& log)
     : log_{log}, file_{settings.state_directory}, reports_{settings.state_directory, log},
       now_{settings.self.services, settings.checks, file_.load()} {
     description all{.name = "node", .services = at_start()};
-    if (auto const ok = normalize(all); !ok) refuse("--service, with the services that --keep has kept", ok.error());
+    if (auto const ok = normalize(all); !ok)
+        refuse("--service, together with the services saved by --keep", ok.error());
 }
 
 std::vector<service> own_services::at_start() const { return now_.services({}); }
@@ -82,7 +83,7 @@ void own_services::change(std::function<void(service_changes&)> const& edit) {
 void own_services::report(std::string const& service, service_health health, std::string_view reason) {
     auto const check = now_.check_of(service);
     if (!check || !std::holds_alternative<net::ttl_check>(check->how))
-        refuse("the service " + service + " takes no reports; give it a check such as ttl:30s");
+        refuse("the service " + service + " has no TTL check; give it one, such as ttl:30s");
     reports_.record(service, health, std::string{reason}, std::get<net::ttl_check>(check->how).time_to_live);
     if (now_.changes.maintenance_of(service) != nullptr) return;
     if (auto const ok = checks_->report(service, health, reason); !ok) refuse("the report", ok.error());
@@ -114,7 +115,7 @@ void own_services::log_maintenance(sources const& before) const {
         bool const is = now_.changes.maintenance_of(one.name) != nullptr;
         bool const was = before.changes.maintenance_of(one.name) != nullptr;
         if (is && !was) log_.log(log_level::info, "service " + one.name + " is in maintenance");
-        if (was && !is) log_.log(log_level::info, "the maintenance of the service " + one.name + " has ended");
+        if (was && !is) log_.log(log_level::info, "service " + one.name + " is no longer in maintenance");
     }
 }
 
@@ -146,7 +147,7 @@ void own_services::announce_reason(std::string const& service) {
     } else if (held && (!exists || !now_.check_of(service))) {
         done = node_->erase(key);
     }
-    if (!done) log_.log(log_level::warning, "the entry " + key + " cannot be changed: " + done.error().message());
+    if (!done) log_.log(log_level::warning, "cannot update the entry " + key + ": " + done.error().message());
 }
 
 } // namespace node_program

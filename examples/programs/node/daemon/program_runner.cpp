@@ -33,11 +33,11 @@ asio::awaitable<std::optional<std::string>> program_runner::run(std::vector<std:
     auto ended = co_await net::run_command(executor_, stop_, std::move(command), std::move(input));
     if (ended && ended->status == 0) co_return std::move(ended->output);
     if (!ended && ended.error() == discovery::discovery_error::timed_out) {
-        line += " was killed, because it did not end within " + std::to_string(timeout_.count()) + " s";
+        line += " timed out and was killed after " + std::to_string(timeout_.count()) + " s";
     } else if (!ended) {
         line += " failed: " + ended.error().message();
     } else {
-        line += " ended with status " + std::to_string(ended->status);
+        line += " exited with status " + std::to_string(ended->status);
         std::string_view const said = program_settings::trimmed(ended->diagnostics);
         if (!said.empty()) line += ": " + in_quotes(said, 1000);
     }

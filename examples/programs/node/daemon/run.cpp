@@ -94,7 +94,7 @@ public:
         if (dns_) dns_->serve(node_);
         if (auto const ok = node_.start(); !ok) {
             bool const of_system = ok.error().domain() == "store" || ok.error().system_code();
-            throw refusal{of_system ? exit_failed : exit_bad_usage, "the node does not start: " + ok.error().message()};
+            throw refusal{of_system ? exit_failed : exit_bad_usage, "cannot start the node: " + ok.error().message()};
         }
         services_->start(node_);
         if (api_) add_service_routes(*api_, node_, *services_);
@@ -125,13 +125,13 @@ private:
             return std::move(*made);
         }
         if (made.error().domain() == "store")
-            throw refusal{exit_failed, "--state-dir " + settings_.state_directory + ": " + made.error().message()};
+            throw refusal{exit_failed, "--state-dir " + settings_.state_directory + ": " + plain_text(made.error())};
         bool const port = made.error() == peerkit::net::net_error::port_in_use;
         bool const bind = made.error() == peerkit::net::net_error::bind_failed;
         std::string const flag = port   ? "--port " + std::to_string(settings_.port)
                                  : bind ? "--bind " + settings_.bind.to_string()
-                                        : "the node cannot be made";
-        throw refusal{exit_failed, flag + ": " + made.error().message()};
+                                        : "cannot create the node";
+        throw refusal{exit_failed, flag + ": " + (port || bind ? plain_text(made.error()) : made.error().message())};
     }
     /// @returns the port at which other members and Prometheus reach the API or its metrics; 0: none
     std::uint16_t open_ports(peerkit::description const& self) {
@@ -142,7 +142,7 @@ private:
             api_.emplace(open_api(loop_.get_executor(), settings_));
             if (api_->port() != settings_.api_port) {
                 reporter_.log(log_level::warning, "--api-port " + std::to_string(settings_.api_port) +
-                                                      " is taken, using " + std::to_string(api_->port()));
+                                                      " is in use; using " + std::to_string(api_->port()));
             }
             if (!hides_api(settings_, self)) return api_->port();
         }
@@ -285,13 +285,13 @@ private:
             settings_.warnings = fresh.warnings;
             for (std::string const& warning : changed.warnings) reporter_.log(log_level::warning, warning);
             for (std::string const& what : changed.undone)
-                reporter_.log(log_level::warning, "the reload has undone what a command had changed about " + what);
+                reporter_.log(log_level::warning, "the reload reverted a runtime change to " + what);
             for (std::string const& name : changed.need_restart)
-                reporter_.log(log_level::warning, "--" + name + " has changed: restart this node to use it");
-            reporter_.log(log_level::info, "read the settings again");
+                reporter_.log(log_level::warning, "--" + name + " has changed: restart this node to apply it");
+            reporter_.log(log_level::info, "reloaded the settings");
             return {200, changed.json()};
         } catch (std::runtime_error const& e) {
-            reporter_.log(log_level::error, std::string{"the settings stay as they were: "} + e.what());
+            reporter_.log(log_level::error, std::string{"reload failed, so the settings are unchanged: "} + e.what());
             return {400, peerkit::net::error_json(e.what())};
         }
     }
@@ -320,7 +320,7 @@ private:
     }
     /// Another node has given up the identity of this one.
     void end_revoked() {
-        reporter_.log(log_level::error, "the identity of this node was revoked, so no member admits it: start it with "
+        reporter_.log(log_level::error, "this node's identity was revoked, so no member admits it; start it with "
                                         "another --identity-file, or delete identity.key in its --state-dir");
         leaving_ = true;
         code_ = exit_revoked;
@@ -352,7 +352,7 @@ private:
         reporter_.log(log_level::info,
                       "recorded in " + settings_.record_file + ": " +
                           (recorder_->complete() ? "all " + inputs + " inputs"
-                                                 : "the latest of " + inputs + " inputs, the first " +
+                                                 : "the latest of " + inputs + " inputs; the first " +
                                                        std::to_string(recorder_->dropped()) + " did not fit"));
         return true;
     }

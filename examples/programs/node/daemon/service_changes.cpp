@@ -106,7 +106,7 @@ service_changes kept_services::load() {
         return all;
     } catch (std::exception const& why) {
         throw refusal{exit_failed, directory_ + "/" + file_name + " cannot be used: " + why.what() +
-                                       "; correct it, or delete it to end all that --keep has kept"};
+                                       "; correct it, or delete it to discard all changes saved by --keep"};
     }
 }
 
@@ -114,7 +114,7 @@ void kept_services::save(service_changes const& all) {
     std::string text = kept_text(all);
     if (text == text_ && (!last_save_failed_ || read_service_file(directory_, file_name).value_or("") == text)) return;
     if (directory_.empty()) refuse("the node has no --state-dir, so it cannot keep this change");
-    if (find_invalid_utf8(text)) refuse("a text that the node keeps has to be UTF-8");
+    if (find_invalid_utf8(text)) refuse("text saved by --keep must be valid UTF-8");
     result<void> const done = write_service_file(directory_, file_name, text);
     last_save_failed_ = !done;
     if (!done) throw refusal{exit_failed, directory_ + "/" + file_name + ": " + done.error().message()};

@@ -38,8 +38,8 @@ service_checks::service_checks(net::node_base& of, health_reports const& reports
         bool const well = change.now.health == service_health::passing;
         log.log(well ? log_level::info : log_level::warning, describe(change));
         if (!change.announced)
-            log.log(log_level::error, "the health of the service " + change.service +
-                                          " cannot be announced: " + change.announced.error().message());
+            log.log(log_level::error, "cannot announce the health of service " + change.service + ": " +
+                                          change.announced.error().message());
     });
 }
 
@@ -52,7 +52,7 @@ void service_checks::run_only(check_settings wanted) {
     for (check_setting const& one : wanted.services) {
         if (same_timing && has(running_, one)) continue;
         if (auto const ok = begin(one, wanted); !ok)
-            log_.log(log_level::error, "the service " + one.service + " is not checked: " + ok.error().message());
+            log_.log(log_level::error, "cannot check service " + one.service + ": " + ok.error().message());
     }
     running_ = std::move(wanted);
 }
@@ -67,7 +67,7 @@ result<void> service_checks::begin(check_setting const& one, check_settings cons
     }
     if (!one.file_fault.empty())
         log_.log(log_level::warning,
-                 "the service " + one.service + " fails its check until this is fixed: " + one.file_fault);
+                 "service " + one.service + " will fail its check until this is fixed: " + one.file_fault);
     // A reused connection would hide a server that no longer accepts new ones.
     if (auto const* const https = std::get_if<net::https_check>(&one.how))
         return checks_.add(one.service, *https, net::http_client{node_.executor(), {.keep_alive = {}}}, how);

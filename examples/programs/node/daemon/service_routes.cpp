@@ -34,7 +34,7 @@ struct service_call {
     [[nodiscard]] bool asks_to_keep() const {
         auto const text = target.find("keep");
         auto const is_on = text && !text->empty() ? parse_flag(*text) : std::optional{text.has_value()};
-        if (!is_on) refuse("keep: " + in_quotes(*text) + ": write yes or no");
+        if (!is_on) refuse("keep: " + in_quotes(*text) + ": expected yes or no");
         return *is_on;
     }
 };
@@ -144,7 +144,8 @@ public:
             services_.report(call.name, health, short_reason(reason));
             return changed({call.name});
         }
-        refuse(in_quotes(word) + " is not a health; write passing, warning or critical, and then a reason");
+        refuse(in_quotes(word) +
+               " is not a health status; expected passing, warning or critical, optionally followed by a reason");
     }
 
 private:

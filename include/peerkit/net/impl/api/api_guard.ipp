@@ -48,15 +48,15 @@ PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_change(http_request co
                                                                  api_client const& client) const {
     std::string_view const site = request.header("sec-fetch-site");
     if ((!site.empty() && site != "same-origin" && site != "none") || !detail::has_own_origin(request))
-        return api_refusal{403, "a page of another site may not change this node"};
+        return api_refusal{403, "cross-origin requests may not change this node"};
     credentials const shown = credentials_of(request);
     if (shown == credentials::right) return std::nullopt;
     if (shown == credentials::wrong) return wrong_token();
     // Some port forwarders of containers send all requests from the container's own address: that one does not
     // count.
     if (!client.is_on_loopback() || is_proxied(request, client.from))
-        return api_refusal{403, "changes are accepted from this machine, at 127.0.0.1 or [::1], and from others with "
-                                "the token of this node"};
+        return api_refusal{403, "changes are accepted only from this machine (127.0.0.1 or [::1]), or with "
+                                "this node's API token"};
     // Browsers send the origin with every request that changes something. Other programs may use any name.
     if (!request.header("origin").empty() && !detail::names_this_machine(request.header("host")))
         return detail::other_name(request);
@@ -68,7 +68,7 @@ PEERKIT_DECL std::optional<api_refusal> api_guard::refuse_reading(http_request c
     credentials const shown = all_may_read ? credentials::right : credentials_of(request);
     if (shown == credentials::right) return std::nullopt;
     if (!detail::has_own_origin(request))
-        return api_refusal{403, "a page of another site may not read entries, messages and log lines"};
+        return api_refusal{403, "cross-origin requests may not read entries, messages or log lines"};
     // A client that uses another address of its own machine comes from that address.
     bool const local = client.is_on_loopback() || client.from == client.called;
     if (!local || is_proxied(request, client.from)) {

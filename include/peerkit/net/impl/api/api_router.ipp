@@ -38,17 +38,17 @@ PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& fr
             if (auto const no = guard_.refuse_change(request, client)) return to(api_error(no->status, no->why));
             std::string_view const coding = request.header("content-encoding");
             if (!coding.empty() && coding != "identity")
-                return to(api_error(415, "send the body as it is, without Content-Encoding"));
+                return to(api_error(415, "Content-Encoding is not supported; send the body uncompressed"));
         }
         if (r.takes == api_parameters::none) {
             if (auto const fault = parameter_reader{*target}.finish())
-                return to(api_error(400, fault->why + (method == "PUT" ? "; write the value into the body" : "")));
+                return to(api_error(400, fault->why + (method == "PUT" ? "; send the value in the request body" : "")));
         }
         std::string below{r.has_below() ? target->path().substr(r.path.size()) : std::string_view{}};
         return r.answer({std::move(request), std::move(*target), std::move(below), client}, std::move(to));
     }
     if (allowed.empty()) return to(not_found(target->path()));
-    http_response refused = api_error(405, "use " + allowed);
+    http_response refused = api_error(405, "method not allowed; use " + allowed);
     refused.headers.emplace_back("Allow", allowed);
     to(std::move(refused));
 }
@@ -56,6 +56,7 @@ PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& fr
 PEERKIT_DECL http_response api_router::not_found(std::string_view path) const {
     std::set<std::string_view> paths;
     for (route const& r : routes_) paths.insert(r.path);
+    // peerkit-node recognises this wording, in every release, to tell an operator that the node needs an upgrade.
     std::string why = "there is no " + in_quotes(path);
     for (std::string_view const one : paths) (why += one == *paths.begin() ? "; there are " : ", ") += one;
     return api_error(404, why);

@@ -39,7 +39,7 @@ PEERKIT_DECL void data_routes::add_key_operation(std::string_view method, std::s
         // Clients and proxies normalise paths, so keys such as ".." need the parameter.
         auto const key = found->key ? std::optional<std::string_view>{*found->key} : parameters.verbatim("key");
         if (!key && operation == &key_request::get) return list_or_watch(found->map, call, std::move(to));
-        if (!key) return to(api_error(400, "name a key, as in " + std::string{path} + "NAME/KEY"));
+        if (!key) return to(api_error(400, "missing key; expected " + std::string{path} + "NAME/KEY"));
         (key_request{found->map, *key, call.request.body, std::move(parameters), std::move(to)}.*operation)();
     };
     routes_.add(method, path, std::move(handle), api_parameters::binary);
@@ -95,7 +95,7 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
     });
     add_operation("POST", "/forget/", [](partitioned_map& shards, std::string const& node, http_responder to) {
         auto const id = node_id::parse(node);
-        if (!id) return to(api_error(400, "name a node by its full id, as in /forget/MAP/ID: " + id.error().message()));
+        if (!id) return to(api_error(400, "expected a full node id, as in /forget/MAP/ID: " + id.error().message()));
         shards.forget(*id, answer_when_done(std::move(to)));
     });
     add_operation("POST", "/accept-loss/", [](partitioned_map& shards, std::string const&, http_responder to) {

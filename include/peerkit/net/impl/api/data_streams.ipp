@@ -59,8 +59,8 @@ PEERKIT_DECL void json_feed::disconnect() {
 PEERKIT_DECL void data_streams::add(std::shared_ptr<json_feed> feed, http_request const& request, http_responder to) {
     std::erase_if(feeds_, [](auto const& known) { return !known->is_open(); });
     if (feeds_.size() >= max_feeds_)
-        return to(
-            api_error(503, std::to_string(max_feeds_) + " clients follow topics and maps already; close one of them"));
+        return to(api_error(503, "too many topic and map streams (the limit is " + std::to_string(max_feeds_) +
+                                     "); close one"));
     feed->start(std::move(to), request.header("accept").starts_with("text/event-stream"));
     if (feed->is_open()) feeds_.push_back(std::move(feed));
 }

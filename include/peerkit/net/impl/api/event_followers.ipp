@@ -12,7 +12,7 @@ PEERKIT_DECL void event_followers::add(http_responder to, std::string_view last_
     std::erase_if(open_, [](follower const& one) { return !one.stream.open(); });
     if (open_.size() >= most_) { // a stream that ends at once, which closes the connection
         (void)to.stream(
-            api_error(503, std::to_string(most_) + " clients follow the events already; close one of them"));
+            api_error(503, "too many event streams (the limit is " + std::to_string(most_) + "); close one"));
         return;
     }
     std::uint64_t seen = 0;

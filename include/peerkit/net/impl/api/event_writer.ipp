@@ -173,7 +173,8 @@ PEERKIT_DECL std::string event_writer::text(gossip::event const& what) const {
         line.append("  ").append(name_of(subject)).append(" [").append(peerkit::to_string(subject)).append("]");
     }
     if (!what.key.empty()) line.append("  ").append(what.key.view());
-    if (what.where) line.append("  ").append(what.where.to_string());
+    // `joined` often has the ephemeral port of an inbound connection; the member's `up` line has its real address.
+    if (what.where && what.kind != gossip::event_kind::joined) line.append("  ").append(what.where.to_string());
     if (what.why != gossip::cause::none) {
         auto const [cause, before_other] = detail::cause_words(what.why);
         line.append("  (").append(cause);

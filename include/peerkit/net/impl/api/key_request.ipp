@@ -19,8 +19,8 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-[[nodiscard]] inline http_response missing_key_response() {
-    return not_found_response("no_such_key", "this key has no value");
+[[nodiscard]] inline http_response missing_key_response(std::string_view key) {
+    return not_found_response("no_such_key", "key " + in_quotes(key) + " not found");
 }
 
 [[nodiscard]] inline http_response number_response(std::string_view name, std::int64_t number) {
@@ -62,8 +62,9 @@ void key_request::write(Apply apply) {
 
 PEERKIT_DECL void key_request::get() {
     if (!check_readable()) return;
-    auto respond = respond_with<std::optional<std::string>>(
-        [](auto const& value) { return value ? binary_response(*value) : missing_key_response(); });
+    auto respond = respond_with<std::optional<std::string>>([key = std::string{key_}](auto const& value) {
+        return value ? binary_response(*value) : missing_key_response(key);
+    });
     if (map_.partitioned) return map_.partitioned->get(key_, respond);
     respond(map_.replicated->get(key_));
 }
@@ -81,9 +82,9 @@ PEERKIT_DECL void key_request::erase() {
 
 PEERKIT_DECL void key_request::ttl() {
     if (!check_readable()) return;
-    auto respond = respond_with<std::optional<duration>>([](auto const& left) {
+    auto respond = respond_with<std::optional<duration>>([key = std::string{key_}](auto const& left) {
         return left ? number_response("ttl", std::chrono::ceil<std::chrono::seconds>(*left).count())
-                    : missing_key_response();
+                    : missing_key_response(key);
     });
     if (map_.partitioned) return map_.partitioned->ttl(key_, respond);
     respond(map_.replicated->ttl(key_));
@@ -92,8 +93,9 @@ PEERKIT_DECL void key_request::ttl() {
 PEERKIT_DECL void key_request::expire() {
     auto const seconds = parameters_.number("ttl", 0, max_ttl_seconds);
     if (!check_readable()) return;
-    if (!seconds) return to_(api_error(400, "name a key and its TTL, as in /ttl/NAME/KEY?ttl=SECONDS"));
-    auto respond = respond_with<bool>([](bool exists) { return exists ? api_done({}) : missing_key_response(); });
+    if (!seconds) return to_(api_error(400, "missing TTL; expected /ttl/NAME/KEY?ttl=SECONDS"));
+    auto respond = respond_with<bool>(
+        [key = std::string{key_}](bool exists) { return exists ? api_done({}) : missing_key_response(key); });
     std::chrono::seconds const time_to_live{*seconds};
     if (map_.partitioned) return map_.partitioned->expire(key_, time_to_live, respond);
     auto const exists = map_.replicated->expire(key_, time_to_live);
@@ -114,7 +116,7 @@ PEERKIT_DECL void key_request::add() {
     std::int64_t amount = 1;
     auto const [end, failure] = std::from_chars(digits.data(), digits.data() + digits.size(), amount);
     if (!body_.empty() && (failure != std::errc{} || end != digits.data() + digits.size()))
-        return to_(api_error(400, explain("the amount", body_, "write a 64-bit integer such as 5 or -1")));
+        return to_(api_error(400, explain("the amount", body_, "expected a 64-bit integer such as 5 or -1")));
     duration const time_to_live = std::chrono::seconds{parameters_.number("ttl", 1, max_ttl_seconds).value_or(0)};
     write([&](auto& map, auto&... handler) { return map.add(key_, amount, time_to_live, handler...); });
 }

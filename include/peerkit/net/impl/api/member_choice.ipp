@@ -33,7 +33,7 @@ PEERKIT_DECL void member_choice::choose_states(std::string_view list, parameter_
         std::string const word = http_syntax::lowered(http_syntax::trimmed(list.substr(begin, end - begin)));
         auto const found = std::find_if(all.begin(), all.end(), [&](auto one) { return to_string(one) == word; });
         if (found == all.end())
-            return from.refuse("state", "write alive, suspect, dead or left, or several with commas");
+            return from.refuse("state", "expected alive, suspect, dead or left, or a comma-separated list of them");
         chosen |= 1U << static_cast<unsigned>(*found);
     }
     query.departed = true;

@@ -68,7 +68,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     void add_metrics() {
         on("GET", "/ready", [this](api_call const&) {
             node_health now = health();
-            if (!now.well) now.hindrances.insert(now.hindrances.begin(), "this node leaves the network");
+            if (!now.well) now.hindrances.insert(now.hindrances.begin(), "this node is leaving the cluster");
             return api_document(now.hindrances.empty() ? 200 : 503, readiness_json(now));
         });
         on("GET", "/keys", [this](api_call const&) { return json(keys()); });
@@ -131,7 +131,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         on("POST", "/join/", [this](api_call const& call) {
             auto const there = endpoint::parse(call.below);
             if (!there) return api_error(400, there.error().message());
-            if (there->is_host_name()) return api_error(400, "write an address, not the name of a host");
+            if (there->is_host_name()) return api_error(400, "expected an IP address, not a host name");
             return api_done(node().contact(there->ip()));
         });
         on("POST", "/force-leave/", [this](api_call const& call) {
@@ -181,7 +181,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         if (auto const fault = from.finish()) return api_error(400, fault->why);
         if (choice.explain) {
             auto why = node().explain(choice.explain);
-            if (!why) return api_error(404, "this member is not known");
+            if (!why) return api_error(404, "unknown member");
             if (why->revoked) restore_name(why->id, why->name);
             return json(to_json(*why));
         }
@@ -207,7 +207,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
     [[nodiscard]] http_response services(api_call const& call) {
         parameter_reader from{call.target};
         member_choice choice = member_choice::read(from);
-        if (choice.explain) from.refuse("explain", "ask /members for it");
+        if (choice.explain) from.refuse("explain", "applies only to /members");
         if (auto const fault = from.finish()) return api_error(400, fault->why);
         bool const only_usable = std::exchange(choice.query.passing, false);
         bool const with_left = std::exchange(choice.query.departed, true);
@@ -242,7 +242,7 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
         std::string const prefix{from.text("prefix").value_or("")};
         node_id const member = from.id("member").value_or(node_id{});
         if (auto const fault = from.finish()) return to(api_error(400, fault->why));
-        if (member && !node().find(member)) return to(api_error(404, "this member is not known"));
+        if (member && !node().find(member)) return to(api_error(404, "unknown member"));
         detail::send_entries(served, member ? std::vector{member} : node().ids({.departed = true}), prefix,
                              std::move(to));
     }

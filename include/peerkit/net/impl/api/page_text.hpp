@@ -248,7 +248,7 @@ kbd { border: 1px solid var(--line); border-radius: 4px; padding: 0 5px; font: i
   <section class="card" id="lone" aria-labelledby="h-lone" hidden>
     <h2 id="h-lone">Start a second node</h2>
     <div class="command"><code id="command"></code><button id="copy">Copy</button></div>
-    <p><span id="key-file">Replace KEY_FILE with the file that has the network key of this node.</span>
+    <p><span id="key-file">Replace KEY_FILE with this node's network key file.</span>
       The new member appears here when it has joined.</p>
   </section>
   <div id="cluster" hidden>
@@ -325,7 +325,7 @@ R"page(        <div class="head"><h2 id="h-charts">History</h2><span class="dim 
           <ul id="found"></ul><div class="empty" id="none-found">Discovery has found no other node.</div></div>
       </section>
     </div>
-    <p class="keys"><kbd>/</kbd> filter members &nbsp; <kbd>&uarr;</kbd> <kbd>&darr;</kbd> choose &nbsp;
+    <p class="keys"><kbd>/</kbd> filter members &nbsp; <kbd>&uarr;</kbd> <kbd>&darr;</kbd> select &nbsp;
       <kbd>Enter</kbd> why a member has its state &nbsp; <kbd>Esc</kbd> close</p>
   </div>
 </main>
@@ -355,8 +355,8 @@ const dayFormat = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'sho
 const clock = ms => timeFormat.format(ms);
 const moment = ms => (dayFormat.format(ms) === dayFormat.format(Date.now()) ? '' : dayFormat.format(ms) + ' ') +
   clock(ms);
-const scaled = (n, units) => {
-  const power = n < 1000 ? 0 : n < 1e6 ? 1 : n < 1e9 || !units[3] ? 2 : 3, value = n / 1000 ** power;
+const scaled = (n, units, base = 1000) => {
+  const power = n < base ? 0 : n < base ** 2 ? 1 : n < base ** 3 || !units[3] ? 2 : 3, value = n / base ** power;
   return +value.toFixed(power && value < 10 ? 1 : 0) + ' ' + units[power];
 };
 const trip = us => (us === undefined ? '\u2013' : scaled(us, ['\u00b5s', 'ms', 's']));
@@ -499,7 +499,7 @@ function follow() {
     $('hidden').hidden = true;
   };
   source.onerror = () => {
-    if (source.readyState === EventSource.CLOSED) hint('The node does not send events now. The page tries again.');
+    if (source.readyState === EventSource.CLOSED) hint('The event stream is disconnected. Retrying.');
     link.changed = true;
   };
   const on = (name, handle) =>
@@ -561,7 +561,7 @@ function assess() {
     return {
       level: 'lost',
       clauses: [['No connection to ' + node.name, ' for ' + span(Date.now() - link.answered)]],
-      details: [`Everything below is from ${moment(link.answered)} and can be wrong now. The page keeps trying.`],
+      details: [`Everything below is from ${moment(link.answered)} and may be out of date. Trying to reconnect.`],
     };
   }
   const [alive, suspect, dead] = states.map(s => inState(s)), clauses = [], details = [];
@@ -580,7 +580,7 @@ function assess() {
   if (dead.length && !(alone && dead.length > 1)) {
     clauses.push(clause(dead, name, 'more members', 'dead'));
     const label = deadLabel(dead);
-    if (label) details.push(`All members with ${label} are dead. The network may be split.`);
+    if (label) details.push(`All members with ${label} are dead. The network may be partitioned.`);
   }
   if (critical.length) clauses.push(clause(critical, place, 'more services', 'critical'));
   const failing = (node.maps ?? []).filter(m => m.trouble || m.replication?.unavailable).map(name);
@@ -604,14 +604,14 @@ function assess() {
   if (clauses.length) return { level: severe ? 'bad' : 'warn', clauses, details, lone };
   if (lone && findings.length) return { level: 'warn', clauses: [[node.name + ' is alone']], details, lone };
   if (lone && node.alone) details.push('It has no discovery source, so it waits to be contacted.');
-  if (lone) return { level: 'lone', clauses: [[node.name + ' runs and is the only member']], details, lone };
+  if (lone) return { level: 'lone', clauses: [[node.name + ' is running and is the only member']], details, lone };
   const served = services.length ? ' and no service is critical' : '';
   return { level: 'well', clauses: [[`All is well: ${alive.length} members are alive${served}`]], details };
 }
 const quoted = word => (/^[\w.:=,/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-function secondNode() {
 )page",
-R"page(  const here = members.get(node.id)?.endpoint ?? '', port = +here.split(':').at(-1);
+R"page(function secondNode() {
+  const here = members.get(node.id)?.endpoint ?? '', port = +here.split(':').at(-1);
   const words = ['peerkit-node', '--name', node.name === 'second' ? 'third' : 'second'];
   words.push('--port', String(port > 0 && port < 65535 ? port + 1 : 0), '--peers', port ? here : 'HOST:PORT');
   if (node.network && node.network !== 'peerkit') words.push('--network', node.network);
@@ -803,7 +803,7 @@ async function explain() {
     ['Services', m.services.map(service).join('\n')],
     ['Version', m.version],
     ['Addresses', m.addresses.join('\n') || m.endpoint],
-    ['Path', detour(m) && detour(m) + (m.relay ? '' : '. Make a member that all others reach a relay.')],
+    ['Path', detour(m) && detour(m) + (m.relay ? '' : '. Enable relaying on a member that all others can reach.')],
     ['Round trip', m.state !== 'dead' && m.round_trip_us && trip(m.round_trip_us)],
     ['Labels', labelsOf(m).join('\n')],
     ['Roles', m.roles.join(', ')],
@@ -934,9 +934,9 @@ function showFound() {
   const found = [...groupBy(node.candidates.filter(isMember).flatMap(c => c.sources.split('+')), name => name)];
   const lines = [
     ...others.map(c => [c.name || c.addresses[0], ...(outcomes[c.last] ?? [c.last, 'left']),
-      [c.addresses.filter(a => a !== c.name).join(', '), sources(c), c.why].filter(Boolean).join(' \u00b7 ')]),
 )page",
-R"page(    ...found.map(([name, all]) => [name, count(all.length, 'member'), '', '']),
+R"page(      [c.addresses.filter(a => a !== c.name).join(', '), sources(c), c.why].filter(Boolean).join(' \u00b7 ')]),
+    ...found.map(([name, all]) => [name, count(all.length, 'member'), '', '']),
   ];
   fill($('found'), lines, () => lines.map(([name, word, shade, more]) => {
     const line = make('li', name);
@@ -947,7 +947,7 @@ R"page(    ...found.map(([name, all]) => [name, count(all.length, 'member'), '',
 }
 
 // ---- Maps and topics ----
-const size = n => scaled(n, ['B', 'kB', 'MB', 'GB']);
+const size = n => scaled(n, ['B', 'KiB', 'MiB', 'GiB'], 1024);
 const number = n => n.toLocaleString('en-GB');
 const memberName = id => members.get(id)?.name ?? id.slice(0, 16);
 /** Each cell is a text, or `{ text, note, shade, bar }` with a `bar` from 0 to 1. */
@@ -1231,14 +1231,15 @@ watch();
 setInterval(watch, 250);
 setInterval(() => {
   showSummary();
-  if (!document.hidden) for (const [id, row] of rows) write(row.cells[2], age(members.get(id)?.since ?? Date.now()));
+  if (!document.hidden)
+)page",
+R"page(    for (const [id, row] of rows) write(row.cells[2], age(members.get(id)?.since ?? Date.now()));
 }, 1000);
 document.onvisibilitychange = watch;
 new ResizeObserver(() => {
   drawRing();
   drawCharts();
-)page",
-R"page(}).observe($('cluster'));
+}).observe($('cluster'));
 </script>
 </body>
 </html>

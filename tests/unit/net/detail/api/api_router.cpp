@@ -95,7 +95,7 @@ TEST_CASE("a route that takes no parameters refuses them, and says where the val
     routed r;
     std::string const refused = r.ask("PUT /things/zone?value=b");
     CHECK(has(refused, "HTTP/1.1 400 "));
-    CHECK(has(refused, "write the value into the body"));
+    CHECK(has(refused, "send the value in the request body"));
 }
 
 TEST_CASE("a compressed body is refused, because the value would be its bytes") {

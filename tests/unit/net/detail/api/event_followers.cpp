@@ -78,7 +78,7 @@ TEST_CASE("one client too many is refused, until another one goes") {
     REQUIRE(one.sees("retry: "));
     two.ask("/");
     CHECK(two.sees("HTTP/1.1 503 "));
-    CHECK(two.sees("1 clients follow the events already"));
+    CHECK(two.sees("too many event streams (the limit is 1)"));
     one.close();
     one.settle(50ms);
     three.ask("/");

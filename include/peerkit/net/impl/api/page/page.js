@@ -23,8 +23,8 @@ const dayFormat = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'sho
 const clock = ms => timeFormat.format(ms);
 const moment = ms => (dayFormat.format(ms) === dayFormat.format(Date.now()) ? '' : dayFormat.format(ms) + ' ') +
   clock(ms);
-const scaled = (n, units) => {
-  const power = n < 1000 ? 0 : n < 1e6 ? 1 : n < 1e9 || !units[3] ? 2 : 3, value = n / 1000 ** power;
+const scaled = (n, units, base = 1000) => {
+  const power = n < base ? 0 : n < base ** 2 ? 1 : n < base ** 3 || !units[3] ? 2 : 3, value = n / base ** power;
   return +value.toFixed(power && value < 10 ? 1 : 0) + ' ' + units[power];
 };
 const trip = us => (us === undefined ? '\u2013' : scaled(us, ['\u00b5s', 'ms', 's']));
@@ -167,7 +167,7 @@ function follow() {
     $('hidden').hidden = true;
   };
   source.onerror = () => {
-    if (source.readyState === EventSource.CLOSED) hint('The node does not send events now. The page tries again.');
+    if (source.readyState === EventSource.CLOSED) hint('The event stream is disconnected. Retrying.');
     link.changed = true;
   };
   const on = (name, handle) =>
@@ -229,7 +229,7 @@ function assess() {
     return {
       level: 'lost',
       clauses: [['No connection to ' + node.name, ' for ' + span(Date.now() - link.answered)]],
-      details: [`Everything below is from ${moment(link.answered)} and can be wrong now. The page keeps trying.`],
+      details: [`Everything below is from ${moment(link.answered)} and may be out of date. Trying to reconnect.`],
     };
   }
   const [alive, suspect, dead] = states.map(s => inState(s)), clauses = [], details = [];
@@ -248,7 +248,7 @@ function assess() {
   if (dead.length && !(alone && dead.length > 1)) {
     clauses.push(clause(dead, name, 'more members', 'dead'));
     const label = deadLabel(dead);
-    if (label) details.push(`All members with ${label} are dead. The network may be split.`);
+    if (label) details.push(`All members with ${label} are dead. The network may be partitioned.`);
   }
   if (critical.length) clauses.push(clause(critical, place, 'more services', 'critical'));
   const failing = (node.maps ?? []).filter(m => m.trouble || m.replication?.unavailable).map(name);
@@ -272,7 +272,7 @@ function assess() {
   if (clauses.length) return { level: severe ? 'bad' : 'warn', clauses, details, lone };
   if (lone && findings.length) return { level: 'warn', clauses: [[node.name + ' is alone']], details, lone };
   if (lone && node.alone) details.push('It has no discovery source, so it waits to be contacted.');
-  if (lone) return { level: 'lone', clauses: [[node.name + ' runs and is the only member']], details, lone };
+  if (lone) return { level: 'lone', clauses: [[node.name + ' is running and is the only member']], details, lone };
   const served = services.length ? ' and no service is critical' : '';
   return { level: 'well', clauses: [[`All is well: ${alive.length} members are alive${served}`]], details };
 }
@@ -470,7 +470,7 @@ async function explain() {
     ['Services', m.services.map(service).join('\n')],
     ['Version', m.version],
     ['Addresses', m.addresses.join('\n') || m.endpoint],
-    ['Path', detour(m) && detour(m) + (m.relay ? '' : '. Make a member that all others reach a relay.')],
+    ['Path', detour(m) && detour(m) + (m.relay ? '' : '. Enable relaying on a member that all others can reach.')],
     ['Round trip', m.state !== 'dead' && m.round_trip_us && trip(m.round_trip_us)],
     ['Labels', labelsOf(m).join('\n')],
     ['Roles', m.roles.join(', ')],
@@ -613,7 +613,7 @@ function showFound() {
 }
 
 // ---- Maps and topics ----
-const size = n => scaled(n, ['B', 'kB', 'MB', 'GB']);
+const size = n => scaled(n, ['B', 'KiB', 'MiB', 'GiB'], 1024);
 const number = n => n.toLocaleString('en-GB');
 const memberName = id => members.get(id)?.name ?? id.slice(0, 16);
 /** Each cell is a text, or `{ text, note, shade, bar }` with a `bar` from 0 to 1. */
@@ -897,7 +897,8 @@ watch();
 setInterval(watch, 250);
 setInterval(() => {
   showSummary();
-  if (!document.hidden) for (const [id, row] of rows) write(row.cells[2], age(members.get(id)?.since ?? Date.now()));
+  if (!document.hidden)
+    for (const [id, row] of rows) write(row.cells[2], age(members.get(id)?.since ?? Date.now()));
 }, 1000);
 document.onvisibilitychange = watch;
 new ResizeObserver(() => {
