@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the tallies that a node sends, and of what it concludes from those of others.
+// Tests of the tallies that a node sends, and of the losses that it infers from those it receives.
 #include <peerkit/gossip/detail/messaging/broadcast_tallies.hpp>
 
 #include <peerkit/wire/detail/tally.hpp>
@@ -20,16 +20,16 @@ namespace {
 void broadcast(stage& s) {
     REQUIRE(s.call([&](auto& e, auto now, auto&) { return e.broadcast("chat", text("hello"), now); }));
 }
-/// The tally in the node's answer to a comparison.
+/// The tally in the node's response to an anti-entropy digest.
 std::optional<tally> tally_for(stage& s, puppet& member) {
     s.forget();
     s.deliver(member, [](auto& packet) { packet.digest(wire::digest_kind::ask, 2, 0); });
     heard const* const sent = last(s, message_type::tally);
     return sent == nullptr ? std::nullopt : std::optional{tally::parse(sent->record).value()};
 }
-std::uint64_t own_run(stage& s) { return load_big<std::uint64_t>(s->find(s->id())->record().run_key().data()); }
-std::uint64_t losses_after(stage& s, puppet& sender, tally const& what) {
-    s.deliver(sender, [&](auto& packet) { what.write(packet); });
+std::uint64_t own_session_tag(stage& s) { return load_big<std::uint64_t>(s->find(s->id())->record().run_key().data()); }
+std::uint64_t losses_after(stage& s, puppet& sender, tally const& received) {
+    s.deliver(sender, [&](auto& packet) { received.write(packet); });
     s.advance(2min);
     std::uint64_t lost = 0;
     for (gossip::event const& e : s.events) lost += e.kind == gossip::event_kind::broadcasts_lost ? e.count : 0;
@@ -60,10 +60,10 @@ TEST_CASE("a node reports the broadcasts of a tally that do not arrive") {
     stage s{quiet()};
     puppet& sender = s.add_member(1);
     tell(s, sender, spoken(sender, 5, text("hello")));
-    CHECK(losses_after(s, sender, {.run = own_run(s), .session = 1, .before = 2, .last = 9}) == 6);
+    CHECK(losses_after(s, sender, {.run = own_session_tag(s), .session = 1, .before = 2, .last = 9}) == 6);
 }
 
-TEST_CASE("a node ignores a tally for another of its runs") {
+TEST_CASE("a node ignores a tally that is addressed to another of its sessions") {
     stage s{quiet()};
-    CHECK(losses_after(s, s.add_member(1), {.run = own_run(s) + 1, .session = 1, .last = 9}) == 0);
+    CHECK(losses_after(s, s.add_member(1), {.run = own_session_tag(s) + 1, .session = 1, .last = 9}) == 0);
 }

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's broadcasts: who is told, what is refused, what was missed.
+// Tests of epidemic broadcast: eager push, validation, and recovery through offers and fetches.
 #include <peerkit/gossip/detail/messaging/broadcasts.hpp>
 
 #include <peerkit/crypto/detail/signed_broadcast.hpp>
@@ -18,7 +18,7 @@
 using namespace peerkit;
 using namespace tests;
 
-TEST_CASE("a broadcast goes out with the next tick, signed, to a few members, and stops after its limit") {
+TEST_CASE("a signed broadcast is pushed to a few members at the next tick, up to its transmit limit") {
     stage s{quiet()};
     std::vector<puppet*> all;
     for (std::uint64_t i = 1; i <= 9; ++i) all.push_back(&s.add_member(i));
@@ -43,7 +43,7 @@ TEST_CASE("a broadcast goes out with the next tick, signed, to a few members, an
     CHECK(crypto::fake_identity::verify(s->id(), covered, view->signature()));
     CHECK(as_text(view->payload()) == "hello");
     s.advance(10s);
-    CHECK(told(s).size() == 4); // half of 4 times the digits of 10 members
+    CHECK(told(s).size() == 4); // half of an update's limit, which is 4 per digit of the member count
     CHECK(s.sent_count(message_type::offer) > 2);
     s.advance(2min);
     s.forget();
@@ -53,7 +53,7 @@ TEST_CASE("a broadcast goes out with the next tick, signed, to a few members, an
     CHECK(s.fault == "");
 }
 
-TEST_CASE("the first to be told is the next member in the order of keys, who may change, and then random ones") {
+TEST_CASE("a broadcast goes first to the current successor in key order, then to random members") {
     stage s{quiet()};
     std::vector<puppet*> all;
     for (std::uint64_t i = 1; i <= 20; ++i) all.push_back(&s.add_member(i));
@@ -71,7 +71,7 @@ TEST_CASE("the first to be told is the next member in the order of keys, who may
         REQUIRE(s.call([&](auto& e, auto now, auto&) { return e.broadcast("chat", text("hello"), now); }));
         s.tick();
         auto to = told(s);
-        REQUIRE(to.size() >= 3); // and one more beside news of who left
+        REQUIRE(to.size() >= 3); // plus one that is piggybacked on the news of a leave
         CHECK(to[0] == next()->where);
         others.insert({to[1], to[2]});
         s.advance(1s);
@@ -84,27 +84,27 @@ TEST_CASE("the first to be told is the next member in the order of keys, who may
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what may not be broadcast is a typed error") {
+TEST_CASE("an invalid broadcast fails with a typed error") {
     stage s{quiet()};
-    auto const say = [&](std::string_view topic, std::size_t size) {
+    auto const broadcast = [&](std::string_view topic, std::size_t size) {
         return s.call([&](auto& e, auto now, auto&) { return e.broadcast(topic, bytes(size), now); });
     };
-    CHECK(say("", 1).error() == core_error::empty);
-    CHECK(say("two words", 1).error() == core_error::bad_character);
-    CHECK(say("t", limits::payload + 1).error() == gossip_error::message_too_large);
-    CHECK(say("t", limits::payload + 1).error().position() == limits::payload + 1);
-    for (std::uint32_t i = 0; i < s->numbers().broadcasts_per_second; ++i) CHECK(say("t", 1).value() == i + 1);
-    CHECK(say("t", 1).error() == gossip_error::too_many_messages);
+    CHECK(broadcast("", 1).error() == core_error::empty);
+    CHECK(broadcast("two words", 1).error() == core_error::bad_character);
+    CHECK(broadcast("t", limits::payload + 1).error() == gossip_error::message_too_large);
+    CHECK(broadcast("t", limits::payload + 1).error().position() == limits::payload + 1);
+    for (std::uint32_t i = 0; i < s->numbers().broadcasts_per_second; ++i) CHECK(broadcast("t", 1).value() == i + 1);
+    CHECK(broadcast("t", 1).error() == gossip_error::too_many_messages);
     s.sleep(1s);
-    CHECK(say("t", 1));
+    CHECK(broadcast("t", 1));
     basic_stage<fake_engine> unborn{with(quiet())};
     CHECK(unborn.call([](auto& e, auto now, auto&) { return e.broadcast("t", {}, now); }).error() ==
           gossip_error::not_running);
 }
 
-TEST_CASE("what was said right before a sleep, or a leap of the clock, is no older for it when it is told") {
+TEST_CASE("a process pause or clock jump does not age a broadcast that no other member has yet") {
     stage s{quiet()};
-    puppet& asks = s.add_member(1);
+    puppet& fetcher = s.add_member(1);
     s.advance(10s);
     REQUIRE(s.call([&](auto& e, auto now, auto&) { return e.broadcast("chat", text("small"), now); }));
     REQUIRE(s.call([&](auto& e, auto now, auto&) { return e.broadcast("chat", bytes(limits::payload), now); }));
@@ -115,9 +115,9 @@ TEST_CASE("what was said right before a sleep, or a leap of the clock, is no old
     REQUIRE(small != nullptr);
     CHECK(age(*small) == 0);
     s.sleep(2min);
-    auto const id = s.accept(asks.where);
+    auto const id = s.accept(fetcher.where);
     REQUIRE(id);
-    puppet_stream stream{asks, puppet_stream::side::dialer};
+    puppet_stream stream{fetcher, puppet_stream::side::dialer};
     bytes const body = range_body({{s->id().short_id(), 1, 2, 1, true}});
     s.frame(*id, stream.frame([&](auto& packet) { copy_bytes(body, packet.body(message_type::fetch, body.size())); }));
     auto const large = stream.open(s.frames.at(0).frame);
@@ -126,58 +126,58 @@ TEST_CASE("what was said right before a sleep, or a leap of the clock, is no old
     CHECK(s.fault == "");
 }
 
-TEST_CASE("large broadcasts are refused while too much of them was not fetched, and taken again a while after it was") {
+TEST_CASE("unfetched large broadcasts cause backpressure, which ends an offer interval after a fetch") {
     stage s{quiet()};
-    puppet& asks = s.add_member(1);
-    auto const say = [&](std::size_t size) {
+    puppet& fetcher = s.add_member(1);
+    auto const broadcast = [&](std::size_t size) {
         return s.call([&](auto& e, auto now, auto&) { return e.broadcast("t", bytes(size), now); });
     };
-    std::uint64_t said = 0;
-    while (say(limits::payload)) ++said;
-    CHECK(said == s->numbers().max_message_bytes / 4 / limits::payload);
-    CHECK(say(limits::payload).error() == gossip_error::too_many_messages);
+    std::uint64_t accepted = 0;
+    while (broadcast(limits::payload)) ++accepted;
+    CHECK(accepted == s->numbers().max_message_bytes / 4 / limits::payload);
+    CHECK(broadcast(limits::payload).error() == gossip_error::too_many_messages);
     s.advance(10s);
-    CHECK_FALSE(say(limits::payload));
-    CHECK(say(10));
-    auto const id = s.accept(asks.where);
+    CHECK_FALSE(broadcast(limits::payload));
+    CHECK(broadcast(10));
+    auto const id = s.accept(fetcher.where);
     REQUIRE(id);
-    puppet_stream stream{asks, puppet_stream::side::dialer};
+    puppet_stream stream{fetcher, puppet_stream::side::dialer};
     bytes const body = range_body({{s->id().short_id(), 1, 1, 1, true}});
     s.frame(*id, stream.frame([&](auto& packet) { copy_bytes(body, packet.body(message_type::fetch, body.size())); }));
-    CHECK_FALSE(say(limits::payload));
+    CHECK_FALSE(broadcast(limits::payload));
     s.advance(s->numbers().offer_interval);
-    CHECK(say(limits::payload));
-    CHECK_FALSE(say(limits::payload));
-    CHECK(s->counters().broadcasts_dropped == 0); // the first one stays while there is room
+    CHECK(broadcast(limits::payload));
+    CHECK_FALSE(broadcast(limits::payload));
+    CHECK(s->counters().broadcasts_dropped == 0); // the first one is retained while there is space
     CHECK(s.fault == "");
 }
 
-TEST_CASE("nothing new is said that would make the others take something for heard that is still being spread") {
+TEST_CASE("the sequence numbers of a node's broadcasts in flight span a limited range") {
     auto o = quiet();
     o.broadcasts_per_second = 10'000;
     stage s{o};
     (void)s.add_member(1);
-    auto const say = [&](std::size_t size) {
+    auto const broadcast = [&](std::size_t size) {
         return s.call([&](auto& e, auto now, auto&) { return e.broadcast("t", bytes(size), now); });
     };
-    REQUIRE(say(limits::payload)); // nobody fetches it
-    std::uint64_t said = 1;
+    REQUIRE(broadcast(limits::payload)); // nobody fetches it
+    std::uint64_t accepted = 1;
     for (int i = 0; i < 1000; ++i) {
-        said += say(1) ? 1U : 0U;
+        accepted += broadcast(1) ? 1U : 0U;
         s.advance(20ms);
     }
-    CHECK(said == gossip::detail::broadcasts::max_sequence_span);
+    CHECK(accepted == gossip::detail::broadcasts::max_sequence_span);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a large broadcast that was offered and did not come is asked of its origin, until it is too old") {
+TEST_CASE("an offered large broadcast that does not arrive is fetched from its origin until it expires") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
-    puppet& holder = s.add_member(2);
+    puppet& forwarder = s.add_member(2);
     s.forget();
-    send_ranges(s, holder, message_type::offer, {{origin.key(), 1, 9, 1, true}});
+    send_ranges(s, forwarder, message_type::offer, {{origin.key(), 1, 9, 1, true}});
     REQUIRE(s.dials.size() == 1);
-    CHECK(s.dials[0].to == holder.where);
+    CHECK(s.dials[0].to == forwarder.where);
     s.closed(s.dials[0].id);
     s.advance(s->numbers().offer_interval + 1ms);
     REQUIRE(s.dials.size() == 2);
@@ -191,52 +191,52 @@ TEST_CASE("a large broadcast that was offered and did not come is asked of its o
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that did not send the broadcast that it offered leaves its turn to the others") {
+TEST_CASE("a member that withholds an offered broadcast is passed over for the others") {
     stage s{quiet()};
-    puppet &origin = s.add_member(1), &liar = s.add_member(2), &holder = s.add_member(3);
+    puppet &origin = s.add_member(1), &liar = s.add_member(2), &forwarder = s.add_member(3);
     auto const offer = [&](puppet& by) {
         std::size_t const before = s.dials.size();
         send_ranges(s, by, message_type::offer, {{origin.key(), 1, 1, 1, true}});
         return s.dials.size() > before ? s.dials.back().to : ip_endpoint{};
     };
     CHECK(offer(liar) == liar.where);
-    CHECK(offer(holder) == ip_endpoint{}); // it may be on its way
+    CHECK(offer(forwarder) == ip_endpoint{}); // the fetch may still be in flight
     s.closed(s.dials.back().id);
     CHECK(offer(liar) == ip_endpoint{});
-    CHECK(offer(holder) == holder.where);
+    CHECK(offer(forwarder) == forwarder.where);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what one member calls older than this life is heard from another; what two call so is not heard") {
+TEST_CASE("a broadcast is discarded as older than this session only if two members report that age") {
     stage s{quiet()};
-    puppet &origin = s.add_member(1), &leapt = s.add_member(2), &other = s.add_member(3);
+    puppet &origin = s.add_member(1), &skewed = s.add_member(2), &other = s.add_member(3);
     s.advance(10s);
     s.forget();
     constexpr std::uint32_t minute = 60'000, second = 1000;
-    bytes const new_one = spoken(origin, 1, text("new")), old = spoken(origin, 2, text("old"));
-    tell(s, leapt, new_one, 1, minute);
-    tell(s, leapt, new_one, 1, minute);
+    bytes const recent = spoken(origin, 1, text("new")), old = spoken(origin, 2, text("old"));
+    tell(s, skewed, recent, 1, minute);
+    tell(s, skewed, recent, 1, minute);
     CHECK(delivered(s, delivery_kind::broadcast) == 0);
-    tell(s, other, new_one, 1, second);
+    tell(s, other, recent, 1, second);
     CHECK(delivered(s, delivery_kind::broadcast) == 1);
-    tell(s, leapt, old, 1, minute);
+    tell(s, skewed, old, 1, minute);
     tell(s, other, old, 1, minute);
     tell(s, origin, old, 1, second);
     CHECK(delivered(s, delivery_kind::broadcast) == 1);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a broadcast is handed over once, whoever repeats it, and forwarded") {
+TEST_CASE("a broadcast is delivered once and forwarded, however many members repeat it") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
     puppet& carrier = s.add_member(2);
     for (std::uint64_t i = 3; i <= 8; ++i) s.add_member(i);
     s.advance(60s);
     s.forget();
-    bytes const what = spoken(origin, 5, text("hi"));
-    tell(s, carrier, what);
-    tell(s, origin, what);
-    tell(s, carrier, what);
+    bytes const message = spoken(origin, 5, text("hi"));
+    tell(s, carrier, message);
+    tell(s, origin, message);
+    tell(s, carrier, message);
     REQUIRE(s.delivered.size() == 1);
     CHECK(s.delivered[0].what.kind == delivery_kind::broadcast);
     CHECK(s.delivered[0].what.from == origin.id());
@@ -248,12 +248,12 @@ TEST_CASE("a broadcast is handed over once, whoever repeats it, and forwarded") 
     s.tick();
     heard const* const h = last(s, message_type::broadcast);
     REQUIRE(h != nullptr);
-    CHECK(equal(byte_view{h->record}.subspan(12), what));
+    CHECK(equal(byte_view{h->record}.subspan(12), message));
     for (ip_endpoint const& to : told(s)) CHECK(to != origin.where);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what was said before this life began is not handed over, nor asked for again; the rest keeps its age") {
+TEST_CASE("a broadcast from before the start is neither delivered nor fetched; later ones keep their age") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
     puppet& carrier = s.add_member(2);
@@ -273,7 +273,7 @@ TEST_CASE("what was said before this life began is not handed over, nor asked fo
     heard const* const h = last(s, message_type::broadcast);
     REQUIRE(h != nullptr);
     CHECK(load_big<std::uint32_t>(h->record.data() + 8) == 10'999);
-    // A minute after it was said nobody is offered it, whenever it was heard.
+    // It is no longer offered a minute after it was sent, regardless of when it arrived.
     s.advance(50s);
     s.forget();
     s.advance(60s);
@@ -281,21 +281,20 @@ TEST_CASE("what was said before this life began is not handed over, nor asked fo
     CHECK(s.fault == "");
 }
 
-TEST_CASE(
-    "an age that nobody keeps a broadcast for is a lie: who tells another one is heard, the smallest is passed on") {
+TEST_CASE("an age far beyond the retention time is rejected, and the smallest reported age is forwarded") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
     puppet& liar = s.add_member(2);
     s.advance(100s);
-    bytes const what = spoken(origin, 1, text("hi"));
+    bytes const message = spoken(origin, 1, text("hi"));
     std::uint64_t const checked = s->counters().signatures_checked;
-    s.deliver(liar, [&](auto& packet) { write(packet, what, 1, 0xffffffff); });
+    s.deliver(liar, [&](auto& packet) { write(packet, message, 1, 0xffffffff); });
     CHECK(s.delivered.empty());
     CHECK(s.refused(gossip_error::stale) == 1);
     CHECK(s->counters().signatures_checked == checked);
-    s.deliver(liar, [&](auto& packet) { write(packet, what, 1, 50'000); });
+    s.deliver(liar, [&](auto& packet) { write(packet, message, 1, 50'000); });
     CHECK(s.delivered.size() == 1);
-    s.deliver(origin, [&](auto& packet) { write(packet, what, 1, 20); });
+    s.deliver(origin, [&](auto& packet) { write(packet, message, 1, 20); });
     s.forget();
     s.tick();
     heard const* const h = last(s, message_type::broadcast);
@@ -304,44 +303,44 @@ TEST_CASE(
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what is forged, of another life, of a stranger or malformed is refused and counted") {
+TEST_CASE("forged, stale, unattributable and malformed broadcasts are rejected and counted") {
     stage s{quiet(), 50};
     puppet& origin = s.add_member(1);
     puppet& liar = s.add_member(2);
     puppet stranger{77};
     bytes const good = spoken(origin, 5, text("hi"));
-    SUBCASE("signed by somebody else") {
+    SUBCASE("signed by another node") {
         bytes forged = spoken(liar, 5, text("hi"));
         store_big(forged.data(), static_cast<std::uint64_t>(origin.key()));
         tell(s, liar, forged, 50);
         CHECK(s.refused(gossip_error::bad_signature) == 1);
-        // It neither used up the origin's budget nor its sequence.
+        // The forgery consumed neither the origin's rate limit nor its sequence number.
         tell(s, liar, good, 50);
         CHECK(s.delivered.size() == 1);
         s.delivered.clear();
     }
-    SUBCASE("meant for an earlier life of this node") {
+    SUBCASE("addressed to an earlier session of this node") {
         tell(s, liar, good, 49);
         CHECK(s.refused(gossip_error::stale) == 1);
     }
-    SUBCASE("of an earlier session of its origin") {
+    SUBCASE("from an earlier session of its origin") {
         tell(s, liar, spoken(origin, 1, text("new"), 9), 50);
         s.delivered.clear();
         tell(s, liar, spoken(origin, 2, text("old"), 8), 50);
         CHECK(s.refused(gossip_error::stale) == 1);
     }
-    SUBCASE("of nobody this node knows: its record is asked for") {
+    SUBCASE("from an unknown origin, whose record is then requested") {
         tell(s, liar, spoken(stranger, 5, text("hi")), 50);
         CHECK(s.refused(gossip_error::unknown_subject) == 1);
         CHECK(s.sent.back().find(message_type::want, stranger.key()) != nullptr);
     }
-    SUBCASE("of this node itself") {
+    SUBCASE("from this node itself") {
         bytes own = good;
         store_big(own.data(), static_cast<std::uint64_t>(s->id().short_id()));
         tell(s, liar, own, 50);
         CHECK(s.refused(gossip_error::from_self) == 1);
     }
-    SUBCASE("with a topic that is none") {
+    SUBCASE("with an invalid topic") {
         bytes bad = good;
         bad[24] = std::byte{0};
         tell(s, liar, bad, 50);
@@ -351,7 +350,7 @@ TEST_CASE("what is forged, of another life, of a stranger or malformed is refuse
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an origin that floods is held to its budget without costing signatures, the others are not") {
+TEST_CASE("a flooding origin is rate limited before signature checks, without affecting other origins") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
     puppet& other = s.add_member(2);
@@ -363,13 +362,13 @@ TEST_CASE("an origin that floods is held to its budget without costing signature
     CHECK(s->counters().signatures_checked - before == allowed);
     tell(s, origin, spoken(other, 1, text("news")));
     CHECK(s.delivered.size() == allowed + 1);
-    // What was refused was not taken for heard: a second later it is welcome.
+    // A rejected broadcast was not marked as received, so it is accepted a second later.
     s.sleep(1s);
     tell(s, origin, spoken(origin, allowed + 1, text("spam")));
     CHECK(s.delivered.size() == allowed + 2);
 }
 
-TEST_CASE("a member that forges broadcasts has few of them checked, and those of the other members are delivered") {
+TEST_CASE("a forger gets few signature checks, and other members' broadcasts are still delivered") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
     puppet& liar = s.add_member(2);
@@ -384,13 +383,13 @@ TEST_CASE("a member that forges broadcasts has few of them checked, and those of
     CHECK(s.delivered.empty());
     tell(s, honest, good);
     CHECK(s.delivered.size() == 1);
-    // After a moment it is believed again.
+    // The forger's broadcasts are checked again after a moment.
     s.sleep(2s);
     tell(s, liar, spoken(origin, 6, text("hi")));
     CHECK(s.delivered.size() == 2);
 }
 
-TEST_CASE("a member that fetches all the time does not keep the others from fetching what they missed") {
+TEST_CASE("a member that floods fetches does not starve the fetches of others") {
     stage s{quiet()};
     puppet& greedy = s.add_member(1);
     puppet& other = s.add_member(2);
@@ -407,15 +406,15 @@ TEST_CASE("a member that fetches all the time does not keep the others from fetc
     CHECK(fetch(other) == 1);
 }
 
-TEST_CASE("of an offer only what was missed is fetched, from who offered it, and not from two at once") {
+TEST_CASE("only missed broadcasts are fetched from an offer, and from one member at a time") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
-    puppet& holder = s.add_member(2);
+    puppet& forwarder = s.add_member(2);
     puppet& second = s.add_member(3);
-    tell(s, holder, spoken(origin, 6, text("six")));
+    tell(s, forwarder, spoken(origin, 6, text("six")));
     s.forget();
-    send_ranges(s, holder, message_type::offer, {{origin.key(), 1, 7, 0b111, false}});
-    auto const asked = s.sent_to(holder);
+    send_ranges(s, forwarder, message_type::offer, {{origin.key(), 1, 7, 0b111, false}});
+    auto const asked = s.sent_to(forwarder);
     REQUIRE_FALSE(asked.empty());
     heard const* const h = asked.back().find(message_type::fetch);
     REQUIRE(h != nullptr);
@@ -429,14 +428,14 @@ TEST_CASE("of an offer only what was missed is fetched, from who offered it, and
     s.sleep(1s);
     send_ranges(s, second, message_type::offer, {{origin.key(), 1, 7, 0b111, false}});
     CHECK(s.sent_count(message_type::fetch) == 1);
-    // Nothing is missing of this node's own.
+    // This node's own broadcasts are never fetched.
     s.forget();
     send_ranges(s, second, message_type::offer, {{s->id().short_id(), 1, 7, 1, false}});
     CHECK(s.sent_count(message_type::fetch) == 0);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("each broadcast is offered nearly as often where there are more than one offer names") {
+TEST_CASE("each broadcast is offered nearly as often when the store needs several offers") {
     stage s{quiet()};
     std::map<short_id, int> offered;
     for (std::uint64_t i = 1; i <= 96; ++i) {
@@ -450,23 +449,23 @@ TEST_CASE("each broadcast is offered nearly as often where there are more than o
     for (sent_datagram const& d : s.sent) {
         heard const* const h = d.find(message_type::offer);
         if (h == nullptr) continue;
-        auto const what = range_list_view::parse(h->record);
-        REQUIRE(what);
-        for (std::size_t i = 0; i < what->size(); ++i) ++offered[(*what)[i].origin];
+        auto const message = range_list_view::parse(h->record);
+        REQUIRE(message);
+        for (std::size_t i = 0; i < message->size(); ++i) ++offered[(*message)[i].origin];
     }
-    for (auto const& [origin, times] : offered) CHECK(times >= 8); // of one alone 15 offers are made
+    for (auto const& [origin, times] : offered) CHECK(times >= 8); // a single broadcast would be offered 15 times
     CHECK(s.fault == "");
 }
 
-TEST_CASE("whoever fetches gets what is kept, in a few datagrams at its announced address") {
+TEST_CASE("a fetch is answered with the stored broadcasts, in a few datagrams to an announced address") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
-    puppet& asks = s.add_member(2);
+    puppet& fetcher = s.add_member(2);
     for (std::uint64_t i = 1; i <= 8; ++i) tell(s, origin, spoken(origin, i, bytes(700)));
     s.advance(10s);
     s.forget();
-    send_ranges(s, asks, message_type::fetch, {{origin.key(), 1, 8, 0b10000001, false}});
-    auto const sent = s.sent_to(asks);
+    send_ranges(s, fetcher, message_type::fetch, {{origin.key(), 1, 8, 0b10000001, false}});
+    auto const sent = s.sent_to(fetcher);
     REQUIRE(told(s).size() == 2);
     std::set<std::uint64_t> got;
     for (auto const& d : sent) {
@@ -478,22 +477,23 @@ TEST_CASE("whoever fetches gets what is kept, in a few datagrams at its announce
     }
     CHECK(got == std::set<std::uint64_t>{8, 1});
     s.forget();
-    send_ranges(s, asks, message_type::fetch, {{origin.key(), 1, 8, 0xff, false}});
+    send_ranges(s, fetcher, message_type::fetch, {{origin.key(), 1, 8, 0xff, false}});
     CHECK(told(s).size() == 3);
     CHECK(s.fault == "");
 }
 
-TEST_CASE("many missed broadcasts, and large ones, are fetched over a stream") {
+TEST_CASE("large broadcasts and long backlogs are fetched over TCP") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
-    puppet& holder = s.add_member(2);
+    puppet& forwarder = s.add_member(2);
     s.forget();
-    send_ranges(s, holder, message_type::offer, {{origin.key(), 1, 7, 0b1111, false}, {origin.key(), 1, 9, 1, true}});
+    send_ranges(s, forwarder, message_type::offer,
+                {{origin.key(), 1, 7, 0b1111, false}, {origin.key(), 1, 9, 1, true}});
     REQUIRE(s.dials.size() == 1);
-    CHECK(s.dials[0].to == holder.where);
+    CHECK(s.dials[0].to == forwarder.where);
     stream_id const id = s.dials[0].id;
     s.opened(id);
-    puppet_stream stream{holder, puppet_stream::side::acceptor};
+    puppet_stream stream{forwarder, puppet_stream::side::acceptor};
     REQUIRE(s.frames.size() == 1);
     auto const question = stream.open(s.frames[0].frame);
     REQUIRE(question);
@@ -505,7 +505,7 @@ TEST_CASE("many missed broadcasts, and large ones, are fetched over a stream") {
     s.closed(id);
     REQUIRE(s.delivered.size() == 2);
     CHECK(s.delivered[1].payload.size() == limits::payload);
-    // The large one is offered on, not sent.
+    // The large one is passed on as an offer, not pushed.
     s.forget();
     s.tick();
     heard const* const h = last(s, message_type::offer);
@@ -514,7 +514,7 @@ TEST_CASE("many missed broadcasts, and large ones, are fetched over a stream") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that pings over a stream is offered what is kept, and what it offers is fetched over a stream") {
+TEST_CASE("a member that pings over TCP gets an offer, and its own offers are fetched over TCP") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.advance(10s);
@@ -543,22 +543,22 @@ TEST_CASE("a member that pings over a stream is offered what is kept, and what i
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what is fetched is asked for at another address of the member when a dial is refused") {
+TEST_CASE("a fetch moves to the member's next address when a dial is refused") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
-    puppet& holder = s.add(2);
+    puppet& forwarder = s.add(2);
     ip_endpoint const second{ip_address::v4(100, 64, 0, 1), 9000};
-    holder.self.addresses.push_back({second.address, 0, address_kind::overlay});
-    s.announce(holder);
+    forwarder.self.addresses.push_back({second.address, 0, address_kind::overlay});
+    s.announce(forwarder);
     s.forget();
-    send_ranges(s, holder, message_type::offer, {{origin.key(), 1, 9, 1, true}});
+    send_ranges(s, forwarder, message_type::offer, {{origin.key(), 1, 9, 1, true}});
     REQUIRE(s.dials.size() == 1);
-    CHECK(s.dials[0].to == holder.where);
+    CHECK(s.dials[0].to == forwarder.where);
     s.closed(s.dials[0].id, error{gossip_error::stream_refused});
     REQUIRE(s.dials.size() == 2);
     CHECK(s.dials[1].to == second);
     s.opened(s.dials[1].id);
-    puppet_stream stream{holder, puppet_stream::side::acceptor};
+    puppet_stream stream{forwarder, puppet_stream::side::acceptor};
     REQUIRE(s.frames.size() == 1);
     auto const question = stream.open(s.frames[0].frame);
     REQUIRE(question);
@@ -566,7 +566,7 @@ TEST_CASE("what is fetched is asked for at another address of the member when a 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("offers and fetches are answered at the address they came from if the member announces it") {
+TEST_CASE("offers and fetches are answered at their source address if the member announces it") {
     stage s{quiet()};
     puppet& origin = s.add_member(1);
     puppet& other = s.add(2);
@@ -589,14 +589,14 @@ TEST_CASE("offers and fetches are answered at the address they came from if the 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a fetch over a stream is answered with everything, and the stream is closed") {
+TEST_CASE("a fetch over TCP is answered in full, and the connection is then closed") {
     stage s{quiet()};
-    puppet& asks = s.add_member(1);
+    puppet& fetcher = s.add_member(1);
     REQUIRE(s.call([&](auto& e, auto now, auto&) { return e.broadcast("chat", bytes(limits::payload), now); }));
     REQUIRE(s.call([&](auto& e, auto now, auto&) { return e.broadcast("chat", text("small"), now); }));
-    auto const id = s.accept(asks.where);
+    auto const id = s.accept(fetcher.where);
     REQUIRE(id);
-    puppet_stream stream{asks, puppet_stream::side::dialer};
+    puppet_stream stream{fetcher, puppet_stream::side::dialer};
     bytes const body = range_body({{s->id().short_id(), 1, 2, 1, false}, {s->id().short_id(), 1, 1, 1, true}});
     s.frame(*id, stream.frame([&](auto& packet) { copy_bytes(body, packet.body(message_type::fetch, body.size())); }));
     std::size_t got = 0;

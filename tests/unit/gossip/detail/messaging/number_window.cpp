@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the window over numbers that count up: against a map, and what stays behind.
+// Tests of the sliding-window map and its stragglers, including a comparison with an ordinary map.
 #include <peerkit/gossip/detail/messaging/number_window.hpp>
 
 #include <doctest/doctest.h>
@@ -9,7 +9,7 @@
 
 using peerkit::gossip::detail::number_window;
 
-TEST_CASE("a number has the value that it was given until the window has passed it") {
+TEST_CASE("a number keeps its value until the window passes it") {
     number_window all{1000};
     CHECK(all[1000] == 0);
     all.set(1000, 5);
@@ -24,11 +24,11 @@ TEST_CASE("a number has the value that it was given until the window has passed 
     CHECK(all[1100] == 6);
 }
 
-TEST_CASE("a value that stays is found behind the window until it is set to 0") {
+TEST_CASE("a straggler is found below the window until it is set to 0") {
     number_window all{1};
     all.set(1, 7);
     all.set(2, 8);
-    all.pass(50'000, [](number_window::value what) { return what == 7; });
+    all.pass(50'000, [](number_window::value mapped) { return mapped == 7; });
     CHECK(all[1] == 7);
     CHECK(all[2] == 0);
     all.set(1, 9);
@@ -37,7 +37,7 @@ TEST_CASE("a value that stays is found behind the window until it is set to 0") 
     CHECK(all[1] == 0);
 }
 
-TEST_CASE("numbers in any order are found in a window that is above all of them") {
+TEST_CASE("an unordered window finds numbers that were set in any order") {
     number_window all{number_window::unordered};
     all.set(77, 1);
     all.set(5, 2);
@@ -46,17 +46,17 @@ TEST_CASE("numbers in any order are found in a window that is above all of them"
     CHECK(all[6] == 0);
 }
 
-TEST_CASE("a window gives the same values as a map, whatever is set and passed") {
+TEST_CASE("a window agrees with a map under random sets and passes") {
     std::mt19937_64 random{7};
     number_window all{1U << 20U};
     std::map<std::uint64_t, number_window::value> map;
     std::uint64_t low = all.low();
     for (int step = 0; step < 20'000; ++step) {
         std::uint64_t const number = low + random() % 300;
-        auto const what = static_cast<number_window::value>(random() % 4);
+        auto const mapped = static_cast<number_window::value>(random() % 4);
         if (random() % 8 != 0) {
-            all.set(number, what);
-            map[number] = what;
+            all.set(number, mapped);
+            map[number] = mapped;
         } else {
             low += random() % 40;
             all.pass(low, [](number_window::value v) { return v == 3; });

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of this node's messages and requests to one member: repetition, connections, limits, and how they fail.
+// Tests of outgoing messages and requests: retransmission, TCP fallback, limits and failures.
 #include <peerkit/gossip/detail/messaging/request_client.hpp>
 
 #include <doctest/doctest.h>
@@ -15,7 +15,7 @@
 using namespace peerkit;
 using namespace tests;
 
-TEST_CASE("a message goes to one member as one sealed datagram, or is a typed error") {
+TEST_CASE("a message is sent as one sealed datagram, or fails with a typed error") {
     stage s{quiet()};
     puppet& p = s.add_member(1, 3);
     puppet& gone = s.add_member(2);
@@ -38,7 +38,7 @@ TEST_CASE("a message goes to one member as one sealed datagram, or is a typed er
     CHECK(send(gone.id(), 1).error() == gossip_error::not_reachable);
 }
 
-TEST_CASE("a request is not repeated to a later life of the member: the earlier one may have carried it out") {
+TEST_CASE("a request is not retransmitted to a restarted member, which may have handled it already") {
     stage s{quiet()};
     puppet& p = s.add_member(1, 3);
     s.forget();
@@ -55,7 +55,7 @@ TEST_CASE("a request is not repeated to a later life of the member: the earlier 
     CHECK(asked == 2);
 }
 
-TEST_CASE("a request is repeated until it is answered, then tried by stream, then given up") {
+TEST_CASE("an unanswered request is retransmitted, then falls back to TCP, then times out") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.forget();
@@ -66,7 +66,7 @@ TEST_CASE("a request is repeated until it is answered, then tried by stream, the
     s.advance(200ms);
     CHECK(s.sent_count(message_type::request) == 3);
     REQUIRE(s.dials.size() == 1);
-    SUBCASE("the answer comes by datagram") {
+    SUBCASE("the response arrives over UDP") {
         answer(s, p, *id, response_status::answered, text("answer"));
         REQUIRE(s.delivered.size() == 1);
         CHECK(s.delivered[0].what.kind == delivery_kind::response);
@@ -77,7 +77,7 @@ TEST_CASE("a request is repeated until it is answered, then tried by stream, the
         answer(s, p, *id, response_status::answered, text("again"));
         CHECK(s.refused(gossip_error::unexpected_ack) == 1);
     }
-    SUBCASE("the answer comes by stream") {
+    SUBCASE("the response arrives over TCP") {
         s.opened(s.dials[0].id);
         puppet_stream stream{p, puppet_stream::side::acceptor};
         auto const question = stream.open(s.frames.at(0).frame);
@@ -92,7 +92,7 @@ TEST_CASE("a request is repeated until it is answered, then tried by stream, the
         CHECK(s.delivered[0].payload.size() == 50'000);
         CHECK(s.closed_by_engine(s.dials[0].id));
     }
-    SUBCASE("nothing comes") {
+    SUBCASE("no response arrives") {
         s.closed(s.dials[0].id);
         s.advance(5s);
         REQUIRE(s.delivered.size() == 1);
@@ -109,7 +109,7 @@ TEST_CASE("a request is repeated until it is answered, then tried by stream, the
         s.advance(10s);
         CHECK(s.delivered.empty());
     }
-    SUBCASE("somebody else answers") {
+    SUBCASE("another member responds") {
         puppet& other = s.add_member(2);
         answer(s, other, *id, response_status::answered, text("lie"));
         CHECK(s.delivered.empty());
@@ -117,7 +117,7 @@ TEST_CASE("a request is repeated until it is answered, then tried by stream, the
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a request that is being worked on does not take a stream, and its outcome is told as it is") {
+TEST_CASE("an acknowledged request stays on UDP, and the server's failure status is reported faithfully") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const id = ask(s, p, text("q"), 20s);
@@ -130,7 +130,7 @@ TEST_CASE("a request that is being worked on does not take a stream, and its out
     std::pair<response_status, gossip_error> outcome;
     SUBCASE("refused") { outcome = {response_status::refused, gossip_error::request_refused}; }
     SUBCASE("failed") { outcome = {response_status::failed, gossip_error::request_failed}; }
-    SUBCASE("the answer is lost") { outcome = {response_status::not_kept, gossip_error::request_answer_lost}; }
+    SUBCASE("the response was discarded") { outcome = {response_status::not_kept, gossip_error::request_answer_lost}; }
     answer(s, p, *id, outcome.first);
     REQUIRE(s.delivered.size() == 1);
     CHECK(s.delivered[0].what.kind == delivery_kind::failed);
@@ -138,7 +138,7 @@ TEST_CASE("a request that is being worked on does not take a stream, and its out
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member of an earlier release that is busy is asked again: it may have handled the request") {
+TEST_CASE("a busy member of an older release is polled again, because it may have handled the request") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const id = ask(s, p, text("q"), 20s);
@@ -151,7 +151,7 @@ TEST_CASE("a member of an earlier release that is busy is asked again: it may ha
     CHECK(delivered(s, delivery_kind::response) == 1);
 }
 
-TEST_CASE("a member with too much to do is asked a few times, and then the request fails as not handled") {
+TEST_CASE("a request to an overloaded member is retried a few times, then fails as not handled") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const id = ask(s, p, text("q"), 20s);
@@ -167,7 +167,7 @@ TEST_CASE("a member with too much to do is asked a few times, and then the reque
     CHECK(*s.delivered[0].what.why == gossip_error::request_busy);
 }
 
-TEST_CASE("requests to one member count up, and say which earlier ones have ended") {
+TEST_CASE("requests to a member have sequential ids and report which earlier ones have completed") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const first = ask(s, p, text("1")), second = ask(s, p, text("2"));
@@ -175,12 +175,12 @@ TEST_CASE("requests to one member count up, and say which earlier ones have ende
     answer(s, p, *first, response_status::answered);
     s.forget();
     (void)ask(s, p, text("3"));
-    heard const* const told = last(s, message_type::arrived);
-    REQUIRE(told != nullptr);
-    CHECK(wire::arrived_view::parse(told->record)->low == static_cast<std::uint64_t>(*second));
+    heard const* const completed = last(s, message_type::arrived);
+    REQUIRE(completed != nullptr);
+    CHECK(wire::arrived_view::parse(completed->record)->low == static_cast<std::uint64_t>(*second));
 }
 
-TEST_CASE("requests made while others are under way share datagrams") {
+TEST_CASE("requests are batched into datagrams while others are in flight") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.forget();
@@ -191,7 +191,7 @@ TEST_CASE("requests made while others are under way share datagrams") {
     CHECK(datagrams_with(s, message_type::request) == 5);
 }
 
-TEST_CASE("a request is sent again at once when later datagrams were answered") {
+TEST_CASE("a request is retransmitted at once when later datagrams are answered first") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const lost = ask(s, p, text("lost"));
@@ -206,7 +206,7 @@ TEST_CASE("a request is sent again at once when later datagrams were answered") 
     CHECK(request_view::parse(again->record)->id == static_cast<std::uint64_t>(*lost));
 }
 
-TEST_CASE("large requests share one stream, which stays open until there were none for a while") {
+TEST_CASE("large requests share one TCP connection, which stays open until it is idle") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     p.lasting = true;
@@ -229,14 +229,14 @@ TEST_CASE("large requests share one stream, which stays open until there were no
     REQUIRE(ask(s, p, bytes(5000)));
     CHECK(s.dials.empty());
     REQUIRE(s.frames.size() == 1);
-    SUBCASE("when it breaks, what is unanswered goes over a new one") {
+    SUBCASE("unanswered requests move to a new connection when it breaks") {
         s.closed(connection);
         s.advance(0s);
         REQUIRE(s.dials.size() == 1);
         s.opened(s.dials[0].id);
         CHECK(s.frames.size() == 2);
     }
-    SUBCASE("an idle one is closed") {
+    SUBCASE("an idle connection is closed") {
         (void)stream.open(s.frames[0].frame);
         s.frame(connection, stream.frame([&](auto& packet) {
             CHECK(response_view{static_cast<std::uint64_t>(*second) + 1, response_status::answered, {}}.write(packet));
@@ -250,7 +250,7 @@ TEST_CASE("large requests share one stream, which stays open until there were no
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a large request that a member had no room for is sent again on the same connection") {
+TEST_CASE("a large request that an overloaded member rejected is retried on the same connection") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     p.lasting = true;
@@ -272,7 +272,7 @@ TEST_CASE("a large request that a member had no room for is sent again on the sa
     CHECK(s.frames.size() == 2);
 }
 
-TEST_CASE("a member of an earlier release gets each large request on a stream of its own") {
+TEST_CASE("a member of an older release gets a separate connection for each large request") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.forget();
@@ -288,7 +288,7 @@ TEST_CASE("a member of an earlier release gets each large request on a stream of
     CHECK(s.frames.size() == 2);
 }
 
-TEST_CASE("many requests at a time for long take a connection, and return to datagrams when it stands still") {
+TEST_CASE("sustained load moves requests to TCP, and they return to UDP when it stalls") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     p.lasting = true;
@@ -310,7 +310,7 @@ TEST_CASE("many requests at a time for long take a connection, and return to dat
     CHECK(s.sent_count(message_type::request) != 0);
 }
 
-TEST_CASE("requests take a connection before they are more datagrams than a member takes from one address") {
+TEST_CASE("requests move to TCP before they exceed the member's datagram rate limit") {
     auto t = quiet();
     t.packets_per_source = 100;
     stage s{t};
@@ -335,7 +335,7 @@ TEST_CASE("requests to a member that has left or is dead fail at once") {
     SUBCASE("it leaves") {
         s.deliver(p, [&](auto& packet) { packet.announce(p.record(2, true)); });
     }
-    SUBCASE("it is started again") {
+    SUBCASE("it restarts") {
         p.session = 9;
         p.incarnation = 9;
         s.announce(p);
@@ -345,7 +345,7 @@ TEST_CASE("requests to a member that has left or is dead fail at once") {
     CHECK(*s.delivered.back().what.why == gossip_error::not_reachable);
 }
 
-TEST_CASE("requests to a machine where no program listens any more fail without waiting for their timeout") {
+TEST_CASE("requests to a host whose process has exited fail before their timeout") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.forget();
@@ -356,15 +356,15 @@ TEST_CASE("requests to a machine where no program listens any more fail without 
     };
     report();
     CHECK(s.delivered.empty());
-    REQUIRE_FALSE(s.dials.empty()); // perhaps only its port for datagrams is closed
+    REQUIRE_FALSE(s.dials.empty()); // perhaps only its UDP port is closed
     std::vector<dialled> const dials = s.dials;
-    SUBCASE("nothing accepts a connection either") {
+    SUBCASE("TCP is refused too") {
         for (dialled const& d : dials) s.closed(d.id, error{gossip_error::stream_refused});
         s.advance(0s);
         REQUIRE(delivered(s, delivery_kind::failed) == 1);
         CHECK(*s.delivered.back().what.why == gossip_error::not_reachable);
         s.forget();
-        REQUIRE(ask(s, p, text("next"), 60s)); // no further report is needed for this one
+        REQUIRE(ask(s, p, text("next"), 60s)); // this one fails without another ICMP error
         REQUIRE(s.dials.size() == 1);
         s.closed(s.dials[0].id, error{gossip_error::stream_refused});
         s.advance(0s);
@@ -413,7 +413,7 @@ TEST_CASE("a node can send messages and requests to itself") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("the cap on own requests is a typed error, and leaving fails those under way") {
+TEST_CASE("exceeding the request limit is a typed error, and leaving fails the requests in flight") {
     auto t = quiet();
     t.max_requests = 2;
     stage s{t};
@@ -431,7 +431,7 @@ TEST_CASE("the cap on own requests is a typed error, and leaving fails those und
     CHECK(ask(s, p, {}).error() == gossip_error::not_running);
 }
 
-TEST_CASE("messages on a stream dialled for user data do not begin an exchange") {
+TEST_CASE("messages on a connection that was dialled for requests do not start a state exchange") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const id = ask(s, p, bytes(5000));
@@ -443,7 +443,7 @@ TEST_CASE("messages on a stream dialled for user data do not begin an exchange")
     s.frame(s.dials[0].id, stream.frame([&](auto& packet) { packet.exchange_begin(0); }));
     CHECK(s.refused(gossip_error::stream_protocol) == 1);
     CHECK(s.closed_by_engine(s.dials[0].id));
-    // The request is not lost: another stream is dialled.
+    // The request is not lost: another connection is dialled.
     s.advance(500ms);
     CHECK(s.dials.size() == 2);
     CHECK(s.fault == "");

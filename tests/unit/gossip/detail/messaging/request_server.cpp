@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of messages and requests of other members: handed over once, answered where their sender waits.
+// Tests of incoming messages and requests: at-most-once delivery, cached responses and backpressure.
 #include <peerkit/gossip/detail/messaging/request_server.hpp>
 
 #include <doctest/doctest.h>
@@ -17,26 +17,27 @@ using namespace tests;
 
 using outcome_list = std::vector<std::pair<std::uint64_t, response_status>>;
 
-TEST_CASE("a message to this life of this node is handed over; one to an earlier life is refused") {
+TEST_CASE("a message for this session is delivered, and one for an earlier session is rejected") {
     stage s{quiet(), 50};
     puppet& p = s.add_member(1);
-    auto const say = [&](puppet& by, std::uint64_t life) {
-        return s.deliver(
-            by, [&](auto& packet) { CHECK(wire::user_message_view{life, "note", as_bytes("x")}.write(packet)); });
+    auto const send_message = [&](puppet& by, std::uint64_t incarnation) {
+        return s.deliver(by, [&](auto& packet) {
+            CHECK(wire::user_message_view{incarnation, "note", as_bytes("x")}.write(packet));
+        });
     };
-    say(p, 50);
+    send_message(p, 50);
     REQUIRE(s.delivered.size() == 1);
     CHECK(s.delivered[0].what.kind == delivery_kind::message);
     CHECK(s.delivered[0].what.from == p.id());
     CHECK(s.delivered[0].what.request == request_id{});
-    auto const reply = say(p, 49);
+    auto const reply = send_message(p, 49);
     CHECK(s.refused(gossip_error::stale) == 1);
     REQUIRE(reply.size() == 1);
     CHECK(reply[0].find(message_type::announce, s->id().short_id()) != nullptr);
     CHECK(s.delivered.size() == 1);
 }
 
-TEST_CASE("requests of others reach the host once; the answer is kept for who asks again") {
+TEST_CASE("a request reaches the application once, and a duplicate gets the cached response") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     CHECK(request(s, p, 9, "ask", text("q")).empty());
@@ -62,7 +63,7 @@ TEST_CASE("requests of others reach the host once; the answer is kept for who as
     request(s, p, 10, "ask", text("q"));
     REQUIRE(s.call([&](auto& e, auto now, auto& out) { return e.decline(s.delivered[0].what.request, now, out); }));
     CHECK(response_view::parse(last(s, message_type::response)->record)->status == response_status::refused);
-    // And one whose requester has given up.
+    // And one whose client has given up.
     s.delivered.clear();
     request(s, p, 11, "ask", text("q"));
     s.sleep(10s);
@@ -72,7 +73,7 @@ TEST_CASE("requests of others reach the host once; the answer is kept for who as
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a large answer to a datagram is asked for again over a stream, and comes there") {
+TEST_CASE("a large response to a UDP request makes the client ask again over TCP") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     request(s, p, 9, "ask", text("q"));
@@ -92,7 +93,7 @@ TEST_CASE("a large answer to a datagram is asked for again over a stream, and co
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a request over a stream is answered there, later too") {
+TEST_CASE("a request over TCP is answered on the same connection, even after a delay") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     auto const id = s.accept(p.where);
@@ -112,7 +113,7 @@ TEST_CASE("a request over a stream is answered there, later too") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a reliable message is confirmed by the engine, handed over once, and needs no answer") {
+TEST_CASE("a reliable message is delivered once and confirmed without the application's response") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     for (int i = 0; i < 3; ++i) {
@@ -135,15 +136,15 @@ TEST_CASE("a reliable message is confirmed by the engine, handed over once, and 
     CHECK(s.delivered[0].what.from == p.id());
 }
 
-TEST_CASE("the host can refuse a reliable message until the next tick") {
+TEST_CASE("the application can decline a reliable message until the next tick") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.forget();
     numbered(s, p, 100, 100, text("x"), request_view::confirm_only);
     REQUIRE(s.delivered.size() == 1);
-    request_id const which = s.delivered[0].what.confirms;
+    request_id const handle = s.delivered[0].what.confirms;
     auto const decline = [&] {
-        return s.call([&](auto& e, auto now, auto& out) { return e.decline(which, now, out); });
+        return s.call([&](auto& e, auto now, auto& out) { return e.decline(handle, now, out); });
     };
     SUBCASE("in time") {
         CHECK(decline());
@@ -157,14 +158,14 @@ TEST_CASE("the host can refuse a reliable message until the next tick") {
     }
 }
 
-TEST_CASE("a repeated datagram does not confirm a reliable message that the application may still refuse") {
+TEST_CASE("a duplicate does not confirm a reliable message that the application may still decline") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     numbered(s, p, 100, 100, text("x"), request_view::confirm_only);
     s.advance(0s);
     s.forget();
     numbered(s, p, 100, 101, text("x"), request_view::confirm_only);
-    request_id const which = s.delivered.back().what.confirms;
+    request_id const handle = s.delivered.back().what.confirms;
 
     outcome_list expected{{101, response_status::refused}};
     SUBCASE("of the same message") { numbered(s, p, 100, 101, text("x"), request_view::confirm_only); }
@@ -172,12 +173,12 @@ TEST_CASE("a repeated datagram does not confirm a reliable message that the appl
         numbered(s, p, 100, 100, text("x"), request_view::confirm_only);
         expected.emplace_back(100, response_status::confirmed);
     }
-    CHECK(s.call([&](auto& e, auto now, auto& out) { return e.decline(which, now, out); }));
+    CHECK(s.call([&](auto& e, auto now, auto& out) { return e.decline(handle, now, out); }));
     s.advance(0s);
     CHECK(outcomes(s.sent) == expected);
 }
 
-TEST_CASE("a handler that failed is named as such, to members of earlier releases as a refusal") {
+TEST_CASE("a handler's failure is reported as such, or as a refusal to older releases") {
     stage s{quiet()};
     puppet &now = s.add_member(1), &before = s.add_member(2);
     numbered(s, now, 100, 100, text("x"));
@@ -190,7 +191,7 @@ TEST_CASE("a handler that failed is named as such, to members of earlier release
     CHECK(outcomes(s.sent) == outcome_list{{100, response_status::failed}, {7, response_status::refused}});
 }
 
-TEST_CASE("a numbered request is handled once, also after its sender has the answer") {
+TEST_CASE("a numbered request is not handled again after its client has the response") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     numbered(s, p, 100, 100, text("q"));
@@ -203,7 +204,7 @@ TEST_CASE("a numbered request is handled once, also after its sender has the ans
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a node answers as many requests of a member as it can, one after the other") {
+TEST_CASE("a client's sequential requests are not limited by the server's capacity") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     for (std::uint64_t id = 1; id <= 5000; ++id) {
@@ -216,7 +217,7 @@ TEST_CASE("a node answers as many requests of a member as it can, one after the 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member gets no more room than its share, and is told that its request was not handled") {
+TEST_CASE("a client that exceeds its share is told that its request was not handled") {
     auto t = quiet();
     t.max_served_requests = 16;
     stage s{t};
@@ -227,7 +228,7 @@ TEST_CASE("a member gets no more room than its share, and is told that its reque
     CHECK(s.refused(gossip_error::too_many_requests) == 1);
 }
 
-TEST_CASE("answers that may be lost are kept until there are eight times as many as requests may wait") {
+TEST_CASE("unacknowledged responses are cached up to eight times the limit on open requests") {
     auto t = quiet();
     t.max_served_requests = 16;
     stage s{t};
@@ -250,7 +251,7 @@ TEST_CASE("answers that may be lost are kept until there are eight times as many
     CHECK(s.fault == "");
 }
 
-TEST_CASE("10,000 requests that the host never answers keep no other member's request out") {
+TEST_CASE("10,000 unanswered requests from one member do not lock out another") {
     stage s{quiet()};
     puppet &greedy = s.add_member(1), &other = s.add_member(2);
     for (std::uint64_t id = 1; id <= 10'000; ++id) {
@@ -265,7 +266,7 @@ TEST_CASE("10,000 requests that the host never answers keep no other member's re
     CHECK(s.fault == "");
 }
 
-TEST_CASE("the answers to requests that came together share a datagram") {
+TEST_CASE("responses to requests that arrived together share a datagram") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.deliver(p, [&](auto& packet) {
@@ -281,7 +282,7 @@ TEST_CASE("the answers to requests that came together share a datagram") {
     CHECK(outcomes(s.sent).size() == 8);
 }
 
-TEST_CASE("an answer to an earlier run of the sender does not reach the later one") {
+TEST_CASE("a response to a client's earlier session does not reach its later one") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     numbered(s, p, 100, 100, text("q"));
@@ -294,7 +295,7 @@ TEST_CASE("an answer to an earlier run of the sender does not reach the later on
     CHECK(respond(s, before, text("a")).error() == gossip_error::no_such_request);
 }
 
-TEST_CASE("a connection that another member opened carries requests of both, and small answers pass large ones") {
+TEST_CASE("an accepted connection carries requests both ways, and small responses overtake large ones") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     p.lasting = true;
