@@ -581,7 +581,7 @@ private:
     PEERKIT_DECL void tick_tombstones();
 
     // impl/engine_api.ipp
-    [[nodiscard]] PEERKIT_DECL result<request_id> send_request(detail::request_client::kind what, node_id const& to,
+    [[nodiscard]] PEERKIT_DECL result<request_id> send_request(detail::request_client::kind type, node_id const& to,
                                                                std::string_view topic, byte_view payload,
                                                                duration timeout);
     [[nodiscard]] PEERKIT_DECL explanation::witness witness(short_id key) const;

@@ -59,12 +59,10 @@
 #include <peerkit/gossip/impl/flight_recorder.ipp>
 #include <peerkit/gossip/impl/member_changes.ipp>
 #include <peerkit/gossip/impl/member_query.ipp>
-#include <peerkit/gossip/impl/messaging/broadcast_freshness.ipp>
-#include <peerkit/gossip/impl/messaging/broadcast_tallies.ipp>
+#include <peerkit/gossip/impl/messaging/broadcast_recovery.ipp>
 #include <peerkit/gossip/impl/messaging/broadcasts.ipp>
 #include <peerkit/gossip/impl/messaging/message_store.ipp>
 #include <peerkit/gossip/impl/messaging/message_windows.ipp>
-#include <peerkit/gossip/impl/messaging/number_window.ipp>
 #include <peerkit/gossip/impl/messaging/request_client.ipp>
 #include <peerkit/gossip/impl/messaging/request_retries.ipp>
 #include <peerkit/gossip/impl/messaging/request_server.ipp>

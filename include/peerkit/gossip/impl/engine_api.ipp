@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// engine: functions for the host, which parts of their own look after, and questions about members.
+// The engine's application interface: messages, entries and queries about members.
 #ifndef PEERKIT_GOSSIP_IMPL_ENGINE_API_IPP
 #define PEERKIT_GOSSIP_IMPL_ENGINE_API_IPP
 
@@ -41,21 +41,21 @@ PEERKIT_DECL result<request_id> engine_core::request(node_id const& to, std::str
     return send_request(detail::request_client::kind::request, to, topic, payload, timeout);
 }
 
-PEERKIT_DECL result<request_id> engine_core::send_request(detail::request_client::kind what, node_id const& to,
+PEERKIT_DECL result<request_id> engine_core::send_request(detail::request_client::kind type, node_id const& to,
                                                           std::string_view topic, byte_view payload, duration timeout) {
     check_keys();
-    auto const made = request_client_.start(*this, what, to, topic, payload, timeout);
-    if (!made || to != id_) return made;
-    wire::request_view own;
-    own.id = static_cast<std::uint64_t>(*made);
-    own.flags =
-        what == detail::request_client::kind::reliable_message ? wire::request_view::confirm_only : std::uint8_t{0};
-    own.patience = static_cast<std::uint32_t>(
+    auto const id = request_client_.start(*this, type, to, topic, payload, timeout);
+    if (!id || to != id_) return id;
+    // A request to this node itself bypasses the network.
+    wire::request_view local;
+    local.id = static_cast<std::uint64_t>(*id);
+    if (type == detail::request_client::kind::reliable_message) local.flags = wire::request_view::confirm_only;
+    local.patience = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(timeout / std::chrono::milliseconds{1}, 1, limits::patience));
-    own.topic = topic;
-    own.payload = payload;
-    if (request_server_.on_local_request(*this, own)) return made;
-    request_client_.cancel(*this, *made);
+    local.topic = topic;
+    local.payload = payload;
+    if (request_server_.on_local_request(*this, local)) return id;
+    request_client_.cancel(*this, *id);
     return fail(gossip_error::too_many_requests, 0, "requests");
 }
 
@@ -113,16 +113,16 @@ PEERKIT_DECL result<crypto::signature> engine_core::sign_challenge(byte_view cha
 
 PEERKIT_DECL result<std::vector<std::byte>> engine_core::plain_record() const {
     if (self_ == no_slot) return fail(gossip_error::not_running, 0, "record");
-    std::vector<std::byte> made(limits::described);
+    std::vector<std::byte> bytes(limits::described);
     engine_context const& self = *this;
-    description const about = table_[self_].record().to_description();
-    auto const record = crypto::sign_record(self, network(), about, incarnation_, false, made);
+    description const described = table_[self_].record().to_description();
+    auto const record = crypto::sign_record(self, network(), described, incarnation_, false, bytes);
     if (!record) return fail(record.error());
-    made.resize(record->size());
-    return made;
+    bytes.resize(record->size());
+    return bytes;
 }
 
-// ---- Questions about members ----------------------------------------------------------------------------------------
+// ---- Queries about members ------------------------------------------------------------------------------------------
 
 PEERKIT_DECL explanation::witness engine_core::witness(short_id key) const {
     slot const at = table_.find(key);
@@ -131,9 +131,10 @@ PEERKIT_DECL explanation::witness engine_core::witness(short_id key) const {
 
 PEERKIT_DECL std::string engine_core::nodes_at(ip_endpoint const& where) const {
     std::string text;
-    for (detail::address_conflicts::node const& one : address_conflicts_.nodes_at(where)) {
-        if (one.id == short_id{}) continue;
-        text.append(text.empty() ? "" : " and ").append(detail::text_of({one.id, std::string{one.name.view()}}));
+    for (detail::address_conflicts::node const& claimant : address_conflicts_.nodes_at(where)) {
+        if (claimant.id == short_id{}) continue;
+        text.append(text.empty() ? "" : " and ")
+            .append(detail::text_of({claimant.id, std::string{claimant.name.view()}}));
     }
     return text;
 }
@@ -153,11 +154,11 @@ PEERKIT_DECL std::optional<member_path> engine_core::path_to(short_id key) const
     slot const at = table_.find(key);
     if (at == no_slot) return std::nullopt;
     if (at != self_) return paths_.describe(*this, at);
-    auto const& hidden = own_relays_.announced();
+    auto const& behind_nat = own_relays_.announced();
     return member_path{.kind = path_kind::direct,
                        .where = table_[at].endpoint(),
-                       .hidden = hidden.has_value(),
-                       .needs_relay = hidden == wire::detail::hidden_block{}};
+                       .hidden = behind_nat.has_value(),
+                       .needs_relay = behind_nat == wire::detail::hidden_block{}};
 }
 
 PEERKIT_DECL bool engine_core::has_relay_at(ip_endpoint const& where) const noexcept {
@@ -175,61 +176,62 @@ PEERKIT_DECL std::optional<explanation> engine_core::explain(node_id const& id, 
     if (at == no_slot) return std::nullopt;
     member const& row = table_[at];
     wire::record_view const record = row.record();
-    explanation made;
-    made.id = id;
-    made.name = std::string{record.name()};
-    made.is_self = at == self_;
-    made.state = view(at, row).state();
-    made.forced_out = row.forced_out();
-    made.revoked = row.revoked();
-    made.in_state = std::max(now - row.since, duration::zero());
-    made.incarnation = record.incarnation();
-    made.reported = row.reported;
-    made.asked = now;
+    explanation report;
+    report.id = id;
+    report.name = std::string{record.name()};
+    report.is_self = at == self_;
+    report.state = view(at, row).state();
+    report.forced_out = row.forced_out();
+    report.revoked = row.revoked();
+    report.in_state = std::max(now - row.since, duration::zero());
+    report.incarnation = record.incarnation();
+    report.reported = row.reported;
+    report.asked = now;
     if (row.has_suspicion()) {
-        membership::suspicion const& running = suspicions_[row.suspicion];
-        for (short_id const accuser : running.names()) made.accusers.push_back(witness(accuser));
-        made.left_to_refute = std::max(running.deadline - now, duration::zero());
-        made.confirmations = static_cast<std::uint8_t>(running.bounds.confirmations);
+        membership::suspicion const& suspicion = suspicions_[row.suspicion];
+        for (short_id const accuser : suspicion.names()) report.accusers.push_back(witness(accuser));
+        report.left_to_refute = std::max(suspicion.deadline - now, duration::zero());
+        report.confirmations = static_cast<std::uint8_t>(suspicion.bounds.confirmations);
     }
-    made.probed_now = prober_.is_periodic_target(row.key);
-    member_view const seen = view(at, row);
-    made.round_trip = seen.round_trip();
-    if (auto const heard = seen.last_heard(now)) made.last_heard = now - *heard;
-    made.path = *path_to(row.key);
-    if (made.path.kind == path_kind::relayed) made.relay = witness(made.path.relay);
-    membership::address_book::endpoints const ways = paths_.default_paths(*this, at);
-    for (std::size_t i = 0; i < ways.size; ++i) {
-        explanation::way way{ways.where[i]};
-        way.in_use = i == 0;
-        way.proven = i == 0 && (row.proven != 0 || row.elsewhere);
-        way.kind = address_kind::observed; // where its packets come from, unless it announces that
-        if (auto index = record.index_of(way.where)) {
+    report.probed_now = prober_.is_periodic_target(row.key);
+    member_view const public_view = view(at, row);
+    report.round_trip = public_view.round_trip();
+    if (auto const heard = public_view.last_heard(now)) report.last_heard = now - *heard;
+    report.path = *path_to(row.key);
+    if (report.path.kind == path_kind::relayed) report.relay = witness(report.path.relay);
+    membership::address_book::endpoints const paths = paths_.default_paths(*this, at);
+    for (std::size_t i = 0; i < paths.size; ++i) {
+        explanation::way path{paths.where[i]};
+        path.in_use = i == 0;
+        path.proven = i == 0 && (row.proven != 0 || row.elsewhere);
+        path.kind = address_kind::observed; // unless the record announces it
+        if (auto index = record.index_of(path.where)) {
             for (typed_address const& a : record.addresses()) {
-                if ((*index)-- == 0) way.kind = a.kind;
+                if ((*index)-- == 0) path.kind = a.kind;
             }
         }
-        made.ways.push_back(way);
+        report.ways.push_back(path);
     }
     for (std::size_t i = 0; i < record.address_count(); ++i) {
-        if (!row.may_use(i)) made.ruled_out.push_back(record.gossip_endpoint(i));
+        if (!row.may_use(i)) report.ruled_out.push_back(record.gossip_endpoint(i));
     }
     journal_.for_each(row.key, [&](journal_entry const& entry) {
-        made.changes.push_back({std::max(now - entry.at, duration::zero()), entry.kind, entry.why, witness(entry.by)});
+        report.changes.push_back(
+            {std::max(now - entry.at, duration::zero()), entry.kind, entry.why, witness(entry.by)});
     });
-    return made;
+    return report;
 }
 
 PEERKIT_DECL std::vector<node_id> engine_core::probing_order() const {
     if (traits_.detector.watch != watching::ring) return {};
-    membership::detail::plain_vector<std::pair<std::uint64_t, slot>> places;
+    membership::detail::plain_vector<std::pair<std::uint64_t, slot>> positions;
     table_.for_each([&](slot at, member const& row) {
-        if (row.state == member_state::alive) places.push_back({ring_.place(row.key), at});
+        if (row.state == member_state::alive) positions.push_back({ring_.place(row.key), at});
     });
-    std::sort(places.begin(), places.end());
+    std::sort(positions.begin(), positions.end());
     std::vector<node_id> order;
-    order.reserve(places.size());
-    for (auto const& [place, at] : places) order.push_back(table_[at].record().id());
+    order.reserve(positions.size());
+    for (auto const& [position, at] : positions) order.push_back(table_[at].record().id());
     return order;
 }
 

@@ -23,8 +23,7 @@
 #include <peerkit/gossip/impl/engine_members.ipp>
 #include <peerkit/gossip/impl/engine_packets.ipp>
 #include <peerkit/gossip/impl/engine_running.ipp>
-#include <peerkit/gossip/impl/messaging/broadcast_freshness.ipp>
-#include <peerkit/gossip/impl/messaging/broadcast_tallies.ipp>
+#include <peerkit/gossip/impl/messaging/broadcast_recovery.ipp>
 #include <peerkit/gossip/impl/messaging/broadcasts.ipp>
 #include <peerkit/gossip/impl/messaging/request_client.ipp>
 #include <peerkit/gossip/impl/messaging/request_retries.ipp>

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Reports to each member how many broadcasts this node has made for it.
+// Tells each member which of this node's broadcasts it should have received.
 #ifndef PEERKIT_GOSSIP_DETAIL_MESSAGING_BROADCAST_TALLIES_HPP
 #define PEERKIT_GOSSIP_DETAIL_MESSAGING_BROADCAST_TALLIES_HPP
 
@@ -15,47 +15,46 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// A member sees a gap only between two broadcasts that it gets. From a tally it learns of those that it has missed
-/// before the first and after the last one.
+/// Tail loss detection. Sequence gaps reveal only the losses between two received broadcasts. A *tally* gives a member
+/// the whole range that was sent during its session, which also reveals losses at either end.
 ///
-/// Tallies travel in comparisons, which never end, so they need no confirmation. Only a member that was dead and is
-/// back gets a datagram for its tally. A node that has not broadcast sends none, and keeps nothing.
+/// Tallies ride on anti-entropy, which repeats forever, so they need no ack. Only a member that returns from the dead
+/// gets a separate datagram. A node that has never broadcast sends and stores nothing. See broadcast_recovery.ipp.
 class broadcast_tallies : component<transport> {
 public:
-    /// Returns what names the present run of the member in a tally.
+    /// Identifies the member's current session in a tally: the first 8 bytes of its session key.
     [[nodiscard]] PEERKIT_DECL static std::uint64_t session_tag(member const& row) noexcept;
 
-    /// This node has made a broadcast.
     PEERKIT_DECL void on_sent(std::uint64_t session, std::uint64_t sequence) noexcept;
-    /// A row has a new member, or a new run of its member. All later broadcasts are meant for that run.
+    /// The member is new or has restarted, so only later broadcasts are meant for it.
     void on_new_session(slot at) {
-        if (last_ != 0) receiver_at(at) = {.before = last_};
+        if (last_ != 0) receiver_at(at) = {.base = last_};
     }
-    /// A member that was dead is alive again.
+    /// The member was declared dead and is alive again.
     PEERKIT_DECL void on_recovery(const_context node, slot at);
 
-    /// Writes the tally for a member, if there is one and it fits. `to` may be `no_slot`.
+    /// Writes the member's tally, if there is one and it fits. `to` may be `no_slot`.
     PEERKIT_DECL void write(const_context node, slot to, wire::packet_writer& packet) const noexcept;
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
-    /// Sends their tallies to some of the members that have returned.
+    /// Sends tallies to a few of the recovered members.
     PEERKIT_DECL void tick(context node);
 
 private:
     static constexpr std::size_t datagrams_per_tick = 4;
 
     struct receiver {
-        std::uint64_t before = 0; ///< the latest sequence when this node learnt of the member's run
-        bool has_returned = false;
+        std::uint64_t base = 0; ///< `last_` when this node learnt of the member's session
+        bool has_recovered = false;
     };
     [[nodiscard]] PEERKIT_DECL receiver& receiver_at(slot at);
 
     time_point next_ = never;
     std::uint64_t session_ = 0;
-    std::uint64_t before_session_ = 0; ///< sequences go on when a run changes its session
-    std::uint64_t last_ = 0;
-    membership::detail::plain_vector<receiver> receivers_; ///< by row; rows beyond its end have the defaults
+    std::uint64_t session_base_ = 0; ///< `last_` when `session_` began; sequence numbers continue across sessions
+    std::uint64_t last_ = 0;         ///< the latest sequence number sent
+    membership::detail::plain_vector<receiver> receivers_; ///< by slot; slots beyond the end have the defaults
 };
 
 } // namespace gossip::detail

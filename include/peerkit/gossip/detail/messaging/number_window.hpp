@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Finds values by numbers that count up, such as the ids of requests.
+// A sliding-window map from sequence numbers, such as request ids, to small values.
 #ifndef PEERKIT_GOSSIP_DETAIL_MESSAGING_NUMBER_WINDOW_HPP
 #define PEERKIT_GOSSIP_DETAIL_MESSAGING_NUMBER_WINDOW_HPP
 
@@ -7,6 +7,7 @@
 #include <peerkit/membership/detail/plain_vector.hpp>
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -15,10 +16,10 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// A value for each number from `low()` on; 0 until it is set. `pass` moves `low()` up and forgets what it passes, but
-/// for values that stay behind: long requests that later ones have overtaken. Finding those takes a search.
+/// A ring buffer that maps each number from `low()` upwards to a value, where 0 means unset. Numbers below `low()` are
+/// *stragglers*, such as slow requests that later ones have overtaken, and live in a list that is searched linearly.
 ///
-/// With `unordered` as `low()`, all numbers are behind it. That serves numbers that do not count up.
+/// If `low()` is `unordered`, every number is a straggler, which suits random ids.
 class number_window {
 public:
     using value = std::uint16_t;
@@ -27,21 +28,29 @@ public:
     explicit number_window(std::uint64_t low = 0) noexcept : low_{low}, end_{low} {}
 
     [[nodiscard]] std::uint64_t low() const noexcept { return low_; }
-    /// Above all numbers that were set or passed.
+    /// One past the highest number that was set or passed.
     [[nodiscard]] std::uint64_t end() const noexcept { return end_; }
 
-    [[nodiscard]] PEERKIT_DECL value operator[](std::uint64_t number) const noexcept;
+    [[nodiscard]] value operator[](std::uint64_t number) const noexcept {
+        if (number >= low_) return number < end_ ? ring_[index_of(number)] : value{0};
+        straggler const* const found = stragglers_.find_if([&](straggler const& s) { return s.number == number; });
+        return found == nullptr ? value{0} : found->mapped;
+    }
 
-    /// The memory grows with the distance from `low()`, which is up to the caller to limit.
-    PEERKIT_DECL void set(std::uint64_t number, value what);
+    /// Memory grows with the distance from `low()`, which the caller must limit.
+    void set(std::uint64_t number, value mapped) {
+        if (number < low_) return set_straggler(number, mapped);
+        if (number - low_ >= ring_.size()) grow(number - low_);
+        ring_[index_of(number)] = mapped;
+        end_ = std::max(end_, number + 1);
+    }
 
-    /// Moves `low()` up to `to`, if that is higher. `stays(value)` is called for each value that is passed and not 0:
-    /// true if it is to be found from now on, too.
-    template <typename Stays>
-    void pass(std::uint64_t to, Stays&& stays) {
+    /// Advances `low()` to `to`, if that is higher. A value that drops out becomes a straggler if `keep(value)`.
+    template <typename Keep>
+    void pass(std::uint64_t to, Keep&& keep) {
         for (; low_ < std::min(to, end_); ++low_) {
-            value& passed = values_[place(low_)];
-            if (passed != 0 && stays(passed)) behind_.push_back({low_, passed});
+            value& passed = ring_[index_of(low_)];
+            if (passed != 0 && keep(passed)) stragglers_.push_back({low_, passed});
             passed = 0;
         }
         low_ = std::max(low_, to);
@@ -49,28 +58,41 @@ public:
     }
 
 private:
-    struct left {
+    struct straggler {
         std::uint64_t number;
-        value what;
+        value mapped;
     };
 
-    [[nodiscard]] PEERKIT_DECL std::size_t place(std::uint64_t number) const noexcept;
+    [[nodiscard]] std::size_t index_of(std::uint64_t number) const noexcept {
+        return static_cast<std::size_t>(number) & (ring_.size() - 1);
+    }
 
-    PEERKIT_DECL void set_behind(std::uint64_t number, value what);
+    void set_straggler(std::uint64_t number, value mapped) {
+        straggler* const found = stragglers_.find_if([&](straggler const& s) { return s.number == number; });
+        if (found == nullptr) {
+            if (mapped != 0) stragglers_.push_back({number, mapped});
+        } else if (mapped != 0) {
+            found->mapped = mapped;
+        } else {
+            *found = stragglers_.back();
+            stragglers_.pop_back();
+        }
+    }
 
-    PEERKIT_DECL void grow(std::uint64_t distance);
+    void grow(std::uint64_t distance) {
+        std::vector<value> larger(std::bit_ceil(std::max<std::size_t>(static_cast<std::size_t>(distance) + 1, 64)));
+        for (std::uint64_t number = low_; number < end_; ++number)
+            larger[static_cast<std::size_t>(number) & (larger.size() - 1)] = ring_[index_of(number)];
+        ring_.swap(larger);
+    }
 
     std::uint64_t low_;
     std::uint64_t end_;
-    std::vector<value> values_; ///< as many as a power of two; those outside of `low_` to `end_` are 0
-    membership::detail::plain_vector<left> behind_;
+    std::vector<value> ring_; ///< its size is a power of two; entries outside [low_, end_) are 0
+    membership::detail::plain_vector<straggler> stragglers_;
 };
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/messaging/number_window.ipp>
-#endif
 
 #endif

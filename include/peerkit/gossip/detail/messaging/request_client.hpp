@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Messages and requests of this node to one other member.
+// The client side of requests and direct messages.
 #ifndef PEERKIT_GOSSIP_DETAIL_MESSAGING_REQUEST_CLIENT_HPP
 #define PEERKIT_GOSSIP_DETAIL_MESSAGING_REQUEST_CLIENT_HPP
 
@@ -26,103 +26,106 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// What this node sends to one other member: messages that may get lost, messages that are confirmed, and requests.
+/// Sends requests, reliable messages and best-effort messages to individual members. See also `request_server`.
 ///
-/// A request is repeated until an answer comes or its time is over. Requests to one member share datagrams. Large ones,
-/// those whose datagrams go unanswered, and those of busy pairs of members go over one connection, which stays open.
-/// They wait here until it has room (`stream_flow`).
-/// `request_server` describes the other side.
+/// `start` gives a request the member's next sequential id, and `send_ready` sends it. `retransmit` repeats it with
+/// exponential backoff until `on_outcome` gets a final response or the deadline passes. The server deduplicates by id.
+///
+/// Requests are batched into datagrams. They fall back to one persistent TCP connection if they are large, if their
+/// datagrams go unanswered, or if the load needs congestion control. Backpressure has three levels: the connection's
+/// window (`stream_flow`), the server's `overloaded` responses, and `tunables::max_requests`.
+///
+/// Invariant: every request that is not cancelled has exactly one outcome, and keeps its id while a copy may still be
+/// handled.
 class request_client
     : component<connection_table, dial_backs, known_relays, own_relays, path_selector, tcp_fallback, transport> {
 public:
-    explicit request_client(tunables const& numbers) noexcept : pending_{numbers.max_requests} {}
+    explicit request_client(tunables const& config) noexcept : pending_{config.max_requests} {}
 
-    /// How a request is sent and answered.
     enum class kind : std::uint8_t {
-        reliable_message, ///< a message: the receiver confirms that its host has it
-        request, ///< a request: the receiver's host answers
+        reliable_message, ///< the server confirms that its application has received it
+        request,          ///< the server's application responds
     };
 
-    // Of this node's host. Errors are those of the functions of `engine_core` with the same names.
+    // The application's calls. For their errors, see `engine_core::send_message` and `engine_core::request`.
     [[nodiscard]] PEERKIT_DECL result<void> send_message(context node, node_id const& to, std::string_view topic,
                                                          byte_view payload);
-    [[nodiscard]] PEERKIT_DECL result<request_id> start(context node, kind what, node_id const& to,
+    [[nodiscard]] PEERKIT_DECL result<request_id> start(context node, kind type, node_id const& to,
                                                         std::string_view topic, byte_view payload, duration timeout);
-    PEERKIT_DECL void cancel(context node, request_id which);
+    PEERKIT_DECL void cancel(context node, request_id id);
 
     PEERKIT_DECL void on_response(context node, byte_view body, origin const& from);
-    /// What became of a request, at the member that it was sent to.
-    PEERKIT_DECL void on_outcome(context node, short_id from, wire::response_view const& what,
-                                 bool over_stream = false);
+    /// Handles a parsed response. `request_server` calls it directly for this node's requests to itself.
+    PEERKIT_DECL void on_outcome(context node, short_id from, wire::response_view const& response,
+                                 bool over_tcp = false);
 
-    // Streams that were dialled for requests.
-    /// Sends what waits for the stream. False if the stream is not needed any more.
-    [[nodiscard]] PEERKIT_DECL bool on_stream_opened(context node, stream_state& s);
-    /// There is a connection with a member that these requests have not dialled: those that wait for one take it.
+    /// Sends the requests that waited for this dial. Returns false if the connection is no longer needed.
+    [[nodiscard]] PEERKIT_DECL bool on_stream_opened(context node, stream_state& conn);
+    /// Moves waiting requests to a connection that was established some other way, such as a dial-back.
     PEERKIT_DECL void on_connection(context node, short_id key);
-    /// What was under way on the stream is sent again.
-    PEERKIT_DECL void on_stream_lost(context node, stream_state const& s, bool failed);
-    /// The same for a stream that carries nothing any more, and for answers that may be on it.
-    PEERKIT_DECL void on_stream_stalled(context node, stream_state const& s);
-    /// The connection with a member may have room for requests that wait.
+    /// Retransmits the requests that were in flight on the connection.
+    PEERKIT_DECL void on_stream_lost(context node, stream_state const& conn, bool failed);
+    /// Like `on_stream_lost`, and also retransmits the requests whose responses may be stuck there.
+    PEERKIT_DECL void on_stream_stalled(context node, stream_state const& conn);
+    /// The connection to the member may have space for queued requests.
     PEERKIT_DECL void on_writable(context node, short_id key);
-    /// The requests go over another stream instead.
+    /// `next`, a dial to another of the member's addresses, replaces `failed`.
     PEERKIT_DECL void on_redial(stream_id failed, stream_id next) noexcept;
-    /// Whether requests of this node wait for answers on the stream.
+    /// Whether any request awaits its response on the connection.
     [[nodiscard]] PEERKIT_DECL bool uses(stream_id stream) noexcept;
 
-    // What becomes of the member that was asked.
-    /// Its machine reports that nothing receives datagrams there: requests take a connection, and fail if none can be
-    /// made.
+    /// The member's UDP port is unreachable (ICMP). Requests move to TCP, and fail if that cannot connect either.
     PEERKIT_DECL void on_unreachable(context node, short_id key);
-    /// It is declared dead, has left, or was started again: requests to it fail at the next tick.
+    /// The member died, left or restarted. Its requests fail at the next tick.
     PEERKIT_DECL void on_member_gone(context node, short_id key);
-    /// It is not a member any more: requests to it fail.
+    /// The member was removed. Its requests fail now.
     PEERKIT_DECL void forget(context node, short_id key, gossip_error why);
+    /// Fails every request, because this node has left.
+    PEERKIT_DECL void fail_all(context node);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? pending_.next() : ready_since_; }
     PEERKIT_DECL void tick(context node);
-    /// This node has left: all its requests fail.
-    PEERKIT_DECL void fail_all(context node);
 
 private:
-    /// As long as a member has fewer requests to answer, each one is sent at once. Others wait for the next tick, which
-    /// is due at once, so that those of one turn of the host's loop share datagrams.
-    static constexpr std::uint32_t sent_at_once = 4;
+    /// With up to this many in flight to a member, a request is sent immediately. Further ones wait for the next tick,
+    /// which is due at once, so that those from one event loop iteration share datagrams.
+    static constexpr std::uint32_t max_unbatched = 4;
 
-    [[nodiscard]] PEERKIT_DECL static result<slot> receiver(const_context node, node_id const& to,
-                                                            std::string_view topic, byte_view payload,
-                                                            std::size_t most) noexcept;
+    [[nodiscard]] PEERKIT_DECL static result<slot> check_message(const_context node, node_id const& to,
+                                                                 std::string_view topic, byte_view payload,
+                                                                 std::size_t max_size) noexcept;
     [[nodiscard]] PEERKIT_DECL request_route& route_to(context node, short_id key);
-    PEERKIT_DECL void make_ready(context node, request_route& by, pending_request& r);
-    [[nodiscard]] PEERKIT_DECL static bool lacks_path(context node, pending_request const& r) noexcept;
-    PEERKIT_DECL void send_held(context node, pending_request& r);
-    PEERKIT_DECL void repeat(context node, pending_request& r);
-    PEERKIT_DECL void check_connection(context node, request_route& by, pending_request& r);
-    PEERKIT_DECL void send_copy(context node, request_route& by, pending_request& r);
-    PEERKIT_DECL void pass_stuck(context node, request_route& by);
-    PEERKIT_DECL void note_ready(context node, short_id key);
-    PEERKIT_DECL void repeat_overtaken(context node, request_route& by);
+    PEERKIT_DECL void make_ready(context node, request_route& route, pending_request& req);
+    PEERKIT_DECL void schedule_send(context node, short_id key);
     PEERKIT_DECL void send_ready(context node);
-    PEERKIT_DECL void send_ready(context node, request_route& by);
-    [[nodiscard]] PEERKIT_DECL static bool is_detour(context node, slot to, stream_state const* open) noexcept;
-    PEERKIT_DECL void send_datagrams(context node, request_route& by, slot to);
-    PEERKIT_DECL void send_frames(context node, request_route& by, stream_state& over);
-    [[nodiscard]] PEERKIT_DECL static bool write(request_route const& by, pending_request& r, time_point now,
-                                                 wire::packet_writer& packet);
-    PEERKIT_DECL static void write_ended(request_route& by, wire::packet_writer& packet);
-    [[nodiscard]] PEERKIT_DECL stream_id dial(context node, request_route& by, slot to);
-    PEERKIT_DECL void give_up(context node, pending_request& r, gossip_error why);
-    PEERKIT_DECL void erase(context node, pending_request& r);
-    PEERKIT_DECL void end(context node, pending_request& r, delivery_kind how, std::optional<error> why,
-                          byte_view payload);
+    PEERKIT_DECL void send_ready(context node, request_route& route);
+    [[nodiscard]] PEERKIT_DECL static bool is_tcp_relayed(context node, slot to, stream_state const* conn) noexcept;
+    PEERKIT_DECL void send_datagrams(context node, request_route& route, slot to);
+    PEERKIT_DECL void send_frames(context node, request_route& route, stream_state& conn);
+    [[nodiscard]] PEERKIT_DECL static bool write_request(request_route const& route, pending_request& req,
+                                                         time_point now, wire::packet_writer& packet);
+    PEERKIT_DECL static void write_completed_ids(request_route& route, wire::packet_writer& packet);
+    PEERKIT_DECL void complete(context node, pending_request& req, delivery_kind outcome_kind, std::optional<error> why,
+                               byte_view payload);
+    PEERKIT_DECL void fail_request(context node, pending_request& req, gossip_error why);
+    PEERKIT_DECL void erase(context node, pending_request& req);
+    [[nodiscard]] PEERKIT_DECL stream_id dial(context node, request_route& route, slot to);
+
+    // request_retries.ipp
+    [[nodiscard]] PEERKIT_DECL static bool needs_relay(context node, pending_request const& req) noexcept;
+    PEERKIT_DECL void send_deferred_message(context node, pending_request& req);
+    PEERKIT_DECL void retransmit(context node, pending_request& req);
+    PEERKIT_DECL void probe_connection(context node, request_route& route, pending_request& req);
+    PEERKIT_DECL void send_udp_copy(context node, request_route& route, pending_request& req);
+    PEERKIT_DECL void unblock_window(context node, request_route& route);
+    PEERKIT_DECL void fast_retransmit(context node, request_route& route);
 
     request_table pending_;
-    std::uint64_t first_ids_ = 0;                      ///< counts members that were sent requests
-    membership::detail::plain_vector<short_id> ready_; ///< members with something in `request_route::ready`
+    std::uint64_t id_prefix_ = 0;                      ///< the high bits of the newest route's first id
+    membership::detail::plain_vector<short_id> ready_; ///< members to send to at the next tick
     time_point ready_since_{};
-    std::vector<std::uint16_t> over_stream_; ///< while `send_ready` runs
+    std::vector<std::uint16_t> tcp_batch_; ///< scratch space for `send_ready`
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Messages and requests that other members send to this node, and the answers.
+// The server side of requests and direct messages.
 #ifndef PEERKIT_GOSSIP_DETAIL_MESSAGING_REQUEST_SERVER_HPP
 #define PEERKIT_GOSSIP_DETAIL_MESSAGING_REQUEST_SERVER_HPP
 
@@ -18,107 +18,107 @@
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/user_message.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Hands messages and requests of other members, and of this node to itself, to the host, and sends its answers.
+/// Delivers incoming messages and requests to the application, and sends its responses. See also `request_client`.
 ///
-/// The host gets each request once, however often it arrives. Every request names the run of the receiver that it is
-/// for: a node that was restarted refuses it.
+/// Invariant: a request is handled at most once. Each client session has a sliding window of ids (`served_requests`).
+/// A duplicate gets a *receipt* while the handler runs, and the cached response afterwards, until the client reports
+/// the id as completed. Each request names the server's incarnation, so a restarted node rejects it.
 class request_server : component<broadcasts, connection_table, entries, path_selector, request_client, transport> {
 public:
-    explicit request_server(tunables const& numbers) noexcept
-        : served_{numbers.max_served_requests, numbers.max_message_bytes} {}
+    explicit request_server(tunables const& config) noexcept
+        : served_{config.max_served_requests, config.max_message_bytes} {}
 
+    /// A best-effort message, which is neither deduplicated by id nor acknowledged.
     PEERKIT_DECL void on_message(context node, byte_view body, origin const& from, reply& answer);
+    /// A client reports which of its requests have completed. `stream` is zero for UDP, here and below.
     PEERKIT_DECL void on_arrived(context node, byte_view body, origin const& from, stream_id stream);
-    /// True if the stream that carried it is not needed any more.
+    /// Returns true if the connection can be closed.
     [[nodiscard]] PEERKIT_DECL bool on_request(context node, byte_view body, origin const& from, stream_id stream,
                                                reply& answer);
-    /// This node asks itself. False if there is no room for the request.
-    [[nodiscard]] PEERKIT_DECL bool on_local_request(context node, wire::request_view const& what);
+    /// A request from this node to itself. Returns false if the server is at capacity.
+    [[nodiscard]] PEERKIT_DECL bool on_local_request(context node, wire::request_view const& request);
 
-    /// The host answers, or refuses a request or a reliable message. @par Errors `not_running`, `no_such_request`
-    [[nodiscard]] PEERKIT_DECL result<void> finish(context node, request_id which, wire::response_status status,
+    /// Sends the application's result for a request or reliable message. @par Errors `not_running`, `no_such_request`
+    [[nodiscard]] PEERKIT_DECL result<void> finish(context node, request_id handle, wire::response_status status,
                                                    byte_view payload);
-
-    /// A reliable message waits for `finish`. @par Errors `no_such_request`
-    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id which);
-    /// When the sender of a request that waits for the host gives up; `never` if there is no such request.
-    [[nodiscard]] PEERKIT_DECL time_point deadline_of(request_id which) const noexcept;
-    /// The request with this handle, while it waits for the host; otherwise null.
+    /// Withholds a reliable message's confirmation until `finish`. @par Errors `no_such_request`
+    [[nodiscard]] PEERKIT_DECL result<void> defer_confirmation(request_id handle);
+    /// When the client gives up, or `never` if the request is not awaiting the application.
+    [[nodiscard]] PEERKIT_DECL time_point deadline_of(request_id handle) const noexcept;
+    /// Returns null unless the request is awaiting the application.
     [[nodiscard]] served_request const* find(request_id handle) const noexcept { return served_.find(handle); }
-    /// This node did not run for so long. Requests have waited in its sockets meanwhile.
-    void on_resume(time_point now, duration slept) noexcept {
+    /// The process was paused, so the requests in its socket buffers may have expired.
+    void on_resume(time_point now, duration pause) noexcept {
         backlog_until_ = now + backlog_time;
-        slept_ = slept;
+        pause_ = pause;
     }
-    /// The connection with a member may have room for answers that wait.
+    /// The connection to the member may have space for queued responses.
     PEERKIT_DECL void on_writable(context node, short_id key);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? served_.next_expiry() : ready_since_; }
-    /// Sends the answers that wait for each other.
+    /// Sends the batched responses and drops expired requests.
     PEERKIT_DECL void tick(context node);
-    /// Whether requests that came over the stream are still to be answered.
+    /// Whether a request from the connection is awaiting the application.
     [[nodiscard]] bool uses(stream_id stream) const noexcept { return served_.awaits_answer_on(stream); }
 
-    /// A member is not admitted any more: its requests are not answered.
+    /// Abandons the requests of a member that is no longer admitted. They still count as handled.
     void forget(short_id key) noexcept { served_.forget(key); }
-    /// A member is not known any more.
+    /// The same for a removed member, whose state is discarded once it can no longer retransmit.
     void retire(short_id key, time_point now) { served_.retire(key, now); }
-    /// A member continues from an earlier state, as a restored machine does: its numbers begin anew.
+    /// The member was rolled back, like a restored VM snapshot, and will reuse request ids.
     void reset_client(short_id key) noexcept { served_.drop(key); }
-    /// The same, if its requests so far came from a later run than `session`.
+    /// The same, if its requests so far came from a session later than `session`.
     void reset_client_if_after(short_id key, std::uint64_t session) noexcept {
-        request_source const* const known = served_.source(key);
-        if (known != nullptr && known->session > session) reset_client(key);
+        request_source const* const client = served_.source(key);
+        if (client != nullptr && client->session > session) reset_client(key);
     }
 
     /// 0, or the code of `served_requests` (66, 67).
     [[nodiscard]] int check_invariants() const noexcept { return served_.check_invariants(); }
 
 private:
-    /// As long as this node has fewer requests of a member to answer, each answer is sent at once. Others wait for the
-    /// next tick, which is due at once, so that those of one turn of the host's loop share datagrams.
-    static constexpr std::size_t sent_at_once = 4;
-    /// For so long after a pause, this node reads what has waited. Less than a sender takes to use up its refusals.
+    /// With up to this many of a client's requests open, a response is sent immediately. Further ones wait for the next
+    /// tick, which is due at once, so that those from one event loop iteration share datagrams.
+    static constexpr std::size_t max_unbatched = 4;
+    /// The time allowed for draining the sockets after a pause. Shorter than a client's retries after `overloaded`.
     static constexpr duration backlog_time = std::chrono::milliseconds{25};
-    /// So many bytes on a stream would hold up a small answer behind them.
-    static constexpr std::size_t much_unread = std::size_t{64} << 10U;
+    /// With more unread bytes than this on a connection, a small response is faster over UDP.
+    static constexpr std::size_t max_unread_ahead = std::size_t{64} << 10U;
 
-    [[nodiscard]] PEERKIT_DECL static slot sender(context node, std::uint64_t session, origin const& from,
-                                                  reply& answer) noexcept;
-    [[nodiscard]] PEERKIT_DECL request_source* source(context node, origin const& from, stream_id stream,
-                                                      bool numbered);
-    PEERKIT_DECL void deliver(context node, request_source& by, node_id const& from, wire::request_view const& what,
-                              served_request& made);
-    PEERKIT_DECL void answer_flush(context node, byte_view payload, served_request& made, origin const& from,
-                                   reply& answer);
-    [[nodiscard]] PEERKIT_DECL bool on_repetition(context node, request_source& by, served_request& known,
-                                                  stream_id stream);
+    [[nodiscard]] PEERKIT_DECL static slot check_sender(context node, std::uint64_t session, origin const& from,
+                                                        reply& answer) noexcept;
+    [[nodiscard]] PEERKIT_DECL request_source* client_of(context node, origin const& from, stream_id stream,
+                                                         bool numbered);
+    PEERKIT_DECL void deliver(context node, request_source& client, node_id const& from,
+                              wire::request_view const& request, served_request& served);
+    [[nodiscard]] PEERKIT_DECL bool on_duplicate(context node, request_source& client, served_request& served,
+                                                 stream_id stream);
+    PEERKIT_DECL void serve_flush(context node, byte_view payload, served_request& served, origin const& from,
+                                  reply& answer);
     PEERKIT_DECL static bool send_status(context node, short_id to, stream_id stream, std::uint64_t id,
                                          wire::response_status status);
-    PEERKIT_DECL static bool send_receipt(context node, served_request& of, stream_id stream);
-    PEERKIT_DECL void note_ready(context node, short_id key);
-    PEERKIT_DECL void pace(context node, request_source& to);
-    PEERKIT_DECL void send_ready(context node, request_source& to);
-    [[nodiscard]] PEERKIT_DECL static stream_id way_of(context node, request_source const& to,
-                                                       served_request const& of) noexcept;
-    [[nodiscard]] PEERKIT_DECL static bool write_answer(request_source& to, served_request& of, stream_id over,
-                                                        wire::packet_writer& packet);
+    PEERKIT_DECL static bool send_receipt(context node, served_request& served, stream_id stream);
+    PEERKIT_DECL void schedule_send(context node, short_id key);
+    PEERKIT_DECL void apply_backpressure(context node, request_source& client);
+    PEERKIT_DECL void send_ready(context node, request_source& client);
+    [[nodiscard]] PEERKIT_DECL static stream_id response_connection(context node, request_source const& client,
+                                                                    served_request const& served) noexcept;
+    [[nodiscard]] PEERKIT_DECL static bool write_response(request_source& client, served_request& served,
+                                                          stream_id stream, wire::packet_writer& packet);
 
     served_requests served_;
-    membership::detail::plain_vector<short_id> ready_; ///< members with something in `request_source::ready`
+    membership::detail::plain_vector<short_id> ready_; ///< members to send to at the next tick
     time_point ready_since_{};
     time_point backlog_until_ = time_point::min();
-    duration slept_{};
+    duration pause_{};
 };
 
 } // namespace gossip::detail

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/detail/messaging/request_client.hpp: when a request is repeated, on which path, and when it times out.
+// Timeouts and retransmission for `request_client`, including the fallback from UDP to TCP.
 #ifndef PEERKIT_GOSSIP_IMPL_MESSAGING_REQUEST_RETRIES_IPP
 #define PEERKIT_GOSSIP_IMPL_MESSAGING_REQUEST_RETRIES_IPP
 
@@ -7,8 +7,6 @@
 #include <peerkit/gossip/detail/messaging/request_client.hpp>
 
 #include <algorithm>
-#include <chrono>
-#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
@@ -16,128 +14,133 @@ namespace gossip::detail {
 PEERKIT_DECL void request_client::tick(context node) {
     time_point const now = node.now();
     if (pending_.next() <= now) {
-        pending_.for_each([&](pending_request& r) {
-            if (std::min(r.next, r.deadline) > now) return;
-            if (r.over)
-                give_up(node, r, *r.over);
-            else if (r.deadline <= now)
-                give_up(node, r, lacks_path(node, r) ? gossip_error::no_path : gossip_error::request_timed_out);
-            else if (r.unconfirmed)
-                send_held(node, r);
+        pending_.for_each([&](pending_request& req) {
+            if (std::min(req.next, req.deadline) > now) return;
+            if (req.over)
+                fail_request(node, req, *req.over);
+            else if (req.deadline <= now)
+                fail_request(node, req,
+                             needs_relay(node, req) ? gossip_error::no_path : gossip_error::request_timed_out);
+            else if (req.unconfirmed)
+                send_deferred_message(node, req);
             else
-                repeat(node, r);
+                retransmit(node, req);
         });
         pending_.update_next();
     }
     send_ready(node);
 }
 
-/// Whether a request is unanswered for want of a relay: its datagrams have no path, or neither side can connect.
-PEERKIT_DECL bool request_client::lacks_path(context node, pending_request const& r) noexcept {
-    slot const at = node.table().find(r.to.short_id());
+/// Whether a timeout is due to a missing relay: datagrams have no path, or neither side can accept a connection.
+PEERKIT_DECL bool request_client::needs_relay(context node, pending_request const& req) noexcept {
+    slot const at = node.table().find(req.to.short_id());
     if (!node.paths().is_behind_nat(at) || node.paths().has_relay(node, at)) return false;
     bool const lacks_connection =
-        r.by_stream && node.own_relays().announced() && node.connections().shared_with(r.to.short_id()) == nullptr;
-    return node.paths().cut_off_since(node, at) || (lacks_connection && !r.running);
+        req.by_stream && node.own_relays().announced() && node.connections().shared_with(req.to.short_id()) == nullptr;
+    return node.paths().cut_off_since(node, at) || (lacks_connection && !req.running);
 }
 
-PEERKIT_DECL void request_client::send_held(context node, pending_request& r) {
-    slot const at = node.table().find(r.to.short_id());
-    bool sent = at == no_slot;
-    if (!sent) {
+/// Retries a best-effort message that was too large for an unproven address. It is still sent at most once.
+PEERKIT_DECL void request_client::send_deferred_message(context node, pending_request& req) {
+    slot const at = node.table().find(req.to.short_id());
+    bool done = at == no_slot;
+    if (!done) {
         node.transport().send(node, at, [&](wire::packet_writer& packet) {
-            sent = wire::user_message_view{r.life, r.topic.view(), r.payload}.write(packet);
+            done = wire::user_message_view{req.life, req.topic.view(), req.payload}.write(packet);
         });
     }
-    if (sent)
-        pending_.erase(r);
+    if (done)
+        pending_.erase(req);
     else
-        r.tried(node.now());
+        req.tried(node.now());
 }
 
-PEERKIT_DECL void request_client::repeat(context node, pending_request& r) {
-    request_route& by = *pending_.route(r.to.short_id());
-    stream_state const* const carrier = r.stream == stream_id{} ? nullptr : node.connections().find(r.stream);
+/// Handles an expired retransmission timer, and rearms it with exponential backoff. `req.running` means that the server
+/// has sent a receipt, so silence is not a loss and the retransmission only polls for the response.
+PEERKIT_DECL void request_client::retransmit(context node, pending_request& req) {
+    request_route& route = *pending_.route(req.to.short_id());
+    stream_state const* const conn = req.stream == stream_id{} ? nullptr : node.connections().find(req.stream);
     // Retransmitting a whole window would congest the link further, so under load only a stall justifies it.
-    bool const is_loaded = carrier != nullptr && by.prefers_stream() && by.may_be_congested();
+    bool const is_loaded = conn != nullptr && route.prefers_stream() && route.may_be_congested();
     duration const slack = is_loaded ? node.tunables().stream_timeout : node.tunables().probe_retry;
-    if (carrier != nullptr && carrier->works() && carrier->flow.is_advancing(node.now(), slack)) {
-        r.next = node.now() + r.wait;
+    if (conn != nullptr && conn->works() && conn->flow.is_advancing(node.now(), slack)) {
+        req.next = node.now() + req.wait;
         return;
     }
-    if (!r.running) by.note_loss();
-    if (!r.running && r.repeated && !node.relays().empty())
-        node.paths().on_request_timeout(node, node.table().find(by.key));
-    // Where a stream does not get through, a datagram may, and the other way round.
-    bool const may_copy = !is_loaded || r.number < by.places.low() + request_route::many;
-    if (r.by_stream && r.payload.size() <= limits::datagram_payload && may_copy) send_copy(node, by, r);
-    // The waits of a request that the receiver is working on have grown already, so it spends one fewer on datagrams.
-    unsigned const most_datagrams = pending_request::datagrams - (r.running ? 1U : 0U);
-    if (r.tries >= most_datagrams && node.tunables().stream_fallback) r.by_stream = true;
-    if (!r.by_stream) pending_.take_off_stream(by, r);
-    if (r.repeated) check_connection(node, by, r);
-    // A stream repeats by itself what is lost.
-    if (r.stream == stream_id{}) make_ready(node, by, r);
-    // The member may have to dial instead.
-    slot const to = node.table().find(by.key);
-    if (r.stream != stream_id{} && !by.single && to != no_slot && node.connections().shared_with(by.key) == nullptr)
+    if (!req.running) route.note_loss();
+    if (!req.running && req.repeated && !node.relays().empty())
+        node.paths().on_request_timeout(node, node.table().find(route.key));
+    // UDP may get through where TCP does not, so a small request tries both.
+    bool const may_copy = !is_loaded || req.number < route.places.low() + request_route::many;
+    if (req.by_stream && req.payload.size() <= limits::datagram_payload && may_copy) send_udp_copy(node, route, req);
+    // Fall back to TCP after a few tries; one fewer after a receipt, because the backoff has already grown.
+    unsigned const max_udp_tries = pending_request::datagrams - (req.running ? 1U : 0U);
+    if (req.tries >= max_udp_tries && node.tunables().stream_fallback) req.by_stream = true;
+    if (!req.by_stream) pending_.take_off_stream(route, req);
+    if (req.repeated) probe_connection(node, route, req);
+    if (req.stream == stream_id{}) make_ready(node, route, req); // TCP does its own retransmission
+    // Until there is a shared connection, keep asking the member to dial back.
+    slot const to = node.table().find(route.key);
+    if (req.stream != stream_id{} && !route.single && to != no_slot &&
+        node.connections().shared_with(route.key) == nullptr)
         node.dial_backs().request_connection(node, to);
-    r.repeated = true;
-    r.tried(node.now());
+    req.repeated = true;
+    req.tried(node.now());
 }
 
-/// Finds out whether the connection that a request or its answer takes still works.
-PEERKIT_DECL void request_client::check_connection(context node, request_route& by, pending_request& r) {
-    stream_state* const open = node.connections().shared_with(by.key);
-    if (open == nullptr || !open->flow.paced() || (r.stream == stream_id{} && !r.running)) return;
-    stream_state* const own = r.stream == stream_id{} ? open : node.connections().find(r.stream);
-    if (own == nullptr || !own->shared) return pending_.take_off_stream(by, r); // no need to wait for that dial
-    if (r.queued) return note_ready(node, by.key);
-    // Any frame asks for a report.
-    if (own->flow.in_flight() == 0)
-        node.transport().send_frame(node, *own, [&](wire::packet_writer& packet) { write_ended(by, packet); });
+/// Makes sure that a stall is noticed on the connection that carries the request or its response.
+PEERKIT_DECL void request_client::probe_connection(context node, request_route& route, pending_request& req) {
+    stream_state* const shared = node.connections().shared_with(route.key);
+    if (shared == nullptr || !shared->flow.paced() || (req.stream == stream_id{} && !req.running)) return;
+    stream_state* const conn = req.stream == stream_id{} ? shared : node.connections().find(req.stream);
+    if (conn == nullptr || !conn->shared) return pending_.take_off_stream(route, req); // no need to wait for that dial
+    if (req.queued) return schedule_send(node, route.key);
+    // Any frame elicits a progress report, whose absence reveals the stall.
+    if (conn->flow.in_flight() == 0)
+        node.transport().send_frame(node, *conn,
+                                    [&](wire::packet_writer& packet) { write_completed_ids(route, packet); });
 }
 
-PEERKIT_DECL void request_client::send_copy(context node, request_route& by, pending_request& r) {
-    slot const to = node.table().find(by.key);
-    if (to == no_slot || node.now() < by.closed_until) return;
-    by.note_datagram(node.now());
+PEERKIT_DECL void request_client::send_udp_copy(context node, request_route& route, pending_request& req) {
+    slot const to = node.table().find(route.key);
+    if (to == no_slot || node.now() < route.closed_until) return;
+    route.note_datagram(node.now());
     node.transport().send(node, to, [&](wire::packet_writer& packet) {
-        write_ended(by, packet);
-        (void)write(by, r, node.now(), packet);
+        write_completed_ids(route, packet);
+        (void)write_request(route, req, node.now(), packet);
     });
 }
 
-/// The receiver takes no request that is a whole window ahead of one that it may lack. So a request that does not get
-/// through moves to the end. If a copy may have arrived, that could have it handled twice: it fails, once its way has
-/// failed and the receiver has answered many later ones.
-PEERKIT_DECL void request_client::pass_stuck(context node, request_route& by) {
+/// Resolves head-of-line blocking: the server accepts no id a whole window ahead of one that it may lack. A stuck
+/// request gets a new id if the server cannot have handled it. Otherwise that could run it twice, so it fails instead,
+/// once UDP and TCP have both failed it and the server has answered many later requests.
+PEERKIT_DECL void request_client::unblock_window(context node, request_route& route) {
     constexpr std::uint64_t window = wire::arrived_view::window;
-    for (std::uint64_t const end = by.next; by.places.low() + window < end;) {
-        pending_request& first = *pending_.find(by, by.places.low());
-        stream_state const* const way = node.connections().find(first.stream);
-        bool const has_way = first.tries < pending_request::datagrams || (way != nullptr && way->shared);
-        if (first.surely_unhandled())
-            pending_.renumber(by, first);
-        else if (!has_way && by.responses - first.responses_before >= window / 2)
-            give_up(node, first, gossip_error::not_reachable);
+    for (std::uint64_t const end = route.next; route.places.low() + window < end;) {
+        pending_request& oldest = *pending_.find(route, route.places.low());
+        stream_state const* const conn = node.connections().find(oldest.stream);
+        bool const may_get_through = oldest.tries < pending_request::datagrams || (conn != nullptr && conn->shared);
+        if (oldest.surely_unhandled())
+            pending_.renumber(route, oldest);
+        else if (!may_get_through && route.responses - oldest.responses_before >= window / 2)
+            fail_request(node, oldest, gossip_error::not_reachable);
         else
             return;
     }
 }
 
-/// A request counts as lost once three later datagrams were answered (RFC 9002, 6.1.1). The search ends at the first
-/// one that does not: later answers continue it.
-PEERKIT_DECL void request_client::repeat_overtaken(context node, request_route& by) {
-    constexpr std::uint64_t later = 3;
-    for (std::uint64_t id = by.places.low(); id < by.places.end(); ++id) {
-        pending_request* const r = pending_.find(by, id);
-        if (r == nullptr || r->unconfirmed || r->running || r->ready || r->stream != stream_id{}) continue;
-        if (r->datagram + later > by.answered) return;
-        by.note_loss();
-        r->repeated = true;
-        r->next = node.now() + by.patience(r->wait);
-        make_ready(node, by, *r);
+/// A request counts as lost once a datagram sent three or more after it is answered (RFC 9002, 6.1.1). The scan stops
+/// at the first request that is not lost; later responses resume it.
+PEERKIT_DECL void request_client::fast_retransmit(context node, request_route& route) {
+    constexpr std::uint64_t reorder_threshold = 3;
+    for (std::uint64_t id = route.places.low(); id < route.places.end(); ++id) {
+        pending_request* const req = pending_.find(route, id);
+        if (req == nullptr || req->unconfirmed || req->running || req->ready || req->stream != stream_id{}) continue;
+        if (req->datagram + reorder_threshold > route.answered) return;
+        route.note_loss();
+        req->repeated = true;
+        req->next = node.now() + route.patience(req->wait);
+        make_ready(node, route, *req);
     }
 }
 
