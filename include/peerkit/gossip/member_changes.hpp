@@ -71,11 +71,40 @@ public:
     /// @}
 
     /// Adds an event to the batch. Events of other kinds are ignored.
-    PEERKIT_DECL void add(event const& e, time_point now);
+    void add(event const& e, time_point now) {
+        bool const up = e.kind == event_kind::member_up;
+        bool const gone = e.kind == event_kind::member_dead || e.kind == event_kind::member_left;
+        if (!up && !gone && e.kind != event_kind::member_updated) return;
+        if (entries_.empty()) first_ = now;
+        last_ = now;
+        auto const found =
+            std::lower_bound(entries_.begin(), entries_.end(), e.subject,
+                             [](entry const& one, node_id const& id) { return one.latest.subject < id; });
+        if (found == entries_.end() || found->latest.subject != e.subject) {
+            entries_.insert(static_cast<std::size_t>(found - entries_.begin()), {e, !up, !gone});
+        } else {
+            found->latest = e;
+            found->is = !gone;
+        }
+    }
     /// Returns when the batch ends; `never` if it is empty.
-    [[nodiscard]] PEERKIT_DECL time_point due() const noexcept;
+    [[nodiscard]] time_point due() const noexcept {
+        if (entries_.empty()) return never;
+        if (entries_.size() >= options_.most) return last_;
+        return std::min(saturating_add(last_, options_.quiet), saturating_add(first_, options_.longest));
+    }
     /// Returns the batch, sorted by member id, and begins the next one.
-    [[nodiscard]] PEERKIT_DECL std::vector<member_change> take();
+    [[nodiscard]] std::vector<member_change> take() {
+        std::vector<member_change> batch;
+        for (entry const& one : std::exchange(entries_, {})) {
+            if (!one.was && !one.is) continue;
+            change_kind const kind = !one.was  ? change_kind::joined
+                                     : !one.is ? change_kind::departed
+                                               : change_kind::updated;
+            batch.push_back({kind, one.latest});
+        }
+        return batch;
+    }
 
 private:
     struct entry {
@@ -92,9 +121,5 @@ private:
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/member_changes.ipp>
-#endif
 
 #endif

@@ -59,7 +59,11 @@ using entry_handler = std::function<void(entry_change const&)>;
 class entry_watch {
 public:
     /// Sets the function for keys that begin with `prefix`. It replaces the one set before; an empty one removes it.
-    PEERKIT_DECL void set(std::string_view prefix, entry_handler handler);
+    void set(std::string_view prefix, entry_handler handler) {
+        auto const held = std::find_if(all_.begin(), all_.end(), [&](auto const& w) { return w->prefix == prefix; });
+        if (held != all_.end()) all_.erase(held);
+        if (handler) all_.push_back(std::make_shared<watcher>(watcher{std::string{prefix}, std::move(handler)}));
+    }
     /// @cond
     template <detail::NotPlainHandler<entry_change const&> Handler>
     void set(std::string_view, Handler) {
@@ -73,7 +77,9 @@ public:
 
     /// Calls the functions whose prefix matches, in the order in which they were set. After `stop`, which one of them
     /// may call, no other is called. Functions that are set or removed meanwhile count from the next call on.
-    PEERKIT_DECL void tell(entry_change const& what, stop_state const* stop = nullptr) const;
+    void tell(entry_change const& what, stop_state const* stop = nullptr) const {
+        for_each_handler(what.key, stop, [&](entry_handler const& handler) { handler(what); });
+    }
     /// Calls `f(entry_handler const&)` with each of the functions that `tell` would call for a key.
     template <typename F>
     void for_each_handler(std::string_view key, stop_state const* stop, F&& f) const {
@@ -94,9 +100,5 @@ private:
 
 } // namespace net
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/net/impl/node/entry_watch.ipp>
-#endif
 
 #endif

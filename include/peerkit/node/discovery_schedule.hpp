@@ -104,9 +104,21 @@ public:
     void hurry(time_point now) noexcept { next_ = std::min(next_, now); }
     /// Makes a run due soon, because something that a strategy watches has changed: `hint_gap` after the last run began
     /// at the earliest. A hint during a run leads to another run.
-    PEERKIT_DECL void hint(time_point now) noexcept;
+    void hint(time_point now) noexcept {
+        time_point const at = begun_ == never ? now : std::max(now, saturating_add(begun_, numbers_.hint_gap));
+        if (running_)
+            hinted_ = std::min(hinted_, at);
+        else
+            next_ = std::min(next_, at);
+    }
     /// Begins a run if it is due. Returns true if it did.
-    [[nodiscard]] PEERKIT_DECL bool begin(time_point now) noexcept;
+    [[nodiscard]] bool begin(time_point now) noexcept {
+        if (running_ || next_ > now) return false;
+        running_ = true;
+        begun_ = now;
+        hinted_ = never;
+        return true;
+    }
     /// Ends a run and decides when the next one is due.
     /// @param alone         no other member is alive
     /// @param failed        the strategies failed; the next run then comes sooner
@@ -143,9 +155,5 @@ private:
 
 } // namespace node
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/discovery_schedule.ipp>
-#endif
 
 #endif

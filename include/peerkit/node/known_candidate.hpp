@@ -101,18 +101,26 @@ struct known_candidate {
     bool used = false;                                               ///< false for an empty row of the book
 
     /// Returns true if the host or a strategy reported it, and false if it is known only from members.
-    [[nodiscard]] PEERKIT_DECL bool sought() const noexcept;
+    [[nodiscard]] bool sought() const noexcept {
+        provenance_set others = sources;
+        others.erase(learnt_from_members);
+        return !others.empty();
+    }
     /// Returns true if `where` is one of its addresses.
-    [[nodiscard]] PEERKIT_DECL bool has(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] bool has(ip_endpoint const& where) const noexcept {
+        for (known_place const& p : places) {
+            if (p.where == where) return true;
+        }
+        return false;
+    }
     /// Returns its name, or its first IP address if it has none.
-    [[nodiscard]] PEERKIT_DECL std::string display_name() const;
+    [[nodiscard]] std::string display_name() const {
+        if (!name.empty() || places.empty()) return name;
+        return places.front().where.address.to_string();
+    }
 };
 
 } // namespace node
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/known_candidate.ipp>
-#endif
 
 #endif

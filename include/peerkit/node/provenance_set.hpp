@@ -59,7 +59,14 @@ public:
         }
     }
     /// Returns the names of all elements, such as "static+dns".
-    [[nodiscard]] PEERKIT_DECL std::string to_string() const;
+    [[nodiscard]] std::string to_string() const {
+        std::string text;
+        for_each([&](discovery::provenance one) {
+            if (!text.empty()) text += '+';
+            text += discovery::to_string(one);
+        });
+        return text;
+    }
     [[nodiscard]] friend constexpr bool operator==(provenance_set, provenance_set) noexcept = default;
 
 private:
@@ -116,9 +123,5 @@ enum class trust : std::uint8_t {
 
 } // namespace node
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/provenance_set.ipp>
-#endif
 
 #endif

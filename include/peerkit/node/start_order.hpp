@@ -64,7 +64,12 @@ public:
     /// Begins the start. Can be called once.
     /// @param now       the present time
     /// @param has_store wait until `kept` is called
-    PEERKIT_DECL void begin(time_point now, bool has_store) noexcept;
+    void begin(time_point now, bool has_store) noexcept {
+        step_ = start_step::discovering;
+        kept_ = !has_store;
+        discovery_until_ = saturating_add(now, discovery_patience);
+        store_until_ = saturating_add(now, store_patience);
+    }
     /// Notes that discovery has ended, with or without an error.
     void discovered() noexcept { discovered_ = true; }
     /// Notes that the new incarnation is stored, or that the store has failed.
@@ -72,13 +77,33 @@ public:
     /// Notes that this node is in contact with another one, so that it need not wait any more.
     void joined() noexcept { discovered_ = kept_ = true; }
     /// Notes that all known nodes were contacted.
-    PEERKIT_DECL void announced() noexcept;
+    void announced() noexcept {
+        if (step_ == start_step::announcing) step_ = start_step::done;
+    }
 
     /// Returns the step that begins now: `recalling`, `listening` or `announcing`, each once and in this order. Call it
     /// again until it returns nothing.
-    [[nodiscard]] PEERKIT_DECL std::optional<start_step> next(time_point now) noexcept;
+    [[nodiscard]] std::optional<start_step> next(time_point now) noexcept {
+        switch (step_) {
+        case start_step::discovering:
+            if (!discovered_ && now < discovery_until_) return std::nullopt;
+            return step_ = start_step::recalling;
+        case start_step::recalling: step_ = start_step::keeping; [[fallthrough]];
+        case start_step::keeping:
+            if (!kept_ && now < store_until_) return std::nullopt;
+            return step_ = start_step::listening;
+        case start_step::listening: return step_ = start_step::announcing;
+        default: return std::nullopt;
+        }
+    }
     /// Returns when to call `next` again if nothing happens before.
-    [[nodiscard]] PEERKIT_DECL time_point deadline() const noexcept;
+    [[nodiscard]] time_point deadline() const noexcept {
+        switch (step_) {
+        case start_step::discovering: return discovery_until_;
+        case start_step::keeping: return store_until_;
+        default: return never;
+        }
+    }
 
     /// Returns the present step.
     [[nodiscard]] start_step step() const noexcept { return step_; }
@@ -99,9 +124,5 @@ private:
 
 } // namespace node
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/node/impl/start_order.ipp>
-#endif
 
 #endif

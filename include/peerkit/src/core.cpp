@@ -2,7 +2,6 @@
 // Compiles the sans-I/O parts of the registry server, the DNS server and metrics, and state directories.
 #include <peerkit/core/impl/metrics_writer.ipp>
 #include <peerkit/core/impl/parameter_reader.ipp>
-#include <peerkit/node/impl/dns_addresses.ipp>
 #include <peerkit/node/impl/dns_names.ipp>
 #include <peerkit/node/impl/dns_zone.ipp>
 #include <peerkit/registry/impl/admission.ipp>

@@ -27,7 +27,6 @@
 #include <peerkit/gossip/impl/connections/connection_table.ipp>
 #include <peerkit/gossip/impl/connections/engine_first_contact.ipp>
 #include <peerkit/gossip/impl/connections/engine_streams.ipp>
-#include <peerkit/gossip/impl/connections/reordered_frames.ipp>
 #include <peerkit/gossip/impl/connections/stream_session.ipp>
 #include <peerkit/gossip/impl/connections/tcp_fallback.ipp>
 #include <peerkit/gossip/impl/connections/transport.ipp>
@@ -40,11 +39,9 @@
 #include <peerkit/gossip/impl/detection/probe_schedule.ipp>
 #include <peerkit/gossip/impl/detection/prober.ipp>
 #include <peerkit/gossip/impl/detection/ring.ipp>
-#include <peerkit/gossip/impl/detection/watch_list.ipp>
 #include <peerkit/gossip/impl/dissemination/digest_sync.ipp>
 #include <peerkit/gossip/impl/dissemination/entries.ipp>
 #include <peerkit/gossip/impl/dissemination/exchange_partners.ipp>
-#include <peerkit/gossip/impl/dissemination/farewell.ipp>
 #include <peerkit/gossip/impl/dissemination/own_record.ipp>
 #include <peerkit/gossip/impl/dissemination/push_pull.ipp>
 #include <peerkit/gossip/impl/dissemination/updates.ipp>
@@ -57,7 +54,6 @@
 #include <peerkit/gossip/impl/engine_running.ipp>
 #include <peerkit/gossip/impl/explanation.ipp>
 #include <peerkit/gossip/impl/flight_recorder.ipp>
-#include <peerkit/gossip/impl/member_changes.ipp>
 #include <peerkit/gossip/impl/member_query.ipp>
 #include <peerkit/gossip/impl/messaging/broadcast_recovery.ipp>
 #include <peerkit/gossip/impl/messaging/broadcasts.ipp>
@@ -68,7 +64,6 @@
 #include <peerkit/gossip/impl/messaging/request_server.ipp>
 #include <peerkit/gossip/impl/messaging/request_table.ipp>
 #include <peerkit/gossip/impl/messaging/served_requests.ipp>
-#include <peerkit/gossip/impl/nat/address_conflicts.ipp>
 #include <peerkit/gossip/impl/nat/dial_backs.ipp>
 #include <peerkit/gossip/impl/nat/engine_addresses.ipp>
 #include <peerkit/gossip/impl/nat/engine_relayed.ipp>
@@ -85,7 +80,6 @@
 #include <peerkit/membership/impl/address_book.ipp>
 #include <peerkit/membership/impl/entry_store.ipp>
 #include <peerkit/membership/impl/eviction.ipp>
-#include <peerkit/membership/impl/forgotten.ipp>
 #include <peerkit/membership/impl/member_table.ipp>
 #include <peerkit/membership/impl/return_paths.ipp>
 #include <peerkit/membership/impl/suspicion.ipp>
@@ -96,16 +90,12 @@
 #include <peerkit/node/impl/candidate_table.ipp>
 #include <peerkit/node/impl/discovery_log.ipp>
 #include <peerkit/node/impl/discovery_report.ipp>
-#include <peerkit/node/impl/discovery_schedule.ipp>
 #include <peerkit/node/impl/fallback_order.ipp>
 #include <peerkit/node/impl/flush.ipp>
 #include <peerkit/node/impl/host_name_queue.ipp>
 #include <peerkit/node/impl/key_rotation.ipp>
-#include <peerkit/node/impl/known_candidate.ipp>
 #include <peerkit/node/impl/node_core.ipp>
-#include <peerkit/node/impl/provenance_set.ipp>
 #include <peerkit/node/impl/recollection.ipp>
-#include <peerkit/node/impl/start_order.ipp>
 #include <peerkit/store/impl/any_store.ipp>
 #include <peerkit/store/impl/node_memory.ipp>
 #include <peerkit/store/impl/stored_state.ipp>

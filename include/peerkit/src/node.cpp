@@ -22,7 +22,6 @@
 #include <peerkit/net/impl/node/completion.ipp>
 #include <peerkit/net/impl/node/coroutine_operation.ipp>
 #include <peerkit/net/impl/node/discovery_runner.ipp>
-#include <peerkit/net/impl/node/entry_watch.ipp>
 #include <peerkit/net/impl/node/event_channel.ipp>
 #include <peerkit/net/impl/node/event_dispatcher.ipp>
 #include <peerkit/net/impl/node/flush_operation.ipp>

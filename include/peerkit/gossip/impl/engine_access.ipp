@@ -83,7 +83,7 @@ PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now
     return {};
 }
 
-// ---- Removing members --------------------------------------------------------------------------------------------------
+// ---- Removing members ----------------------------------------------------------------------------------------------
 //
 // A datagram needs a current network key and a pair key, which only a member that is served has. Streams, relayed
 // streams and pending requests are authenticated once, so every kind of removal has to end them here.

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Bodies of gossip/engine_core.hpp, a file for each concern, and those of its parts, which call one another.
+// The definitions of gossip/engine_core.hpp and of its components, which call each other.
 #ifndef PEERKIT_GOSSIP_IMPL_ENGINE_CORE_IPP
 #define PEERKIT_GOSSIP_IMPL_ENGINE_CORE_IPP
 

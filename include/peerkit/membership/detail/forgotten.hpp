@@ -20,27 +20,37 @@ class forgotten {
 public:
     static constexpr std::size_t places = 1024;
 
-    PEERKIT_DECL void add(short_id key, std::uint64_t incarnation);
+    void add(short_id key, std::uint64_t incarnation) {
+        held_.reserve(places);
+        while (held_.size() < places) held_.emplace_back();
+        held_[place_of(key)] = {key, incarnation};
+    }
     /// Whether that incarnation, or a later one, was forgotten.
-    [[nodiscard]] PEERKIT_DECL bool covers(short_id key, std::uint64_t incarnation) const noexcept;
+    [[nodiscard]] bool covers(short_id key, std::uint64_t incarnation) const noexcept {
+        if (held_.empty()) return false;
+        entry const& found = held_[place_of(key)];
+        return found.key == key && incarnation <= found.incarnation;
+    }
     /// Whether it may have been forgotten: another member may have taken its place since.
-    [[nodiscard]] PEERKIT_DECL bool may_cover(short_id key, std::uint64_t incarnation) const noexcept;
+    [[nodiscard]] bool may_cover(short_id key, std::uint64_t incarnation) const noexcept {
+        if (held_.empty()) return false;
+        entry const& found = held_[place_of(key)];
+        return found.key != short_id{} && (found.key != key || incarnation <= found.incarnation);
+    }
 
 private:
     struct entry {
         short_id key{};
         std::uint64_t incarnation = 0;
     };
-    [[nodiscard]] PEERKIT_DECL static std::size_t place_of(short_id key) noexcept;
+    [[nodiscard]] static std::size_t place_of(short_id key) noexcept {
+        return static_cast<std::size_t>(static_cast<std::uint64_t>(key) % places);
+    }
 
     detail::plain_vector<entry> held_;
 };
 
 } // namespace membership
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/membership/impl/forgotten.ipp>
-#endif
 
 #endif

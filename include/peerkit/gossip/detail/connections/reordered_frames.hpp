@@ -9,6 +9,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -34,10 +35,36 @@ public:
 
     /// Creates or renews the window for a sender. A new one treats everything up to the highest counter of `current` as
     /// received.
-    PEERKIT_DECL void watch(short_id sender, crypto::replay_window const& current, time_point now);
+    void watch(short_id sender, crypto::replay_window const& current, time_point now) {
+        std::size_t const at = lower_bound(sender);
+        if (at == windows_.size() || windows_[at].sender != sender)
+            restart(windows_.insert(at, {.sender = sender}), current.session, current.highest);
+        windows_[at].expires = now + lifetime;
+    }
     /// Records a frame. Returns true if the sender is watched and the frame is certainly new.
-    [[nodiscard]] PEERKIT_DECL bool note(short_id sender, std::uint64_t session, std::uint64_t counter) noexcept;
-    PEERKIT_DECL void expire(time_point now) noexcept;
+    [[nodiscard]] bool note(short_id sender, std::uint64_t session, std::uint64_t counter) noexcept {
+        std::size_t const at = lower_bound(sender);
+        if (at == windows_.size() || windows_[at].sender != sender) return false;
+        window& w = windows_[at];
+        if (session > w.session) {
+            restart(w, session, counter);
+            return true;
+        }
+        if (session < w.session || (counter < w.highest && w.highest - counter >= width)) return false;
+        if (counter > w.highest) {
+            std::uint64_t const new_words = std::min(counter / word_bits - w.highest / word_bits, words);
+            for (std::uint64_t i = 0; i < new_words; ++i) w.received[(counter / word_bits - i) % words] = 0;
+            w.highest = counter;
+        }
+        std::uint64_t& word = w.received[counter / word_bits % words];
+        std::uint64_t const bit = std::uint64_t{1} << counter % word_bits;
+        bool const is_new = (word & bit) == 0;
+        word |= bit;
+        return is_new;
+    }
+    void expire(time_point now) noexcept {
+        windows_.erase_if([&](window const& w) { return w.expires <= now; });
+    }
 
 private:
     static constexpr std::uint64_t word_bits = 64;
@@ -51,17 +78,23 @@ private:
         std::array<std::uint64_t, words> received{}; ///< a circular bitmap with one bit per counter
     };
 
-    [[nodiscard]] PEERKIT_DECL std::size_t lower_bound(short_id sender) const noexcept;
-    PEERKIT_DECL static void restart(window& w, std::uint64_t session, std::uint64_t counter) noexcept;
+    [[nodiscard]] std::size_t lower_bound(short_id sender) const noexcept {
+        auto const is_before = [&](window const& w) { return w.sender < sender; };
+        return static_cast<std::size_t>(std::partition_point(windows_.begin(), windows_.end(), is_before) -
+                                        windows_.begin());
+    }
+    /// Marks everything up to and including `counter` as received.
+    static void restart(window& w, std::uint64_t session, std::uint64_t counter) noexcept {
+        w.session = session;
+        w.highest = counter;
+        w.received.fill(~std::uint64_t{0});
+        w.received[counter / word_bits % words] >>= word_bits - 1 - counter % word_bits;
+    }
 
     membership::detail::plain_vector<window> windows_; ///< sorted by sender
 };
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/connections/reordered_frames.ipp>
-#endif
 
 #endif

@@ -6,11 +6,13 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/detection/ring.hpp>
 #include <peerkit/gossip/detail/detection/witnesses.hpp>
 #include <peerkit/membership/member_table.hpp>
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -25,10 +27,29 @@ public:
     [[nodiscard]] bool known() const noexcept { return known_; }
     /// Chooses again among all members. Those that were watched before keep the time when they were last heard; for new
     /// ones it is `now`.
-    PEERKIT_DECL void rebuild(membership::member_table const& table, short_id self, time_point now) noexcept;
-    PEERKIT_DECL void heard(short_id key, time_point now) noexcept;
+    void rebuild(membership::member_table const& table, short_id self, time_point now) noexcept {
+        watch_list const before = *this;
+        *this = {};
+        std::uint64_t const own = ring_place(self, 0);
+        table.for_each([&](membership::slot, membership::member const& row) {
+            if (row.key == self || row.state > membership::member_state::suspect) return;
+            std::uint64_t const place = ring_place(row.key, 0);
+            watchers_.offer(row.key, own - place);
+            watched_.offer(row.key, place - own);
+        });
+        heard_.fill(now);
+        for (std::size_t i = 0; i < before.watched_.size(); ++i) heard(before.watched_[i], before.heard_[i]);
+        known_ = true;
+    }
+    void heard(short_id key, time_point now) noexcept {
+        for (std::size_t i = 0; i < watched_.size(); ++i) {
+            if (watched_[i] == key) heard_[i] = now;
+        }
+    }
     /// Adds `gap` to all times, because the node slept so long and could not hear anybody.
-    PEERKIT_DECL void postpone(duration gap) noexcept;
+    void postpone(duration gap) noexcept {
+        for (time_point& last : heard_) last = saturating_add(last, gap);
+    }
     /// Calls `f(key)` for everybody to send a heartbeat to.
     template <typename F>
     void for_each_watcher(F&& f) const {
@@ -53,9 +74,5 @@ private:
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/detection/watch_list.ipp>
-#endif
 
 #endif

@@ -21,10 +21,18 @@ public:
     static constexpr std::size_t needed = 3;
 
     /// The node leaves. `nonce`, which is not zero, is that of every ping with the news.
-    PEERKIT_DECL void begin(std::uint64_t nonce) noexcept;
+    void begin(std::uint64_t nonce) noexcept {
+        nonce_ = nonce;
+        count_ = 0;
+    }
     [[nodiscard]] std::uint64_t nonce() const noexcept { return nonce_; }
     /// An ack with `nonce` came from `who`. True if it confirms the goodbye, be it for the second time.
-    PEERKIT_DECL bool heard(std::uint64_t nonce, short_id who) noexcept;
+    bool heard(std::uint64_t nonce, short_id who) noexcept {
+        if (nonce_ == 0 || nonce != nonce_) return false;
+        auto const end = who_.begin() + static_cast<std::ptrdiff_t>(count_);
+        if (count_ < who_.size() && std::find(who_.begin(), end, who) == end) who_[count_++] = who;
+        return true;
+    }
     /// Different members that confirmed it; counted up to `needed`.
     [[nodiscard]] std::size_t confirmed() const noexcept { return count_; }
     /// Enough of `others` have.
@@ -38,9 +46,5 @@ private:
 
 } // namespace gossip
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/dissemination/farewell.ipp>
-#endif
 
 #endif

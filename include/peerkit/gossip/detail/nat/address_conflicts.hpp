@@ -11,6 +11,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -40,13 +41,41 @@ public:
 
     [[nodiscard]] bool empty() const noexcept { return watched_.empty(); }
     /// Starts watching `where`, which `occupant` announces too. Returns true on a conflict.
-    PEERKIT_DECL bool on_hello(ip_endpoint const& where, node const& sender, node const& occupant, time_point now);
+    bool on_hello(ip_endpoint const& where, node const& sender, node const& occupant, time_point now) {
+        if (find(where) == nullptr) {
+            if (watched_.size() == max_watched) watched_.erase(watched_.begin());
+            watched_.push_back({where, {occupant}, 0, now});
+        }
+        return on_packet(where, sender, now);
+    }
     /// Returns true on a conflict. Ignores addresses that are not watched.
-    PEERKIT_DECL bool on_packet(ip_endpoint const& where, node const& sender, time_point now) noexcept;
+    bool on_packet(ip_endpoint const& where, node const& sender, time_point now) noexcept {
+        watched_address* const entry = find(where);
+        if (entry == nullptr) return false;
+        auto const known =
+            std::find_if(entry->nodes.begin(), entry->nodes.end(), [&](node const& n) { return n.id == sender.id; });
+        bool const is_known = known != entry->nodes.end();
+        if (is_known && sender.frame != node{}.frame && sender.frame <= known->frame) return false; // a replay
+        auto const frame = is_known ? std::max(sender.frame, known->frame) : sender.frame;
+        bool const is_same_sender = known == entry->nodes.begin();
+        std::rotate(entry->nodes.begin(), is_known ? known : entry->nodes.end() - 1,
+                    is_known ? known + 1 : entry->nodes.end());
+        entry->nodes.front() = {sender.id, sender.name, frame};
+        if (is_same_sender) return false;
+        if (is_known && now - entry->changed < min_interval) return false;
+        entry->changed = now;
+        entry->alternations += is_known ? 1 : 0;
+        return entry->alternations >= min_alternations;
+    }
     [[nodiscard]] bool watches(ip_endpoint const& where) const noexcept { return find(where) != nullptr; }
-    PEERKIT_DECL void expire(time_point now) noexcept;
+    void expire(time_point now) noexcept {
+        watched_.erase_if([&](watched_address const& entry) { return now - entry.changed >= watch_time; });
+    }
     /// The two most recent senders at an address.
-    [[nodiscard]] PEERKIT_DECL std::array<node, 2> nodes_at(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] std::array<node, 2> nodes_at(ip_endpoint const& where) const noexcept {
+        watched_address const* const entry = find(where);
+        return entry == nullptr ? std::array<node, 2>{} : std::array<node, 2>{entry->nodes[0], entry->nodes[1]};
+    }
 
 private:
     struct watched_address {
@@ -56,16 +85,14 @@ private:
         time_point changed{};
     };
 
-    [[nodiscard]] PEERKIT_DECL watched_address* find(ip_endpoint const& where) const noexcept;
+    [[nodiscard]] watched_address* find(ip_endpoint const& where) const noexcept {
+        return watched_.find_if([&](watched_address const& entry) { return entry.where == where; });
+    }
 
     membership::detail::plain_vector<watched_address> watched_;
 };
 
 } // namespace gossip::detail
 PEERKIT_END_NAMESPACE
-
-#ifndef PEERKIT_COMPILED
-#    include <peerkit/gossip/impl/nat/address_conflicts.ipp>
-#endif
 
 #endif

@@ -151,7 +151,7 @@ PEERKIT_DECL bool engine_core::dial_with_other_key(stream_state const& refused) 
     return true;
 }
 
-// ---- Frames ---------------------------------------------------------------------------------------------------------
+// ---- Frames --------------------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void engine_core::dial_next_address(stream_state const& failed) {
     if (!active()) return;
@@ -394,7 +394,7 @@ PEERKIT_DECL void engine_core::tick_streams() {
     }
 }
 
-// ---- Shared connections ------------------------------------------------------------------------------------------------
+// ---- Shared connections --------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void engine_core::share(stream_state& s) {
     connections_.share(s);
