@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine: why members have their state, round trips, and when a member was heard.
+// Tests member diagnostics: the reasons for a state, RTT estimates, and last-heard times.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <doctest/doctest.h>
@@ -16,7 +16,7 @@ using namespace tests;
 
 namespace {
 
-/// Until a ping of this node's own goes to `p`; its nonce.
+/// Runs until the node pings `p`, and returns the ping's nonce.
 std::uint64_t next_ping(stage& s, puppet const& p) {
     for (int i = 0; i < 10000; ++i) {
         s.forget();
@@ -35,7 +35,7 @@ std::optional<membership::round_trip> trip_to(stage& s, puppet const& p) { retur
 
 } // namespace
 
-TEST_CASE("events of a state tell how long the one before lasted, and who accused") {
+TEST_CASE("a state change event reports the duration of the previous state and the accusers") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet &a = s.add_member(2), &b = s.add_member(3);
@@ -50,7 +50,7 @@ TEST_CASE("events of a state tell how long the one before lasted, and who accuse
     CHECK(told->accuser_list()[0] == a.key());
     s.accuse(b, message_type::suspect, p, 1);
     s.sleep(3s);
-    SUBCASE("a refutation names all whose accusation was wrong") {
+    SUBCASE("a refutation lists all accusers") {
         p.incarnation = 2;
         s.announce(p);
         told = s.last(event_kind::member_refuted);
@@ -59,7 +59,7 @@ TEST_CASE("events of a state tell how long the one before lasted, and who accuse
         CHECK(std::vector<short_id>(told->accuser_list().begin(), told->accuser_list().end()) ==
               ascending({a.key(), b.key()}));
     }
-    SUBCASE("a death names all who accused, and what comes after tells how long it lasted") {
+    SUBCASE("a death lists all accusers, and the rejoin reports how long the member was dead") {
         s.accuse(b, message_type::dead, p, 1);
         told = s.last(event_kind::member_dead);
         REQUIRE(told != nullptr);
@@ -72,7 +72,7 @@ TEST_CASE("events of a state tell how long the one before lasted, and who accuse
         CHECK(told->age == 1h);
         CHECK(told->accuser_list().empty());
     }
-    SUBCASE("a goodbye tells how long the suspicion lasted") {
+    SUBCASE("a leave reports how long the suspicion lasted") {
         s.deliver(p, [&](auto& packet) { packet.announce(p.record(2, true)); });
         told = s.last(event_kind::member_left);
         REQUIRE(told != nullptr);
@@ -81,7 +81,7 @@ TEST_CASE("events of a state tell how long the one before lasted, and who accuse
     }
 }
 
-TEST_CASE("a death that was only heard of names who said so") {
+TEST_CASE("a death learned through gossip names the accuser") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet& a = s.add_member(2);
@@ -94,7 +94,7 @@ TEST_CASE("a death that was only heard of names who said so") {
     CHECK(told->accuser_list()[0] == a.key());
 }
 
-TEST_CASE("a member's state is explained: who accuses, how long it has, when it was heard, and what happened before") {
+TEST_CASE("explain reports a member's accusers, time left to refute, last-heard time and state history") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet &a = s.add_member(2), &b = s.add_member(3);
@@ -135,7 +135,7 @@ TEST_CASE("a member's state is explained: who accuses, how long it has, when it 
     CHECK_FALSE(self->left_to_refute);
 }
 
-TEST_CASE("the answer to a ping tells how long the way is, also when an earlier ping of the probe was lost") {
+TEST_CASE("an ack gives an RTT sample, even if an earlier ping of the same probe was lost") {
     stage s;
     s.polite = false;
     puppet& p = s.add_member(1);
@@ -148,7 +148,7 @@ TEST_CASE("the answer to a ping tells how long the way is, also when an earlier 
     answer(nonce);
     REQUIRE(trip_to(s, p));
     CHECK(about(*trip_to(s, p), 8ms));
-    // Neither the same answer again nor one to nothing counts.
+    // Duplicate and unsolicited acks are ignored.
     s.sleep(1s);
     answer(nonce);
     answer(77);
@@ -162,7 +162,7 @@ TEST_CASE("the answer to a ping tells how long the way is, also when an earlier 
     CHECK(about(*trip_to(s, p), 8ms));
 }
 
-TEST_CASE("an answer through a helper tells nothing of the way") {
+TEST_CASE("an indirect ack gives no RTT sample") {
     stage s;
     s.polite = false;
     puppet& p = s.add_member(1);
@@ -177,7 +177,7 @@ TEST_CASE("an answer through a helper tells nothing of the way") {
     CHECK_FALSE(trip_to(s, p));
 }
 
-TEST_CASE("a member is heard with every packet of its own, and what was known is forgotten with it") {
+TEST_CASE("last_heard advances only on a member's own packets, and is cleared when its slot is reused") {
     auto t = quiet();
     t.max_members = 3;
     stage s{t};
@@ -187,7 +187,7 @@ TEST_CASE("a member is heard with every packet of its own, and what was known is
     CHECK(s->find(p.id())->last_heard(s.now()) == time_point{0s});
     s.deliver(p, [&](auto& packet) { packet.ping(1, 1); });
     CHECK(*s->find(p.id())->last_heard(s.now()) > s.now() - 2s);
-    // What others say of it is not hearing it.
+    // Gossip about the member does not count.
     s.sleep(1h);
     puppet& other = s.add(2);
     s.deliver(other, [&](auto& packet) { packet.announce(p.record(2)); });

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's members: records, accusations, refutation, conflicts, caps, host calls.
+// Tests membership: records, accusations, refutation, conflicts, limits, and calls from the application.
 #include <peerkit/gossip/engine_core.hpp>
 
 #include <doctest/doctest.h>
@@ -17,7 +17,7 @@ using namespace tests;
 
 namespace {
 
-/// A puppet with the key `of`, except for its last bytes: the same short id.
+/// Builds a record whose key differs from that of `of` only in the last byte, so the short ids collide.
 struct lookalike {
     static bytes record(puppet const& of, std::uint64_t incarnation) {
         node_id id = of.id();
@@ -31,7 +31,7 @@ struct lookalike {
 
 } // namespace
 
-TEST_CASE("behaviour 21: a new record is a member and told once, its repetition changes and tells nothing") {
+TEST_CASE("behaviour 21: a new record adds a member and raises one event, and a duplicate has no effect") {
     stage s{quiet()};
     puppet& p = s.add(1);
     s.announce(p);
@@ -49,7 +49,7 @@ TEST_CASE("behaviour 21: a new record is a member and told once, its repetition 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what is altered under the signature that is held is dropped unchecked and changes nothing") {
+TEST_CASE("an altered record with an already known signature is dropped as a duplicate without verification") {
     stage s{quiet()};
     puppet& p = s.add_member(1, 5);
     bytes altered = p.record();
@@ -61,7 +61,7 @@ TEST_CASE("what is altered under the signature that is held is dropped unchecked
     CHECK(s->counters().signatures_checked == checked);
 }
 
-TEST_CASE("a record passed on by another member is told as announced") {
+TEST_CASE("a record forwarded by another member is reported with the cause announced") {
     stage s{quiet()};
     puppet& carrier = s.add_member(1);
     puppet& p = s.add(2);
@@ -81,7 +81,7 @@ TEST_CASE("an older record is refused and changes nothing") {
     CHECK(s.digest() == before);
 }
 
-TEST_CASE("behaviour 25: a changed description with a higher incarnation is an update, an unchanged one is nothing") {
+TEST_CASE("behaviour 25: a higher incarnation raises member_updated only if the description changed") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     p.incarnation = 2;
@@ -157,17 +157,17 @@ TEST_CASE("a key with the same short id as a member's is refused") {
     CHECK(s->incarnation() == 1);
 }
 
-TEST_CASE("behaviour 23: an accusation suspects, and only what its subject signed can be accused") {
+TEST_CASE("behaviour 23: an accusation makes a member suspect only at its current signed incarnation") {
     stage s{quiet()};
     puppet& accuser = s.add_member(1);
     puppet& p = s.add_member(2, 5);
-    SUBCASE("its present incarnation") {
+    SUBCASE("the current incarnation is accepted") {
         s.accuse(accuser, message_type::suspect, p, 5);
         CHECK(s.state_of(p) == member_state::suspect);
         CHECK(s.last(event_kind::member_suspected)->why == cause::accused);
         CHECK(s.last(event_kind::member_suspected)->by == accuser.key());
     }
-    SUBCASE("an older one: refused, and the accuser is told the newer record") {
+    SUBCASE("an older incarnation is refused, and the accuser is sent the newer record") {
         auto const answer = s.deliver(accuser, [&](auto& packet) {
             packet.accuse(message_type::suspect, p.key(), 4, std::array{accuser.key()});
         });
@@ -177,7 +177,7 @@ TEST_CASE("behaviour 23: an accusation suspects, and only what its subject signe
         REQUIRE(answer[0].find(message_type::announce, p.key()) != nullptr);
         CHECK(answer[0].find(message_type::announce, p.key())->view().incarnation() == 5);
     }
-    SUBCASE("one it never signed: refused, and its record is asked for") {
+    SUBCASE("an unknown incarnation is refused, and the record is requested") {
         for (auto how : {message_type::suspect, message_type::dead}) {
             auto const answer =
                 s.deliver(accuser, [&](auto& packet) { packet.accuse(how, p.key(), 6, std::array{accuser.key()}); });
@@ -188,7 +188,7 @@ TEST_CASE("behaviour 23: an accusation suspects, and only what its subject signe
         }
         CHECK(s.refused(gossip_error::unproven) == 2);
     }
-    SUBCASE("one of a stranger: refused, and its record is asked for") {
+    SUBCASE("an unknown member is refused, and its record is requested") {
         puppet& stranger = s.add(3);
         auto const answer = s.deliver(accuser, [&](auto& packet) {
             packet.accuse(message_type::dead, stranger.key(), 1, std::array{accuser.key()});
@@ -200,7 +200,7 @@ TEST_CASE("behaviour 23: an accusation suspects, and only what its subject signe
     }
 }
 
-TEST_CASE("a record that is asked for goes together with the accusation held against it") {
+TEST_CASE("a requested record is sent together with any accusation against it") {
     stage s{quiet()};
     puppet& asker = s.add_member(1);
     puppet& suspected = s.add_member(2, 5);
@@ -218,7 +218,7 @@ TEST_CASE("a record that is asked for goes together with the accusation held aga
     CHECK(answer[0].find(message_type::dead, dead.key()) != nullptr);
 }
 
-TEST_CASE("suspicion lasts as long as its accusers make it, and then the member is dead, once") {
+TEST_CASE("the suspicion timeout shrinks with more accusers, and its expiry declares the member dead once") {
     auto t = quiet();
     t.probe_period = 10h;
     stage s{t};
@@ -226,7 +226,7 @@ TEST_CASE("suspicion lasts as long as its accusers make it, and then the member 
     puppet& b = s.add_member(2);
     puppet& c = s.add_member(3);
     puppet& p = s.add_member(4);
-    // Five members: shortest 4 * 10 h, longest six times that.
+    // With five members, the minimum timeout is 4 * 10 h and the maximum is six times that.
     s.accuse(a, message_type::suspect, p, 1);
     SUBCASE("one accuser") {
         s.advance(239h);
@@ -251,7 +251,7 @@ TEST_CASE("suspicion lasts as long as its accusers make it, and then the member 
         s.advance(1h);
         CHECK(s.state_of(p) == member_state::dead);
     }
-    SUBCASE("confirmed when the shorter time is over already") {
+    SUBCASE("confirmations arrive after the shortened timeout has already passed") {
         s.advance(100h);
         s.accuse(b, message_type::suspect, p, 1, {b.key(), c.key()});
         s.tick();
@@ -261,7 +261,7 @@ TEST_CASE("suspicion lasts as long as its accusers make it, and then the member 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("behaviour 18: with too few members to confirm, suspicion is short from the start") {
+TEST_CASE("behaviour 18: with too few members to confirm, a suspicion starts at the minimum timeout") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& p = s.add_member(2);
@@ -272,7 +272,7 @@ TEST_CASE("behaviour 18: with too few members to confirm, suspicion is short fro
     CHECK(s.state_of(p) == member_state::dead);
 }
 
-TEST_CASE("behaviour 20: a new confirmation is passed on, a repeated one is not") {
+TEST_CASE("behaviour 20: a new confirmation is gossiped, and a duplicate is not") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& b = s.add_member(2);
@@ -293,7 +293,7 @@ TEST_CASE("behaviour 20: a new confirmation is passed on, a repeated one is not"
     CHECK(s.sent_count(message_type::suspect) > 0);
 }
 
-TEST_CASE("confirmations beyond those that shorten the suspicion are not passed on") {
+TEST_CASE("confirmations beyond those that shorten the suspicion timeout are not gossiped") {
     stage s{quiet()};
     std::vector<puppet*> accusers;
     for (std::uint64_t i = 1; i <= 6; ++i) accusers.push_back(&s.add_member(i));
@@ -324,7 +324,7 @@ TEST_CASE("behaviour 22: only a higher incarnation clears a suspect, and that is
     CHECK(s.count(event_kind::member_dead) == 0);
 }
 
-TEST_CASE("a refutation that also changes the description tells both") {
+TEST_CASE("a refutation that also changes the description raises both events") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& p = s.add_member(2, 5);
@@ -377,7 +377,7 @@ TEST_CASE("a member that rejoined and died again during a partition stays dead a
     CHECK(s.state_of(p) == member_state::alive);
 }
 
-TEST_CASE("leaving is final for its incarnation, and a higher one comes back") {
+TEST_CASE("a leave is final for its incarnation, and a higher incarnation rejoins") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& p = s.add_member(2, 5);
@@ -409,7 +409,7 @@ TEST_CASE("an unknown node's leave message is kept as a tombstone and causes no 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("behaviour 28: two records of one incarnation leave the same one everywhere, whichever came first") {
+TEST_CASE("behaviour 28: conflicting records with the same incarnation have the same winner in any order") {
     puppet one{5}, two{5};
     one.self.version = "a";
     two.self.version = "b";
@@ -439,7 +439,7 @@ TEST_CASE("behaviour 28: two records of one incarnation leave the same one every
     CHECK(std::count(ends.begin(), ends.end(), ends[0]) == 24);
 }
 
-TEST_CASE("the losing record of a conflict is told once however often it is heard") {
+TEST_CASE("a conflict is reported once per incarnation, however often the losing record arrives") {
     stage s{quiet()};
     puppet& carrier = s.add_member(1);
     puppet one{5}, two{5};
@@ -458,7 +458,7 @@ TEST_CASE("the losing record of a conflict is told once however often it is hear
     CHECK(s.count(event_kind::conflict) == 2);
 }
 
-TEST_CASE("a full table takes newcomers in place of tombstones, never of the living") {
+TEST_CASE("a full member table evicts tombstones for new members, but never live members") {
     auto t = quiet();
     t.max_members = 6;
     stage s{t};
@@ -485,7 +485,7 @@ TEST_CASE("a full table takes newcomers in place of tombstones, never of the liv
     CHECK(s.fault == "");
 }
 
-TEST_CASE("running suspicions are capped; who is beyond the cap stays alive") {
+TEST_CASE("concurrent suspicions are capped, and members accused beyond the cap stay alive") {
     auto t = quiet();
     t.max_suspicions = 2;
     stage s{t};
@@ -501,7 +501,7 @@ TEST_CASE("running suspicions are capped; who is beyond the cap stays alive") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("signature checks are budgeted, known records cost none of it") {
+TEST_CASE("signature checks are rate limited, and known records do not count against the limit") {
     auto t = quiet();
     t.verifies_per_second = 10;
     stage s{t};
@@ -523,7 +523,7 @@ TEST_CASE("signature checks are budgeted, known records cost none of it") {
     CHECK(s->known_count() == 31);
 }
 
-TEST_CASE("behaviour 37: whom the trust gate does not admit is refused before any signature is checked") {
+TEST_CASE("behaviour 37: a node that the allow list does not admit is refused before any signature check") {
     puppet friendly{1}, stranger{2};
     using strict = basic_stage<gossip::engine<fake_policies<gossip::allow_list>>>;
     strict::options o;
@@ -540,7 +540,7 @@ TEST_CASE("behaviour 37: whom the trust gate does not admit is refused before an
     CHECK(s.state_of(friendly) == member_state::alive);
 }
 
-TEST_CASE("what the announcement handler refuses changes nothing, and it is asked about good signatures only") {
+TEST_CASE("the announcement handler sees only verified records, and a record it refuses changes nothing") {
     struct picky {
         std::vector<gossip::announcement_context> seen{};
         [[nodiscard]] bool admits(node_id const&) const noexcept { return true; }
@@ -610,7 +610,7 @@ TEST_CASE("calls that need a running node are refused before it starts and after
     CHECK(all_refused());
 }
 
-TEST_CASE("a crash is seen by all, and a restarted node is taken back by all") {
+TEST_CASE("all members detect a crash, and all accept the node again after a restart") {
     cluster c{5};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -618,14 +618,14 @@ TEST_CASE("a crash is seen by all, and a restarted node is taken back by all") {
     c.crash(3);
     REQUIRE(c.run_until([&] { return c.all_see(3, member_state::dead); }, 120s));
     for (std::size_t i : {0U, 1U, 2U, 4U}) CHECK(c.count(i, event_kind::member_dead, 3) == 1);
-    SUBCASE("with the incarnation it kept") { c.start(3, c.at(3).stored + 1); }
-    SUBCASE("with its memory lost") { c.start(3, 1); }
+    SUBCASE("with its persisted incarnation") { c.start(3, c.at(3).stored + 1); }
+    SUBCASE("without persisted state") { c.start(3, 1); }
     c.join(3, 0);
     CHECK(c.run_until([&] { return c.all_see_all(); }, 60s));
     CHECK(c.fault == "");
 }
 
-TEST_CASE("behaviour 26: a graceful leave is left everywhere and dead nowhere") {
+TEST_CASE("behaviour 26: after a graceful leave, every member sees the node as left and none as dead") {
     cluster c{5};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -641,7 +641,7 @@ TEST_CASE("behaviour 26: a graceful leave is left everywhere and dead nowhere") 
     CHECK(c.fault == "");
 }
 
-TEST_CASE("an update reaches everybody, once") {
+TEST_CASE("an update raises exactly one event on every other member") {
     cluster c{5};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -655,7 +655,7 @@ TEST_CASE("an update reaches everybody, once") {
     CHECK(c.fault == "");
 }
 
-TEST_CASE("a partition longer than every timer heals, and nobody is lost") {
+TEST_CASE("a partition that outlasts the failure detector heals without losing a member") {
     cluster c{6};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -671,7 +671,7 @@ TEST_CASE("a partition longer than every timer heals, and nobody is lost") {
     CHECK(c.fault == "");
 }
 
-TEST_CASE("a node shows itself at the first address it announces, whatever its subnets are") {
+TEST_CASE("a node lists itself at its first advertised address, regardless of its subnets") {
     stage s{quiet()};
     auto changed = s->self();
     ip_address const second = ip_address::v4(192, 168, 1, 1), third = ip_address::v4(100, 64, 0, 1);
@@ -690,7 +690,7 @@ TEST_CASE("a node shows itself at the first address it announces, whatever its s
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an introduced member is known, counts as joined, and is no news to others") {
+TEST_CASE("introducing a member adds it and completes the join, without gossiping its record") {
     stage s{quiet()};
     puppet& a = s.add(1);
     auto const introduce = [&](bytes const& record) {
@@ -704,17 +704,17 @@ TEST_CASE("an introduced member is known, counts as joined, and is no news to ot
     CHECK(s.events[0].kind == event_kind::member_up);
     CHECK(s.events[0].why == cause::requested);
     CHECK(s.events[1].kind == event_kind::joined);
-    SUBCASE("older news of it is no error and changes nothing") {
+    SUBCASE("an older record is ignored without an error") {
         CHECK(introduce(a.record(4)).has_value());
         CHECK(s->find(a.key())->incarnation() == 5);
         CHECK(s.events.size() == 2);
     }
-    SUBCASE("newer news is taken over and passed on") {
+    SUBCASE("a newer record is applied and gossiped") {
         CHECK(introduce(a.record(6)).has_value());
         CHECK(s->find(a.key())->incarnation() == 6);
         CHECK(s->queued() == 2);
     }
-    SUBCASE("a goodbye introduces nobody") {
+    SUBCASE("a leave record adds no member") {
         CHECK(introduce(puppet{2}.record(1, true)).has_value());
         CHECK(s->known_count() == 2);
     }
@@ -726,22 +726,22 @@ TEST_CASE("an introduced member is known, counts as joined, and is no news to ot
         CHECK(done.error() == gossip_error::bad_signature);
         CHECK(s->known_count() == 2);
     }
-    SUBCASE("what is no record is refused") { CHECK_FALSE(introduce(bytes(40)).has_value()); }
-    SUBCASE("no budget holds it up") {
+    SUBCASE("a malformed record is refused") { CHECK_FALSE(introduce(bytes(40)).has_value()); }
+    SUBCASE("introductions are not rate limited") {
         for (std::uint64_t i = 2; i < 1000; ++i) REQUIRE(introduce(puppet{i}.record()).has_value());
         CHECK(s->alive_count() == 1000);
     }
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a node that does not run takes no introductions") {
+TEST_CASE("introduce fails with not_running before the node starts") {
     basic_stage<fake_engine> s{with(quiet())};
     auto const done = s.call([&](auto& e, auto now, auto& out) { return e.introduce(puppet{1}.record(), now, out); });
     REQUIRE_FALSE(done.has_value());
     CHECK(done.error() == gossip_error::not_running);
 }
 
-TEST_CASE("a full table says so to who introduces") {
+TEST_CASE("introduce fails with table_full when the member table is full") {
     auto numbers = quiet();
     numbers.max_members = 3;
     stage s{numbers};
@@ -781,18 +781,18 @@ TEST_CASE("an evicted dead member is revived only by a higher incarnation") {
     puppet& p = s.add_member(1);
     puppet& carrier = s.add_member(2);
     s.accuse(carrier, message_type::dead, p, 1);
-    // Room is needed: the tombstone is given up.
+    // The table is full, so the next member evicts the tombstone.
     s.sleep(1h);
     puppet& other = s.add_member(3);
     REQUIRE_FALSE(s.state_of(p));
     s.deliver(other, [&](auto& packet) { packet.announce(other.record(2, true)); });
     s.forget();
-    SUBCASE("an old record of it is kept as that of the dead, without a word") {
+    SUBCASE("an old record restores the tombstone without raising member_up") {
         s.deliver(carrier, [&](auto& packet) { packet.announce(p.record(1)); });
         CHECK(s.state_of(p) == member_state::dead);
-        CHECK(s.events.size() == 1); // the one who gave way
+        CHECK(s.events.size() == 1); // the eviction of the member that left
         CHECK(s.count(event_kind::member_up) == 0);
-        SUBCASE("and it is up when it says that it lives") {
+        SUBCASE("the member comes up when it refutes") {
             s.answer_question(p);
             p.incarnation = 2;
             s.announce(p);
@@ -800,11 +800,11 @@ TEST_CASE("an evicted dead member is revived only by a higher incarnation") {
             CHECK(s.count(event_kind::member_up) == 1);
         }
     }
-    SUBCASE("a record it signed since brings it back, whoever says it") {
+    SUBCASE("a newer record revives it, even if another member forwards it") {
         s.deliver(carrier, [&](auto& packet) { packet.announce(p.record(2)); });
         CHECK(s.state_of(p) == member_state::alive);
     }
-    SUBCASE("its hello could be a replay, so it is sent its death to refute") {
+    SUBCASE("its hello could be a replay, so it is sent its tombstone to refute") {
         auto const answer = s.deliver_raw(p.call(s->id()), p.where);
         CHECK(s.state_of(p) == member_state::dead);
         REQUIRE(answer.size() == 1);
@@ -858,7 +858,7 @@ TEST_CASE("a node that restarted below its tombstone's incarnation receives that
 
 namespace {
 
-/// A stage where names are unique.
+/// A stage with a configurable policy for duplicate names.
 struct unique_names : basic_stage<fake_engine> {
     explicit unique_names(gossip::name_policy policy) : basic_stage<fake_engine>{make(policy)} { REQUIRE(start()); }
     static fake_engine::options make(gossip::name_policy policy) {
@@ -866,7 +866,7 @@ struct unique_names : basic_stage<fake_engine> {
         o.names = policy;
         return o;
     }
-    /// A puppet of that name, announced at that incarnation.
+    /// Adds a puppet with this name and announces it at this incarnation.
     puppet& named(std::uint64_t seed, char const* name, std::uint64_t incarnation) {
         puppet& p = add(seed);
         p.self.name = name;
@@ -878,16 +878,16 @@ struct unique_names : basic_stage<fake_engine> {
 
 } // namespace
 
-TEST_CASE("where names are allowed to repeat, several members have one") {
+TEST_CASE("with name_policy::allow, several members can share a name") {
     unique_names s{gossip::name_policy::allow};
     puppet &a = s.named(1, "db", 10), &b = s.named(2, "db", 20);
     CHECK(s.state_of(a) == member_state::alive);
     CHECK(s.state_of(b) == member_state::alive);
 }
 
-TEST_CASE("where the first keeps a name, later ones are refused until it is gone, whatever came first") {
+TEST_CASE("with name_policy::refuse, the earliest member keeps a name until it is gone, in any arrival order") {
     unique_names s{gossip::name_policy::refuse};
-    SUBCASE("the first is known first") {
+    SUBCASE("the earlier member arrives first, and the later one is refused") {
         puppet &first = s.named(1, "db", 10), &later = s.named(2, "db", 20);
         CHECK(s.state_of(first) == member_state::alive);
         CHECK_FALSE(s.state_of(later));
@@ -906,7 +906,7 @@ TEST_CASE("where the first keeps a name, later ones are refused until it is gone
         s.announce(later);
         CHECK(s.state_of(later) == member_state::alive);
     }
-    SUBCASE("the first is known last, and the later one is dropped") {
+    SUBCASE("the earlier member arrives last, and the later one is removed") {
         puppet &later = s.named(2, "db", 20), &first = s.named(1, "db", 10);
         CHECK(s.state_of(first) == member_state::alive);
         CHECK_FALSE(s.state_of(later));
@@ -916,7 +916,7 @@ TEST_CASE("where the first keeps a name, later ones are refused until it is gone
         CHECK(told->by == first.key());
         CHECK(s.count(event_kind::member_removed) == 1);
     }
-    SUBCASE("a member that takes the name of another is refused the new one") {
+    SUBCASE("a rename to a name in use is refused") {
         s.named(1, "db", 10);
         puppet& other = s.named(2, "web", 20);
         other.self.name = "db";
@@ -924,7 +924,7 @@ TEST_CASE("where the first keeps a name, later ones are refused until it is gone
         s.announce(other);
         CHECK(s->find(other.id())->record().name() == "web");
     }
-    SUBCASE("this node keeps its own against a later one, and hears that it has lost it against an earlier one") {
+    SUBCASE("the local node keeps its name against a later member, and reports losing it to an earlier one") {
         puppet& later = s.named(1, "n1000", 501);
         CHECK_FALSE(s.state_of(later));
         puppet& earlier = s.named(2, "n1000", 499);
@@ -937,7 +937,7 @@ TEST_CASE("where the first keeps a name, later ones are refused until it is gone
     CHECK(s.fault == "");
 }
 
-TEST_CASE("where the last gets a name, earlier ones are dropped at once, and stay out") {
+TEST_CASE("with name_policy::replace, the latest member takes a name and the earlier one is removed and stays out") {
     unique_names s{gossip::name_policy::replace};
     puppet &earlier = s.named(1, "db", 10), &last = s.named(2, "db", 20);
     CHECK_FALSE(s.state_of(earlier));
@@ -949,11 +949,11 @@ TEST_CASE("where the last gets a name, earlier ones are dropped at once, and sta
     CHECK(s.fault == "");
 }
 
-TEST_CASE("the dead take no name from the living") {
+TEST_CASE("a dead member never takes a name from a live one") {
     auto policy = gossip::name_policy::refuse;
     std::uint64_t dead_at = 10;
-    SUBCASE("which the first has") {}
-    SUBCASE("which the last has") {
+    SUBCASE("with name_policy::refuse") {}
+    SUBCASE("with name_policy::replace") {
         policy = gossip::name_policy::replace;
         dead_at = 30;
     }
@@ -969,10 +969,10 @@ TEST_CASE("the dead take no name from the living") {
     tell(dead_at);
     CHECK(s.state_of(living) == member_state::alive);
     CHECK(s.state_of(dead) == member_state::dead);
-    tell(dead_at + 1); // a later life of the dead one
+    tell(dead_at + 1); // a later incarnation, also dead
     CHECK(s.state_of(living) == member_state::alive);
     CHECK(s.state_of(dead) == member_state::dead);
-    // If it lives after all, the policy decides.
+    // If the member is alive after all, the policy decides.
     dead.incarnation = dead_at + 2;
     s.announce(dead);
     CHECK(s.state_of(dead) == member_state::alive);
@@ -980,7 +980,7 @@ TEST_CASE("the dead take no name from the living") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an introduction takes no name from the living, whoever has the better claim") {
+TEST_CASE("an introduced member never takes a name from a live one, whatever the policy and incarnation") {
     for (auto const policy : {gossip::name_policy::refuse, gossip::name_policy::replace}) {
         unique_names s{policy};
         puppet& living = s.named(1, "db", 20);
@@ -1024,7 +1024,7 @@ TEST_CASE("only dead members get periodic hellos, and only until this node leave
     CHECK_FALSE(contacted(dead));
 }
 
-TEST_CASE("nobody is told of a dead member without its death, however little room an answer has") {
+TEST_CASE("a dead member's record is never sent without its death, even in a size-limited response") {
     stage s{quiet()};
     puppet& asker = s.add_member(1);
     std::size_t told = 0;
@@ -1035,7 +1035,7 @@ TEST_CASE("nobody is told of a dead member without its death, however little roo
         s.announce(dead);
         s.accuse(asker, message_type::dead, dead, 1);
         REQUIRE(s.state_of(dead) == member_state::dead);
-        // From an address it does not announce: the answer is short.
+        // The source address is unproven, so the response size is limited.
         auto const answers = s.deliver(
             asker,
             [&](auto& packet) {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's comparisons: what is asked and answered, what is repaired, and what a liar costs.
+// Tests digest-based anti-entropy: requests, responses, repairs, and the cost of a faulty partner.
 #include <peerkit/gossip/detail/dissemination/digest_sync.hpp>
 
 #include <doctest/doctest.h>
@@ -18,15 +18,15 @@ using wire::digest_kind;
 
 namespace {
 
-/// Compares every ten seconds.
+/// Runs anti-entropy every ten seconds.
 struct often : gossip::digest_ranges {
     [[nodiscard]] duration period(duration, std::size_t) const noexcept { return 10s; }
 };
-/// An engine that compares, and does nothing else by itself.
+/// An engine whose only periodic activity is anti-entropy.
 struct comparing : basic_stage<gossip::engine<fake_policies<gossip::accept_announcements, often>>> {
     explicit comparing(gossip::tunables const& t = quiet()) : basic_stage{with_numbers(t)} { REQUIRE(start()); }
 
-    /// What its digest is, by counting.
+    /// Recomputes the engine's digest from its member list.
     [[nodiscard]] std::pair<std::uint32_t, std::uint64_t> counted() {
         std::pair<std::uint32_t, std::uint64_t> made{};
         machine().for_each_member([&](gossip::member_view const& m) {
@@ -36,7 +36,7 @@ struct comparing : basic_stage<gossip::engine<fake_policies<gossip::accept_annou
         });
         return made;
     }
-    /// Hands in a packet of a comparison whose digest is the engine's own plus `off`.
+    /// Delivers an anti-entropy packet whose digest is the engine's own plus `off`.
     template <typename Fill>
     std::vector<sent_datagram> compare(puppet& p, digest_kind kind, std::uint64_t off, Fill&& fill,
                                        std::optional<ip_endpoint> source = std::nullopt) {
@@ -49,7 +49,7 @@ struct comparing : basic_stage<gossip::engine<fake_policies<gossip::accept_annou
             },
             source);
     }
-    /// Runs until the next ask and gives it.
+    /// Runs until the next digest request and returns it.
     std::optional<sent_datagram> next_ask() {
         std::size_t const before = sent.size();
         for (int i = 0; i < 130; ++i) {
@@ -62,7 +62,7 @@ struct comparing : basic_stage<gossip::engine<fake_policies<gossip::accept_annou
         }
         return std::nullopt;
     }
-    /// Lets a minute pass in which everybody holds the same.
+    /// Runs six rounds (about a minute) in which all digests match.
     void settle(std::vector<puppet*> const& all) {
         for (int i = 0; i < 6; ++i) {
             auto const ask = next_ask();
@@ -103,7 +103,7 @@ auto with(message_type type, Body const& body) {
         }));
     };
 }
-/// How the engine lists a puppet's record.
+/// The listing entry for a puppet's record.
 wire::listed entry(puppet const& p, std::uint64_t incarnation, std::uint64_t salt = 0) {
     bytes const record = p.record(incarnation);
     return {p.key(), incarnation,
@@ -116,10 +116,10 @@ bool tells(std::vector<sent_datagram> const& sent, short_id subject, message_typ
 
 } // namespace
 
-TEST_CASE("a node asks a member now and then whether it holds the same, with one small datagram") {
+TEST_CASE("a node periodically sends its digest to a member in one small datagram") {
     comparing s;
     puppet& p = s.add_member(1);
-    s.settle({&p}); // the gossip about it is over
+    s.settle({&p}); // let the gossip about the join finish
     auto const first = s.next_ask();
     REQUIRE(first);
     CHECK(first->to == p.where);
@@ -132,12 +132,12 @@ TEST_CASE("a node asks a member now and then whether it holds the same, with one
     REQUIRE(second);
     CHECK(s.now() - begun >= 8s);
     CHECK(s.now() - begun <= 12s + 200ms);
-    // It holds the same: nothing is left to say.
+    // The digests match, so nothing more is sent.
     CHECK(s.compare(p, digest_kind::answer, 0, nothing_more).empty());
     CHECK(s.fault == "");
 }
 
-TEST_CASE("nobody is asked twice in a row, unless there is nobody else") {
+TEST_CASE("anti-entropy never picks the same partner twice in a row, unless it is the only one") {
     comparing s;
     std::vector<puppet*> all{&s.add_member(1)};
     s.settle(all);
@@ -161,7 +161,7 @@ TEST_CASE("nobody is asked twice in a row, unless there is nobody else") {
     }
 }
 
-TEST_CASE("who asks and holds the same is told so with one small datagram") {
+TEST_CASE("a request with a matching digest is answered with one small datagram") {
     comparing s;
     puppet& p = s.add_member(1);
     auto answer = s.compare(p, digest_kind::ask, 0, nothing_more);
@@ -173,7 +173,7 @@ TEST_CASE("who asks and holds the same is told so with one small datagram") {
     CHECK(answer[0].messages[0].flags == static_cast<int>(digest_kind::answer));
 }
 
-TEST_CASE("who asks and holds something else gets the sums, as far as its address is its own") {
+TEST_CASE("a request with a different digest gets range digests, unless they would amplify to an unproven address") {
     comparing s;
     puppet& p = s.add_member(1);
     for (std::uint64_t i = 2; i <= 400; ++i) {
@@ -190,7 +190,7 @@ TEST_CASE("who asks and holds something else gets the sums, as far as its addres
     std::uint64_t total = 0;
     for (std::size_t i = 0; i < view->parts(); ++i) total += view->sum(0, i);
     CHECK(static_cast<std::uint32_t>(total) == static_cast<std::uint32_t>(s.counted().second));
-    // From elsewhere the sums would be more than three times the question: the other side goes first.
+    // An unproven address gets at most three times the request's size, so the requester must send its ranges.
     auto const elsewhere = s.compare(p, digest_kind::ask, 1, nothing_more, address_of(999));
     REQUIRE(elsewhere.size() == 1);
     CHECK(elsewhere[0].find(message_type::sums) == nullptr);
@@ -260,7 +260,7 @@ TEST_CASE("the whole response to an unproven address is at most three times the 
     CHECK(elsewhere <= 3 * received);
 }
 
-TEST_CASE("sums that differ are answered with who is there, and that with records and pulls") {
+TEST_CASE("differing range digests are answered with a listing, and a listing with records and pull requests") {
     comparing s;
     puppet& p = s.add_member(1);
     puppet& newer_here = s.add_member(2, 5);
@@ -279,7 +279,7 @@ TEST_CASE("sums that differ are answered with who is there, and that with record
     REQUIRE(view);
     std::uint64_t const salt = listed[0].find(message_type::digest)->incarnation;
     view->for_each([&](wire::listing_view::group const& g) {
-        REQUIRE(g.size() == 5); // all of them, and itself
+        REQUIRE(g.size() == 5); // four members and the node itself
         for (std::size_t i = 0; i < g.size(); ++i) {
             if (g[i].key == newer_here.key()) CHECK(g[i] == entry(newer_here, 5, salt));
         }
@@ -305,7 +305,7 @@ TEST_CASE("sums that differ are answered with who is there, and that with record
           std::set<std::pair<std::uint64_t, std::uint64_t>>{{static_cast<std::uint64_t>(newer_there.key()), 5},
                                                             {static_cast<std::uint64_t>(only_there.key()), 0}});
 
-    // And who pulls gets the record.
+    // A pull request is answered with the record.
     bytes body(16);
     store_big(body.data(), static_cast<std::uint64_t>(only_here.key()));
     store_big(body.data() + 8, std::uint64_t{0});
@@ -315,7 +315,7 @@ TEST_CASE("sums that differ are answered with who is there, and that with record
     CHECK(s.fault == "");
 }
 
-TEST_CASE("death found in a comparison is told, and is only an accusation to whoever hears it so") {
+TEST_CASE("anti-entropy reports dead members, and the receiver only suspects them") {
     comparing s;
     puppet& p = s.add_member(1);
     puppet& dead = s.add_member(2);
@@ -325,7 +325,7 @@ TEST_CASE("death found in a comparison is told, and is only an accusation to who
     bytes const theirs = listing_of(0, 0, {entry(p, 1), entry(dead, 1), entry(other, 1), {s->id().short_id(), 1, 0}});
     auto const told = s.compare(p, digest_kind::repair, 1, with(message_type::listing, theirs));
     CHECK(tells(told, dead.key(), message_type::dead));
-    // The other way round.
+    // The opposite direction.
     s.compare(p, digest_kind::repair, 1, [&](wire::packet_writer& packet) {
         packet.announce(other.record());
         packet.accuse(message_type::dead, other.key(), 1, std::array{p.key()});
@@ -334,7 +334,7 @@ TEST_CASE("death found in a comparison is told, and is only an accusation to who
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what a comparison brings is not gossiped about before this node has joined, and is known as such") {
+TEST_CASE("a member learned through anti-entropy is reported with the cause state_exchange") {
     comparing s;
     puppet& p = s.add_member(1);
     puppet& beyond = s.add(2);
@@ -343,24 +343,24 @@ TEST_CASE("what a comparison brings is not gossiped about before this node has j
     CHECK(s.last(event_kind::member_up)->why == cause::state_exchange);
 }
 
-TEST_CASE("who is compared with before any stream reached anybody has joined; a stream that did decides itself") {
+TEST_CASE("a digest request completes a pending join, unless the join's TCP connection is already open") {
     comparing s;
     puppet& p = s.add_member(1);
     REQUIRE_FALSE(s->joined());
     REQUIRE(s.call([&](auto& e, auto now, auto& out) { return e.join(p.where, now, out); }));
-    SUBCASE("the dial is not answered") {
+    SUBCASE("the connection attempt is still pending") {
         s.compare(p, digest_kind::ask, 0, nothing_more);
         CHECK(s->joined());
         REQUIRE(s.count(event_kind::joined) == 1);
         CHECK(s.last(event_kind::joined)->why == cause::contacted);
         CHECK(s.last(event_kind::joined)->by == p.key());
         CHECK(s.last(event_kind::joined)->where == p.where);
-        // What that one did not know either is learnt from the next.
+        // Another round follows soon, to learn what the first partner did not know.
         s.forget();
         s.advance(1s);
         CHECK(s.sent_count(message_type::digest) == 1);
     }
-    SUBCASE("everything is on its way") {
+    SUBCASE("the connection is open") {
         s.opened(s.dials.back().id);
         s.compare(p, digest_kind::ask, 0, nothing_more);
         CHECK_FALSE(s->joined());
@@ -426,7 +426,7 @@ TEST_CASE("a salted hash distinguishes two records of one incarnation whose dige
     CHECK(equal(s->find(twofold.id())->record().bytes(), winner));
 }
 
-TEST_CASE("an answer nobody asked for, bodies without a digest and damaged bodies are refused and counted") {
+TEST_CASE("unsolicited responses, repair messages without a digest and malformed ones are rejected and counted") {
     comparing s;
     puppet& p = s.add_member(1);
     CHECK(s.compare(p, digest_kind::answer, 1, nothing_more).empty());
@@ -441,7 +441,7 @@ TEST_CASE("an answer nobody asked for, bodies without a digest and damaged bodie
     CHECK(s.fault == "");
 }
 
-TEST_CASE("others' comparisons have a budget, and a flood of them does not use up this node's own") {
+TEST_CASE("incoming anti-entropy is rate limited, and a flood does not starve the node's own rounds") {
     auto t = quiet();
     t.comparison_packets = 10;
     comparing s{t};
@@ -461,7 +461,7 @@ TEST_CASE("others' comparisons have a budget, and a flood of them does not use u
     CHECK(s.compare(flooding, digest_kind::repair, 1, with(message_type::listing, theirs)).empty());
 }
 
-TEST_CASE("a partner that never agrees costs four comparisons and one exchange, then it is left alone") {
+TEST_CASE("a partner that never converges costs four rounds and one push-pull exchange, then is skipped for a while") {
     comparing s;
     puppet& liar = s.add_member(1);
     s.settle({&liar});
@@ -483,7 +483,7 @@ TEST_CASE("a partner that never agrees costs four comparisons and one exchange, 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("where datagrams do not arrive, everything is exchanged by stream after three questions in vain") {
+TEST_CASE("anti-entropy falls back to push-pull over TCP after three unanswered requests") {
     comparing s;
     puppet& p = s.add_member(1);
     s.settle({&p});
@@ -596,7 +596,7 @@ TEST_CASE("no exchange or anti-entropy round starts while a push-pull reply is b
     CHECK(s.next_ask());
 }
 
-TEST_CASE("who learns much from a comparison compares again at once, who learns nothing takes its time") {
+TEST_CASE("a round that discovers new members brings the next one forward, and one that finds none does not") {
     for (bool const learns : {true, false}) {
         comparing s;
         puppet& p = s.add_member(1);
@@ -614,7 +614,7 @@ TEST_CASE("who learns much from a comparison compares again at once, who learns 
     }
 }
 
-TEST_CASE("who gives way to another node with its key asks on streams what has become of that, the dead as well") {
+TEST_CASE("a node that yields to its clone polls members over TCP, including dead ones, instead of sending digests") {
     comparing s;
     puppet& a = s.add_member(1);
     puppet& b = s.add_member(2);

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's entries: putting and erasing, what is taken over and refused, comparing, and earlier lives.
+// Tests per-member entries: put and erase, validation, anti-entropy, and entries from earlier sessions.
 #include <peerkit/gossip/detail/dissemination/entries.hpp>
 
 #include <doctest/doctest.h>
@@ -69,7 +69,7 @@ struct table : basic_stage<fake_engine> {
         auto const held = machine().get(of, key);
         return held ? std::string{as_text(held->value())} : "nothing";
     }
-    /// A packet of a comparison about the entries of `owner`, of whom the sender holds these.
+    /// Delivers an anti-entropy packet with the hashes of the entries that the sender holds for `owner`.
     std::vector<sent_datagram> compare(puppet& by, short_id owner, std::uint32_t record,
                                        std::vector<std::uint32_t> marks, bool answer = true) {
         return deliver(by, [&](wire::packet_writer& packet) {
@@ -96,7 +96,7 @@ std::vector<bytes> told(std::vector<sent_datagram> const& sent) {
 
 } // namespace
 
-TEST_CASE("what a node puts it holds, tells the others, and takes out again") {
+TEST_CASE("put and erase apply locally and are gossiped, and an unchanged value is not gossiped again") {
     table s;
     puppet& p = s.add_member(1);
     s.advance(10s);
@@ -114,10 +114,10 @@ TEST_CASE("what a node puts it holds, tells the others, and takes out again") {
         crypto::detail::bytes_to_sign(crypto::entry_domain, p.keys.network, said->signed_part(), room);
     CHECK(crypto::fake_identity::verify(s->id(), covered, said->signature()));
     CHECK(said->key() == "role");
-    CHECK(said->version() > 1); // above the incarnation it began with
+    CHECK(said->version() > 1); // above the initial incarnation
     s.advance(20s);
     s.forget();
-    REQUIRE(s.put("role", "leader")); // nothing new
+    REQUIRE(s.put("role", "leader")); // unchanged
     s.advance(1s);
     CHECK(told(s.sent).empty());
     REQUIRE(s.erase("role"));
@@ -127,7 +127,7 @@ TEST_CASE("what a node puts it holds, tells the others, and takes out again") {
     REQUIRE_FALSE(gone.empty());
     CHECK(entry_view::parse(gone[0])->erased());
     CHECK(entry_view::parse(gone[0])->version() == said->version() + 1);
-    CHECK(s.count(event_kind::entry_changed) == 0); // the host knows what it did
+    CHECK(s.count(event_kind::entry_changed) == 0); // local changes raise no event
     CHECK(s.fault == "");
 }
 
@@ -151,7 +151,7 @@ TEST_CASE("an entry with an unknown extension block is stored, reported and forw
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what cannot be an entry is refused with what is wrong with it, and what is held stays") {
+TEST_CASE("an invalid put or erase fails with a specific error and leaves existing entries unchanged") {
     table s;
     CHECK(s.put("", "v").error() == core_error::empty);
     CHECK(s.put("two words", "v").error() == core_error::bad_character);
@@ -181,7 +181,7 @@ TEST_CASE("what cannot be an entry is refused with what is wrong with it, and wh
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an entry of another member is taken over once, told on, and its host hears of each version once") {
+TEST_CASE("another member's entry is stored and forwarded, and each version raises one event") {
     table s;
     puppet &p = s.add_member(1), &q = s.add_member(2);
     s.advance(20s);
@@ -201,7 +201,7 @@ TEST_CASE("an entry of another member is taken over once, told on, and its host 
     s.say(q, gone);
     CHECK(s.value(p.id(), "a") == "nothing");
     CHECK(s.count(event_kind::entry_erased) == 1);
-    // What is older is answered with what is held.
+    // A stale version is answered with the current one.
     auto const answer = s.say(q, second);
     REQUIRE_FALSE(told(answer).empty());
     CHECK(equal(told(answer)[0], gone));
@@ -212,7 +212,7 @@ TEST_CASE("an entry of another member is taken over once, told on, and its host 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("nobody can put or erase for another, and an unknown owner is asked about") {
+TEST_CASE("forged puts and erases are rejected, and an unknown owner's record is requested") {
     table s;
     puppet &p = s.add_member(1), &q = s.add_member(2);
     s.say(p, entry_of(p, "a", "1", 5));
@@ -249,7 +249,7 @@ TEST_CASE("a member that forges entries gets few signature checks, and does not 
     CHECK(s.value(owner.id(), "a") == "1");
 }
 
-TEST_CASE("two entries with one version are a conflict that is told once, and all keep the same") {
+TEST_CASE("two entries with the same version raise one conflict event, and the same one wins in either order") {
     for (bool const turned : {false, true}) {
         table s;
         puppet& p = s.add_member(1);
@@ -262,7 +262,7 @@ TEST_CASE("two entries with one version are a conflict that is told once, and al
     }
 }
 
-TEST_CASE("a flood of one member's entries stays within its caps and its budget, and takes nothing from the others") {
+TEST_CASE("a flood of one member's entries is capped and rate limited, and does not affect other members") {
     table s;
     puppet &p = s.add_member(1), &q = s.add_member(2);
     for (std::uint64_t i = 1; i <= 2000; ++i) s.say(p, entry_of(p, "k" + std::to_string(i), "v", i));
@@ -273,7 +273,7 @@ TEST_CASE("a flood of one member's entries stays within its caps and its budget,
     CHECK(held <= limits::entries);
     s.say(q, entry_of(q, "a", "1", 5));
     CHECK(s.value(q.id(), "a") == "1");
-    // Its budget fills again; in the end the newest are held.
+    // The rate limit refills, and the newest entries are eventually stored.
     for (std::uint64_t i = 2001; i <= 4000; ++i) {
         s.sleep(60ms);
         s.say(p, entry_of(p, "k" + std::to_string(i), "v", i));
@@ -285,7 +285,7 @@ TEST_CASE("a flood of one member's entries stays within its caps and its budget,
     CHECK(s.fault == "");
 }
 
-TEST_CASE("when all entries together take too much, those of the dead go first and those of the living stay") {
+TEST_CASE("at max_entry_bytes, dead members' entries are evicted and live members' entries are kept") {
     gossip::tunables t = quiet();
     t.max_entry_bytes = 2500;
     table s{t};
@@ -300,14 +300,14 @@ TEST_CASE("when all entries together take too much, those of the dead go first a
     bytes forged = entry_of(p, "b", std::string(800, 'q'), 2);
     store_big(forged.data(), static_cast<std::uint64_t>(q.key()));
     s.say(p, forged);
-    CHECK(s.value(p.id(), "a") != "nothing"); // the dead are remembered, and give way only to what is signed
+    CHECK(s.value(p.id(), "a") != "nothing"); // a forged entry evicts nothing
     s.say(q, entry_of(q, "b", std::string(800, 'q'), 2));
     CHECK(s.value(q.id(), "b") != "nothing");
     CHECK(s.value(p.id(), "a") == "nothing");
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a comparison of entries is answered with what the other lacks, and with the own marks if it has more") {
+TEST_CASE("entry hashes are answered with the entries the sender lacks, and with local hashes if it has others") {
     table s;
     puppet &p = s.add_member(1), &q = s.add_member(2);
     bytes const a = entry_of(p, "a", "1", 1), b = entry_of(p, "b", "1", 2), c = entry_of(p, "c", "1", 3);
@@ -335,7 +335,7 @@ TEST_CASE("a comparison of entries is answered with what the other lacks, and wi
     CHECK(read->record() == record_mark(p, answer[0].find(message_type::digest)->incarnation));
     CHECK_FALSE(read->answer());
     CHECK(read->size() == 2);
-    // Asked no further, it says no more.
+    // Hashes are sent back only on request.
     answer = s.compare(q, p.key(), record_mark(p), {mark_of(c)}, false);
     REQUIRE(answer.size() == 1);
     CHECK(answer[0].find(message_type::entry_marks) == nullptr);
@@ -343,11 +343,11 @@ TEST_CASE("a comparison of entries is answered with what the other lacks, and wi
     answer = s.compare(q, p.key(), record_mark(p) + 1, same);
     REQUIRE(answer.size() == 1);
     CHECK(answer[0].find(message_type::announce, p.key()) != nullptr);
-    // Nobody it knows: it wants the record first.
+    // For an unknown owner, the record is pulled first.
     answer = s.compare(q, short_id{12345}, 0, {1});
     REQUIRE(answer.size() == 1);
     CHECK(answer[0].find(message_type::pull) != nullptr);
-    // Outside of a comparison there is nothing to compare.
+    // Entry hashes are invalid without a digest.
     s.deliver(q, [&](wire::packet_writer& packet) {
         wire::entry_marks_view::write(packet, p.key(), true, record_mark(p), {});
     });
@@ -355,7 +355,7 @@ TEST_CASE("a comparison of entries is answered with what the other lacks, and wi
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a whole map that is missing comes in as many datagrams as it takes") {
+TEST_CASE("missing entries are repaired in as many datagrams as needed") {
     table s;
     puppet &p = s.add_member(1), &q = s.add_member(2);
     for (std::uint64_t i = 1; i <= 5; ++i) s.say(p, entry_of(p, "k" + std::to_string(i), std::string(500, 'v'), i));
@@ -364,7 +364,7 @@ TEST_CASE("a whole map that is missing comes in as many datagrams as it takes") 
     CHECK(answer.size() == 5);
     CHECK(told(answer).size() == 5);
     CHECK(s.machine().counters().entries_repaired == 5);
-    // Somebody who may not be there gets no more than three times what was sent in its name.
+    // An unproven address gets at most three times the size of the request.
     auto const elsewhere = s.deliver(
         q,
         [&](wire::packet_writer& packet) {
@@ -376,7 +376,7 @@ TEST_CASE("a whole map that is missing comes in as many datagrams as it takes") 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("entries of an earlier life come back to their owner; what was put since is said again, above them") {
+TEST_CASE("a node adopts entries from its earlier session, but republishes its own writes at a higher version") {
     table s{quiet(), 1000};
     puppet& p = s.add_member(1);
     puppet earlier{table::own_seed}; // the same key
@@ -389,7 +389,7 @@ TEST_CASE("entries of an earlier life come back to their owner; what was put sin
     REQUIRE(s.events.size() >= 1);
     CHECK(s.last(event_kind::entry_changed)->subject == s->id());
     CHECK(s.last(event_kind::entry_changed)->key.view() == "other");
-    // Adopted is not put: an even newer one of that life takes its place, until the host has its say.
+    // An adopted entry can be replaced by a newer one from that session, until the application writes the key.
     s.say(p, entry_of(earlier, "other", "newer", 6000));
     CHECK(s.value(s->id(), "other") == "newer");
     REQUIRE(s.put("other", "newer"));
@@ -416,7 +416,7 @@ TEST_CASE("inheriting a full map from a session whose clock was ahead does not e
     CHECK(s.fault == "");
 }
 
-TEST_CASE("what goes with its member: a forgotten member's entries are forgotten") {
+TEST_CASE("a member's entries are removed when its tombstone expires") {
     gossip::tunables t = quiet();
     t.tombstone_time = 100h;
     table s{t};
@@ -432,7 +432,7 @@ TEST_CASE("what goes with its member: a forgotten member's entries are forgotten
     CHECK(s.fault == "");
 }
 
-TEST_CASE("whoever joins gets everybody's entries, and a few nodes that change theirs end with the same") {
+TEST_CASE("a late joiner receives all entries, and every node converges on the same entries") {
     tests::cluster c{5};
     for (std::size_t i = 1; i < 4; ++i) c.join(i, 0);
     c.run_for(5s);

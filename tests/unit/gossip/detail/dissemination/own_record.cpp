@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's own record: refutation, earlier lives, other nodes with the same key, updates, leaving.
+// Tests the local node's record: refutation, earlier sessions, clones (nodes with the same key), updates, leaving.
 #include <peerkit/gossip/detail/dissemination/own_record.hpp>
 
 #include <doctest/doctest.h>
@@ -17,7 +17,7 @@ using namespace tests;
 
 namespace {
 
-/// A description whose record is larger than a record may be.
+/// A description that exceeds the record size limit.
 description too_large() {
     description d = description_of(stage::own_seed);
     for (char c = 'a'; c < 'a' + 12; ++c)
@@ -27,7 +27,7 @@ description too_large() {
 
 } // namespace
 
-TEST_CASE("behaviour 24: an accused node refutes with its next incarnation, in the answer and to all") {
+TEST_CASE("behaviour 24: an accused node refutes with its next incarnation, both in the response and by gossip") {
     stage s{quiet(), 10};
     puppet& a = s.add_member(1);
     for (auto how : {message_type::suspect, message_type::dead}) {
@@ -47,7 +47,7 @@ TEST_CASE("behaviour 24: an accused node refutes with its next incarnation, in t
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an accusation of an incarnation this node never had, or had before, is not refuted") {
+TEST_CASE("an accusation against a past or future incarnation is not refuted") {
     stage s{quiet(), 10};
     puppet& a = s.add_member(1);
     auto const accuse_self = [&](std::uint64_t incarnation) {
@@ -71,7 +71,7 @@ TEST_CASE("an accusation of an incarnation this node never had, or had before, i
     CHECK(s->counters().refutations == 0);
 }
 
-TEST_CASE("accusations without end cost a few signatures, and the next one is refuted all the same") {
+TEST_CASE("refutations are rate limited during a flood of accusations, and resume afterwards") {
     stage s{quiet(), 10};
     puppet& a = s.add_member(1);
     std::uint64_t incarnation = s->incarnation();
@@ -89,7 +89,7 @@ TEST_CASE("accusations without end cost a few signatures, and the next one is re
     CHECK(s.fault == "");
 }
 
-TEST_CASE("refuting is one step at every size of the incarnation") {
+TEST_CASE("a refutation increments the incarnation by one, however large it is") {
     for (std::uint64_t n :
          {std::uint64_t{1}, std::uint64_t{0xffffffff}, std::uint64_t{0x100000000}, limits::incarnation - 2}) {
         stage s{quiet(), n};
@@ -100,7 +100,7 @@ TEST_CASE("refuting is one step at every size of the incarnation") {
     }
 }
 
-TEST_CASE("a node that is told of its own newer record goes on above it") {
+TEST_CASE("a node that receives a newer record of its own continues at a higher incarnation") {
     stage s{quiet(), 3};
     puppet& a = s.add_member(1);
     puppet former{stage::own_seed};
@@ -109,14 +109,14 @@ TEST_CASE("a node that is told of its own newer record goes on above it") {
     REQUIRE(answer.size() == 1);
     CHECK(answer[0].find(message_type::announce, s->id().short_id())->view().incarnation() == 901);
     CHECK(s.count(event_kind::conflict) == 0);
-    // Even if that one had left.
+    // Even if the earlier session had left.
     s.deliver(a, [&](auto& packet) { packet.announce(former.record(1000, true)); });
     CHECK(s->incarnation() == 1001);
     CHECK(s->find(s->id())->state() == member_state::alive);
-    // What it said itself and what it said before changes nothing.
+    // An older record changes nothing.
     s.deliver(a, [&](auto& packet) { packet.announce(former.record(900)); });
     CHECK(s->incarnation() == 1001);
-    // Forged, it counts for nothing.
+    // A forged record is rejected.
     bytes forged = former.record(5000);
     forged.back() ^= std::byte{1};
     s.deliver(a, [&](auto& packet) { packet.announce(forged); });
@@ -124,7 +124,7 @@ TEST_CASE("a node that is told of its own newer record goes on above it") {
     CHECK(s.refused(gossip_error::bad_signature) == 1);
 }
 
-TEST_CASE("a restarted node's frames are accepted by those who knew it before") {
+TEST_CASE("a restarted node raises its session number above its earlier incarnation") {
     stage s{quiet(), 3};
     puppet& a = s.add_member(1);
     puppet former{stage::own_seed};
@@ -136,7 +136,7 @@ TEST_CASE("a restarted node's frames are accepted by those who knew it before") 
     CHECK(head->session > 900);
 }
 
-TEST_CASE("two nodes with one key do not outbid each other without end, and the host hears of it") {
+TEST_CASE("two nodes with the same key do not raise their incarnations forever, and the conflict is reported") {
     stage s{quiet(), 3};
     puppet& a = s.add_member(1);
     puppet clone{stage::own_seed};
@@ -167,7 +167,7 @@ TEST_CASE("a node stops yielding when a member can reach it but not its clone") 
     CHECK(s->incarnation() > taken);
 }
 
-TEST_CASE("an update is announced with the next incarnation and kept") {
+TEST_CASE("an update is gossiped with the next incarnation and persisted") {
     stage s{quiet(), 7};
     puppet& p = s.add_member(1);
     s.advance(10s);
@@ -185,7 +185,7 @@ TEST_CASE("an update is announced with the next incarnation and kept") {
     CHECK(told);
 }
 
-TEST_CASE("an update that cannot be announced is a typed error and changes nothing") {
+TEST_CASE("an invalid update returns a typed error and changes nothing") {
     stage s{quiet(), 7};
     s.add_member(1);
     s.advance(10s);
@@ -211,7 +211,7 @@ TEST_CASE("an update that cannot be announced is a typed error and changes nothi
     CHECK(s.persisted.empty());
 }
 
-TEST_CASE("a goodbye is spread, then told to the host, then nothing more is sent") {
+TEST_CASE("a leaving node gossips its leave message, raises self_left, and then sends nothing more") {
     stage s{quiet(), 7};
     puppet& p = s.add_member(1);
     puppet& other = s.add_member(2);
@@ -248,7 +248,7 @@ TEST_CASE("a goodbye is spread, then told to the host, then nothing more is sent
     CHECK(s.events.empty());
 }
 
-TEST_CASE("behaviour 27: a leaving node does not come back, whatever is said of it") {
+TEST_CASE("behaviour 27: a leaving node refutes neither accusations nor its own newer records") {
     stage s{quiet(), 7};
     puppet& p = s.add_member(1);
     puppet former{stage::own_seed};
@@ -267,7 +267,7 @@ TEST_CASE("behaviour 27: a leaving node does not come back, whatever is said of 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a goodbye ends once, even if the last round and the end of patience come in the same late tick") {
+TEST_CASE("self_left is raised once, even if the last round and the leave timeout fall in the same late tick") {
     for (int rounds = 0; rounds < 8; ++rounds) {
         stage s{quiet()};
         s.add_member(1);
@@ -288,7 +288,7 @@ TEST_CASE("a goodbye ends once, even if the last round and the end of patience c
     }
 }
 
-TEST_CASE("who leaves alone has left at once") {
+TEST_CASE("a node with no other members leaves immediately") {
     stage s{quiet()};
     s.call([&](auto& e, auto now, auto& out) {
         e.leave(now, out);
@@ -299,7 +299,7 @@ TEST_CASE("who leaves alone has left at once") {
     CHECK(s.sent.empty());
 }
 
-TEST_CASE("who leaves among the dead has left at once") {
+TEST_CASE("a node whose other members are all dead leaves immediately") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.accuse(p, message_type::dead, p, 1);
@@ -310,7 +310,7 @@ TEST_CASE("who leaves among the dead has left at once") {
     CHECK(s.count(event_kind::self_left) == 1);
 }
 
-TEST_CASE("a node at the last incarnation there is can still leave") {
+TEST_CASE("a node at the maximum incarnation can still leave") {
     stage s{quiet(), limits::incarnation - 1};
     s.add_member(1);
     s.call([&](auto& e, auto now, auto& out) {
@@ -322,7 +322,7 @@ TEST_CASE("a node at the last incarnation there is can still leave") {
     CHECK_FALSE(s->running());
 }
 
-TEST_CASE("a leaving node that still has company is not called alone") {
+TEST_CASE("a leaving node that still has a live peer is not reported as isolated") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& b = s.add_member(2);
@@ -341,7 +341,7 @@ TEST_CASE("a leaving node that still has company is not called alone") {
     CHECK(s.count(event_kind::isolated) == 0);
 }
 
-TEST_CASE("of two nodes with one key at two places the one that says what sorts higher goes on, and both are told") {
+TEST_CASE("of two nodes with one key at different addresses, the higher-sorting one wins and a conflict is raised") {
     stage s{quiet(), 1'000'000};
     puppet& a = s.add_member(1);
     puppet clone{stage::own_seed};
@@ -350,7 +350,7 @@ TEST_CASE("of two nodes with one key at two places the one that says what sorts 
         s.sleep(30s);
         s.deliver(a, [&](auto& packet) { packet.announce(clone.record(incarnation)); });
     };
-    SUBCASE("this node outbids a clone that sorts lower") {
+    SUBCASE("the node overrides a clone that sorts lower") {
         clone.self.api_port = 0;
         clone.self.gossip_port = 1;
         for (int i = 0; i < 5; ++i) {
@@ -360,7 +360,7 @@ TEST_CASE("of two nodes with one key at two places the one that says what sorts 
         }
         CHECK(s.count(event_kind::conflict) == 5);
     }
-    SUBCASE("it gives way to one that sorts higher, accuses nobody meanwhile, and tries again after ten minutes") {
+    SUBCASE("the node yields to a clone that sorts higher, and retries after ten minutes") {
         clone.self.gossip_port = 65535;
         hear(1'000'001);
         CHECK(s->incarnation() == 1'000'000);
@@ -373,7 +373,7 @@ TEST_CASE("of two nodes with one key at two places the one that says what sorts 
         hear(1'000'003);
         CHECK(s->incarnation() == 1'000'002);
     }
-    SUBCASE("it gives way no longer when the other is dead") {
+    SUBCASE("the node stops yielding when the clone is declared dead") {
         clone.self.gossip_port = 65535;
         hear(1'000'001);
         CHECK(s->incarnation() == 1'000'000);
@@ -384,7 +384,7 @@ TEST_CASE("of two nodes with one key at two places the one that says what sorts 
         hear(1'000'001);
         CHECK(s->incarnation() == 1'000'002);
     }
-    SUBCASE("nor when it is told of the other and of its death at once") {
+    SUBCASE("the node stops yielding when the clone's record and death arrive in one packet") {
         clone.self.gossip_port = 65535;
         hear(1'000'001);
         CHECK(s->incarnation() == 1'000'000);
@@ -394,13 +394,13 @@ TEST_CASE("of two nodes with one key at two places the one that says what sorts 
         });
         CHECK(s->incarnation() == 1'000'002);
     }
-    SUBCASE("an earlier life at another address is no clone: its incarnation is adopted without a word") {
+    SUBCASE("a much higher incarnation at another address is an earlier session, and raises no conflict") {
         clone.self.gossip_port = 65535;
         hear(9'000'000);
         CHECK(s->incarnation() == 9'000'001);
         CHECK(s.count(event_kind::conflict) == 0);
     }
-    SUBCASE("an earlier life at the same address never is, however close its incarnation") {
+    SUBCASE("a record with the same address is never a clone, however close its incarnation") {
         clone.self = description_of(stage::own_seed);
         clone.self.version = "zzz";
         hear(1'000'001);
@@ -410,7 +410,7 @@ TEST_CASE("of two nodes with one key at two places the one that says what sorts 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("while this node gives way to another with its key, it probes nobody") {
+TEST_CASE("a node sends no probes while it yields to its clone") {
     auto t = gossip::lan();
     t.exchange_period = t.contact_period = 100h;
     t.tombstone_time = 1000h;
@@ -425,8 +425,8 @@ TEST_CASE("while this node gives way to another with its key, it probes nobody")
     s.advance(5min);
     CHECK(s->counters().probes == 0);
     CHECK(s.state_of(a) == member_state::alive);
-    SUBCASE("until ten minutes are over") { s.advance(6min); }
-    SUBCASE("until somebody looks for it here again") {
+    SUBCASE("probing resumes after ten minutes") { s.advance(6min); }
+    SUBCASE("probing resumes when a member pings this node") {
         s.deliver(a, [&](auto& packet) { packet.ping(7, 1); });
         s.advance(10s);
     }

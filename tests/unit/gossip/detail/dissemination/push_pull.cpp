@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of gossip::detail::push_pull: joining, what both sides send, and what the host is told.
+// Tests push-pull exchanges: joining, what each side sends, and the resulting events.
 #include <peerkit/gossip/detail/dissemination/push_pull.hpp>
 
 #include <doctest/doctest.h>
@@ -16,7 +16,7 @@ using namespace peerkit;
 using namespace tests;
 using gossip::stream_id;
 
-TEST_CASE("joining sends everything held, takes in the answer, and tells the host") {
+TEST_CASE("a joining node sends its full state, merges the reply, and raises the joined event") {
     stage s{quiet()};
     puppet& known = s.add_member(5);
     puppet& p = s.add(1);
@@ -55,7 +55,7 @@ TEST_CASE("joining sends everything held, takes in the answer, and tells the hos
     CHECK(s.fault == "");
 }
 
-TEST_CASE("whoever is joined through answers after merging, with everything and its accusations") {
+TEST_CASE("a seed merges the joiner's state, then replies with all its records and accusations") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& suspected = s.add_member(2);
@@ -152,7 +152,7 @@ TEST_CASE("entries count towards a frame's limit of 12 signatures, and continue 
     CHECK(entries == std::vector<std::ptrdiff_t>{11, 12, 12, 5}); // the first frame has the member's record too
 }
 
-TEST_CASE("behaviour 29: death told in an exchange is only an accusation, a goodbye is one, older news loses") {
+TEST_CASE("behaviour 29: an exchange turns a death into a suspicion, applies a leave, and ignores stale updates") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet& dead = s.add_member(2, 5);
@@ -177,7 +177,7 @@ TEST_CASE("behaviour 29: death told in an exchange is only an accusation, a good
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a member that nobody but tombstones remember is not brought back by them") {
+TEST_CASE("a tombstone for an unknown member does not bring that member up") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet& dead = s.add(2);
@@ -199,7 +199,7 @@ TEST_CASE("a member that nobody but tombstones remember is not brought back by t
     });
     CHECK(s.count(event_kind::member_up) == 0);
     CHECK(s.state_of(dead) == member_state::dead);
-    // It is not passed on: only who knew it alive tells of its death, so the memory of it ends.
+    // Second-hand tombstones are not forwarded, so they eventually expire everywhere.
     CHECK_FALSE(has(answer, message_type::announce, dead.key()));
     s.forget();
     s.polite = false; // it does not answer
@@ -209,7 +209,7 @@ TEST_CASE("a member that nobody but tombstones remember is not brought back by t
         CHECK(d.find(message_type::announce, dead.key()) == nullptr);
         CHECK(d.find(message_type::dead, dead.key()) == nullptr);
     }
-    // If it lives after all, it says so.
+    // If the member is alive after all, it refutes.
     dead.incarnation = 6;
     s.announce(dead);
     CHECK(s.state_of(dead) == member_state::alive);
@@ -217,7 +217,7 @@ TEST_CASE("a member that nobody but tombstones remember is not brought back by t
     CHECK(s.fault == "");
 }
 
-TEST_CASE("an unknown member that an exchange suspects is up and suspected") {
+TEST_CASE("an unknown member that an exchange reports as suspect is added as suspect") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     puppet& accused = s.add(2);
@@ -233,7 +233,7 @@ TEST_CASE("an unknown member that an exchange suspects is up and suspected") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("behaviour 37: a join that fails tells where and why") {
+TEST_CASE("behaviour 37: a failed join reports the address and the reason") {
     stage s{quiet()};
     puppet& p = s.add(1);
     stream_id const id = join(s, p);
@@ -248,21 +248,21 @@ TEST_CASE("behaviour 37: a join that fails tells where and why") {
         CHECK(s.count(event_kind::joined) == 0);
         CHECK_FALSE(s->joined());
     };
-    SUBCASE("nobody there") {
+    SUBCASE("the connection is refused") {
         s.closed(id);
         fails_with(gossip_error::stream_refused);
         CHECK(s.refused(gossip_error::stream_refused) == 1);
     }
-    SUBCASE("the shell's own reason") {
+    SUBCASE("the I/O layer reports its own error") {
         s.closed(id, error{core_error::bad_address, 3, "dial"});
         fails_with(core_error::bad_address);
     }
-    SUBCASE("closed before the answer") {
+    SUBCASE("the connection closes before the reply") {
         s.opened(id);
         s.closed(id);
         fails_with(gossip_error::stream_refused);
     }
-    SUBCASE("closed in the middle of the answer") {
+    SUBCASE("the connection closes in the middle of the reply") {
         s.opened(id);
         (void)open_all(s, id, stream);
         s.frame(id, stream.frame([&](auto& packet) {
@@ -272,38 +272,38 @@ TEST_CASE("behaviour 37: a join that fails tells where and why") {
         s.closed(id);
         fails_with(gossip_error::stream_refused);
     }
-    SUBCASE("silence") {
+    SUBCASE("the peer never replies") {
         s.opened(id);
         s.advance(20h);
         fails_with(gossip_error::stream_timed_out);
         CHECK(s.refused(gossip_error::stream_timed_out) >= 1);
         CHECK(s.closed_by_engine(id));
     }
-    SUBCASE("another network key") {
+    SUBCASE("the peer has a different network key") {
         p.keys.sealing = crypto::fake_sealing{8};
         s.opened(id);
         fails_with(gossip_error::stream_refused);
     }
-    SUBCASE("a protocol violation") {
+    SUBCASE("the peer violates the protocol") {
         s.opened(id);
         (void)open_all(s, id, stream);
         s.frame(id, stream.frame([&](auto& packet) { packet.exchange_end(0); }));
         fails_with(gossip_error::stream_protocol);
     }
-    SUBCASE("this node itself") {
+    SUBCASE("the peer is this node itself") {
         puppet self{stage::own_seed};
         s.answerer = &self;
         s.opened(id);
         fails_with(gossip::contact_error::is_this_node);
     }
-    SUBCASE("another node with the identity of this one") {
+    SUBCASE("the peer is another node with the same identity") {
         puppet copy{stage::own_seed};
         copy.session = 2;
         s.answerer = &copy;
         s.opened(id);
         fails_with(gossip::contact_error::identity_in_use);
     }
-    SUBCASE("nobody there who may be a member") {
+    SUBCASE("the peer's record has a bad signature") {
         s.opened(id);
         (void)open_all(s, id, stream);
         bytes forged = p.record();
@@ -318,7 +318,7 @@ TEST_CASE("behaviour 37: a join that fails tells where and why") {
     CHECK(s.fault == "");
 }
 
-TEST_CASE("a repair policy says what is offered and how often") {
+TEST_CASE("a repair policy selects the records that an exchange sends") {
     struct only_itself {
         [[nodiscard]] duration period(duration base, std::size_t) const noexcept { return base * 2; }
         [[nodiscard]] bool offers(membership::member const& row, gossip::exchange_reason why) const noexcept {
@@ -348,7 +348,7 @@ TEST_CASE("a repair policy says what is offered and how often") {
     }
 }
 
-TEST_CASE("behaviour 37: a join whose stream is refused tells why and adds nobody on either side") {
+TEST_CASE("behaviour 37: a join whose TCP connection is refused fails and adds no member on either side") {
     cluster c{2};
     c.blocks_stream = [](std::size_t, std::size_t) { return true; };
     c.join(1, 0);
@@ -359,7 +359,7 @@ TEST_CASE("behaviour 37: a join whose stream is refused tells why and adds nobod
     CHECK(c.fault == "");
 }
 
-TEST_CASE("one join between two clusters makes them one") {
+TEST_CASE("a single join merges two clusters") {
     cluster c{6};
     for (std::size_t i = 1; i < 3; ++i) c.join(i, 0);
     for (std::size_t i = 4; i < 6; ++i) c.join(i, 3);
@@ -370,7 +370,7 @@ TEST_CASE("one join between two clusters makes them one") {
     CHECK(c.fault == "");
 }
 
-TEST_CASE("two clusters that meet are told of where they meet, with the number that came; a newcomer is no cluster") {
+TEST_CASE("a merge raises cluster_merged with the member count on both nodes of the join; a lone joiner does not") {
     tests::cluster c{7};
     auto const merged = [&](std::size_t i) {
         std::vector<gossip::event> found;

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Tests of the engine's gossip: transmit limits, packing, the dead, contacts, tombstones.
+// Tests update dissemination: retransmit limits, packing, contacting dead members, tombstones.
 #include <peerkit/gossip/detail/dissemination/updates.hpp>
 
 #include <doctest/doctest.h>
@@ -18,7 +18,7 @@ using namespace tests;
 
 namespace {
 
-/// How often news of `p` was sent.
+/// Counts the datagrams sent that carry a message of this type about `subject`.
 std::size_t tellings(stage const& s, message_type type, short_id subject) {
     std::size_t found = 0;
     for (auto const& d : s.sent) found += d.find(type, subject) != nullptr ? 1U : 0U;
@@ -27,7 +27,7 @@ std::size_t tellings(stage const& s, message_type type, short_id subject) {
 
 } // namespace
 
-TEST_CASE("behaviour 31: an update is sent factor times the digits of the member count, and no more") {
+TEST_CASE("behaviour 31: an update is sent exactly the retransmit factor times the digits of the member count") {
     for (std::size_t members : {1U, 9U, 12U}) {
         stage s{quiet()};
         std::vector<puppet*> all;
@@ -43,7 +43,7 @@ TEST_CASE("behaviour 31: an update is sent factor times the digits of the member
     }
 }
 
-TEST_CASE("fresh news goes out eagerly, old news at the normal pace, and nothing when there is none") {
+TEST_CASE("gossip rounds for an update are one gossip interval apart, and stop when the queue is empty") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     s.add_member(2);
@@ -62,7 +62,7 @@ TEST_CASE("fresh news goes out eagerly, old news at the normal pace, and nothing
     }
 }
 
-TEST_CASE("behaviour 35: no datagram is larger than allowed, however much there is to say") {
+TEST_CASE("behaviour 35: no datagram exceeds the size limit, however many updates are pending") {
     stage s{quiet()};
     for (std::uint64_t i = 1; i <= 60; ++i) {
         puppet& p = s.add(i);
@@ -92,7 +92,7 @@ TEST_CASE("behaviour 35: no datagram is larger than allowed, however much there 
     CHECK(s.fault == "");
 }
 
-TEST_CASE("behaviour 30: news of a dead member still goes to the dead for a while, so that they may refute, then not") {
+TEST_CASE("behaviour 30: dead members receive gossip for gossip_to_dead, so that they can refute, and then none") {
     auto t = quiet();
     t.gossip_to_dead = 30s;
     stage s{t};
@@ -114,7 +114,7 @@ TEST_CASE("behaviour 30: news of a dead member still goes to the dead for a whil
     CHECK(rounds(30s) == 0);
 }
 
-TEST_CASE("who left is not gossiped to") {
+TEST_CASE("a member that left receives no gossip") {
     stage s{quiet()};
     puppet& alive = s.add_member(1);
     puppet& gone = s.add_member(2);
@@ -129,7 +129,7 @@ TEST_CASE("who left is not gossiped to") {
     CHECK(s.sent_to(gone).empty());
 }
 
-TEST_CASE("a node alone among the long dead rests between its calls") {
+TEST_CASE("a node whose peers are all long dead does not busy-loop on pending updates") {
     auto t = gossip::lan();
     t.exchange_period = t.contact_period = 1000s;
     t.tombstone_time = 100h;
@@ -147,21 +147,21 @@ TEST_CASE("a node alone among the long dead rests between its calls") {
         s.tick();
         ++ticks;
     }
-    CHECK(ticks < 210); // a look for somebody to probe each second, no busy gossip
+    CHECK(ticks < 210); // wakes for the probe timer, not for gossip rounds
 }
 
-TEST_CASE("the queue runs dry when the cluster shrinks") {
+TEST_CASE("the update queue drains when the cluster shrinks") {
     stage s{quiet()};
     std::vector<puppet*> all;
     for (std::uint64_t i = 1; i <= 30; ++i) all.push_back(&s.add_member(i));
-    s.advance(600ms); // some of it was told more often than a small cluster would
+    s.advance(600ms); // some updates now exceed a small cluster's retransmit limit
     for (std::size_t i = 1; i < 30; ++i)
         s.deliver(*all[i], [&](auto& packet) { packet.announce(all[i]->record(2, true)); });
     s.advance(60s);
     CHECK(s->queued() == 0);
 }
 
-TEST_CASE("the dead are called every contact period, at most so many, for ever, and those who left are not") {
+TEST_CASE("a limited number of dead members is contacted every contact period, but no member that left") {
     auto t = quiet();
     t.probe_period = 1s;
     t.contact_period = 10s;
@@ -186,7 +186,7 @@ TEST_CASE("the dead are called every contact period, at most so many, for ever, 
     }
     CHECK(calls.size() == 4);
     for (puppet* p : dead) CHECK(calls[p->where] > 10);
-    CHECK(s.dials.size() >= s.sent_count(message_type::hello) / 8); // by stream, too
+    CHECK(s.dials.size() >= s.sent_count(message_type::hello) / 8); // also over TCP
     CHECK(s.dials.size() <= s.sent_count(message_type::hello) / 6);
     for (auto const& [at, n] : rounds) CHECK(n == 2);
     CHECK(rounds.size() >= 50);
@@ -201,7 +201,7 @@ TEST_CASE("the dead are called every contact period, at most so many, for ever, 
     }
 }
 
-TEST_CASE("behaviour 30: tombstones of the dead and of those who left are kept for their time and then forgotten") {
+TEST_CASE("behaviour 30: tombstones of dead and departed members are removed after tombstone_time") {
     auto t = quiet();
     t.exchange_period = 20h;
     t.tombstone_time = 80h;
@@ -214,7 +214,7 @@ TEST_CASE("behaviour 30: tombstones of the dead and of those who left are kept f
     s.advance(79h);
     CHECK(s.state_of(dead) == member_state::dead);
     CHECK(s.state_of(gone) == member_state::left);
-    s.advance(7h); // looked for every 16th of the time
+    s.advance(7h); // expiry is checked every 1/16 of tombstone_time
     CHECK_FALSE(s.state_of(dead).has_value());
     CHECK_FALSE(s.state_of(gone).has_value());
     CHECK(s.state_of(alive) == member_state::alive);
@@ -224,7 +224,7 @@ TEST_CASE("behaviour 30: tombstones of the dead and of those who left are kept f
     CHECK(s.fault == "");
 }
 
-TEST_CASE("the last other member's death leaves this node isolated, told once") {
+TEST_CASE("losing the last live member raises one isolated event") {
     stage s{quiet()};
     puppet& a = s.add_member(1);
     puppet& b = s.add_member(2);
@@ -258,7 +258,7 @@ TEST_CASE("an update reaches every one of sixteen nodes that joined in a chain")
     CHECK(c.fault == "");
 }
 
-TEST_CASE("a settled cluster sends probes and their answers and nothing else") {
+TEST_CASE("a converged cluster sends only pings and acks") {
     cluster c{8};
     c.join_all();
     REQUIRE(c.run_until([&] { return c.all_see_all(); }, 30s));
@@ -272,7 +272,7 @@ TEST_CASE("a settled cluster sends probes and their answers and nothing else") {
     CHECK(after - before >= 8 * 90 * 2);
 }
 
-TEST_CASE("while there is news of members and user data, every packet of news carries some of both") {
+TEST_CASE("membership updates and user broadcasts share every full packet while both are pending") {
     stage s{quiet()};
     for (std::uint64_t i = 1; i <= 60; ++i) s.add_member(i);
     bytes const payload(100, std::byte{7});
@@ -289,7 +289,7 @@ TEST_CASE("while there is news of members and user data, every packet of news ca
             if (h.type == message_type::announce) members += 3 + h.record.size();
             if (h.type == message_type::broadcast) user += 3 + h.record.size();
         }
-        // Each is sure of a quarter, of which what is smaller than one message is left over.
+        // Each is guaranteed a quarter of the packet, less a remainder too small for one message.
         CHECK(members + 150 >= limits::packet / 4);
         CHECK(user + 210 >= limits::packet / 4);
         CHECK(user > 0);
@@ -298,7 +298,7 @@ TEST_CASE("while there is news of members and user data, every packet of news ca
     CHECK(s.fault == "");
 }
 
-TEST_CASE("who leaves goes when enough of the others have confirmed its goodbye, and says how many did") {
+TEST_CASE("a leave completes once enough members have acknowledged it, and reports how many did") {
     for (std::size_t others : {1U, 2U, 6U}) {
         stage s{quiet()};
         for (std::uint64_t i = 1; i <= others; ++i) s.add_member(i);
@@ -316,13 +316,13 @@ TEST_CASE("who leaves goes when enough of the others have confirmed its goodbye,
             heard const* const goodbye = d.find(message_type::announce, s->id().short_id());
             if (goodbye == nullptr) continue;
             CHECK(goodbye->view().left());
-            CHECK(d.find(message_type::ping) != nullptr); // heard together, or not at all
+            CHECK(d.find(message_type::ping) != nullptr); // in one datagram, so the ack confirms the leave
         }
         CHECK(tellings(s, message_type::announce, s->id().short_id()) >= 4);
     }
 }
 
-TEST_CASE("a goodbye that nobody confirms is said again until patience is over") {
+TEST_CASE("an unacknowledged leave message is retransmitted until the leave timeout") {
     stage s{quiet()};
     for (std::uint64_t i = 1; i <= 3; ++i) s.add_member(i);
     s.advance(10s);
