@@ -23,13 +23,13 @@ wire::envelope frame(std::uint64_t sender, std::uint64_t counter) {
     head.counter = counter;
     return head;
 }
-/// Key agreements for `most` copies of a frame.
+/// Offers `most` copies of a frame, and returns how many are granted a key agreement.
 int copies(contact_budget& budget, wire::envelope const& head, ip_address const& source, time_point now, int most) {
     int taken = 0;
     for (int i = 0; i < most; ++i) taken += budget.take(contact_budget::agreement, head, source, now) ? 1 : 0;
     return taken;
 }
-/// Uses up everything that goes by address.
+/// Exhausts all per-address budgets.
 void flood(contact_budget& budget, time_point now) {
     for (std::uint32_t i = 0; i < 256; ++i)
         (void)copies(budget, frame(9, 1), ip_address::v4(192, 0, static_cast<std::uint8_t>(i), 1), now, 250);
@@ -37,21 +37,21 @@ void flood(contact_budget& budget, time_point now) {
 
 } // namespace
 
-TEST_CASE("one address can cost an eighth of the budget in a second") {
+TEST_CASE("one address can use an eighth of the budget per second") {
     contact_budget budget{5};
-    CHECK(copies(budget, frame(9, 1), attacker, begin, 10'000) == 126); // the last one as the newest of its sender
+    CHECK(copies(budget, frame(9, 1), attacker, begin, 10'000) == 126); // one more as its sender's newest frame
     CHECK(copies(budget, frame(8, 1), member, begin, 100) == 100);
     CHECK(copies(budget, frame(9, 1), attacker, begin + 2s, 10'000) == 125);
 }
 
-TEST_CASE("a new frame of a member is handled while copies of old ones come from its address") {
+TEST_CASE("a member's new frame is accepted while old ones are replayed from its address") {
     contact_budget budget{5};
     (void)copies(budget, frame(1, 50), member, begin, 100'000);
     CHECK(copies(budget, frame(1, 51), member, begin, 1) == 1);
     CHECK(copies(budget, frame(1, 51), member, begin, 1) == 0);
 }
 
-TEST_CASE("a new frame is handled while copies of old ones come from everywhere") {
+TEST_CASE("a new frame is accepted while old ones are replayed from many addresses") {
     contact_budget budget{5};
     for (std::uint64_t second = 0; second < 10; ++second) {
         time_point const now = begin + second * 1s;
@@ -61,7 +61,7 @@ TEST_CASE("a new frame is handled while copies of old ones come from everywhere"
     }
 }
 
-TEST_CASE("a node that invents senders uses up its own part and the reserve, and no other address needs them") {
+TEST_CASE("forged senders exhaust only their address's share and the reserve, and do not block other addresses") {
     contact_budget budget{5};
     int taken = 0;
     for (std::uint64_t sender = 1; sender <= 10'000; ++sender)
@@ -70,7 +70,7 @@ TEST_CASE("a node that invents senders uses up its own part and the reserve, and
     CHECK(copies(budget, frame(1, 2), member, begin, 100) == 100);
 }
 
-TEST_CASE("frames of members cost nothing in the end") {
+TEST_CASE("refunded handshakes do not use up the budget") {
     contact_budget budget{5};
     int taken = 0;
     for (int i = 0; i < 100'000; ++i) {
@@ -81,10 +81,10 @@ TEST_CASE("frames of members cost nothing in the end") {
     CHECK(taken == 100'000);
 }
 
-TEST_CASE("a sender that found no place to be remembered gets one later") {
+TEST_CASE("a sender that finds the sender table full gets a slot within five minutes") {
     contact_budget budget{5};
     flood(budget, begin);
-    // Far more senders than there are places for.
+    // Far more senders than the table has slots.
     for (std::uint64_t sender = 100; sender < 10'100; ++sender) (void)budget.take(0, frame(sender, 1), attacker, begin);
     int waited = 0;
     for (std::uint64_t counter = 1;; ++counter, ++waited) {

@@ -16,7 +16,7 @@ namespace {
 constexpr std::uint64_t mebibyte = 1U << 20U;
 time_point const begin{1000s};
 
-/// Exchanges of `bytes` that an address gets at once.
+/// Counts the exchanges of `bytes` that an address is allowed in one burst.
 int taken(exchange_budget& budget, ip_address const& source, std::uint64_t bytes, time_point now) {
     int count = 0;
     for (; count < 100'000 && budget.ready(source, now); ++count) budget.charge(source, bytes, now);
@@ -25,7 +25,7 @@ int taken(exchange_budget& budget, ip_address const& source, std::uint64_t bytes
 
 } // namespace
 
-TEST_CASE("one address gets 32 MiB of exchanges, and as much again later") {
+TEST_CASE("one address gets a burst of 32 MiB of exchanges, and the budget refills") {
     exchange_budget budget{5};
     auto const source = ip_address::v4(10, 0, 0, 1);
     CHECK(taken(budget, source, mebibyte, begin) == 32);
@@ -33,7 +33,7 @@ TEST_CASE("one address gets 32 MiB of exchanges, and as much again later") {
     CHECK(taken(budget, source, mebibyte, begin + 20s) == 32);
 }
 
-TEST_CASE("all addresses together get 128 MiB, but for the first exchange of each") {
+TEST_CASE("all addresses share 128 MiB, but each is allowed its first exchange") {
     exchange_budget budget{5};
     int all = 0;
     for (std::uint8_t i = 0; i < 10; ++i) all += taken(budget, ip_address::v4(10, 0, 0, i), mebibyte, begin);
