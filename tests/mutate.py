@@ -184,7 +184,7 @@ def notice(tests: Tests, bug: Mutation) -> str | None:
         changed.write_text(bug.text)
         stage = '#include "support/compiled_stage.cpp"\n' if "gossip/" in bug.path and bug.path.endswith(".hpp") else ""
         # The files of the engine use one another.
-        whole = re.sub(r"impl/engine_(?!context)\w+\.ipp$", "impl/engine_core.ipp", bug.path)
+        whole = re.sub(r"impl/(\w+/)?engine_(?!context)\w+\.ipp$", "impl/engine_core.ipp", bug.path)
         (room / "bug.cpp").write_text(f"#include <peerkit/{whole}>\n{stage}")
         options = ["-I", str(room), *(["-fkeep-inline-functions"] if bug.path.endswith(".hpp") else [])]
         readers = tests.readers.get(str(ROOT / "include/peerkit" / bug.path), set()) & set(tests.compile)
