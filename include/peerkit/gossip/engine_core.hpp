@@ -108,7 +108,8 @@ public:
     /// Handles a failed `open_stream` action, or the end of a connection that the other side closed. Do not call this
     /// after a `close_stream` action.
     PEERKIT_DECL void on_stream_closed(stream_id stream, std::optional<error> why, time_point now, outbox& out);
-    /// Handles timers. Call it when `next_deadline()` is reached.
+    /// Handles timers. Call it when `next_deadline()` is reached. Failure detection runs from here: `prober`, then
+    /// `accusations` (both in detail/detection/), then `engine_context::declare_dead`.
     PEERKIT_DECL void on_tick(time_point now, outbox& out);
     /// Returns when to call `on_tick`. Any other call can change it.
     [[nodiscard]] PEERKIT_DECL time_point next_deadline() const noexcept;
@@ -190,7 +191,7 @@ public:
     /// it later, within `tunables::message_keep`. Returns the number of this broadcast, counted from 1.
     /// @par Errors
     /// `not_running`; those of `wire::check_topic`; `message_too_large` over `limits::payload` (60 KiB);
-    /// `too_many_messages` if earlier broadcasts are still being sent: try again after a moment
+    /// `too_many_messages` if too many are in flight, or above `tunables::broadcasts_per_second`: retry shortly
     [[nodiscard]] PEERKIT_DECL result<std::uint64_t> broadcast(std::string_view topic, byte_view payload,
                                                                time_point now);
     /// Sends a message to one member as a single datagram, which may get lost.

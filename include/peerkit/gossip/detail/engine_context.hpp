@@ -144,6 +144,7 @@ protected:
     /// @{
     /// Starts the member's suspicion timer, or shortens it if `accusers` are independent confirmations.
     PEERKIT_DECL void suspect(slot at, std::span<short_id const> accusers, cause why, short_id by = short_id{});
+    /// Gossips the death, and puts `member_dead` in the outbox for the host to pass to the application.
     PEERKIT_DECL void declare_dead(slot at, cause why, short_id by);
     PEERKIT_DECL void set_state(slot at, member_state state) noexcept;
     PEERKIT_DECL void note_name(slot at);

@@ -50,7 +50,7 @@ class tcp_fallback;
 class transport;
 class updates;
 struct state_changes; ///< permission to suspect members and declare them dead
-struct events;        ///< permission to report events to the application
+struct events;        ///< permission to use the `notify` functions, which also write the journal
 struct lifecycle;     ///< permission to re-sign this node's record, or to retire its identity
 using membership::contact_log;
 using membership::suspicion_set;
@@ -58,8 +58,11 @@ using membership::suspicion_set;
 template <typename Model, typename T>
 using const_like = std::conditional_t<std::is_const_v<Model>, T const, T>;
 
-/// The part of the engine that every component may use. `Engine` is `engine_context`, possibly const; see there for
-/// the functions' contracts.
+/// The part of the engine that every component may use. `Engine` is `engine_context`, possibly const; see there for the
+/// functions' contracts.
+///
+/// This includes the outbox, for deliveries and for events that need no journal entry, and the member table. Components
+/// may update a row's addresses and flags, but change its state only through `state_changes`.
 template <typename Engine>
 class common_view {
 public:

@@ -202,7 +202,8 @@ void engine_core::for_each_message(wire::packet_view const& packet, F&& f) const
     }
 }
 
-/// Dispatches one message to its component. The caller filters out the records that this node already has.
+/// Dispatches one message to its component. `m.record` is the raw body, whatever the type. The caller filters out the
+/// member records that this node already has.
 PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from, reply& answer) {
     using enum wire::message_type;
     switch (m.type) {
@@ -235,6 +236,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
         break;
     case proof_for: answer.proof = m.record; break;
     case announce: on_new_record(m.record, from, answer); break;
+    // Unlike in SWIM, `dead` by default only starts or shortens a suspicion: this node's own final probes decide.
     case wire::message_type::suspect:
     case dead: on_accusation(m, from, answer); break;
     case want:
@@ -308,7 +310,7 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
     if (updates_.on_leave_ack(m.nonce, from.sender)) return;
     slot const at = sender_slot(from);
     bool const acks_hello = transport_.acks_hello(m.nonce, from.source, now());
-    // A suspect has acked its final probe, and the same packet carries its refutation.
+    // A suspect's ack restarts its final probes. Only a newer record, usually in this packet, ends the suspicion.
     if (!acks_hello && at != no_slot && accusations_.acks_final_probe(*this, m, table_[at])) {
         answer.answered = true;
         return suspicions_.answered(table_, at, now());

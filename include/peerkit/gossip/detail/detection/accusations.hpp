@@ -26,16 +26,18 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// SWIM's suspicion mechanism (step 2), with a safeguard against false positives on either side of it.
+/// SWIM's suspicion mechanism (step 2 below), with a safeguard against false positives on either side of it.
 ///
-/// 1. **Witnesses** (`accuse`, only with `accusing::quietly`). The node first asks other members to probe the subject.
-///    If one of them proves an ack, the matter ends there, so a single bad link causes no cluster-wide gossip.
+/// 1. **Witnesses** (`accuse`, only with `accusing::quietly`). After its own probe has failed, the node asks other
+///    members to probe the subject. The accusation is dropped if one proves an ack or none confirms the failure, so a
+///    single bad link causes no cluster-wide gossip. It goes ahead on three confirmations, or in the end on one.
 /// 2. **Suspicion** (`publish`). The node gossips a suspicion that names the witnesses whose probes failed. Each counts
 ///    as one of Lifeguard's independent confirmations, which shorten the timeout. The subject can refute it as in SWIM.
 /// 3. **Final probes** (`expire_suspicions`, if `suspicion_time::looks` is not 0). Each node pings the suspect itself
 ///    before declaring it dead, so neither a lost refutation nor a false accusation kills a member that it can reach.
 ///
-/// This class holds at most one pending accusation per subject. The suspicions are in `suspicion_set`.
+/// This class holds at most one pending accusation per subject, which outlasts its publication while a second group of
+/// witnesses is asked. The suspicions are in `suspicion_set`.
 class accusations
     : component<path_selector, policy_calls, prober, ring, state_changes, suspicion_set, transport, updates> {
 public:

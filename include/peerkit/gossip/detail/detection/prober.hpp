@@ -37,6 +37,7 @@ namespace gossip::detail {
 /// - `watching::heartbeats`: ring neighbours send heartbeats in place of the periodic probes.
 ///
 /// At most one periodic probe is in flight. `probe_reason` lists the other kinds, and `probe_list` caps each of them.
+/// As in every component, `node` is this engine, limited to the dependencies listed here (engine_view.hpp).
 class prober : component<accusations, connection_table, contact_log, events, own_addresses, own_record, own_relays,
                          path_selector, policy_calls, relay_server, ring, tcp_fallback, transport, updates> {
 public:
@@ -126,7 +127,8 @@ private:
     PEERKIT_DECL static void note_working_path(context node, probe const& p, std::size_t address, bool over_tcp,
                                                bool through_helper);
     PEERKIT_DECL void on_failure(context node, running_probe const& failed);
-    /// Lifeguard's local health, as a yes or no: false while this node is the likely cause of its failed probes.
+    /// Whether the detector trusts this node to accuse others. `lifeguard` always does, and stretches its timeouts
+    /// instead.
     [[nodiscard]] PEERKIT_DECL static bool is_locally_healthy(const_context node) noexcept;
     PEERKIT_DECL static void respond_to_requester(context node, running_probe const& done, bool acked, byte_view proof);
 

@@ -147,7 +147,7 @@ private:
                              time_point sent);
     [[nodiscard]] PEERKIT_DECL static unsigned transmit_limit(const_context node) noexcept;
     PEERKIT_DECL void push_round(context node);
-    [[nodiscard]] PEERKIT_DECL slot ring_successor(const_context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL slot successor_by_key(const_context node) noexcept;
     [[nodiscard]] PEERKIT_DECL slot random_target(context node, std::array<slot, 4>& recent) noexcept;
     [[nodiscard]] PEERKIT_DECL bool write_broadcast(const_context node, slot to, message_store::entry const& entry,
                                                     wire::packet_writer& packet) const;

@@ -83,10 +83,10 @@ PEERKIT_DECL void accusations::on_witness_report(context node, wire::message con
     } else if (pending->is_published()) {
         // Only the subject can refute it now, but a late confirmation still shortens the suspicion.
         if (report == finding::unheard) publish(node, *pending);
-    } else if (pending->refuted()) {
+    } else if (pending->refuted()) { // a witness has proved an ack
         ++node.counters().accusations_let_go;
         pending_.remove(subject);
-    } else if (pending->proven(enough_witnesses)) {
+    } else if (pending->proven(enough_witnesses)) { // enough witnesses have failed too
         publish(node, *pending);
     } else {
         return;
@@ -139,8 +139,6 @@ PEERKIT_DECL void accusations::expire_accusations(context node) {
             ++i;
         } else if (!pending.witnesses().empty() && !pending.is_published()) {
             publish(node, pending); // one confirmation suffices, at the price of a longer suspicion
-        } else if (pending.is_published() && pending.widen(now)) {
-            ask_witnesses(node, pending);
         } else {
             // If no witness responded at all, the fault is probably in this node's own network.
             if (!pending.answered()) ++node.counters().probes_unsure;
@@ -174,8 +172,8 @@ PEERKIT_DECL void accusations::clear() noexcept {
     next_ = never;
 }
 
-/// Sends the final probes that are due, and declares dead each suspect that has acked none of them. An ack starts them
-/// over (`engine_core::on_ack`), even if it does not refute the suspicion.
+/// A suspect counts as expired whenever a final probe (a *look*) is due; these fill the end of its timeout. It is
+/// declared dead once it has acked none of them. An ack starts them over (`engine_core::on_ack`).
 PEERKIT_DECL void accusations::expire_suspicions(context node) {
     time_point const now = node.now();
     for (slot at = node.suspicions().expired(now); at != no_slot; at = node.suspicions().expired(now)) {

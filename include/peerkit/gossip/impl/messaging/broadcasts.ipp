@@ -104,7 +104,7 @@ PEERKIT_DECL void broadcasts::push_round(context node) {
         // Exceed the fan-out only while a backlog keeps some broadcast from reaching it.
         if (packets >= fan_out && !store_.pending(std::min(limit, fan_out))) break;
         // The first transmission of each broadcast goes to the successor.
-        slot const to = store_.untold() ? ring_successor(node) : random_target(node, recent);
+        slot const to = store_.untold() ? successor_by_key(node) : random_target(node, recent);
         if (to == no_slot) break;
         if (recent[0] == no_slot) recent[0] = to;
         node.transport().send(node, to, [&](wire::packet_writer& packet) {
@@ -125,7 +125,7 @@ PEERKIT_DECL void broadcasts::push_round(context node) {
 
 /// The live member with the next higher key, wrapping around. Every member is some node's successor, so the first
 /// transmissions cover the cluster, whomever the random ones miss (RingCast; Voulgaris and van Steen, 2007).
-PEERKIT_DECL membership::slot broadcasts::ring_successor(const_context node) noexcept {
+PEERKIT_DECL membership::slot broadcasts::successor_by_key(const_context node) noexcept {
     membership::member_table const& table = node.table();
     // The cache checks the key too: a member that is removed and returns restores the digest, but may change slots.
     auto const version = [&] { return table.digest().root() ^ static_cast<std::uint64_t>(table[successor_].key); };
@@ -202,7 +202,7 @@ PEERKIT_DECL void broadcasts::on_broadcast(context node, byte_view body, origin 
     auto const stamp = timestamp::parse(std::exchange(answer.timestamp, {}));
     auto const broadcast = wire::broadcast_view::parse(body.subspan(wire::hop_size));
     if (!broadcast) return node.refuse_malformed();
-    // The forwarder addressed an earlier session of this node.
+    // A session is numbered by its first incarnation, so a lower one means the forwarder addressed an earlier session.
     if (load_big<std::uint64_t>(body.data()) < node.self().session()) return node.refuse(gossip_error::stale);
     if (broadcast->origin() == node.self().key()) return node.refuse(gossip_error::from_self);
     // No member retains a broadcast this long, so the age is wrong. Another forwarder will report a better one.
