@@ -81,7 +81,7 @@ PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origi
         return false;
     }
     stream_state* const conn = node.connections().find(stream);
-    if (conn != nullptr && conn->lasting) conn->shared = true;
+    if (conn != nullptr && conn->lasting) node.connections().share(*conn);
     auto const respond = [&](wire::response_status status) {
         return send_status(node, from.sender, stream, request->id, status);
     };
