@@ -241,7 +241,7 @@ namespace detail {
     case gossip::action_kind::listen: return "listen";
     case gossip::action_kind::notify: {
         gossip::event const& e = *a.what;
-        std::string text = "tell: " + event_text(e.kind, e.why, e.subject.short_id(), e.by);
+        std::string text = "event: " + event_text(e.kind, e.why, e.subject.short_id(), e.by);
         if (e.where) text.append(" at " + e.where.to_string());
         if (e.what) text.append(": " + e.what->message());
         return text;

@@ -153,7 +153,7 @@ TEST_CASE("an action is a line") {
                 .why = gossip::cause::accused,
                 .subject = node_id{{std::byte{1}}},
                 .by = short_id{2}});
-    CHECK(last() == "tell: dead 0100000000000000 (accused, by 0000000000000002)");
+    CHECK(last() == "event: dead 0100000000000000 (accused, by 0000000000000002)");
     gossip::delivery d;
     d.topic = d.topic.cut("news");
     out.deliver(d, as_bytes("hello"));
