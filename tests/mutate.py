@@ -78,7 +78,7 @@ class Tests:
         self.link = {}
         for program in programs:
             last = self.must(["ninja", "-t", "commands", program]).splitlines()[-1]
-            words = shlex.split(last.removeprefix(": && ").removesuffix(" && :"))
+            words = shlex.split(last.removeprefix(": && ").split(" && ")[0])  # without the steps after linking
             self.link[program] = [word for word in words if "_bodies.dir/" not in word]  # self.bodies replace these
         self.readers: dict[str, set[str]] = {}
         for block in self.must(["ninja", "-t", "deps"]).split("\n\n"):
