@@ -104,6 +104,7 @@ protected:
 /// A pointer to the engine that gives access to `common_view` and to `Dependencies` only.
 ///
 /// Any view converts to any other, so a component can call a dependency without declaring that one's dependencies.
+/// The conversions and checks are always inlined, since a debug build would otherwise emit about 300 copies of them.
 template <typename Engine, typename... Dependencies>
 class engine_view : public common_view<Engine> {
     using common_view<Engine>::engine_;
@@ -111,12 +112,12 @@ class engine_view : public common_view<Engine> {
     template <typename Part>
     static constexpr bool declares = (std::is_same_v<std::remove_const_t<Part>, Dependencies> || ...);
     template <typename Part>
-    [[nodiscard]] static Part& checked(Part& part) noexcept {
+    [[nodiscard, gnu::always_inline]] static Part& checked(Part& part) noexcept {
         static_assert(declares<Part>, "add this dependency to the class's `component<...>` base");
         return part;
     }
     template <typename Permission>
-    [[nodiscard]] Engine& with() const noexcept {
+    [[nodiscard, gnu::always_inline]] Engine& with() const noexcept {
         static_assert(declares<Permission>, "add this permission to the class's `component<...>` base");
         return *engine_;
     }
@@ -124,9 +125,9 @@ class engine_view : public common_view<Engine> {
 public:
     using slot = membership::slot;
 
-    engine_view(Engine& engine) noexcept : common_view<Engine>{engine} {}
+    [[gnu::always_inline]] engine_view(Engine& engine) noexcept : common_view<Engine>{engine} {}
     template <typename Other>
-    engine_view(common_view<Other> const& other) noexcept : common_view<Engine>{other} {}
+    [[gnu::always_inline]] engine_view(common_view<Other> const& other) noexcept : common_view<Engine>{other} {}
 
     [[nodiscard]] auto& accusations() const noexcept { return checked(engine_->accusations_); }
     [[nodiscard]] auto& broadcasts() const noexcept { return checked(engine_->broadcasts_); }
