@@ -164,6 +164,8 @@ class Flags(Case):
             (["--advertise", "host.example"], "--advertise 'host.example'"),
             (["--profile", "moon"], "--profile"),
             (["--gossip-interval", "20000"], "--gossip-interval"),
+            (["--tombstone-time", "0"], "--tombstone-time", "at least 120 seconds"),
+            (["--tombstone-time", "239", "--profile", "wan"], "--tombstone-time", "at least 240 seconds"),
             (["--expect-loss", "61"], "--expect-loss"),
             (["--expect-members", "50", "--profile", "wan"], "--expect-members", "--profile lan"),
             (["--format", "xml"], "--format"),

@@ -37,7 +37,8 @@ concept HasExchangePeriod = requires(T const& policy, duration base, std::size_t
 };
 
 /// `p.offers(row, reason)` returns whether this node sends the member in a full exchange. The engine asks for every
-/// member. If a policy leaves out members for `exchange_reason::join`, new nodes do not know them at first.
+/// member except old tombstones, which it never sends. If a policy leaves out members for `exchange_reason::join`, new
+/// nodes do not know them at first.
 template <typename T>
 concept HasExchangeOffer = requires(T const& policy, membership::member const& row, exchange_reason reason) {
     { policy.offers(row, reason) } noexcept -> std::same_as<bool>;

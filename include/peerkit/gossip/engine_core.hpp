@@ -589,7 +589,8 @@ private:
     time_point next_sweep_ = never;
     time_point next_reconnect_ = never;
     unsigned reconnect_attempts_ = 0;
-    contact_budget unproven_budget_; ///< for hellos and TCP handshakes
+    membership::detail::plain_vector<slot> reconnect_candidates_; ///< scratch space, kept to avoid allocations
+    contact_budget unproven_budget_;                              ///< for hellos and TCP handshakes
 };
 
 } // namespace gossip

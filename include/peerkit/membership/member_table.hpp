@@ -14,6 +14,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/membership/detail/digest_tree.hpp>
 #include <peerkit/membership/detail/plain_vector.hpp>
+#include <peerkit/membership/detail/slot_set.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/membership/shared_records.hpp>
 #include <peerkit/wire/record.hpp>
@@ -259,6 +260,22 @@ public:
         return end_ == 0 ? no_slot : static_cast<slot>(uniform(rng, std::uint64_t{end_}));
     }
 
+    /// Returns the slot of a member that is alive or suspect, chosen uniformly, or `no_slot` if there is none.
+    template <Rng R>
+    [[nodiscard]] slot any_live(R& rng) const noexcept {
+        std::size_t const live = reachable();
+        if (live == 0) return no_slot;
+        auto const rank = static_cast<slot>(uniform(rng, std::uint64_t{live}));
+        return live == end_ ? rank : live_.select(rank);
+    }
+
+    /// Calls `f(slot, member const&)` for each member that is alive or suspect, without reading the other rows. `f`
+    /// must not add or remove members, or change their state.
+    template <typename F>
+    void for_each_live(F&& f) const {
+        live_.for_each([&](slot at) { f(at, (*this)[at]); });
+    }
+
     /// Calls `f(slot, member const&)` for each member.
     template <typename F>
     void for_each(F&& f) const {
@@ -332,6 +349,7 @@ private:
     slot free_ = no_slot;
     digest_tree digest_;
     std::vector<std::uint64_t> entries_; ///< by slot; empty as long as nobody has entries
+    detail::slot_set live_;              ///< the members that are alive or suspect
 };
 
 } // namespace membership

@@ -73,6 +73,7 @@ std::vector<row> const of_node{
     {"--search-ports", kind::yes_no, "yes", "maybe"},
     {"--profile", kind::choice, "WAN", "moon"},
     {"--gossip-interval", kind::number, "20", "1.5"},
+    {"--tombstone-time", kind::number, "900", "soon"},
     {"--expect-members", kind::number, "100", "-1"},
     {"--expect-loss", kind::number, "5%", "61"},
     {"--key-operators", kind::list, a_key, "db1"},

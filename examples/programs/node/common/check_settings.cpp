@@ -171,6 +171,13 @@ void check_timing(timing_settings& t, reader const& given) {
     }
     duration const quiet = t.gossip_interval;
     if (quiet != duration::zero()) t.tunables = gossip::paced(t.tunables, quiet / 6, quiet);
+    t.tunables.tombstone_time = t.tombstone_time;
+    auto const shortest =
+        std::chrono::ceil<std::chrono::seconds>(std::max(t.tunables.exchange_period * 4, t.tunables.gossip_to_dead));
+    if (setting const* const flag = given.find("--tombstone-time");
+        flag != nullptr && !flag->values.empty() && t.tombstone_time < shortest)
+        refuse(given.where("--tombstone-time") + ": must be at least " + std::to_string(shortest.count()) +
+               " seconds with this --profile and --gossip-interval, so that every member learns of a departure");
     if (auto const ok = gossip::check(t.tunables); !ok) refuse(given.where("--gossip-interval"), ok.error());
 }
 

@@ -37,6 +37,8 @@ void add_network(reader& all, run_settings& s) {
     all.time("--gossip-interval", s.timing.gossip_interval,
              "Maximum interval between anti-entropy rounds; drops to a sixth of this during churn (default: set by "
              "--profile)");
+    all.time("--tombstone-time", s.timing.tombstone_time,
+             "How long to remember members that died or left; a longer partition heals only through discovery");
     all.number("--expect-members", s.timing.expect_members, unit::number,
                "Expected cluster size, used to set memory limits");
     all.number("--expect-loss", s.timing.expect_loss, unit::percent,

@@ -121,7 +121,7 @@ protected:
     /// @{
     [[nodiscard]] slot sender_slot(origin const& from) const noexcept { return table_.find(from.sender, from.row); }
     [[nodiscard]] PEERKIT_DECL slot slot_of(node_id const& id) const noexcept;
-    /// A random alive member other than this node and `except`.
+    /// A uniformly chosen alive member other than this node and `except`.
     [[nodiscard]] PEERKIT_DECL slot random_alive(short_id except) noexcept;
     /// @}
     /// Whether the member is alive or suspected. Accepts `no_slot`.

@@ -60,22 +60,23 @@ PEERKIT_DECL membership::slot engine_context::slot_of(node_id const& id) const n
 }
 
 PEERKIT_DECL membership::slot engine_context::random_alive(short_id except) noexcept {
-    slot const end = table_.end();
-    bool const any_other = except == key_ && table_.count(member_state::alive) == table_.end();
+    if (table_.reachable() == 0) return no_slot;
+    bool const any_other = except == key_ && table_.count(member_state::suspect) == 0;
     auto const fits = [&](slot at) {
         if (any_other) return at != self_; // no need to fetch a row that may be in no cache
         member const& row = table_[at];
-        return row.used && at != self_ && row.state == member_state::alive && row.key != except;
+        return at != self_ && row.state == member_state::alive && row.key != except;
     };
-    // Rejection sampling is uniform. The scan after it guarantees a result when few members are alive.
     for (int tries = 0; tries < 8; ++tries) {
-        if (slot const at = table_.any(rng()); fits(at)) return at;
+        if (slot const at = table_.any_live(rng()); fits(at)) return at;
     }
-    slot const first = table_.any(rng());
-    for (slot i = 0; i < end; ++i) {
-        if (slot const at = (first + i) % end; fits(at)) return at;
-    }
-    return no_slot;
+    // Few members qualify, if any. Reservoir sampling is just as uniform, and cannot miss them.
+    slot chosen = no_slot;
+    std::uint64_t candidates = 0;
+    table_.for_each_live([&](slot at, member const&) {
+        if (fits(at) && uniform(rng(), ++candidates) == 0) chosen = at;
+    });
+    return chosen;
 }
 
 PEERKIT_DECL event engine_context::make_event(slot at, event_kind kind, cause why, short_id by,

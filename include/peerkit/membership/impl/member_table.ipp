@@ -26,7 +26,10 @@ PEERKIT_DECL slot member_table::insert(wire::record_view const& record, member_s
     // All memory is taken before the row counts.
     if ((size_ + 2) * 8 > index_.size() * 7) rehash(index_.size() * 2);
     slot const at = free_ != no_slot ? free_ : end_;
-    if (at / block_rows == blocks_.size()) blocks_.push_back(std::make_unique<block>());
+    if (at / block_rows == blocks_.size()) {
+        live_.reserve(at + block_rows);
+        blocks_.push_back(std::make_unique<block>());
+    }
     member& row = (*this)[at];
     hold(row, record.bytes());
     if (at == free_)
@@ -41,6 +44,7 @@ PEERKIT_DECL slot member_table::insert(wire::record_view const& record, member_s
     row.queue_next = no_slot;
     ++size_;
     ++counts_[static_cast<std::size_t>(state)];
+    live_.set(at, state <= member_state::suspect);
     describe(at, record);
     place(at);
     return at;
@@ -65,6 +69,7 @@ PEERKIT_DECL void member_table::set_state(slot at, member_state state, time_poin
     --counts_[static_cast<std::size_t>(row.state)];
     ++counts_[static_cast<std::size_t>(state)];
     row.state = state;
+    live_.set(at, state <= member_state::suspect);
     if (before && !row.compared()) digest_.remove(row.key, fingerprint(at));
     if (!before && row.compared()) digest_.add(row.key, fingerprint(at));
     row.since = now;
@@ -77,6 +82,7 @@ PEERKIT_DECL void member_table::erase(slot at) noexcept {
     if (at < entries_.size()) entries_[at] = 0;
     --counts_[static_cast<std::size_t>(row.state)];
     --size_;
+    live_.set(at, false);
     several_ -= row.several ? 1 : 0;
     bool const in_order = row.in_order;
     release(row);
@@ -111,7 +117,7 @@ PEERKIT_DECL int member_table::check_invariants() const noexcept {
         ++used;
         several += row.several ? 1 : 0;
         ++counted[static_cast<std::size_t>(row.state)];
-        if (find(row.key) != at) code = 2;
+        if (find(row.key) != at || live_.contains(at) != (row.state <= member_state::suspect)) code = 2;
         if (row.compared()) summed.add(row.key, fingerprint(at));
         std::size_t const addresses = row.record().address_count();
         bool const one = addresses < 2;

@@ -102,10 +102,9 @@ private:
 
     template <typename F>
     static void for_each_other(membership::member_table const& table, short_id self, F&& f) noexcept {
-        for (membership::slot at = 0; at < table.end(); ++at) {
-            membership::member const& row = table[at];
-            if (row.used && row.state == membership::member_state::alive && row.key != self) f(at, row.key);
-        }
+        table.for_each_live([&](membership::slot at, membership::member const& row) {
+            if (row.state == membership::member_state::alive && row.key != self) f(at, row.key);
+        });
     }
     PEERKIT_DECL void show(membership::slot at, std::uint64_t distance) noexcept;
 

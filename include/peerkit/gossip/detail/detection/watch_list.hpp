@@ -31,8 +31,8 @@ public:
         watch_list const before = *this;
         *this = {};
         std::uint64_t const own = ring_place(self, 0);
-        table.for_each([&](membership::slot, membership::member const& row) {
-            if (row.key == self || row.state > membership::member_state::suspect) return;
+        table.for_each_live([&](membership::slot, membership::member const& row) {
+            if (row.key == self) return;
             std::uint64_t const place = ring_place(row.key, 0);
             watchers_.offer(row.key, own - place);
             watched_.offer(row.key, place - own);

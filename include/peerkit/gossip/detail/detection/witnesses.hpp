@@ -49,12 +49,10 @@ struct witness_set : lowest_ranked<12> {
     witness_set(membership::member_table const& table, short_id self, short_id subject,
                 std::uint64_t incarnation) noexcept {
         std::uint64_t const seed = ring_place(subject, static_cast<std::uint32_t>(incarnation >> 8U));
-        for (membership::slot at = 0; at < table.end(); ++at) {
-            membership::member const& row = table[at];
-            if (!row.used || row.state != membership::member_state::alive) continue;
-            if (row.key == self || row.key == subject) continue;
+        table.for_each_live([&](membership::slot, membership::member const& row) {
+            if (row.state != membership::member_state::alive || row.key == self || row.key == subject) return;
             offer(row.key, ring_place(static_cast<short_id>(static_cast<std::uint64_t>(row.key) ^ seed), 0));
-        }
+        });
     }
 };
 

@@ -11,13 +11,14 @@
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/wire/message.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Push-pull state exchange: the initiator sends all its records and entries, and the responder merges them and replies
+/// Push-pull state exchange: the initiator sends its records and entries, and the responder merges them and replies
 /// with its merged state. Nodes use it to join, to merge two clusters, and to catch up when they are too far behind for
 /// `digest_sync`. The state of each exchange lives in its connection's `stream_state`.
 class push_pull
@@ -55,6 +56,8 @@ public:
 private:
     /// Bounds the time for which verifying one frame blocks the receiver's event loop.
     static constexpr unsigned signatures_per_frame = 12;
+    /// An exchange carries as many tombstones of each kind as there are live members, or this many in a small cluster.
+    static constexpr std::size_t min_tombstones = 64;
 
     PEERKIT_DECL static void send_state(context node, stream_state& s, std::uint8_t flags);
     [[nodiscard]] PEERKIT_DECL static bool is_recent(const_context node, short_id key) noexcept;

@@ -26,6 +26,9 @@ namespace gossip::detail {
 /// least-transmitted first, until they reach the retransmit limit. While any are pending, gossip rounds also send them
 /// to `tunables::fan_out` random members.
 ///
+/// Random targets occasionally miss a member, which then waits seconds for anti-entropy. So if the failure detector
+/// keeps a ring, an update's first round includes the node's successor, and the successors cover the whole cluster.
+///
 /// A mass join bypasses the queue. Gossip would send each record many times, mostly to members that first need a key
 /// agreement, whereas anti-entropy (`digest_sync`) transfers it once.
 ///
@@ -86,14 +89,17 @@ public:
     }
 
 private:
-    [[nodiscard]] PEERKIT_DECL static slot pick_target(context node) noexcept;
+    static constexpr std::size_t max_successor_backlog = 4;
+
+    [[nodiscard]] PEERKIT_DECL slot pick_target(context node) noexcept;
     /// The number of members that could acknowledge our leave message.
     [[nodiscard]] PEERKIT_DECL std::size_t possible_ackers(const_context node) const noexcept;
     PEERKIT_DECL void write_leave(context node, wire::packet_writer& packet);
 
     membership::detail::transmit_queue<48, 6> queue_;
     newcomers newcomers_;
-    unsigned packet_count_ = 0; ///< packets filled while entries were pending
+    unsigned packet_count_ = 0;     ///< packets filled while entries were pending
+    bool is_successor_due_ = false; ///< an update was queued since the last round
     time_point next_ = never;
     time_point last_round_{};
     time_point last_death_{};

@@ -4,6 +4,10 @@
 #define PEERKIT_GOSSIP_IMPL_CONNECTIONS_ENGINE_FIRST_CONTACT_IPP
 
 #include <peerkit/gossip/engine_core.hpp>
+#include <peerkit/membership/detail/tombstones.hpp>
+
+#include <algorithm>
+#include <array>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
@@ -241,12 +245,17 @@ PEERKIT_DECL void engine_core::begin_exchange(origin const& from) {
 /// Retries a few dead members, so that a partition heals however long it lasted.
 PEERKIT_DECL void engine_core::reconnect_dead() {
     next_reconnect_ = now() + jitter(rng(), tuning().contact_period, 20);
-    std::size_t const wanted = std::min<std::size_t>(tuning().contacts, table_.count(member_state::dead));
-    slot const end = table_.end();
-    slot at = table_.any(rng());
-    for (std::size_t contacted = 0, seen = 0; contacted < wanted && seen < end; ++seen, at = (at + 1) % end) {
-        if (!table_[at].used || table_[at].state != member_state::dead) continue;
-        ++contacted;
+    membership::detail::list_newest_first(table_, member_state::dead, reconnect_candidates_);
+    // The other side of a partition is usually among the latest deaths, but churn may have buried it since. Attempts
+    // therefore take turns sampling the latest deaths, a wider window, and all of them.
+    std::size_t const latest = std::max<std::size_t>(table_.reachable(), tuning().contacts);
+    std::array const windows{latest, latest * 16, table_.size()};
+    for (unsigned i = 0; i < tuning().contacts && !reconnect_candidates_.empty(); ++i) {
+        std::uint64_t const window =
+            std::min(windows[reconnect_attempts_ % windows.size()], reconnect_candidates_.size());
+        slot* const chosen = &reconnect_candidates_[static_cast<std::size_t>(uniform(rng(), window))];
+        slot const at = *chosen;
+        reconnect_candidates_.erase(chosen);
         // A hello, not a ping: it may have lost this node's record, or another node may have its address now.
         if (table_[at].usable()) transport_.send_hello(*this, table_[at].endpoint(), at);
         // UDP may be blocked, or rejected because a clone of this node has used later sessions, so try TCP

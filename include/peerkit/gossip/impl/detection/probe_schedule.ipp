@@ -66,8 +66,8 @@ PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {
         }
         round_index_ = 0;
         round_.clear();
-        node.table().for_each([&](slot at, member const& row) {
-            if (at == node.self().own_slot() || row.state > member_state::suspect) return;
+        node.table().for_each_live([&](slot at, member const&) {
+            if (at == node.self().own_slot()) return;
             round_.push_back(at);
             node.table()[at].in_order = true;
         });

@@ -11,6 +11,7 @@
 #include <peerkit/gossip/error.hpp>
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/membership/detail/entry_store.hpp>
+#include <peerkit/membership/detail/tombstones.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -74,12 +75,14 @@ PEERKIT_DECL bool push_pull::on_end(context node, stream_state& s) {
     return true;
 }
 
-/// Sends every member that the anti-entropy policy offers, each followed by its entries, without their tombstones.
+/// Sends the members that `exchange_cursor` and the anti-entropy policy select, each followed by its unerased entries.
 PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint8_t flags) {
     using store_type = membership::entry_store;
     membership::member_table const& table = node.table();
     store_type const& store = node.entries().store();
-    slot at = 0;
+    membership::detail::exchange_cursor members{table, node.self().own_slot(), s.partner,
+                                                std::max(min_tombstones, table.reachable())};
+    slot at = members.next();
     store_type::id last_entry = store_type::none; // the last one sent for row `at`
     std::uint32_t announced = 0;
     bool begun = false, ended = false, is_row_split = false;
@@ -93,12 +96,8 @@ PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint
             }
             begun = true;
             unsigned signatures = 0;
-            for (; at < table.end() && signatures < signatures_per_frame; ++at) {
-                member const& row = table[at];
-                // Second-hand tombstones are not forwarded, so that they die out. The partner's own is the exception:
-                // it may have restarted below that incarnation, and has no other way to find out.
-                if (!row.used || (row.hearsay() && row.key != s.partner) || !node.policies().offers(row, s.reason))
-                    continue;
+            for (; at != no_slot && signatures < signatures_per_frame; at = members.next()) {
+                if (!node.policies().offers(table[at], s.reason)) continue;
                 if (!is_row_split) {
                     node.updates().write_member(node, at, packet);
                     ++announced;
@@ -114,7 +113,7 @@ PEERKIT_DECL void push_pull::send_state(context node, stream_state& s, std::uint
                 }
                 if (is_row_split) return; // the next frame resumes after `last_entry`
             }
-            if (at == table.end()) ended = packet.exchange_end(announced);
+            if (at == no_slot) ended = packet.exchange_end(announced);
         });
     }
 }

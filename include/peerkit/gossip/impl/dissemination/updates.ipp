@@ -6,10 +6,15 @@
 #include <peerkit/gossip/detail/dissemination/updates.hpp>
 #include <peerkit/gossip/detail/engine_context.hpp>
 
+#include <utility>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-PEERKIT_DECL void updates::enqueue(context node, slot at) noexcept { queue_.push(node.table(), at); }
+PEERKIT_DECL void updates::enqueue(context node, slot at) noexcept {
+    queue_.push(node.table(), at);
+    is_successor_due_ = true;
+}
 
 PEERKIT_DECL void updates::enqueue_newcomer(context node, slot at, bool is_news) {
     auto const pace = count_newcomers(node, 1);
@@ -113,15 +118,21 @@ PEERKIT_DECL bool updates::tick(context node) {
     return false;
 }
 
-/// Picks a random member. One pick in four may be a recently dead one, which gives it a chance to refute.
+/// Picks the ring successor once after each new update, and otherwise a random member.
 PEERKIT_DECL membership::slot updates::pick_target(context node) noexcept {
+    // With a backlog, the successor would use up the transmissions of updates that it already has.
+    if (std::exchange(is_successor_due_, false) && queue_.size() <= max_successor_backlog &&
+        node.self().traits().detector.watch == watching::ring) {
+        if (slot const at = node.ring().successor(node.table(), node.self().key()); at != no_slot) return at;
+    }
+    // One pick in four may be a recently dead member, which gives it a chance to refute.
     bool const include_dead = (node.draw() & 3U) == 0;
     for (int tries = 0; tries < 24; ++tries) {
-        slot const at = node.table().any(node.rng());
+        slot const at = include_dead ? node.table().any(node.rng()) : node.table().any_live(node.rng());
+        if (at == no_slot) break;
         member const& row = node.table()[at];
         if (!row.used || at == node.self().own_slot() || row.state == member_state::left) continue;
-        if (row.state != member_state::dead) return at;
-        if (include_dead && node.now() - row.since < node.tunables().gossip_to_dead) return at;
+        if (row.state != member_state::dead || node.now() - row.since < node.tunables().gossip_to_dead) return at;
     }
     return node.random_alive(node.self().key());
 }

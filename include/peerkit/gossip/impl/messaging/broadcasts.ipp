@@ -132,16 +132,15 @@ PEERKIT_DECL membership::slot broadcasts::successor_by_key(const_context node) n
     if (successor_ < table.end() && table[successor_].used && successor_version_ == version()) return successor_;
     successor_ = no_slot;
     std::uint64_t nearest = ~std::uint64_t{0};
-    for (slot at = 0; at < table.end(); ++at) {
-        member const& row = table[at];
-        if (!row.used || at == node.self().own_slot() || row.state > member_state::suspect) continue;
+    table.for_each_live([&](slot at, member const& row) {
+        if (at == node.self().own_slot()) return;
         std::uint64_t const distance =
             static_cast<std::uint64_t>(row.key) - static_cast<std::uint64_t>(node.self().key());
         if (distance <= nearest) {
             nearest = distance;
             successor_ = at;
         }
-    }
+    });
     if (successor_ != no_slot) successor_version_ = version();
     return successor_;
 }
@@ -150,10 +149,9 @@ PEERKIT_DECL membership::slot broadcasts::successor_by_key(const_context node) n
 PEERKIT_DECL membership::slot broadcasts::random_target(context node, std::array<slot, 4>& recent) noexcept {
     membership::member_table const& table = node.table();
     for (int tries = 0; tries < 24; ++tries) {
-        slot const at = table.any(node.rng());
+        slot const at = table.any_live(node.rng());
         if (at == no_slot) break;
-        member const& row = table[at];
-        if (!row.used || at == node.self().own_slot() || row.state > member_state::suspect) continue;
+        if (at == node.self().own_slot()) continue;
         if (std::find(recent.begin(), recent.end(), at) != recent.end() && table.reachable() > 2) continue;
         std::rotate(recent.begin(), recent.end() - 1, recent.end());
         recent[0] = at;
