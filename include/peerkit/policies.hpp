@@ -10,6 +10,7 @@
 #include <peerkit/gossip/detector.hpp>
 #include <peerkit/gossip/heartbeat.hpp>
 #include <peerkit/gossip/lifeguard.hpp>
+#include <peerkit/gossip/peer_selection.hpp>
 #include <peerkit/gossip/persistent_swim.hpp>
 #include <peerkit/gossip/plain_swim.hpp>
 #include <peerkit/gossip/policies.hpp>

@@ -26,6 +26,7 @@ namespace gossip {
 ///   of them gets an answer, nothing happens. Otherwise all members receive the accusation.
 /// - The accused member has `tunables::suspicion_min` to refute if four members accuse it. If fewer do, it has up to
 ///   `suspicion_factor * max(1, log10(members))` periods.
+/// - A member that has flapped gets at least its `flap_history::penalty`.
 /// - Each node declares a member dead only after two last pings of its own were not answered.
 /// - A node assumes a fault of its own while more than 30 % of its last 16 probes had no direct answer. It then accuses
 ///   no member. Probes of members that others do not reach either do not count.
@@ -53,6 +54,12 @@ public:
         s.looks = 2;
         s.look_gap = t.suspicion_min / 6;
         return s;
+    }
+    [[nodiscard]] constexpr membership::suspicion_time suspicion_for(tunables const&, suspected_member const& member,
+                                                                     membership::suspicion_time usual) const noexcept {
+        usual.shortest = std::max(usual.shortest, member.history.penalty);
+        usual.longest = std::max(usual.longest, member.history.penalty);
+        return usual;
     }
     constexpr void answered(short_id subject, bool directly) noexcept { note(subject, !directly); }
     [[nodiscard]] constexpr bool failed(failed_probe const& probe) noexcept {

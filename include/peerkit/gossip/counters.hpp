@@ -64,8 +64,12 @@ struct counters {
     std::uint64_t malformed = 0;            ///< frames and records that cannot be decrypted or decoded
     round_trip_counts round_trips{};        ///< of direct pings that were answered
     std::array<std::uint64_t, gossip_error_count> refusals{}; ///< one counter for each `gossip_error`; see `refused`
-    std::uint64_t bytes_relayed = 0;   ///< passed on between other members, in datagrams and over TCP
-    std::uint64_t streams_relayed = 0; ///< pairs of TCP connections that this node has joined as a relay
+    std::uint64_t bytes_relayed = 0;      ///< passed on between other members, in datagrams and over TCP
+    std::uint64_t streams_relayed = 0;    ///< pairs of TCP connections that this node has joined as a relay
+    std::uint64_t late_timers = 0;        ///< timers that fired over a quarter of a probe period late
+    std::uint64_t late_acks = 0;          ///< acks that arrived after their probe had failed
+    std::uint64_t verdicts_withdrawn = 0; ///< suspicions and deaths that this node took back after being cut off
+    std::uint64_t sessions_renewed = 0;   ///< new sessions after a snapshot revert, or a pause that could have been one
 
     /// Returns how often the node refused something for this reason.
     [[nodiscard]] std::uint64_t refused(gossip_error why) const noexcept {

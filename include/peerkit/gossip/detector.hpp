@@ -8,6 +8,7 @@
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/tunables.hpp>
 #include <peerkit/membership/suspicion.hpp>
+#include <peerkit/wire/record.hpp>
 
 #include <algorithm>
 #include <concepts>
@@ -87,6 +88,22 @@ struct failed_probe {
     unsigned nacks = 0;   ///< helpers that reported that they got no answer either
 };
 
+/// The outages from which a member has recovered without restarting, as far as this node has seen them. An outage
+/// counts if it led to a suspicion, and the member was not dead for longer than `tunables::max_flap_penalty`.
+struct flap_history {
+    unsigned outages = 0;
+    duration last_outage{};    ///< estimated length of the latest one
+    duration since_recovery{}; ///< time since it ended
+    /// Twice the sum of the outages, limited to `tunables::max_flap_penalty` and halved every hour.
+    duration penalty{};
+};
+
+/// A member that is about to be suspected.
+struct suspected_member {
+    wire::record_view record; ///< its id, name, roles and labels; valid only during the call
+    flap_history history{};
+};
+
 /// `T::traits` is a constant `detector_traits`. With `watching::heartbeats`, `T::silence` is a constant number of
 /// periods.
 template <typename T>
@@ -109,6 +126,14 @@ template <typename T>
 concept HasSuspicionTime = requires(T const& d, tunables const& t, std::size_t members) {
     { d.suspicion(t, members) } noexcept -> std::same_as<membership::suspicion_time>;
 };
+
+/// Optional: `d.suspicion_for(tunables, member, usual)` returns the suspicion timeout for one particular member. `usual`
+/// is the result of `d.suspicion`, multiplied by the node's load factor.
+template <typename T>
+concept HasMemberSuspicion =
+    requires(T const& d, tunables const& t, suspected_member const& member, membership::suspicion_time usual) {
+        { d.suspicion_for(t, member, usual) } noexcept -> std::same_as<membership::suspicion_time>;
+    };
 
 /// The detector observes the health of this node itself:
 /// - `d.answered(subject, directly)`: a probe was answered; `directly` is false if only through a helper or over TCP.
@@ -190,6 +215,11 @@ consteval bool check_failure_detector() {
         "peerkit: a failure detector needs `void answered(short_id, bool) noexcept`, `bool "
         "failed(failed_probe const&) noexcept`, `void refuted() noexcept`, `void confirmed(short_id) noexcept` and "
         "`bool sound() const noexcept`; see docs/policies.md");
+    static_assert(
+        HasMemberSuspicion<T> || !requires { &T::suspicion_for; },
+        "peerkit: a failure detector's optional `suspicion_for` must be `membership::suspicion_time "
+        "suspicion_for(tunables const&, suspected_member const&, membership::suspicion_time) const "
+        "noexcept`; see docs/policies.md");
     return true;
 }
 

@@ -22,9 +22,11 @@
 #include <peerkit/gossip/counters.hpp>
 #include <peerkit/gossip/detail/connections/compressor.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
+#include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/detail/policy_recorder.hpp>
 #include <peerkit/gossip/detector.hpp>
 #include <peerkit/gossip/engine_core.hpp>
+#include <peerkit/gossip/peer_selection.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
 #include <peerkit/gossip/tunables.hpp>
@@ -33,6 +35,7 @@
 #include <peerkit/wire/envelope.hpp>
 #include <peerkit/wire/record.hpp>
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -69,13 +72,16 @@ public:
     using anti_entropy = typename Policies::anti_entropy;
     using detector = typename Policies::detector;
     using compression = typename Policies::compression;
+    using peer_selection = detail::selection_of<Policies>;
 
     /// Makes a member that does not run yet. The policies are moved into it.
     engine(signing identity, sealing seal, random rng, options chosen, announcements handler = announcements{},
-           anti_entropy repair = anti_entropy{}, detector watch = detector{}, compression compress = compression{})
+           anti_entropy repair = anti_entropy{}, detector watch = detector{}, compression compress = compression{},
+           peer_selection selection = peer_selection{})
         : engine_core{std::move(chosen), identity.id(), traits(), {rng(), rng()}}, identity_{std::move(identity)},
           sealing_{std::move(seal)}, notes_{config().recorder}, rng_{std::move(rng)}, handler_{std::move(handler)},
-          repair_{std::move(repair)}, detector_{std::move(watch)}, compressor_{std::move(compress)} {}
+          repair_{std::move(repair)}, detector_{std::move(watch)}, compressor_{std::move(compress)},
+          selection_{std::move(selection)} {}
 
     /// Returns the failure detector.
     [[nodiscard]] detector const& watch() const noexcept { return detector_; }
@@ -108,6 +114,7 @@ private:
         made.keys_streams = crypto::StreamSealing<sealing>;
         if constexpr (detector::traits.watch == watching::heartbeats) made.silence = detector::silence;
         made.selective = !admits_every_node<announcements>();
+        made.selects_uniformly = std::same_as<peer_selection, uniform_peers>;
         return made;
     }
 
@@ -121,7 +128,7 @@ private:
     wire::envelope next_frame() noexcept override {
         wire::envelope head;
         head.suite = sealing::suite;
-        head.random = engine::draw();
+        head.random = engine::draw() ^ next_nonce_salt();
         head.key_id = notes_.used_key(sealing_.key_id());
         return head;
     }
@@ -202,10 +209,23 @@ private:
         return repair_.offers(row, reason);
     }
 
+    std::uint8_t peer_weight(wire::record_view const& self, wire::record_view const& peer) const noexcept override {
+        return selection_.weight(self, peer);
+    }
+    std::uint64_t peer_group([[maybe_unused]] wire::record_view const& record) const noexcept override {
+        if constexpr (HasPeerGroups<peer_selection>) return selection_.group(record);
+        return 0;
+    }
+
     probe_plan probe_times(tunables const& numbers) const noexcept override { return detector_.plan(numbers); }
     duration probe_interval(tunables const& numbers) const noexcept override { return detector_.period(numbers); }
     membership::suspicion_time time_to_refute(tunables const& numbers, std::size_t members) const noexcept override {
         return detector_.suspicion(numbers, members);
+    }
+    membership::suspicion_time time_to_refute_for([[maybe_unused]] suspected_member const& subject,
+                                                  membership::suspicion_time usual) const noexcept override {
+        if constexpr (HasMemberSuspicion<detector>) return detector_.suspicion_for(tuning(), subject, usual);
+        return usual;
     }
     void probe_answered(short_id subject, bool directly) noexcept override { detector_.answered(subject, directly); }
     bool probe_failed(failed_probe const& probe) noexcept override { return detector_.failed(probe); }
@@ -221,6 +241,7 @@ private:
     anti_entropy repair_;
     detector detector_;
     compressor<compression> compressor_;
+    peer_selection selection_;
     crypto::detail::pairing<sealing> pairs_;
 };
 

@@ -396,6 +396,9 @@ public:
     [[nodiscard]] std::size_t most_relayed_streams() const noexcept {
         return relay_server_.is_enabled() ? options_.relay_limits.streams : 0U;
     }
+    /// Returns the factor by which this node is stretching its membership timers: 1 unless it is overloaded, and at
+    /// most `tunables::max_load_factor`.
+    [[nodiscard]] unsigned load_factor() const noexcept { return load().value(); }
     /// Returns the number of membership updates that are still being gossiped.
     [[nodiscard]] std::size_t queued() const noexcept { return updates_.size(); }
 
@@ -414,10 +417,10 @@ protected:
     /// Starts handling an input: sets the time and outbox for all components. `out` may be null if nothing can be sent.
     void enter(time_point now, outbox* out) noexcept {
         out_ = out;
-        if (time_point const last_input = std::exchange(now_, now); now - last_input > tuning().pause_gap)
-            resume_if_paused(last_input, now);
+        if (time_point const last_input = std::exchange(now_, now); now - last_input > shortest_delay_)
+            check_delay(last_input, now);
     }
-    [[gnu::noinline]] PEERKIT_DECL void resume_if_paused(time_point last_input, time_point now) noexcept;
+    [[gnu::noinline]] PEERKIT_DECL void check_delay(time_point last_input, time_point now) noexcept;
 
 private:
     struct sender_at {
@@ -482,8 +485,6 @@ private:
     PEERKIT_DECL void count_undecryptable(error const& why, byte_view frame, ip_endpoint const& from) noexcept;
 
     // impl/engine_members.ipp
-    /// Whether this node already has this exact record. Counts it as a duplicate if so.
-    [[nodiscard]] PEERKIT_DECL bool is_held(byte_view record, bool in_exchange) noexcept;
     PEERKIT_DECL void on_new_record(byte_view bytes, origin const& from, reply& answer);
     PEERKIT_DECL void on_record(byte_view bytes, origin const& from, reply& answer);
     [[nodiscard]] PEERKIT_DECL bool trustworthy(wire::record_view const& record, origin const& from, reply& answer,
@@ -499,13 +500,27 @@ private:
     PEERKIT_DECL bool replace(slot at, wire::record_view const& record);
     PEERKIT_DECL void resolve_conflict(slot at, wire::record_view const& record, origin const& from);
     PEERKIT_DECL void renew(slot at, wire::record_view const& record, origin const& from);
-    PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
-    PEERKIT_DECL void force_out(slot at);
     PEERKIT_DECL void forget(slot at, cause why);
     PEERKIT_DECL void drop(slot at, cause why, short_id by);
     /// Another live member with the record's name, if names must be unique.
     [[nodiscard]] PEERKIT_DECL slot name_holder(wire::record_view const& record, slot own) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool claim_name(wire::record_view const& record, slot own);
+
+    // impl/engine_verdicts.ipp
+    PEERKIT_DECL void on_accusation(wire::message const& m, origin const& from, reply& answer);
+    PEERKIT_DECL void force_out(slot at);
+    /// Call for each fresh, authenticated packet. `sender` may be `no_slot`.
+    PEERKIT_DECL void on_heard_from(slot sender);
+    PEERKIT_DECL void on_known_record(slot at, bool in_exchange, bool as_dead);
+    PEERKIT_DECL void withdraw_verdict(slot at);
+
+    // impl/engine_rollback.ipp
+    PEERKIT_DECL void write_seen(slot member_at, wire::packet_writer& packet) const noexcept;
+    PEERKIT_DECL void on_seen(byte_view body);
+    PEERKIT_DECL void on_long_pause() noexcept;
+    PEERKIT_DECL void choose_next_session() noexcept;
+    /// Switches to the chosen session, if there is one. Needs an outbox.
+    PEERKIT_DECL void renew_session();
 
     // impl/nat/engine_addresses.ipp
     /// Suspects the member whose addresses `newcomer` has taken over. It has failed, or will refute from a new address.
@@ -575,7 +590,11 @@ private:
     [[nodiscard]] PEERKIT_DECL explanation::witness witness(short_id key) const;
 
     std::array<sender_at, 2> senders_{}; ///< prefetched for this datagram and the next
+    duration shortest_delay_;            ///< an input that follows the previous one sooner cannot reveal a late timer
     service_versions services_;
+    time_point started_{};
+    bool may_be_restored_ = false; ///< this node was paused for long, and has not renewed its session since
+    time_point next_reported_renewal_ = time_point::min();
 
     detail::push_pull push_pull_;
     source_budget source_limits_;

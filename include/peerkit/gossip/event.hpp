@@ -79,6 +79,7 @@ enum class cause : std::uint8_t {
     address_taken,     ///< the new member `by` is at an address that the subject announces
     not_admitted,      ///< the subject, or after a refutation its accuser, is not admitted any more
     revoked,           ///< the subject's identity was revoked
+    withdrawn,         ///< this node had judged the subject while it was cut off itself, and has taken that back
 };
 
 /// Number of values of `event_kind`.
@@ -144,6 +145,7 @@ inline constexpr std::size_t event_kind_count = static_cast<std::size_t>(event_k
     case cause::address_taken: return "address taken";
     case cause::not_admitted: return "not admitted";
     case cause::revoked: return "revoked";
+    case cause::withdrawn: return "withdrawn";
     }
     return "unknown";
 }

@@ -11,6 +11,7 @@
 #include <peerkit/gossip/anti_entropy.hpp>
 #include <peerkit/gossip/corroborated.hpp>
 #include <peerkit/gossip/detector.hpp>
+#include <peerkit/gossip/peer_selection.hpp>
 #include <peerkit/wire/compression.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -33,9 +34,11 @@ namespace gossip {
 /// @tparam Repair        how members compare and exchange what they know
 /// @tparam Detector      how failed members are detected
 /// @tparam Compression   compression of large packets
+/// @tparam Selection     which members a node gossips with
 template <crypto::Signing Signing, crypto::FrameSealing Sealing, Rng Random,
           AnnouncementHandler Announcements = accept_announcements, AntiEntropy Repair = digest_ranges,
-          FailureDetector Detector = corroborated, wire::Compression Compression = wire::no_compression>
+          FailureDetector Detector = corroborated, wire::Compression Compression = wire::no_compression,
+          PeerSelection Selection = uniform_peers>
 struct policies {
     using signing = Signing;
     using sealing = Sealing;
@@ -44,25 +47,31 @@ struct policies {
     using anti_entropy = Repair;
     using detector = Detector;
     using compression = Compression;
+    using peer_selection = Selection;
 
     // The checkers stand in for the concepts, so that the compiler's first error names the missing member.
 
     /// The same policies with another announcement handler.
     template <typename Other>
         requires(check_announcement_handler<Other>())
-    using with_announcements = policies<Signing, Sealing, Random, Other, Repair, Detector, Compression>;
+    using with_announcements = policies<Signing, Sealing, Random, Other, Repair, Detector, Compression, Selection>;
     /// The same policies with another way of repair.
     template <typename Other>
         requires(check_anti_entropy<Other>())
-    using with_anti_entropy = policies<Signing, Sealing, Random, Announcements, Other, Detector, Compression>;
+    using with_anti_entropy =
+        policies<Signing, Sealing, Random, Announcements, Other, Detector, Compression, Selection>;
     /// The same policies with another failure detector.
     template <typename Other>
         requires(check_failure_detector<Other>())
-    using with_detector = policies<Signing, Sealing, Random, Announcements, Repair, Other, Compression>;
+    using with_detector = policies<Signing, Sealing, Random, Announcements, Repair, Other, Compression, Selection>;
     /// The same policies with another compression.
     template <typename Other>
         requires(wire::check_compression<Other>())
-    using with_compression = policies<Signing, Sealing, Random, Announcements, Repair, Detector, Other>;
+    using with_compression = policies<Signing, Sealing, Random, Announcements, Repair, Detector, Other, Selection>;
+    /// The same policies with another peer selection.
+    template <typename Other>
+        requires(check_peer_selection<Other>())
+    using with_peer_selection = policies<Signing, Sealing, Random, Announcements, Repair, Detector, Compression, Other>;
 };
 
 } // namespace gossip

@@ -96,6 +96,12 @@ struct tunables {
     std::uint32_t verifies_per_second = 5000;    ///< signature checks of member records; twice as many at once
     /// Persistent TCP connections with busy members. Any beyond this count towards `max_streams`.
     std::uint16_t max_connections = 768;
+
+    /// Flap damping: a member that has recently recovered from an outage gets up to this long to refute a suspicion.
+    /// Zero gives every member the same time.
+    duration max_flap_penalty = std::chrono::seconds{12};
+    /// An overloaded node stretches its membership timers by up to this factor, from 1 (never) to 64.
+    std::uint8_t max_load_factor = 16;
 };
 
 /// Returns the profile for a local network, with delays up to a few milliseconds. docs/internals/performance.md says
@@ -114,6 +120,7 @@ struct tunables {
     t.verdict_after = std::chrono::milliseconds{2900};
     t.suspicion_factor = 5;
     t.suspicion_min = std::chrono::seconds{4};
+    t.max_flap_penalty = std::chrono::seconds{30};
     t.gossip_interval = std::chrono::milliseconds{500};
     t.eager_interval = std::chrono::milliseconds{150};
     t.fan_out = 4;
@@ -140,6 +147,7 @@ struct tunables {
     t.verdict_after = std::chrono::milliseconds{450};
     t.suspicion_factor = 3;
     t.suspicion_min = std::chrono::milliseconds{900};
+    t.max_flap_penalty = std::chrono::seconds{6};
     t.gossip_interval = std::chrono::milliseconds{100};
     t.eager_interval = std::chrono::milliseconds{20};
     t.exchange_period = std::chrono::seconds{15};
@@ -204,6 +212,9 @@ struct tunables {
         return bad("helpers_after + helper_patience <= verdict_after");
     if (t.suspicion_factor == 0 || t.suspicion_max_factor == 0) return bad("suspicion factors >= 1");
     if (t.suspicion_min <= duration::zero()) return bad("suspicion_min is positive");
+    if (t.max_flap_penalty < duration::zero() || t.max_flap_penalty > std::chrono::hours{1})
+        return bad("0 <= max_flap_penalty <= 1 h");
+    if (t.max_load_factor == 0 || t.max_load_factor > 64) return bad("1 <= max_load_factor <= 64");
     if (t.fan_out == 0 || t.fan_out > 5) return bad("1 <= fan_out <= 5");
     if (t.retransmit_factor == 0 || t.retransmit_factor > 12) return bad("1 <= retransmit_factor <= 12");
     if (t.exchange_period < t.probe_period || t.contact_period < t.probe_period)

@@ -51,6 +51,8 @@ struct alignas(64) member {
     static constexpr std::uint16_t no_suspicion = 0xffff;
     /// In `suspicion` of a dead member: it was forced to leave. A row has no free bit for that.
     static constexpr std::uint16_t forced_mark = 0xfffe;
+    /// In `suspicion` of a dead member: this node declared it dead while it heard from nobody.
+    static constexpr std::uint16_t local_mark = 0xfffd;
 
     short_id key{};
     time_point since{};               ///< when `state` last changed
@@ -84,10 +86,12 @@ struct alignas(64) member {
     /// Returns the incarnation of the record.
     [[nodiscard]] std::uint64_t incarnation() const noexcept { return record().incarnation(); }
     /// Returns whether `suspicion` is the index of a running suspicion.
-    [[nodiscard]] bool has_suspicion() const noexcept { return suspicion < forced_mark; }
+    [[nodiscard]] bool has_suspicion() const noexcept { return suspicion < local_mark; }
     /// Returns whether the member is dead and was forced to leave. Programs see it as `left`; the protocol treats it as
     /// dead, so that it can refute this.
     [[nodiscard]] bool forced_out() const noexcept { return suspicion == forced_mark; }
+    /// Returns whether the member is dead only in the view of this node, which may have been cut off itself.
+    [[nodiscard]] bool locally_dead() const noexcept { return suspicion == local_mark; }
     /// Returns whether the identity of the member was revoked. Such a row is never removed.
     [[nodiscard]] bool revoked() const noexcept { return state == member_state::left && record().revoked(); }
     /// Returns whether all members should have this record, so that it counts when they compare their tables.

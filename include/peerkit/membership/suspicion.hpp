@@ -104,6 +104,7 @@ struct suspicion {
     std::uint8_t looked = 0;  ///< probes so far, since the last answer
     std::uint8_t answers = 0; ///< how often the member has answered these probes
     time_point not_before{};  ///< no probe and no decision before this time
+    bool is_local = false;    ///< raised while this node heard from nobody, and so kept from the others
 
     /// Returns whether the member must be probed again before a decision.
     [[nodiscard]] bool to_look() const noexcept { return looked < bounds.looks; }
@@ -148,6 +149,10 @@ public:
     /// Begins the suspicion of a member that has none. Does nothing if the set is full.
     PEERKIT_DECL void start(member_table& table, slot subject, std::span<short_id const> accusers,
                             suspicion_time bounds, time_point now);
+    /// Marks a member's running suspicion as `suspicion::is_local`.
+    void keep_local(member_table const& table, slot subject) noexcept {
+        running_[table[subject].suspicion].is_local = true;
+    }
     /// Adds accusers to a running suspicion, and returns how many of them are new.
     PEERKIT_DECL unsigned confirm(member_table const& table, slot subject, std::span<short_id const> accusers) noexcept;
     /// Notes that a suspected member was probed again.

@@ -50,10 +50,12 @@ public:
     using anti_entropy = typename Policies::anti_entropy;
     using detector = typename Policies::detector;
     using compression = typename Policies::compression;
+    using peer_selection = typename engine_type::peer_selection;
 
     /// Makes a node that does not run yet. The policies are moved into it.
     node_logic(signing identity, sealing seal, random rng, options chosen, announcements handler = announcements{},
-               anti_entropy repair = anti_entropy{}, detector watch = detector{}, compression compress = compression{})
+               anti_entropy repair = anti_entropy{}, detector watch = detector{}, compression compress = compression{},
+               peer_selection selection = peer_selection{})
         : node_core{chosen, identity.id(), sealing::suite, rng()},
           engine_{std::move(identity),
                   std::move(seal),
@@ -64,7 +66,8 @@ public:
                   std::move(handler),
                   std::move(repair),
                   std::move(watch),
-                  std::move(compress)} {
+                  std::move(compress),
+                  std::move(selection)} {
         if (chosen.recorder != nullptr) chosen.recorder->made();
     }
 

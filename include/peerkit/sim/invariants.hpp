@@ -182,6 +182,12 @@ public:
         if (last.state == membership::member_state::suspect) last.state = membership::member_state::alive;
     }
 
+    /// The node has withdrawn a verdict that it reached alone, so the member may be alive with the same incarnation.
+    void on_verdict_withdrawn(node_index subject) {
+        membership::standing& last = at(subject).last;
+        if (last.state != membership::member_state::left) last.state = membership::member_state::alive;
+    }
+
     /// The node does not admit this one. If it had never reported it, it has dropped it without an event.
     void on_not_admitted(node_index subject) {
         if (at(subject).told == phase::none) at(subject) = entry{};

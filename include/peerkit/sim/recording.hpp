@@ -215,6 +215,9 @@ struct recorded_birth {
         made.discovery.search_ports = !in || in.remaining() == 0 || in.get<bool>();
         if (in && in.remaining() != 0) in.get(made.relay_limits.bytes_per_second, made.relay_limits.streams);
         made.tunables.max_connections = in && in.remaining() != 0 ? in.get<std::uint16_t>() : std::uint16_t{0};
+        made.tunables.max_flap_penalty = {};
+        made.tunables.max_load_factor = 1;
+        if (in && in.remaining() != 0) in.get(made.tunables.max_flap_penalty, made.tunables.max_load_factor);
         if (!in) return fail(sim_error::bad_recording, in.position(), "birth");
         if (auto const ok = check(made.tunables); !ok) return fail(ok.error());
         if (auto const ok = check(made.discovery); !ok) return fail(ok.error());

@@ -96,7 +96,7 @@ public:
     /// @par Errors
     /// `recording_truncated`, `other_protocol`, `other_suite`, and those of `recorded_birth::parse`
     [[nodiscard]] static result<replay> of(recording_view const& recording) { return with_policies(recording); }
-    /// Does the same for a node that was given detector, anti-entropy or compression objects. Pass equal ones, in any
+    /// Does the same for a node that was given detector, anti-entropy, compression or peer selection objects. Pass equal ones, in any
     /// order. The recording has the decisions of the other policies.
     template <typename... Objects>
     [[nodiscard]] static result<replay> with_policies(recording_view const& recording, Objects... objects) {
@@ -191,7 +191,8 @@ private:
                                             std::move(options), typename node_type::announcements{*answers_},
                                             take_policy<typename Policies::anti_entropy>(objects...),
                                             take_policy<typename Policies::detector>(objects...),
-                                            take_policy<typename Policies::compression>(objects...));
+                                            take_policy<typename Policies::compression>(objects...),
+                                            take_policy<gossip::detail::selection_of<Policies>>(objects...));
     }
 
     /// Makes the recorded call, unless its arguments are invalid.

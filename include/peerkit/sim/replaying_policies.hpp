@@ -13,6 +13,7 @@
 #include <peerkit/crypto/stream_keys.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/announcement_handler.hpp>
+#include <peerkit/gossip/detail/policy_objects.hpp>
 #include <peerkit/gossip/output_digest.hpp>
 #include <peerkit/gossip/policies.hpp>
 #include <peerkit/gossip/recorded_kinds.hpp>
@@ -337,14 +338,15 @@ public:
 };
 
 /// The policies of a node that is replayed. From the recorded `Policies` it takes how signatures are checked, the
-/// suite, repair, failure detector and compression.
+/// suite, repair, failure detector, compression and peer selection.
 template <typename Policies>
 struct replaying
     : gossip::policies<replaying_signing<typename Policies::signing>,
                        replaying_sealing<Policies::sealing::suite, crypto::StreamSealing<typename Policies::sealing>,
                                          crypto::PairSealing<typename Policies::sealing>>,
                        replaying_rng, replaying_handler<typename Policies::announcements>,
-                       typename Policies::anti_entropy, typename Policies::detector, typename Policies::compression> {};
+                       typename Policies::anti_entropy, typename Policies::detector, typename Policies::compression,
+                       gossip::detail::selection_of<Policies>> {};
 
 } // namespace sim
 

@@ -38,7 +38,8 @@ namespace detail {
 template <typename Policies>
 using with_fake_crypto =
     gossip::policies<crypto::fake_identity, crypto::fake_sealing, seeded_rng, typename Policies::announcements,
-                     typename Policies::anti_entropy, typename Policies::detector, typename Policies::compression>;
+                     typename Policies::anti_entropy, typename Policies::detector, typename Policies::compression,
+                     gossip::detail::selection_of<Policies>>;
 
 /// True for policies that are, or wrap, the simulator's own.
 template <typename Policies>

@@ -43,6 +43,7 @@
 #include <peerkit/gossip/impl/dissemination/entries.ipp>
 #include <peerkit/gossip/impl/dissemination/exchange_partners.ipp>
 #include <peerkit/gossip/impl/dissemination/own_record.ipp>
+#include <peerkit/gossip/impl/dissemination/peer_selector.ipp>
 #include <peerkit/gossip/impl/dissemination/push_pull.ipp>
 #include <peerkit/gossip/impl/dissemination/updates.ipp>
 #include <peerkit/gossip/impl/engine_access.ipp>
@@ -51,7 +52,9 @@
 #include <peerkit/gossip/impl/engine_core.ipp>
 #include <peerkit/gossip/impl/engine_members.ipp>
 #include <peerkit/gossip/impl/engine_packets.ipp>
+#include <peerkit/gossip/impl/engine_rollback.ipp>
 #include <peerkit/gossip/impl/engine_running.ipp>
+#include <peerkit/gossip/impl/engine_verdicts.ipp>
 #include <peerkit/gossip/impl/explanation.ipp>
 #include <peerkit/gossip/impl/flight_recorder.ipp>
 #include <peerkit/gossip/impl/member_query.ipp>

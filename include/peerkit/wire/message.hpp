@@ -66,6 +66,7 @@ enum class message_type : std::uint8_t {
     ping_me = 134,       ///< where a relay sees the sender: asks the receiver to ping it there
     timestamp = 135,     ///< when the next broadcast in the packet was sent, signed by its origin
     tunnelled = 136,     ///< a whole datagram, on a stream between a relay and a member without UDP
+    seen = 137,          ///< session, frame counter and broadcast number: the highest that came from the receiver
 };
 
 /// Flags of an `exchange_begin` message.
@@ -189,6 +190,7 @@ inline constexpr auto all_limits = [] {
         {ping_me, 1},
         {timestamp, 8 + 64},
         {tunnelled, 1, limits::datagram},
+        {seen, 24},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;
@@ -463,6 +465,9 @@ public:
     }
     bool nack(std::uint64_t nonce) noexcept { return put<message_type::nack>(nonce); }
     bool progress(std::uint64_t bytes_read) noexcept { return put<message_type::progress>(bytes_read); }
+    bool seen(std::uint64_t session, std::uint64_t frame, std::uint64_t broadcast) noexcept {
+        return put<message_type::seen>(session, frame, broadcast);
+    }
     bool check(std::uint64_t nonce, short_id subject, std::uint64_t incarnation) noexcept {
         return incarnation < limits::incarnation && put<message_type::check>(nonce, subject, incarnation);
     }

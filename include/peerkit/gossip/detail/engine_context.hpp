@@ -17,11 +17,13 @@
 #include <peerkit/gossip/detail/connections/tcp_fallback.hpp>
 #include <peerkit/gossip/detail/connections/transport.hpp>
 #include <peerkit/gossip/detail/detection/accusations.hpp>
+#include <peerkit/gossip/detail/detection/flap_log.hpp>
 #include <peerkit/gossip/detail/detection/prober.hpp>
 #include <peerkit/gossip/detail/detection/ring.hpp>
 #include <peerkit/gossip/detail/dissemination/digest_sync.hpp>
 #include <peerkit/gossip/detail/dissemination/entries.hpp>
 #include <peerkit/gossip/detail/dissemination/own_record.hpp>
+#include <peerkit/gossip/detail/dissemination/peer_selector.hpp>
 #include <peerkit/gossip/detail/dissemination/updates.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/detail/journal.hpp>
@@ -140,15 +142,17 @@ protected:
         return std::max(tuning().probe_retry, response_timeout(at));
     }
 
-    /// @name SWIM state transitions (impl/engine_members.ipp)
+    /// @name SWIM state transitions (impl/engine_verdicts.ipp)
     /// @{
     /// Starts the member's suspicion timer, or shortens it if `accusers` are independent confirmations.
     PEERKIT_DECL void suspect(slot at, std::span<short_id const> accusers, cause why, short_id by = short_id{});
-    /// Gossips the death, and puts `member_dead` in the outbox for the host to pass to the application.
+    /// Gossips the death, unless its suspicion was local, and puts `member_dead` in the outbox.
     PEERKIT_DECL void declare_dead(slot at, cause why, short_id by);
     PEERKIT_DECL void set_state(slot at, member_state state) noexcept;
-    PEERKIT_DECL void note_name(slot at);
+    /// Call before a suspected or dead member becomes alive without having restarted.
+    PEERKIT_DECL void note_flap(slot at);
     /// @}
+    PEERKIT_DECL void note_name(slot at);
 
     /// @name Events
     /// `at` is the member concerned, which may be this node, and `by` the one that caused the event.
@@ -182,6 +186,8 @@ protected:
     std::optional<gossip_error> last_refusal_{};
     membership::member_table table_;
     membership::suspicion_set suspicions_;
+    bool has_local_suspicions_ = false; ///< may be true after they have ended
+    flap_log flaps_;
     gossip::ring ring_;
     membership::contact_log contacts_;
     membership::detail::source_cache source_cache_;
@@ -199,6 +205,7 @@ protected:
     evidence evidence_; ///< see `save_evidence`
 
     own_record own_record_;
+    peer_selector peers_;
     updates updates_;
     prober prober_;
     accusations accusations_;

@@ -79,6 +79,7 @@ struct origin {
     bool called = false;                        ///< in a call, which may be a recording from before this was forgotten
     membership::slot row = membership::no_slot; ///< of the sender when its packet came in; may have changed since
     std::uint32_t key_id = 0;                   ///< the network key that authenticated the packet
+    bool is_behind = false;                     ///< the sender has already used a higher frame counter
 
     /// Only the sender itself can have sent it.
     [[nodiscard]] bool proven() const noexcept { return over_stream || (row != membership::no_slot && !called); }
@@ -120,6 +121,7 @@ struct reply {
     bool contact_made = false;  ///< a hello of ours was answered
     bool proof_asked = false; ///< a datagram in answer has asked for a proof of the sender's address if that is needed
     bool sender_was_alive = false;
+    bool reports_seen = false; ///< the sender may have been rolled back; see engine_rollback.ipp
 
     void ack(std::uint64_t nonce) noexcept {
         if (ack_count < acks.size()) acks[ack_count++] = nonce;
@@ -140,7 +142,8 @@ struct reply {
         if (entry_count < entries.size()) entries[entry_count++] = at;
     }
     [[nodiscard]] bool empty() const noexcept {
-        return ack_count == 0 && want_count == 0 && announce_count == 0 && entry_count == 0 && !accuse_sender;
+        return ack_count == 0 && want_count == 0 && announce_count == 0 && entry_count == 0 && !accuse_sender &&
+               !reports_seen;
     }
 };
 

@@ -39,6 +39,7 @@ class own_addresses;
 class own_record;
 class own_relays;
 class path_selector;
+class peer_selector;
 class policy_calls;
 class prober;
 class push_pull;
@@ -72,6 +73,8 @@ public:
     [[nodiscard]] outbox& out() const noexcept { return engine_->out(); }
     [[nodiscard]] gossip::tunables const& tunables() const noexcept { return engine_->tuning(); }
     [[nodiscard]] const_like<Engine, local_node>& self() const noexcept { return *engine_; }
+    /// Multiplies a membership timer by the load factor.
+    [[nodiscard]] duration stretch(duration time) const noexcept { return engine_->load().stretch(time); }
     [[nodiscard]] auto& rng() const noexcept { return engine_->rng(); }
     [[nodiscard]] std::uint64_t draw() const noexcept { return engine_->draw(); }
 
@@ -140,6 +143,7 @@ public:
     [[nodiscard]] auto& own_record() const noexcept { return checked(engine_->own_record_); }
     [[nodiscard]] auto& own_relays() const noexcept { return checked(engine_->own_relays_); }
     [[nodiscard]] auto& paths() const noexcept { return checked(engine_->paths_); }
+    [[nodiscard]] auto& peers() const noexcept { return checked(engine_->peers_); }
     [[nodiscard]] auto& prober() const noexcept { return checked(engine_->prober_); }
     [[nodiscard]] auto& relay_server() const noexcept { return checked(engine_->relay_server_); }
     [[nodiscard]] auto& relays() const noexcept { return checked(engine_->relays_); }

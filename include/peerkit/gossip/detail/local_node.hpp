@@ -10,6 +10,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/detail/connections/stream_session.hpp>
+#include <peerkit/gossip/detail/detection/load_factor.hpp>
 #include <peerkit/gossip/detail/engine_state.hpp>
 #include <peerkit/gossip/detail/policy_calls.hpp>
 #include <peerkit/gossip/name_policy.hpp>
@@ -37,7 +38,8 @@ namespace gossip::detail {
 ///
 /// A *session* lasts from one start of the node to its end, and is numbered by its first incarnation. Every frame
 /// carries the session and a counter, and that pair never repeats, because it is both the AEAD nonce and the key of the
-/// receiver's replay window.
+/// receiver's replay window. A node that is restored from a memory snapshot would repeat it, and so renews its session
+/// (engine_rollback.ipp).
 class local_node : public part_names {
 public:
     struct options {
@@ -82,9 +84,13 @@ public:
     /// @name Session
     /// @{
     [[nodiscard]] std::uint64_t session() const noexcept { return session_; }
+    /// The session for a new broadcast, which can be signed just before a renewal takes effect.
+    [[nodiscard]] std::uint64_t newest_session() const noexcept { return std::max(session_, next_session_); }
+    /// Messages that address a lower incarnation were meant for an earlier process. A renewal does not change this.
+    [[nodiscard]] std::uint64_t first_incarnation() const noexcept { return first_incarnation_; }
     /// Skips ahead to a higher session, after other members turn out to remember one.
     void begin_session(std::uint64_t incarnation) noexcept {
-        session_ = incarnation;
+        first_incarnation_ = session_ = incarnation;
         frames_ = 0;
     }
     [[nodiscard]] std::uint64_t sent_frames() const noexcept { return frames_; }
@@ -110,11 +116,11 @@ public:
     [[nodiscard]] bool active() const noexcept { return life_ == life::running; }
     /// From the first state exchange until no other member is alive.
     [[nodiscard]] bool joined() const noexcept { return joined_; }
-    /// No datagram has arrived for three probe periods, so this node is partitioned or the last one left. It may then
-    /// accuse members without witnesses, since nobody would receive a false accusation.
-    [[nodiscard]] bool is_isolated() const noexcept {
-        return now_ - last_received_ > options_.tunables.probe_period * 3;
-    }
+    /// No datagram has arrived for three probe periods, so this node can reach no witness, and accuses without any.
+    [[nodiscard]] bool is_isolated() const noexcept { return now_ - last_received_ > silence_limit(); }
+    /// No TCP frame has arrived either, so this node is cut off or the last one left. It cannot tell which, and keeps
+    /// its verdicts local.
+    [[nodiscard]] bool hears_nobody() const noexcept { return is_isolated() && now_ - last_frame_ > silence_limit(); }
     /// When the latest authenticated datagram arrived.
     [[nodiscard]] time_point last_received() const noexcept { return last_received_; }
     /// The number of records and entries accepted so far. It shows whether an anti-entropy round helped.
@@ -122,11 +128,22 @@ public:
     void count_accepted_update() noexcept { ++updates_accepted_; }
     /// @}
 
+    [[nodiscard]] detail::load_factor& load() noexcept { return load_; }
+    [[nodiscard]] detail::load_factor const& load() const noexcept { return load_; }
+
 protected:
     enum class life : std::uint8_t { fresh, running, leaving, left };
 
     local_node(options chosen, node_id const& id, policy_traits const& traits)
         : options_{std::move(chosen)}, traits_{traits}, id_{id}, key_{id.short_id()} {}
+
+    [[nodiscard]] duration silence_limit() const noexcept { return load_.stretch(options_.tunables.probe_period * 3); }
+    /// A restored memory image repeats its counters and random numbers, but not the nanoseconds at which its inputs
+    /// arrive. So every nonce also depends on the times of all frames so far.
+    [[nodiscard]] std::uint64_t next_nonce_salt() noexcept {
+        constexpr std::uint64_t odd_multiplier = 0x9e3779b97f4a7c15ULL;
+        return nonce_salt_ = nonce_salt_ * odd_multiplier + static_cast<std::uint64_t>(now_.time_since_epoch().count());
+    }
 
     options options_;
     policy_traits traits_;
@@ -137,11 +154,16 @@ protected:
     std::uint64_t incarnation_ = 0;
     std::uint64_t session_ = 0;
     std::uint64_t frames_ = 0;
+    std::uint64_t nonce_salt_ = 0;
+    std::uint64_t next_session_ = 0;
+    std::uint64_t first_incarnation_ = 0;
     life life_ = life::fresh;
     bool joined_ = false;
     std::uint64_t updates_accepted_ = 0;
     time_point now_{}; ///< of the input that is being handled
     time_point last_received_{};
+    time_point last_frame_{};
+    detail::load_factor load_;
     membership::detail::plain_vector<std::uint32_t> keys_in_use_;
 };
 

@@ -36,8 +36,9 @@ struct policy_traits {
     unsigned silence = 0;   ///< the heartbeat timeout in probe periods; only with `watching::heartbeats`
     std::uint8_t suite = 0; ///< the sealing policy's cipher suite
     bool compresses = false;
-    bool keys_streams = false; ///< the sealing policy is a `crypto::StreamSealing`
-    bool selective = false;    ///< `admits` may refuse nodes
+    bool keys_streams = false;     ///< the sealing policy is a `crypto::StreamSealing`
+    bool selective = false;        ///< `admits` may refuse nodes
+    bool selects_uniformly = true; ///< the peer selection is `uniform_peers`
 };
 
 /// The `Rng` policy, which is the only one that every component may use.
@@ -97,11 +98,18 @@ public:
     [[nodiscard]] virtual exchange_opening exchange_opens(exchange_reason reason) const noexcept = 0;
     [[nodiscard]] virtual bool offers(membership::member const& row, exchange_reason reason) const noexcept = 0;
 
+    /// `PeerSelection`. Not called where `policy_traits::selects_uniformly`.
+    [[nodiscard]] virtual std::uint8_t peer_weight(wire::record_view const& self,
+                                                   wire::record_view const& peer) const noexcept = 0;
+    [[nodiscard]] virtual std::uint64_t peer_group(wire::record_view const& record) const noexcept = 0;
+
     /// `FailureDetector`: `probe_times` is its `plan`, and `time_to_refute` its suspicion timeout.
     [[nodiscard]] virtual probe_plan probe_times(tunables const& tuning) const noexcept = 0;
     [[nodiscard]] virtual duration probe_interval(tunables const& tuning) const noexcept = 0;
     [[nodiscard]] virtual membership::suspicion_time time_to_refute(tunables const& tuning,
                                                                     std::size_t members) const noexcept = 0;
+    [[nodiscard]] virtual membership::suspicion_time time_to_refute_for(
+        suspected_member const& subject, membership::suspicion_time usual) const noexcept = 0;
     /// Its local health, as in Lifeguard (`HasSelfHealth`). `probe_failed` returns whether this node may accuse the
     /// subject, and `sound` whether it is healthy enough to judge other members at all.
     virtual void probe_answered(short_id subject, bool directly) noexcept = 0;

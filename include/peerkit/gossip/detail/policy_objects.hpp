@@ -4,6 +4,7 @@
 #define PEERKIT_GOSSIP_DETAIL_POLICY_OBJECTS_HPP
 
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/peer_selection.hpp>
 
 #include <concepts>
 #include <utility>
@@ -16,12 +17,27 @@ namespace gossip::detail {
 template <typename T, typename... Types>
 inline constexpr int occurrences = (int{std::same_as<T, Types>} + ... + 0);
 
-/// How many of the seven policies have the type `Object`.
+/// The peer selection of `Policies`. An application's own list of policies need not name one.
+/// @{
+template <typename Policies>
+struct named_selection {
+    using type = uniform_peers;
+};
+template <typename Policies>
+    requires requires { typename Policies::peer_selection; }
+struct named_selection<Policies> {
+    using type = typename Policies::peer_selection;
+};
+template <typename Policies>
+using selection_of = typename named_selection<Policies>::type;
+/// @}
+
+/// How many of the policies have the type `Object`.
 template <typename Policies, typename Object>
 inline constexpr int roles_of =
     occurrences<Object, typename Policies::signing, typename Policies::sealing, typename Policies::rng,
                 typename Policies::announcements, typename Policies::anti_entropy, typename Policies::detector,
-                typename Policies::compression>;
+                typename Policies::compression, selection_of<Policies>>;
 
 template <typename Policy, typename... Objects>
 concept PassedOrDefault = occurrences<Policy, Objects...> != 0 || requires { Policy{}; };
@@ -32,8 +48,8 @@ template <typename Policies, typename... Objects>
 consteval bool check_policy_objects() {
     constexpr bool are_policies = ((roles_of<Policies, Objects> != 0) && ...);
     static_assert(are_policies, "peerkit: an argument is not one of this node's policies; name its exact type in "
-                                "`with_announcements<T>`, `with_detector<T>`, `with_anti_entropy<T>` or "
-                                "`with_compression<T>`; see docs/policies.md");
+                                "`with_announcements<T>`, `with_detector<T>`, `with_anti_entropy<T>`, "
+                                "`with_peer_selection<T>` or `with_compression<T>`; see docs/policies.md");
     constexpr bool are_distinct = ((occurrences<Objects, Objects...> == 1 && roles_of<Policies, Objects> <= 1) && ...);
     static_assert(are_distinct, "peerkit: policy objects are matched by type, so pass each one once and give each "
                                 "policy its own type; see docs/policies.md");
@@ -47,7 +63,10 @@ consteval bool check_policy_objects() {
                                 PassedOrDefault<typename Policies::compression, Objects...>;
     static_assert(has_others, "peerkit: the anti-entropy or compression policy has no default constructor, so pass an "
                               "object after the configuration; see docs/policies.md");
-    return are_policies && are_distinct && has_handler && has_detector && has_others;
+    constexpr bool has_selection = PassedOrDefault<selection_of<Policies>, Objects...>;
+    static_assert(has_selection, "peerkit: the peer selection policy has no default constructor, so pass an object "
+                                 "after the configuration; see docs/policies.md");
+    return are_policies && are_distinct && has_handler && has_detector && has_others && has_selection;
 }
 
 /// Moves out the object of type `Policy`, or returns a default-constructed one if there is none.

@@ -20,6 +20,7 @@ namespace gossip {
 
 PEERKIT_DECL result<std::uint64_t> engine_core::broadcast(std::string_view topic, byte_view payload, time_point now) {
     enter(now, nullptr);
+    if (may_be_restored_) choose_next_session(); // there is no outbox, so the tick that sends the broadcast renews it
     return broadcasts_.send(*this, topic, payload);
 }
 
@@ -44,6 +45,8 @@ PEERKIT_DECL result<request_id> engine_core::request(node_id const& to, std::str
 PEERKIT_DECL result<request_id> engine_core::send_request(detail::request_client::kind type, node_id const& to,
                                                           std::string_view topic, byte_view payload, duration timeout) {
     check_keys();
+    if (may_be_restored_) choose_next_session();
+    renew_session();
     auto const id = request_client_.start(*this, type, to, topic, payload, timeout);
     if (!id || to != id_) return id;
     // A request to this node itself bypasses the network.

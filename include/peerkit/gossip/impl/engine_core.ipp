@@ -15,6 +15,7 @@
 #include <peerkit/gossip/impl/dissemination/digest_sync.ipp>
 #include <peerkit/gossip/impl/dissemination/entries.ipp>
 #include <peerkit/gossip/impl/dissemination/own_record.ipp>
+#include <peerkit/gossip/impl/dissemination/peer_selector.ipp>
 #include <peerkit/gossip/impl/dissemination/push_pull.ipp>
 #include <peerkit/gossip/impl/dissemination/updates.ipp>
 #include <peerkit/gossip/impl/engine_access.ipp>
@@ -22,7 +23,9 @@
 #include <peerkit/gossip/impl/engine_context.ipp>
 #include <peerkit/gossip/impl/engine_members.ipp>
 #include <peerkit/gossip/impl/engine_packets.ipp>
+#include <peerkit/gossip/impl/engine_rollback.ipp>
 #include <peerkit/gossip/impl/engine_running.ipp>
+#include <peerkit/gossip/impl/engine_verdicts.ipp>
 #include <peerkit/gossip/impl/messaging/broadcast_recovery.ipp>
 #include <peerkit/gossip/impl/messaging/broadcasts.ipp>
 #include <peerkit/gossip/impl/messaging/request_client.ipp>

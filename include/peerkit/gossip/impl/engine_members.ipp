@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// engine: records and accusations of others, the states of members.
+// Other members' records: verifying, adding, replacing and forgetting them, and the resulting events.
 #ifndef PEERKIT_GOSSIP_IMPL_ENGINE_MEMBERS_IPP
 #define PEERKIT_GOSSIP_IMPL_ENGINE_MEMBERS_IPP
 
@@ -7,36 +7,17 @@
 #include <peerkit/membership/detail/eviction.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip {
-namespace detail {
-
-/// Whether a member is suspected or dead, or was until a few seconds ago.
-[[nodiscard]] inline bool was_cut_off(membership::member_table const& table, journal const& history, short_id key,
-                                      time_point now) noexcept {
-    constexpr duration recently = std::chrono::seconds{5};
-    membership::slot const at = table.find(key);
-    if (at == membership::no_slot) return false;
-    if (table[at].state == membership::member_state::suspect || table[at].state == membership::member_state::dead)
-        return true;
-    bool has_died = false, has_returned = false;
-    history.for_each(key, [&](journal_entry const& entry) {
-        has_died = has_died || entry.kind == event_kind::member_dead;
-        bool const is_return =
-            entry.kind == event_kind::member_refuted || (has_died && entry.kind == event_kind::member_up);
-        has_returned = has_returned || (is_return && now - entry.at < recently);
-    });
-    return has_returned;
-}
-
-} // namespace detail
 
 PEERKIT_DECL void engine_core::on_record(byte_view bytes, origin const& from, reply& answer) {
-    if (!is_held(bytes, from.in_exchange)) on_new_record(bytes, from, answer);
+    if (slot const same = table_.find_same(wire::record_view::trusted(bytes)); same != no_slot)
+        on_known_record(same, from.in_exchange, from.as_dead);
+    else
+        on_new_record(bytes, from, answer);
 }
 
 /// Handles a record that this node does not have yet. `bytes` are the body of a message of a checked packet.
@@ -166,6 +147,8 @@ PEERKIT_DECL void engine_core::insert(wire::record_view const& record, bool late
     member_state const state = late ? member_state::dead : record.left() ? member_state::left : member_state::alive;
     slot const at = table_.insert(record, state, now());
     broadcasts_.tallies().on_new_session(at);
+    peers_.on_record(*this, at);
+    peers_.on_state_change();
     if (record.revoked()) find_successors();
     if (connections_.all().find_if([&](stream_state const& s) { return s.partner == record.short_id(); }))
         close_refused_streams();
@@ -200,7 +183,9 @@ PEERKIT_DECL bool engine_core::replace(slot at, wire::record_view const& record)
     table_.replace(at, record);
     if (named || record.revoked()) find_successors();
     source_cache_.forget(at);
+    peers_.on_record(*this, at);
     if (!same_run) {
+        flaps_.forget(table_[at].key);
         broadcasts_.tallies().on_new_session(at);
         transport_.keys().forget(at);
         table_[at].met = 0;
@@ -282,6 +267,8 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     byte_view const run = row.record().run_key(); // the record that registries get has none
     bool const restarted = !run.empty() && !record.run_key().empty() && !equal(run, record.run_key());
     save_evidence(at);
+    if (!restarted && !record.left() && (before == member_state::suspect || before == member_state::dead))
+        note_flap(at);
     if (changed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
     suspicions_.stop(table_, at);
     bool const moved = replace(at, record);
@@ -313,123 +300,6 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     if (restarted && before <= member_state::suspect)
         notify(event_kind::member_restarted, cause_of_update(from, row.key), at, from.sender);
     if (moved || before >= member_state::dead) suspect_displaced(at, from);
-}
-
-PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin const& from, reply& answer) {
-    if (m.subject == key_) {
-        if (m.incarnation < incarnation_) {
-            answer.announce(self_);
-            return refuse(gossip_error::stale);
-        }
-        if (m.incarnation > incarnation_) {
-            if (m.type == wire::message_type::dead) own_record_.on_clone_dead(m.incarnation);
-            answer.want(key_, incarnation_);
-            return refuse(gossip_error::unproven);
-        }
-        if (active()) {
-            own_record_.refute(*this, m.accusers[0]);
-            answer.announce(self_);
-        }
-        return;
-    }
-    slot const at = table_.find(m.subject);
-    if (at == no_slot) {
-        answer.want(m.subject, 0);
-        return refuse(gossip_error::unknown_subject);
-    }
-    std::array<short_id, limits::accusers> kept;
-    auto const accusers = admitted_accusers(m, kept);
-    if (accusers.empty()) return refuse(gossip_error::not_admitted);
-    member const& row = table_[at];
-    if (m.incarnation > row.incarnation()) {
-        answer.want(m.subject, row.incarnation());
-        return refuse(gossip_error::unproven);
-    }
-    if (m.incarnation < row.incarnation()) {
-        answer.announce(at);
-        return refuse(gossip_error::stale);
-    }
-    bool const final = m.type == wire::message_type::dead;
-    bool const forced = m.flags == wire::dead_flags::forced_out;
-    if (row.state == member_state::dead && final && forced != row.forced_out()) {
-        // The sender may still have suspected the member when the flag arrived there.
-        return forced ? force_out(at) : answer.announce(at);
-    }
-    if (row.state >= member_state::dead) return;
-    if (traits_.detector.bury == burying::after_a_look) {
-        // A node that was cut off has accused everybody it could not reach. Its word alone makes nobody a suspect: the
-        // subject gets to refute it, and this node probes for itself.
-        auto const was_cut_off = [&](short_id accuser) {
-            return detail::was_cut_off(table_, journal_, accuser, now());
-        };
-        if (row.state == member_state::alive && std::ranges::all_of(accusers, was_cut_off)) {
-            if (prober_.is_periodic_target(row.key) || accusations_.is_investigating(*this, row.key) ||
-                !prober_.can_start_extra_probe())
-                return;
-            transport_.send(*this, at, [&](wire::packet_writer& packet) {
-                (void)packet.accuse(wire::message_type::suspect, row.key, row.incarnation(), accusers);
-            });
-            return prober_.start_extra_probe(*this, at);
-        }
-        // The last pings give the member its chance to refute, wherever the news comes from.
-        suspect(at, accusers, cause::accused);
-        if (final && table_[at].state == member_state::suspect) suspicions_.hurry(table_, at);
-        return;
-    }
-    // Merged from a state exchange, "dead" may be old news of a partition: the subject gets its chance to refute.
-    if (final && !from.in_exchange) {
-        declare_dead(at, cause::declared_by_other, accusers.front());
-        if (forced) force_out(at);
-        return;
-    }
-    suspect(at, accusers, cause::accused);
-}
-
-/// Marks a dead member as one that will not come back, and sends that on.
-PEERKIT_DECL void engine_core::force_out(slot at) {
-    table_[at].suspicion = member::forced_mark;
-    if (!table_[at].hearsay()) updates_.enqueue(*this, at);
-}
-
-PEERKIT_DECL void detail::engine_context::suspect(slot at, std::span<short_id const> accusers, cause why, short_id by) {
-    if (table_[at].state == member_state::suspect) {
-        if (suspicions_.confirm(table_, at, accusers) != 0) updates_.enqueue(*this, at);
-        return;
-    }
-    if (suspicions_.full()) return refuse(gossip_error::too_many_suspicions);
-    auto bounds = time_to_refute(tuning(), table_.reachable());
-    bounds.look_gap = std::max(bounds.look_gap, response_timeout(at));
-    save_evidence(at);
-    set_state(at, member_state::suspect);
-    suspicions_.start(table_, at, accusers, bounds, now());
-    updates_.enqueue(*this, at);
-    notify(event_kind::member_suspected, why, at, by == short_id{} ? accusers.front() : by);
-}
-
-PEERKIT_DECL void detail::engine_context::declare_dead(slot at, cause why, short_id by) {
-    save_evidence(at);
-    suspicions_.stop(table_, at);
-    set_state(at, member_state::dead);
-    accusation_confirmed(table_[at].key);
-    updates_.on_death(now());
-    digest_sync_.on_death(*this);
-    updates_.enqueue(*this, at);
-    notify(event_kind::member_dead, why, at, by);
-    notify_if_alone();
-}
-
-/// Changes the state of a member, and with it the ring.
-PEERKIT_DECL void detail::engine_context::set_state(slot at, member_state state) noexcept {
-    table_.set_state(at, state, now());
-    if (table_[at].revoked()) find_successors();
-    if (state > member_state::suspect) request_client_.on_member_gone(*this, table_[at].key);
-    prober_.members_changed();
-    if (traits_.detector.watch == watching::ring) {
-        if (state == member_state::alive)
-            ring_.came(at, table_[at].key, key_);
-        else
-            ring_.went(at);
-    }
 }
 
 PEERKIT_DECL void detail::engine_context::note_name(slot at) {
@@ -482,6 +352,7 @@ PEERKIT_DECL void engine_core::forget(slot at, cause why) {
     updates_.forget(*this, at);
     suspicions_.stop(table_, at);
     contacts_.forget(at);
+    flaps_.forget(table_[at].key);
     source_cache_.forget(at);
     names_.clear(at);
     endpoints_.clear(at);

@@ -58,11 +58,18 @@ inline short_id engine_core::on_paired_datagram(wire::envelope const& head, byte
                 challenge_stale_session(sender, *wire::envelope::decode(bytes), *nonce, from);
             return {};
         }
+        // An ack cannot be older than its ping, unless the sender was rolled back.
+        if (head.session == row.window.session && head.counter <= *counter_before)
+            transport_.send(*this, sender, [&](wire::packet_writer& report) { write_seen(sender, report); });
         rewind_replay_window(row, head.session, head.counter, *counter_before);
     }
     if (!accept_datagram(row, from)) return {};
     counters_.messages_skipped += packet->skipped();
-    origin const source{.source = from, .sender = head.sender, .row = sender, .key_id = head.key_id};
+    origin const source{.source = from,
+                        .sender = head.sender,
+                        .row = sender,
+                        .key_id = head.key_id,
+                        .is_behind = head.counter < row.window.highest};
     if (plain[0] == static_cast<std::byte>(wire::message_type::relayed)) [[unlikely]]
         on_relayed(plain, source);
     else
@@ -100,7 +107,8 @@ inline engine_core::ping_outcome engine_core::try_fast_ping(wire::detail::lone_p
     member& row = table_[sender];
     auto const source = source_cache_.find(sender, from, ping.incarnation);
     bool const is_fast = source && row.has_answered(*source) && row.state == member_state::alive &&
-                         !has_pending_updates() && updates_.next() == never && !is_watching_addresses_ && active();
+                         !has_pending_updates() && updates_.next() == never && !is_watching_addresses_ && active() &&
+                         !has_local_suspicions_ && counter > row.window.highest;
     // Without this hint, g++ treats the rest as cold and optimises it for size.
     if (!is_fast || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
         return ping_outcome::slow_path;
@@ -125,9 +133,13 @@ PEERKIT_DECL void engine_core::on_packet(wire::packet_view const& packet, origin
     if (paths_.uses_nat_traversal() || detail::is_relayed(source.source)) paths_.on_packet(*this, source);
     reply answer;
     answer.sender_was_alive = table_[source.row].state == member_state::alive;
+    if (has_local_suspicions_ || !answer.sender_was_alive) on_heard_from(source.row);
     for_each_message(packet, [&](wire::message const& m, bool as_dead) {
         bool const is_digest = answer.compared.has_value();
-        if (m.type == wire::message_type::announce && is_held(m.record, is_digest)) return; // the common case
+        if (m.type == wire::message_type::announce) {
+            if (slot const same = table_.find_same(wire::record_view::trusted(m.record)); same != no_slot)
+                return on_known_record(same, is_digest, as_dead); // the common case
+        }
         origin from = source;
         from.in_exchange = is_digest;
         from.as_dead = as_dead;
@@ -274,6 +286,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case wire::message_type::pull: digest_sync_.collect(*this, m, from, answer); break;
     case wire::message_type::connect: dial_backs_.on_connect(*this, m.subject, from); break;
     case ping_me: paths_.on_ping_me(*this, m.record, from); break;
+    case seen: on_seen(m.record); break;
     case relayed:
     case tunnelled:
     case exchange_begin:
@@ -316,8 +329,10 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
         return suspicions_.answered(table_, at, now());
     }
     bool const direct = at != no_slot && !from.over_stream;
-    if (!acks_hello && !(direct && transport_.acks_challenge(m.nonce, from.sender, from.source, now())))
+    if (!acks_hello && !(direct && transport_.acks_challenge(m.nonce, from.sender, from.source, now()))) {
+        if (direct) prober_.on_late_ack(*this, at, m.nonce);
         return refuse(gossip_error::unexpected_ack);
+    }
     answer.answered = true;
     if (acks_hello) answer.contact_made = true;
     if (direct) paths_.on_challenge_ack(*this, at, from.source);
@@ -349,6 +364,7 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
             transport_.write_ack_proof(*this, answer.question, answer.question_of, packet);
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
         if (answer.accuse_sender && sender != no_slot) (void)updates_.write_update(*this, sender, packet);
+        if (sender != no_slot && (answer.reports_seen || from.is_behind)) write_seen(sender, packet);
         for (std::size_t i = 0; i < answer.announce_count; ++i)
             updates_.write_member(*this, answer.announces[i], packet);
         for (std::size_t i = 0; i < answer.entry_count; ++i) {
@@ -367,7 +383,8 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
             transport_.write_challenge(*this, sender, from.source, packet);
         // An ack's sender has just received these updates with the ping, so sending them again would waste
         // transmissions.
-        if (has_pending_updates() && (!answer.has_ack || updates_.size() > storm)) updates_.piggyback(*this, packet);
+        if (has_pending_updates() && (!answer.has_ack || updates_.size() > storm))
+            updates_.piggyback_if_near(*this, sender, packet);
     });
 }
 
@@ -433,14 +450,6 @@ PEERKIT_DECL void engine_core::expect_columns(slot at) const noexcept {
     transport_.keys().expect(at);
     contacts_.expect(at);
     source_cache_.expect(at);
-}
-
-PEERKIT_DECL bool engine_core::is_held(byte_view record, bool in_exchange) noexcept {
-    slot const same = table_.find_same(wire::record_view::trusted(record));
-    if (same == no_slot) return false;
-    ++counters_.duplicates;
-    if (!in_exchange && same != self_) updates_.on_duplicate(*this, same);
-    return true;
 }
 
 } // namespace gossip

@@ -10,7 +10,8 @@ namespace gossip {
 
 PEERKIT_DECL engine_core::engine_core(options chosen, node_id const& id, detail::policy_traits const& traits,
                                       std::array<std::uint64_t, 2> const& seeds)
-    : engine_context{std::move(chosen), id, traits, seeds}, push_pull_{seeds[1]},
+    : engine_context{std::move(chosen), id, traits, seeds},
+      shortest_delay_{std::min(tuning().pause_gap, detail::load_factor::tolerance(tuning()))}, push_pull_{seeds[1]},
       source_limits_{tuning().packets_per_source, seeds[1]}, unproven_budget_{source_limits_.hash_key()} {}
 
 PEERKIT_DECL engine_core::~engine_core() = default;
@@ -30,11 +31,11 @@ PEERKIT_DECL result<void> engine_core::start(time_point now, outbox& out) {
     if (!run) return fail(run.error());
     run_ = wire::run_block{wire::spoken_versions.lowest, wire::spoken_versions.highest, *run}.encode();
     if (auto ok = announce_self(first, false); !ok) return ok;
-    session_ = first;
+    begin_session(first);
     entries_.start(first);
     life_ = life::running;
     broadcasts_.on_start(now);
-    last_received_ = now;
+    started_ = last_received_ = last_frame_ = now;
     prober_.begin(*this);
     digest_sync_.start(*this);
     next_reconnect_ = now + uniform(rng(), tuning().contact_period);
@@ -52,22 +53,30 @@ PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) 
 
 // ---- Time -----------------------------------------------------------------------------------------------------------
 
-/// A very late timer means that this process was paused, not that the other members have failed, so all timeouts are
-/// extended by the gap. Measuring from the last input makes a pause count once, however many inputs queued up during
-/// it.
+/// A late timer raises the load factor. A very late one means that this process was paused, not that the other members
+/// have failed, so all timeouts are extended by the gap. Measuring from the last input makes a delay count once, however
+/// many inputs queued up during it.
 // Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
-void engine_core::resume_if_paused(time_point last_input, time_point now) noexcept {
+void engine_core::check_delay(time_point last_input, time_point now) noexcept {
     time_point const due = next_deadline(), pause_start = std::max(due, last_input);
-    if (due == never || now <= pause_start || now - pause_start <= tuning().pause_gap) return;
+    if (due == never || now <= pause_start) return;
     duration const gap = now - pause_start;
+    bool const is_long = gap > load_.stretch(tuning().stream_timeout);
+    if (gap > detail::load_factor::tolerance(tuning())) {
+        ++counters_.late_timers;
+        load_.on_delay(gap, now, tuning());
+    }
+    if (gap <= tuning().pause_gap) return;
     ++counters_.pauses;
     prober_.resume(*this, gap);
     accusations_.clear();
     last_received_ = saturating_add(last_received_, gap);
+    last_frame_ = saturating_add(last_frame_, gap);
     suspicions_.postpone(gap);
     broadcasts_.postpone(gap);
     request_server_.on_resume(now, now - last_input);
     connections_.postpone(gap);
+    if (is_long) on_long_pause();
 }
 
 PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
@@ -75,13 +84,15 @@ PEERKIT_DECL time_point engine_core::next_deadline() const noexcept {
     return std::min({prober_.next(), accusations_.next(), suspicions_.next(), updates_.next(), digest_sync_.next(),
                      active() ? next_reconnect_ : never, next_sweep_, connections_.next(), broadcasts_.next(),
                      request_client_.next(), request_server_.next(), updates_.leave_deadline(), own_record_.next(),
-                     paths_.next()});
+                     paths_.next(), load_.next()});
 }
 
 PEERKIT_DECL void engine_core::on_tick(time_point now, outbox& out) {
     if (!running()) return;
     enter(now, &out);
     check_keys();
+    renew_session();
+    if (load_.next() <= now) load_.tick(now, tuning());
     prober_.tick(*this);
     accusations_.tick(*this);
     if (connections_.next() <= now) tick_streams();
@@ -138,6 +149,7 @@ PEERKIT_DECL result<void> detail::engine_context::announce_self(std::uint64_t in
         table_.replace(self_, *record);
     }
     paths_.on_own_record(table_[self_]);
+    peers_.on_record(*this, self_);
     if (endpoints_.note(self_, table_[self_].record())) own_addresses_.on_addresses_changed();
     relay_server_.set_enabled(*this, table_[self_].record().has_capability(relay_capability));
     note_name(self_);
@@ -199,7 +211,7 @@ PEERKIT_DECL void detail::engine_context::begin_leaving() {
 PEERKIT_DECL void detail::engine_context::finish_leaving() {
     notify(event_kind::self_left, table_[self_].revoked() ? cause::revoked : cause::requested, self_, key_,
            static_cast<std::uint32_t>(updates_.leave_acks()));
-    request_client_.fail_all(*this);
+    request_client_.fail_all(*this, gossip_error::not_running);
     while (!connections_.all().empty()) connections_.drop(*this, connections_.all().back().id, std::nullopt, true);
     relay_server_.set_enabled(*this, false);
     life_ = life::left;

@@ -16,8 +16,8 @@ PEERKIT_BEGIN_NAMESPACE
 namespace membership {
 
 /// When each member was last heard itself, in two bytes a member: steps of two seconds. After 36 hours the count begins
-/// anew, so older moments seem more recent; no member that counts as alive is silent for so long. For explanations
-/// only: no decision depends on it.
+/// anew, so older moments seem more recent; no member that counts as alive is silent for so long. It serves
+/// explanations, and finds the survivors of a mass failure.
 class last_heard {
 public:
     static constexpr duration step = std::chrono::seconds{2};

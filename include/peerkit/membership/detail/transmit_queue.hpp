@@ -10,6 +10,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace membership::detail {
@@ -72,8 +73,9 @@ public:
 
     /// Fills one packet. Offers rows to `write(row_number) -> bool`, which returns false if the update does not fit:
     /// least-transmitted first, and newest first among equals. A row leaves the queue once written `limit` times.
+    /// The `urgent` rows are offered before all others, if they are queued.
     template <typename Rows, typename Write>
-    void fill(Rows& rows, unsigned limit, Write&& write) {
+    void fill(Rows& rows, unsigned limit, Write&& write, std::span<row_number const> urgent = {}) {
         limit = std::min(limit, max_transmits);
         // The limit falls when the cluster shrinks. Drop the updates that have already reached the new one.
         for (unsigned level = limit; level < last_limit_; ++level) {
@@ -83,6 +85,11 @@ public:
         std::array<row_number, MaxPerPacket> sent;
         std::size_t count = 0;
         unsigned misses = 0;
+        for (row_number const at : urgent) {
+            if (count == sent.size() || !rows[at].queued || !write(at)) continue;
+            remove(rows, at);
+            sent[count++] = at;
+        }
         for (unsigned level = 0; level < limit && count < sent.size() && misses < MaxMisses; ++level) {
             for (row_number at = heads_[level]; at != none && count < sent.size() && misses < MaxMisses;) {
                 row_number const next = rows[at].queue_next;

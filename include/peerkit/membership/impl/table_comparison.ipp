@@ -135,7 +135,8 @@ PEERKIT_DECL void table_comparison::weigh(wire::listed const& mine, slot at, wir
 
 PEERKIT_DECL void table_comparison::miss(member_table const& table, wire::listed const& entry) {
     slot const at = table.find(entry.key);
-    if (at == no_slot)
+    // A local verdict is not sent. Receiving the record again withdraws it.
+    if (at == no_slot || (table[at].locally_dead() && entry.incarnation == table[at].incarnation()))
         pull_.push_back({entry.key, 0});
     else if (entry.incarnation > table[at].incarnation())
         pull_.push_back({entry.key, table[at].incarnation()});

@@ -20,12 +20,14 @@ result<basic_node<Policies>> basic_node<Policies>::assemble(asio::any_io_executo
                                                             network_id network, seats with,
                                                             typename Policies::anti_entropy anti_entropy,
                                                             typename Policies::detector detector,
-                                                            typename Policies::compression compression) {
+                                                            typename Policies::compression compression,
+                                                            gossip::detail::selection_of<Policies> selection) {
     node_id const self = with.identity.id();
     auto const make = [&](peerkit::node::node_options options) -> made_logic {
-        auto logic = std::make_unique<logic_type>(std::move(with.identity), std::move(with.seal),
-                                                  std::move(with.random), std::move(options), std::move(with.handler),
-                                                  std::move(anti_entropy), std::move(detector), std::move(compression));
+        auto logic =
+            std::make_unique<logic_type>(std::move(with.identity), std::move(with.seal), std::move(with.random),
+                                         std::move(options), std::move(with.handler), std::move(anti_entropy),
+                                         std::move(detector), std::move(compression), std::move(selection));
         crypto::xchacha_sealing* keys = nullptr;
         if constexpr (std::derived_from<typename Policies::sealing, crypto::xchacha_sealing>) keys = &logic->keys();
         return {std::move(logic), keys};

@@ -79,8 +79,12 @@ void for_each_number(maybe_const<gossip::tunables> auto& t, auto&& f) {
            leave_patience, message_interval, message_keep, offer_interval, broadcasts_per_second, max_members,
            max_relays, max_suspicions, max_streams, max_message_bytes, max_origins, max_requests, max_served_requests,
            message_verifies_per_second, max_entry_bytes, entry_verifies_per_second, entry_changes_per_second,
-           packets_per_source, comparison_packets, verifies_per_second, max_connections] = t;
-    static_cast<void>(max_connections); // newer, and so at the end of `recorded_birth`
+           packets_per_source, comparison_packets, verifies_per_second, max_connections, max_flap_penalty,
+           max_load_factor] = t;
+    // These are newer, and so at the end of `recorded_birth`.
+    static_cast<void>(max_connections);
+    static_cast<void>(max_flap_penalty);
+    static_cast<void>(max_load_factor);
     auto const all = [&f](auto&... each) { (f(each), ...); };
     all(probe_period, probe_retry, direct_tries, helpers_after, helpers_again, helpers, helper_retry, helper_patience,
         verdict_after, stream_fallback, suspicion_factor, suspicion_max_factor, confirmations, suspicion_min,

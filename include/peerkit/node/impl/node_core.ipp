@@ -60,6 +60,7 @@ PEERKIT_DECL gossip::flight_recorder* node_core::begin_recording(options& config
     to.numbers(discovery);
     to.put(wire::spoken_versions.highest, discovery.search_ports);
     to.put(relay_limits.bytes_per_second, relay_limits.streams, tunables.max_connections);
+    to.put(tunables.max_flap_penalty, tunables.max_load_factor);
     recorder->drew(random);
     if (rule) {
         config.may_dial = [inner = std::move(config.may_dial), notes = gossip::detail::policy_recorder{recorder}](

@@ -38,8 +38,8 @@ namespace gossip::detail {
 ///
 /// This class holds at most one pending accusation per subject, which outlasts its publication while a second group of
 /// witnesses is asked. The suspicions are in `suspicion_set`.
-class accusations
-    : component<path_selector, policy_calls, prober, ring, state_changes, suspicion_set, transport, updates> {
+class accusations : component<contact_log, path_selector, policy_calls, prober, ring, state_changes, suspicion_set,
+                              transport, updates> {
 public:
     explicit accusations(tunables const& tuning)
         : final_probe_budget_{tuning.looks_per_second, tuning.looks_per_second} {

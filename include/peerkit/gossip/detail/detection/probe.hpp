@@ -68,6 +68,10 @@ public:
     /// The nonce of the ping due now to that address: each ping has its own, so that the answer tells which of them was
     /// answered.
     [[nodiscard]] PEERKIT_DECL std::uint64_t nonce_at(std::size_t i) const noexcept;
+    /// Which direct ping, from 0, carried `nonce` in the probe whose `nonce()` is `base`. Huge for any other nonce.
+    [[nodiscard]] static constexpr std::uint64_t ping_number(std::uint64_t base, std::uint64_t nonce) noexcept {
+        return (nonce ^ base) >> 4U;
+    }
     /// Which address a nonce belongs to; none if it is not of this probe.
     [[nodiscard]] PEERKIT_DECL std::optional<std::size_t> address_of(std::uint64_t nonce) const noexcept;
     /// The same if `sender` was asked with that nonce: the subject, or a helper.

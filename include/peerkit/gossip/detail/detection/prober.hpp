@@ -9,6 +9,7 @@
 #include <peerkit/core/endpoint.hpp>
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/detection/late_acks.hpp>
 #include <peerkit/gossip/detail/detection/probe.hpp>
 #include <peerkit/gossip/detail/detection/probe_list.hpp>
 #include <peerkit/gossip/detail/detection/ring.hpp>
@@ -76,7 +77,8 @@ public:
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return std::min(next_period_, in_flight_.next()); }
     PEERKIT_DECL void tick(context node);
-    /// The failure detector's probe schedule, stretched to the RTT of `target`, or of a typical member with `no_slot`.
+    /// The failure detector's probe schedule, stretched by the load factor and to the RTT of `target`, or of a typical
+    /// member with `no_slot`.
     [[nodiscard]] PEERKIT_DECL static probe_plan plan_for(const_context node, slot target) noexcept;
     /// Sends the direct or indirect pings that `step` calls for.
     PEERKIT_DECL static void take_step(context node, running_probe& running, probe_step step);
@@ -88,6 +90,8 @@ public:
     PEERKIT_DECL void on_dial_refused(probe& p) noexcept;
     /// Returns true if the ack completed a probe.
     [[nodiscard]] PEERKIT_DECL bool on_ack(context node, std::uint64_t nonce, origin const& from, reply& answer);
+    /// Handles an ack that no ping is waiting for. If its probe has failed, it teaches the RTT or the load factor.
+    PEERKIT_DECL void on_late_ack(context node, slot sender, std::uint64_t nonce);
     /// Returns `no_slot` if the subject has been removed, even if another member now has its slot.
     [[nodiscard]] PEERKIT_DECL static slot subject(const_context node, probe const& p) noexcept;
     /// The probe that awaits an ack with `nonce` from `sender`, or null.
@@ -116,6 +120,7 @@ private:
 
     PEERKIT_DECL void begin_period(context node);
     [[nodiscard]] PEERKIT_DECL slot next_target(context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL static slot pick_responsive(context node) noexcept;
     PEERKIT_DECL void probe_multihomed_member(context node);
     PEERKIT_DECL void open_nat_to_predecessors(context node);
     PEERKIT_DECL void run_heartbeats(context node);
@@ -134,6 +139,7 @@ private:
 
     time_point next_period_ = never;
     probe_list in_flight_;
+    late_acks late_acks_;
     watch_list heartbeats_;
     std::uint32_t periods_ = 0;
     std::vector<slot> round_; ///< SWIM's shuffled round-robin order; only with `watching::shuffled`

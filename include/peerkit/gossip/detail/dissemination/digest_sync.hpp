@@ -35,8 +35,8 @@ namespace gossip::detail {
 ///
 /// The interval starts at `tunables::exchange_least`, doubles with each round up to the policy's period, and shrinks
 /// again when rounds find differences.
-class digest_sync : component<broadcasts, connection_table, entries, events, own_record, policy_calls, push_pull,
-                              transport, updates> {
+class digest_sync : component<broadcasts, connection_table, entries, events, own_record, peer_selector, policy_calls,
+                              push_pull, transport, updates> {
 public:
     explicit digest_sync(tunables const& tuning) noexcept
         : initiator_budget_{tuning.comparison_packets, tuning.comparison_packets},
@@ -106,7 +106,7 @@ private:
 
     /// More updates than this between two rounds count as many.
     [[nodiscard]] PEERKIT_DECL static std::size_t busy_threshold(const_context node) noexcept;
-    [[nodiscard]] PEERKIT_DECL slot choose_partner(context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL slot choose_partner(context node);
     PEERKIT_DECL static void write_digest(const_context node, wire::packet_writer& packet, wire::digest_kind kind,
                                           std::uint64_t salt) noexcept;
     PEERKIT_DECL void advance(context node, response_state& to, bool is_initiator);

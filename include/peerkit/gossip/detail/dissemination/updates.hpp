@@ -24,16 +24,14 @@ namespace gossip::detail {
 /// SWIM's infection-style dissemination. The queue holds each member at most once, and an update is encoded from the
 /// member table when it is sent, so a newer state supersedes an older one. Updates are piggybacked on outgoing packets,
 /// least-transmitted first, until they reach the retransmit limit. While any are pending, gossip rounds also send them
-/// to `tunables::fan_out` random members.
-///
-/// Random targets occasionally miss a member, which then waits seconds for anti-entropy. So if the failure detector
-/// keeps a ring, an update's first round includes the node's successor, and the successors cover the whole cluster.
+/// to `tunables::fan_out` members: random ones, and in an update's first round the successor (`peer_selector`).
+/// Suspicions go first, so that a backlog of large records does not delay failure detection.
 ///
 /// A mass join bypasses the queue. Gossip would send each record many times, mostly to members that first need a key
 /// agreement, whereas anti-entropy (`digest_sync`) transfers it once.
 ///
 /// A leaving node gossips its final record until a few members have acknowledged it.
-class updates : component<broadcasts, digest_sync, entries, ring, suspicion_set, transport> {
+class updates : component<broadcasts, digest_sync, entries, peer_selector, ring, suspicion_set, transport> {
 public:
     /// Queues a member whose state has changed.
     PEERKIT_DECL void enqueue(context node, slot at) noexcept;
@@ -50,6 +48,8 @@ public:
     [[nodiscard]] bool empty() const noexcept { return queue_.empty(); }
     /// Fills the rest of a packet with pending membership updates and entries.
     PEERKIT_DECL void piggyback(context node, wire::packet_writer& packet);
+    /// Does the same, unless the receiver is in another group of the peer selection policy.
+    PEERKIT_DECL void piggyback_if_near(context node, slot receiver, wire::packet_writer& packet);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return next_; }
@@ -78,6 +78,7 @@ public:
     /// How many times each update is transmitted: SWIM's lambda * log(n).
     [[nodiscard]] PEERKIT_DECL static unsigned retransmit_limit(const_context node) noexcept;
     /// Writes a member's latest update: its record, or the accusation against it. Returns false if it does not fit.
+    /// Writes nothing for a local verdict.
     [[nodiscard]] PEERKIT_DECL static bool write_update(const_context node, slot at, wire::packet_writer& packet);
     /// Writes a member's record together with any accusation, so that no receiver gets one without the other.
     PEERKIT_DECL static void write_member(const_context node, slot at, wire::packet_writer& packet);
@@ -90,8 +91,10 @@ public:
 
 private:
     static constexpr std::size_t max_successor_backlog = 4;
+    /// More suspicions than this dominate the queue anyway, and priority would starve their refutations.
+    static constexpr std::size_t max_urgent = 16;
 
-    [[nodiscard]] PEERKIT_DECL slot pick_target(context node) noexcept;
+    [[nodiscard]] PEERKIT_DECL slot pick_target(context node);
     /// The number of members that could acknowledge our leave message.
     [[nodiscard]] PEERKIT_DECL std::size_t possible_ackers(const_context node) const noexcept;
     PEERKIT_DECL void write_leave(context node, wire::packet_writer& packet);

@@ -37,7 +37,7 @@ namespace gossip::detail {
 /// Epidemic broadcast of signed application messages, identified by origin, session and sequence number.
 ///
 /// - **Eager push** (broadcasts.ipp). `send` signs a broadcast and stores it. `push_round` transmits it to this node's
-///   successor in key order and then to random members. There, `on_broadcast` verifies, delivers and stores it, and so
+///   successor (`peer_selector`) and then to random members. There, `on_broadcast` verifies, delivers and stores it, and so
 ///   pushes it on.
 /// - **Lazy push** (broadcast_recovery.ipp). Members retain broadcasts for `tunables::message_keep`, and `offer_round`
 ///   lists their ids to a random member. Its `on_offer` fetches what it lacks: a few over UDP, more over TCP. A failed
@@ -45,8 +45,8 @@ namespace gossip::detail {
 ///
 /// Invariant: the application gets each broadcast at most once, and none from before this node started. A gap in an
 /// origin's sequence that outlasts the retention time is reported as `broadcasts_lost`.
-class broadcasts
-    : component<connection_table, dial_backs, path_selector, policy_calls, signature_checker, transport, updates> {
+class broadcasts : component<connection_table, dial_backs, path_selector, peer_selector, policy_calls,
+                             signature_checker, transport, updates> {
 public:
     /// This node's broadcasts in flight span fewer sequence numbers than this. Releases up to 0.1c mistake one that is
     /// further behind the newest for a duplicate.
@@ -95,6 +95,11 @@ public:
     PEERKIT_DECL void fill(context node, slot to, wire::packet_writer& packet);
     /// Writes the ids of stored broadcasts and returns their count. The next offer starts with those that did not fit.
     PEERKIT_DECL std::size_t write_offer(const_context node, wire::packet_writer& packet);
+
+    [[nodiscard]] std::uint64_t last_sent() const noexcept { return sequence_; }
+    [[nodiscard]] std::uint64_t highest_of(short_id key, std::uint64_t session) const noexcept {
+        return windows_.highest(key, session);
+    }
 
     /// Stops forwarding and fetching the broadcasts of a member that is no longer admitted.
     PEERKIT_DECL void forget(short_id key) noexcept;
@@ -147,8 +152,8 @@ private:
                              time_point sent);
     [[nodiscard]] PEERKIT_DECL static unsigned transmit_limit(const_context node) noexcept;
     PEERKIT_DECL void push_round(context node);
-    [[nodiscard]] PEERKIT_DECL slot successor_by_key(const_context node) noexcept;
-    [[nodiscard]] PEERKIT_DECL slot random_target(context node, std::array<slot, 4>& recent) noexcept;
+    [[nodiscard]] PEERKIT_DECL static slot random_target(context node, std::array<slot, 4>& recent);
+    [[nodiscard]] PEERKIT_DECL bool is_stored(wire::broadcast_view const& broadcast) const noexcept;
     [[nodiscard]] PEERKIT_DECL bool write_broadcast(const_context node, slot to, message_store::entry const& entry,
                                                     wire::packet_writer& packet) const;
     [[nodiscard]] PEERKIT_DECL timestamp sign_timestamp(context node, wire::broadcast_view const& broadcast) const;
@@ -187,8 +192,6 @@ private:
     time_point next_report_ = never;
     time_point next_offer_ = never;
     broadcast_tallies tallies_;
-    slot successor_ = no_slot;
-    std::uint64_t successor_version_ = 0;  ///< of the member list when `successor_` was cached
     wire::broadcast_range offer_cursor_{}; ///< the last range of the latest offer
 
     membership::detail::plain_vector<fetch_job> fetch_jobs_;

@@ -29,6 +29,7 @@ public:
     static constexpr std::size_t most_gaps = 512;
 
     [[nodiscard]] std::uint64_t session() const noexcept { return session_; }
+    [[nodiscard]] std::uint64_t highest() const noexcept { return highest_; }
     /// Neither received nor given up.
     [[nodiscard]] PEERKIT_DECL bool fresh(std::uint64_t session, std::uint64_t sequence) const noexcept;
     /// Whether it is known to be newer than this run of the node, from an earlier delivery or from a tally.
@@ -99,6 +100,11 @@ public:
     }
     /// It is of a session that is over.
     [[nodiscard]] PEERKIT_DECL bool stale(short_id origin, std::uint64_t session) const noexcept;
+    /// The highest sequence number known to exist in a session of the origin, or 0.
+    [[nodiscard]] std::uint64_t highest(short_id origin, std::uint64_t session) const noexcept {
+        entry const* const e = find(origin);
+        return e != nullptr && e->window.session() == session ? e->window.highest() : 0;
+    }
     /// Whether `take` would succeed.
     [[nodiscard]] PEERKIT_DECL bool ready(short_id origin, time_point now) const noexcept;
     /// Takes one broadcast from the origin's budget. False if that is used up, or there is no room for the origin.

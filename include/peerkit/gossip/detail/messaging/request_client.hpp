@@ -80,8 +80,8 @@ public:
     PEERKIT_DECL void on_member_gone(context node, short_id key);
     /// The member was removed. Its requests fail now.
     PEERKIT_DECL void forget(context node, short_id key, gossip_error why);
-    /// Fails every request, because this node has left.
-    PEERKIT_DECL void fail_all(context node);
+    /// Fails every request, because this node has left or renewed its session.
+    PEERKIT_DECL void fail_all(context node, gossip_error why);
 
     /// When `tick` is due.
     [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? pending_.next() : ready_since_; }

@@ -72,7 +72,7 @@ PEERKIT_DECL result<stream_id> connection_table::dial(context node, ip_endpoint 
         node.refuse(gossip_error::too_many_streams);
         return fail(gossip_error::too_many_streams, open, "streams");
     }
-    stream_state& dialled = add(node, where, node.tunables().stream_timeout);
+    stream_state& dialled = add(node, where, node.stretch(node.tunables().stream_timeout));
     dialled.use = use;
     dialled.reason = reason;
     if (use == purpose::exchange) node.digest_sync().on_dialled();

@@ -122,6 +122,7 @@ PEERKIT_DECL void engine_core::on_hello_ack(hello_packet const& message, wire::e
         return;
     }
     last_received_ = now();
+    on_heard_from(find_record());
     updates_.schedule(*this);
     if (!was_alive) begin_exchange(from);
 }
@@ -182,11 +183,12 @@ PEERKIT_DECL void engine_core::on_hello(hello_packet const& message, wire::envel
     table_[at].met = 1;
     last_received_ = now();
     contacts_.heard.note(at, now());
+    on_heard_from(at);
     transport_.send(*this, from, at, frame.size() - detail::transport::overhead, [&](wire::packet_writer& packet) {
         packet.ack(message.nonce, incarnation_, ring_.epoch());
         // Give it the chance to refute.
         if (table_[at].state != member_state::alive) (void)updates_.write_update(*this, at, packet);
-        updates_.piggyback(*this, packet);
+        updates_.piggyback_if_near(*this, at, packet);
     });
     updates_.schedule(*this);
 }
@@ -244,7 +246,7 @@ PEERKIT_DECL void engine_core::begin_exchange(origin const& from) {
 
 /// Retries a few dead members, so that a partition heals however long it lasted.
 PEERKIT_DECL void engine_core::reconnect_dead() {
-    next_reconnect_ = now() + jitter(rng(), tuning().contact_period, 20);
+    next_reconnect_ = now() + jitter(rng(), load_.stretch(tuning().contact_period), 20);
     membership::detail::list_newest_first(table_, member_state::dead, reconnect_candidates_);
     // The other side of a partition is usually among the latest deaths, but churn may have buried it since. Attempts
     // therefore take turns sampling the latest deaths, a wider window, and all of them.

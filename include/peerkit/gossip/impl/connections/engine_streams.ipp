@@ -110,7 +110,7 @@ PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_
             return reject(gossip_error::too_many_streams);
         stream_state& accepted = *connections_.find(id); // an eviction may have moved it
         accepted.partner = key;
-        accepted.deadline = now() + tuning().stream_timeout;
+        accepted.deadline = now() + load_.stretch(tuning().stream_timeout);
         connections_.arm(accepted, now());
         return;
     }
@@ -189,7 +189,7 @@ PEERKIT_DECL result<stream_id> engine_core::on_stream_accepted(ip_endpoint const
     if (!running()) return fail(gossip_error::not_running, 0, "stream");
     enter(now, &out);
     evict_unproven(from.address);
-    return connections_.add(*this, from, std::min(handshake_time, tuning().stream_timeout)).id;
+    return connections_.add(*this, from, load_.stretch(std::min(handshake_time, tuning().stream_timeout))).id;
 }
 
 PEERKIT_DECL void engine_core::on_stream_opened(stream_id id, time_point now, outbox& out) {
@@ -253,7 +253,10 @@ PEERKIT_DECL void engine_core::on_stream_frame(stream_id id, byte_span frame, ti
         return connections_.drop(*this, id, packet.error(), true);
     }
     depend_on_key(s->session.key_id());
-    if (slot const at = table_.find(s->partner); at != no_slot) contacts_.heard.note(at, now);
+    slot const sender = table_.find(s->partner);
+    if (sender != no_slot) contacts_.heard.note(sender, now);
+    last_frame_ = now;
+    on_heard_from(sender);
     if (s->shared || s->is_tunnel) { // only idleness ends it
         s->received = 0;
         s->deadline = now + tuning().stream_timeout;
@@ -301,8 +304,10 @@ PEERKIT_DECL bool engine_core::reply_on_stream(stream_state& s, reply& answer) {
     bool has_written = false;
     transport_.send_frame(*this, s, [&](wire::packet_writer& packet) {
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
-        if (answer.accuse_sender) {
-            if (slot const at = table_.find(s.partner); at != no_slot) (void)updates_.write_update(*this, at, packet);
+        if (slot const at = table_.find(s.partner); at != no_slot) {
+            if (answer.accuse_sender) (void)updates_.write_update(*this, at, packet);
+            // A node pings over TCP when its datagrams go unanswered, which they do after a rollback.
+            if (answer.ack_count != 0 || answer.reports_seen) write_seen(at, packet);
         }
         for (std::size_t i = 0; i < answer.announce_count; ++i)
             updates_.write_member(*this, answer.announces[i], packet);

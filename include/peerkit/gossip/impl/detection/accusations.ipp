@@ -21,7 +21,7 @@ PEERKIT_DECL void accusations::accuse(context node, slot at) {
         node.self().is_isolated())
         return suspect_now();
     if (pending_.contains(row.key)) return;
-    witness_set const witnesses{node.table(), self, row.key, row.incarnation()};
+    witness_set const witnesses{node.table(), self, row.key, row.incarnation(), node.contacts().heard, node.now()};
     if (witnesses.size() == 0) return suspect_now();
     if (pending_.full()) {
         ++node.counters().probes_unsure;
@@ -59,7 +59,7 @@ PEERKIT_DECL void accusations::ask_witnesses(context node, accusation const& pen
         if (at == no_slot || node.table()[at].state != member_state::alive) return;
         node.transport().send(node, at, [&](wire::packet_writer& packet) {
             packet.check(pending.nonce(), pending.subject(), pending.incarnation());
-            node.updates().piggyback(node, packet);
+            node.updates().piggyback_if_near(node, at, packet);
         });
     });
 }

@@ -68,7 +68,7 @@ PEERKIT_DECL std::optional<std::size_t> probe::answered_by(short_id sender, std:
 }
 
 PEERKIT_DECL std::optional<duration> probe::under_way(std::uint64_t nonce, time_point now) const noexcept {
-    std::uint64_t const which = (nonce ^ nonce_) >> 4U;
+    std::uint64_t const which = ping_number(nonce_, nonce);
     if (which >= std::min<std::size_t>(tries_, sent_.size())) return std::nullopt;
     return now - sent_[static_cast<std::size_t>(which)];
 }

@@ -27,8 +27,8 @@ PEERKIT_DECL void prober::on_indirect_ping(context node, wire::message const& m,
     probe_plan plan{};
     plan.tries = policy.helpers_retry ? 2 : 1;
     plan.waves = 0; // a helper asks no helpers of its own
-    plan.retry = std::max(node.tunables().helper_retry, node.response_timeout(at));
-    plan.verdict_after = std::max(node.tunables().helper_patience, node.response_timeout(at));
+    plan.retry = std::max(node.stretch(node.tunables().helper_retry), node.response_timeout(at));
+    plan.verdict_after = std::max(node.stretch(node.tunables().helper_patience), node.response_timeout(at));
     auto paths = node.paths().candidate_paths(node, at);
     paths.size = std::min(paths.size, plan.tries);
     running_probe const indirect{.reason = probe_reason::indirect,
@@ -53,7 +53,7 @@ PEERKIT_DECL void prober::on_check(context node, wire::message const& m, origin 
     constexpr std::size_t report_size =
         transport::overhead + 2 * wire::message_head + 8 + wire::detail::answer_proof_size;
     if (!node.transport().may_respond(node, requester, from.source, report_size)) return;
-    if (row.state == member_state::dead) {
+    if (row.state == member_state::dead && !row.locally_dead()) {
         // Its final probes have failed already, so there is no need for another.
         answer.announce(at);
         return node.transport().send(node, from.source, requester, limits::packet,
@@ -78,15 +78,15 @@ PEERKIT_DECL void prober::respond_to_requester(context node, running_probe const
     bool const is_helper = done.reason == probe_reason::indirect;
     // `unheard` counts as an accusation, so it needs local health. A nack only shows that the helper is reachable.
     if (!acked && !is_helper && !is_locally_healthy(node)) return;
-    node.transport().send(
-        node, done.reply_to, node.table().find(done.requester), limits::packet, [&](wire::packet_writer& packet) {
-            if (!acked) return void(is_helper ? packet.nack(done.request_nonce) : packet.unheard(done.request_nonce));
-            (void)packet.proof_for(proof);
-            if (!is_helper) return void(packet.heard(done.request_nonce));
-            packet.ack(done.request_nonce, node.self().incarnation(), node.ring().epoch());
-            // Piggybacking to an address that may be spoofed would amplify traffic.
-            if (done.reply_to_proven) node.updates().piggyback(node, packet);
-        });
+    slot const requester = node.table().find(done.requester);
+    node.transport().send(node, done.reply_to, requester, limits::packet, [&](wire::packet_writer& packet) {
+        if (!acked) return void(is_helper ? packet.nack(done.request_nonce) : packet.unheard(done.request_nonce));
+        (void)packet.proof_for(proof);
+        if (!is_helper) return void(packet.heard(done.request_nonce));
+        packet.ack(done.request_nonce, node.self().incarnation(), node.ring().epoch());
+        // Piggybacking to an address that may be spoofed would amplify traffic.
+        if (done.reply_to_proven) node.updates().piggyback_if_near(node, requester, packet);
+    });
 }
 
 } // namespace gossip::detail

@@ -25,16 +25,19 @@ PEERKIT_DECL void prober::resume(const_context node, duration gap) noexcept {
     in_flight_.clear();
     heartbeats_.postpone(gap);
     // Listen for a period first, to learn what happened during the pause.
-    next_period_ = node.now() + node.tunables().probe_period;
+    next_period_ = node.now() + node.stretch(node.tunables().probe_period);
 }
 
 /// Starts one of SWIM's protocol periods.
 PEERKIT_DECL void prober::begin_period(context node) {
+    bool const sends_heartbeats = node.self().traits().detector.watch == watching::heartbeats;
+    duration const period = node.policies().probe_interval(node.tunables());
     // Count from when this period was due, so that timer delays do not accumulate, but never catch up in a burst.
-    next_period_ = std::max(saturating_add(next_period_, node.policies().probe_interval(node.tunables())),
+    // Heartbeats keep their pace under load, because the members that watch this node expect it.
+    next_period_ = std::max(saturating_add(next_period_, sends_heartbeats ? period : node.stretch(period)),
                             node.now() + node.tunables().probe_period / 2);
     if (node.own_record().is_yielding(node.now())) return; // nobody acks a node whose identity another one is using
-    if (node.self().traits().detector.watch == watching::heartbeats) return run_heartbeats(node);
+    if (sends_heartbeats) return run_heartbeats(node);
     node.ring().count();
     open_nat_to_predecessors(node);
     if (in_flight_.has_periodic()) return; // a probe of a distant member can outlast the period
@@ -49,6 +52,11 @@ PEERKIT_DECL void prober::begin_period(context node) {
 
 PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {
     if (node.self().traits().detector.watch == watching::ring) {
+        // A node whose probes fail blames itself, but most members may really be down. Probing one that has just been
+        // heard tells the two apart.
+        if (!is_locally_healthy(node)) {
+            if (slot const responsive = pick_responsive(node); responsive != no_slot) return responsive;
+        }
         slot at = node.ring().successor(node.table(), node.self().key());
         // Skip members that are probably down, or nobody would probe the ones after them.
         while (at != no_slot && node.accusations().is_investigating(node, node.table()[at].key))
@@ -74,6 +82,20 @@ PEERKIT_DECL membership::slot prober::next_target(context node) noexcept {
         shuffle(std::span{round_}, node.rng());
     }
     return no_slot;
+}
+
+/// Picks an alive member that was heard in the last few seconds, by reservoir sampling.
+PEERKIT_DECL membership::slot prober::pick_responsive(context node) noexcept {
+    slot chosen = no_slot;
+    if (node.self().is_isolated()) return chosen;
+    std::uint64_t candidates = 0;
+    node.table().for_each_live([&](slot at, member const& row) {
+        auto const heard = node.contacts().heard.find(at, node.now());
+        if (row.state != member_state::alive || !heard || node.now() - *heard > 2 * membership::last_heard::step)
+            return;
+        if (uniform(node.rng(), ++candidates) == 0) chosen = at;
+    });
+    return chosen;
 }
 
 PEERKIT_DECL void prober::add_member(context node, slot at) {
@@ -128,10 +150,10 @@ PEERKIT_DECL void prober::run_heartbeats(context node) {
         if (at == no_slot) return;
         node.transport().send(node, at, [&](wire::packet_writer& packet) {
             packet.heartbeat(node.self().incarnation(), node.ring().epoch());
-            node.updates().piggyback(node, packet);
+            node.updates().piggyback_if_near(node, at, packet);
         });
     });
-    duration const timeout = node.tunables().probe_period * node.self().traits().silence;
+    duration const timeout = node.stretch(node.tunables().probe_period * node.self().traits().silence);
     heartbeats_.for_each_silent(timeout, node.now(), [&](short_id silent) {
         ++node.counters().probes_failed;
         slot const at = node.table().find(silent);

@@ -67,7 +67,7 @@ PEERKIT_DECL void prober::send_ping(context node, slot to, ip_endpoint const& wh
             packet.observed(where);
         // Lifeguard's buddy system: a suspect hears of the suspicion with the ping, so that its ack can refute it.
         if (node.table()[to].state != member_state::alive) (void)node.updates().write_update(node, to, packet);
-        if (piggyback) node.updates().piggyback(node, packet);
+        if (piggyback) node.updates().piggyback_if_near(node, to, packet);
     };
     node.transport().send(node, where, to, node.paths().max_packet_size(node, to, where), write);
 }
@@ -82,7 +82,7 @@ PEERKIT_DECL void prober::probe_indirectly(context node, probe& p) {
         ++asked;
         node.transport().send(node, helper, [&](wire::packet_writer& packet) {
             packet.indirect_ping(p.nonce(), p.subject_key());
-            node.updates().piggyback(node, packet);
+            node.updates().piggyback_if_near(node, helper, packet);
         });
     }
     // Like memberlist, also ping over TCP, so that a firewall that drops UDP causes no false positive.
@@ -140,6 +140,15 @@ PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const
     return true;
 }
 
+PEERKIT_DECL void prober::on_late_ack(context node, slot sender, std::uint64_t nonce) {
+    duration const window = node.stretch(node.tunables().probe_period * load_factor::hold_periods);
+    auto const late = late_acks_.on_ack(node.table()[sender].key, nonce, node.now(), window);
+    if (!late) return;
+    ++node.counters().late_acks;
+    if (late->is_long_path) node.contacts().measured(sender, late->delay);
+    if (late->is_widespread) node.self().load().on_delay(late->delay, node.now(), node.tunables());
+}
+
 /// Only a direct ack proves an address. One over TCP or through a helper suggests that the direct UDP path is broken.
 PEERKIT_DECL void prober::note_working_path(context node, probe const& p, std::size_t address, bool over_tcp,
                                             bool through_helper) {
@@ -156,6 +165,8 @@ PEERKIT_DECL void prober::note_working_path(context node, probe const& p, std::s
 
 /// No ack arrived in time. SWIM would suspect the subject here; peerkit first rules out a fault of this node.
 PEERKIT_DECL void prober::on_failure(context node, running_probe const& failed) {
+    // A helper gives up early, so an ack that is too late for it need not be late at all.
+    if (failed.reason != probe_reason::indirect) late_acks_.on_failure(failed.probe, node.now());
     if (failed.requester != short_id{}) return respond_to_requester(node, failed, false, {});
     if (failed.reason == probe_reason::rtt) return;
     bool const periodic = failed.reason == probe_reason::periodic;
@@ -177,8 +188,10 @@ PEERKIT_DECL void prober::on_failure(context node, running_probe const& failed) 
 PEERKIT_DECL bool prober::is_locally_healthy(const_context node) noexcept { return node.policies().sound(); }
 
 PEERKIT_DECL probe_plan prober::plan_for(const_context node, slot target) noexcept {
-    return stretched(node.policies().probe_times(node.tunables()), node.response_timeout(target),
-                     node.response_timeout(no_slot));
+    probe_plan plan = node.policies().probe_times(node.tunables());
+    for (duration* const time : {&plan.retry, &plan.helpers_after, &plan.helpers_again, &plan.verdict_after})
+        *time = node.stretch(*time);
+    return stretched(plan, node.response_timeout(target), node.response_timeout(no_slot));
 }
 
 PEERKIT_DECL membership::slot prober::subject(const_context node, probe const& p) noexcept {

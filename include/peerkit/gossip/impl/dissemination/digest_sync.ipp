@@ -13,14 +13,14 @@ namespace gossip::detail {
 
 /// Picks a random live member, preferably not the previous partner, and never one that `partners_` is avoiding. A node
 /// that yields to a clone has no other way to learn who is alive, so it also tries the dead.
-PEERKIT_DECL membership::slot digest_sync::choose_partner(context node) noexcept {
+PEERKIT_DECL membership::slot digest_sync::choose_partner(context node) {
     for (int tries = node.own_record().is_yielding(node.now()) ? 16 : 0; tries > 0; --tries) {
         slot const at = node.table().any(node.rng());
         if (at != node.self().own_slot() && node.table()[at].used && node.table()[at].state != member_state::left)
             return at;
     }
     for (int tries = 0; tries < 4; ++tries) {
-        slot at = node.random_alive(partners_.last());
+        slot at = node.peers().pick_alive(node, partners_.last());
         if (at == no_slot) at = node.random_alive(node.self().key());
         if (at == no_slot || !partners_.left_alone(node.table()[at].key, node.now())) return at;
     }
@@ -378,32 +378,30 @@ PEERKIT_DECL void digest_sync::start_push_pull(context node, slot peer) {
     time_point const now = node.now();
     if (now < next_push_pull_ || partners_.left_alone(node.table()[peer].key, now)) return;
     if (push_pull::is_redundant(node, node.table()[peer].endpoint())) return;
-    next_push_pull_ = now + node.tunables().exchange_least;
+    next_push_pull_ = now + node.stretch(node.tunables().exchange_least);
     (void)node.connections().dial_member(node, peer, purpose::exchange, 0);
 }
 
 PEERKIT_DECL void digest_sync::adapt_interval(context node, std::uint64_t learned, bool only_if_many) noexcept {
+    if (!node.self().active()) return;
     bool const is_many = learned > busy_threshold(node);
     if (!is_many && (only_if_many || learned == 0 || is_expedited_)) return;
     interval_ = is_many ? node.tunables().exchange_least : std::max(node.tunables().exchange_least, interval_ / 2);
     is_expedited_ = true;
-    next_ = std::min(next_, node.now() + jitter(node.rng(), interval_, 40));
+    next_ = std::min(next_, node.now() + jitter(node.rng(), node.stretch(interval_), 40));
 }
 
-PEERKIT_DECL void digest_sync::expedite(context node) noexcept {
-    if (node.self().active()) adapt_interval(node, ~std::uint64_t{0}, true);
-}
+PEERKIT_DECL void digest_sync::expedite(context node) noexcept { adapt_interval(node, ~std::uint64_t{0}, true); }
 
 PEERKIT_DECL void digest_sync::on_death(context node) noexcept {
     ++deaths_;
-    if (node.self().active() && node.table().count(member_state::suspect) == 0)
-        adapt_interval(node, std::exchange(deaths_, 0U), true);
+    if (node.table().count(member_state::suspect) == 0) adapt_interval(node, std::exchange(deaths_, 0U), true);
 }
 
 PEERKIT_DECL void digest_sync::tick(context node) {
     time_point const now = node.now();
     if (push_pull::furthest_stage(node) >= push_pull::stage::connected) { // the full state is on its way
-        next_ = now + node.tunables().exchange_least;
+        next_ = now + node.stretch(node.tunables().exchange_least);
         return;
     }
     duration const period = node.policies().exchange_period(node.tunables().exchange_period, node.table().reachable());
@@ -411,7 +409,7 @@ PEERKIT_DECL void digest_sync::tick(context node) {
     bool const busy = partners_.learnt(node.self().updates_accepted()) > busy_threshold(node);
     interval_ = std::min(interval_ * 2, busy ? std::clamp(node.tunables().exchange_least, period / 6, period) : period);
     is_expedited_ = false;
-    next_ = now + jitter(node.rng(), interval_, 20);
+    next_ = now + jitter(node.rng(), node.stretch(interval_), 20);
     short_id const last = partners_.last();
     if (partners_.end(node.self().updates_accepted(), now, period * 16)) {
         // Repeated rounds have not converged. Try one full exchange; `partners_` now avoids this member for a while.

@@ -59,13 +59,21 @@ PEERKIT_DECL void updates::piggyback(context node, wire::packet_writer& packet) 
     bool const entries_first = node.entries().store().queued() != 0 && (++packet_count_ & 3U) == 0;
     if (entries_first) node.entries().piggyback(node, packet);
     if (!queue_.empty()) {
-        queue_.fill(node.table(), retransmit_limit(node), [&](slot at) {
+        std::array<slot, max_urgent> suspects{};
+        std::size_t const count = node.suspicions().size() <= max_urgent ? node.suspicions().size() : 0;
+        for (std::uint32_t i = 0; i < count; ++i) suspects[i] = node.suspicions()[i].subject;
+        auto const write = [&](slot at) {
             // `write_leave` sends our final record, together with a ping.
             if (at == node.self().own_slot() && node.self().leaving()) return false;
             return write_update(node, at, packet);
-        });
+        };
+        queue_.fill(node.table(), retransmit_limit(node), write, std::span{suspects}.first(count));
     }
     if (!entries_first) node.entries().piggyback(node, packet);
+}
+
+PEERKIT_DECL void updates::piggyback_if_near(context node, slot receiver, wire::packet_writer& packet) {
+    if (node.peers().is_near(receiver)) piggyback(node, packet);
 }
 
 PEERKIT_DECL void updates::schedule(context node) noexcept {
@@ -83,7 +91,9 @@ PEERKIT_DECL void updates::schedule(context node) noexcept {
         return;
     }
     bool const is_eager = queue_.has_fresh() || node.entries().store().has_fresh();
-    next_ = std::max(now, last_round_ + (is_eager ? node.tunables().eager_interval : node.tunables().gossip_interval));
+    duration const interval = is_eager ? node.tunables().eager_interval : node.tunables().gossip_interval;
+    // A leave has a fixed deadline, and reduces the load anyway.
+    next_ = std::max(now, last_round_ + (node.self().leaving() ? interval : node.stretch(interval)));
 }
 
 PEERKIT_DECL bool updates::tick(context node) {
@@ -118,23 +128,24 @@ PEERKIT_DECL bool updates::tick(context node) {
     return false;
 }
 
-/// Picks the ring successor once after each new update, and otherwise a random member.
-PEERKIT_DECL membership::slot updates::pick_target(context node) noexcept {
-    // With a backlog, the successor would use up the transmissions of updates that it already has.
-    if (std::exchange(is_successor_due_, false) && queue_.size() <= max_successor_backlog &&
-        node.self().traits().detector.watch == watching::ring) {
-        if (slot const at = node.ring().successor(node.table(), node.self().key()); at != no_slot) return at;
+/// Picks the successor once after each new update, and otherwise a random member.
+PEERKIT_DECL membership::slot updates::pick_target(context node) {
+    if (slot const at = std::exchange(is_successor_due_, false) ? node.peers().successor(node) : no_slot;
+        at != no_slot) {
+        // With a backlog, the successor would use up the transmissions of updates that it already has. One in another
+        // group has few other sources.
+        if (queue_.size() <= max_successor_backlog || !node.peers().is_near(at)) return at;
     }
     // One pick in four may be a recently dead member, which gives it a chance to refute.
-    bool const include_dead = (node.draw() & 3U) == 0;
-    for (int tries = 0; tries < 24; ++tries) {
-        slot const at = include_dead ? node.table().any(node.rng()) : node.table().any_live(node.rng());
-        if (at == no_slot) break;
+    bool const include_dead = node.table().count(member_state::dead) != 0 && (node.draw() & 3U) == 0;
+    for (int tries = include_dead ? 24 : 0; tries > 0; --tries) {
+        slot const at = node.table().any(node.rng());
         member const& row = node.table()[at];
-        if (!row.used || at == node.self().own_slot() || row.state == member_state::left) continue;
-        if (row.state != member_state::dead || node.now() - row.since < node.tunables().gossip_to_dead) return at;
+        if (!row.used || at == node.self().own_slot()) continue;
+        if (row.state <= member_state::suspect) break;
+        if (row.state == member_state::dead && node.now() - row.since < node.tunables().gossip_to_dead) return at;
     }
-    return node.random_alive(node.self().key());
+    return node.peers().pick(node);
 }
 
 /// Writes our final record and a ping. They share a packet, so an ack for the ping acknowledges the record.
@@ -182,6 +193,7 @@ PEERKIT_DECL unsigned updates::retransmit_limit(const_context node) noexcept {
 PEERKIT_DECL bool updates::write_update(const_context node, slot at, wire::packet_writer& packet) {
     member const& row = node.table()[at];
     short_id const self = node.self().key();
+    if (row.locally_dead() || (row.has_suspicion() && node.suspicions()[row.suspicion].is_local)) return true;
     switch (row.state) {
     case member_state::alive:
     case member_state::left: return packet.announce(row.record_bytes());

@@ -44,12 +44,12 @@ PEERKIT_DECL result<std::uint64_t> broadcasts::send(context node, std::string_vi
     }
     if (!send_limit_.take(node.now())) return fail(gossip_error::too_many_messages, 0, "broadcasts");
     sign_buffer_.resize(size);
-    auto const broadcast =
-        crypto::sign_broadcast(local_signer{node.policies(), node.self()}, node.self().network(), node.self().session(),
-                               sequence_ + 1, topic, payload, node.signatures().buffer(), sign_buffer_);
+    auto const broadcast = crypto::sign_broadcast(local_signer{node.policies(), node.self()}, node.self().network(),
+                                                  node.self().newest_session(), sequence_ + 1, topic, payload,
+                                                  node.signatures().buffer(), sign_buffer_);
     if (!broadcast) return fail(broadcast.error());
     retain(node, *broadcast, sign_timestamp(node, *broadcast), node.now());
-    tallies_.on_sent(node.self().session(), ++sequence_);
+    tallies_.on_sent(broadcast->session(), ++sequence_);
     return sequence_;
 }
 
@@ -104,7 +104,8 @@ PEERKIT_DECL void broadcasts::push_round(context node) {
         // Exceed the fan-out only while a backlog keeps some broadcast from reaching it.
         if (packets >= fan_out && !store_.pending(std::min(limit, fan_out))) break;
         // The first transmission of each broadcast goes to the successor.
-        slot const to = store_.untold() ? successor_by_key(node) : random_target(node, recent);
+        slot to = store_.untold() ? node.peers().successor(node) : no_slot;
+        if (to == no_slot) to = random_target(node, recent);
         if (to == no_slot) break;
         if (recent[0] == no_slot) recent[0] = to;
         node.transport().send(node, to, [&](wire::packet_writer& packet) {
@@ -123,41 +124,17 @@ PEERKIT_DECL void broadcasts::push_round(context node) {
     next_send_ = store_.pending(limit) ? node.now() + node.tunables().message_interval : never;
 }
 
-/// The live member with the next higher key, wrapping around. Every member is some node's successor, so the first
-/// transmissions cover the cluster, whomever the random ones miss (RingCast; Voulgaris and van Steen, 2007).
-PEERKIT_DECL membership::slot broadcasts::successor_by_key(const_context node) noexcept {
-    membership::member_table const& table = node.table();
-    // The cache checks the key too: a member that is removed and returns restores the digest, but may change slots.
-    auto const version = [&] { return table.digest().root() ^ static_cast<std::uint64_t>(table[successor_].key); };
-    if (successor_ < table.end() && table[successor_].used && successor_version_ == version()) return successor_;
-    successor_ = no_slot;
-    std::uint64_t nearest = ~std::uint64_t{0};
-    table.for_each_live([&](slot at, member const& row) {
-        if (at == node.self().own_slot()) return;
-        std::uint64_t const distance =
-            static_cast<std::uint64_t>(row.key) - static_cast<std::uint64_t>(node.self().key());
-        if (distance <= nearest) {
-            nearest = distance;
-            successor_ = at;
-        }
-    });
-    if (successor_ != no_slot) successor_version_ = version();
-    return successor_;
-}
-
 /// Picks a random live member that is not in `recent`, if it can, and records it there in place of the oldest.
-PEERKIT_DECL membership::slot broadcasts::random_target(context node, std::array<slot, 4>& recent) noexcept {
-    membership::member_table const& table = node.table();
+PEERKIT_DECL membership::slot broadcasts::random_target(context node, std::array<slot, 4>& recent) {
     for (int tries = 0; tries < 24; ++tries) {
-        slot const at = table.any_live(node.rng());
+        slot const at = node.peers().pick(node);
         if (at == no_slot) break;
-        if (at == node.self().own_slot()) continue;
-        if (std::find(recent.begin(), recent.end(), at) != recent.end() && table.reachable() > 2) continue;
+        if (std::find(recent.begin(), recent.end(), at) != recent.end() && node.table().reachable() > 2) continue;
         std::rotate(recent.begin(), recent.end() - 1, recent.end());
         recent[0] = at;
         return at;
     }
-    return node.random_alive(node.self().key());
+    return node.peers().pick(node);
 }
 
 PEERKIT_DECL void broadcasts::fill(context node, slot to, wire::packet_writer& packet) {
@@ -201,7 +178,7 @@ PEERKIT_DECL void broadcasts::on_broadcast(context node, byte_view body, origin 
     auto const broadcast = wire::broadcast_view::parse(body.subspan(wire::hop_size));
     if (!broadcast) return node.refuse_malformed();
     // A session is numbered by its first incarnation, so a lower one means the forwarder addressed an earlier session.
-    if (load_big<std::uint64_t>(body.data()) < node.self().session()) return node.refuse(gossip_error::stale);
+    if (load_big<std::uint64_t>(body.data()) < node.self().first_incarnation()) return node.refuse(gossip_error::stale);
     if (broadcast->origin() == node.self().key()) return node.refuse(gossip_error::from_self);
     // No member retains a broadcast this long, so the age is wrong. Another forwarder will report a better one.
     duration const age = std::chrono::milliseconds{load_big<std::uint32_t>(body.data() + wire::life_size)};
@@ -209,6 +186,8 @@ PEERKIT_DECL void broadcasts::on_broadcast(context node, byte_view body, origin 
     if (!windows_.fresh(broadcast->origin(), broadcast->session(), broadcast->sequence())) {
         if (windows_.stale(broadcast->origin(), broadcast->session())) return node.refuse(gossip_error::stale);
         ++node.counters().broadcasts_repeated;
+        // An origin that reuses a number for another broadcast has been rolled back.
+        if (from.sender == broadcast->origin() && !is_stored(*broadcast)) answer.reports_seen = true;
         // Duplicates count towards the transmit limit, which damps a broadcast that has already spread.
         store_.count(broadcast->origin(), broadcast->session(), broadcast->sequence(), now - age);
         return;
@@ -251,13 +230,18 @@ PEERKIT_DECL void broadcasts::on_broadcast(context node, byte_view body, origin 
     retain(node, *broadcast, stamp, now - age); // forward it
 }
 
+PEERKIT_DECL bool broadcasts::is_stored(wire::broadcast_view const& broadcast) const noexcept {
+    auto const* const stored = store_.find(broadcast.origin(), broadcast.session(), broadcast.sequence());
+    return stored != nullptr && equal(store_.bytes_of(*stored), broadcast.bytes());
+}
+
 // ---- Replay protection ----------------------------------------------------------------------------------------------
 
 /// A session number is the wall-clock start time in microseconds, so adding the uptime gives the time without a clock.
 PEERKIT_DECL broadcasts::timestamp broadcasts::sign_timestamp(context node,
                                                               wire::broadcast_view const& broadcast) const {
     auto const uptime = static_cast<std::uint64_t>((node.now() - started_) / std::chrono::microseconds{1});
-    timestamp stamp{.time = node.self().session() + uptime};
+    timestamp stamp{.time = node.self().first_incarnation() + uptime};
     stamp.signature = node.policies().sign(crypto::detail::bytes_to_sign(
         timestamp::domain, node.self().network(), stamp.signed_part(broadcast), node.signatures().buffer()));
     return stamp;
@@ -267,14 +251,14 @@ PEERKIT_DECL broadcasts::timestamp broadcasts::sign_timestamp(context node,
 /// any forwarder can forge it. Once one broadcast has passed, later ones of its session need no timestamp check.
 PEERKIT_DECL bool broadcasts::is_proven_fresh(context node, wire::broadcast_view const& broadcast,
                                               std::optional<timestamp> const& stamp, short_id forwarder) const {
-    if (forwarder == broadcast.origin() || broadcast.session() >= node.self().session()) return true;
+    if (forwarder == broadcast.origin() || broadcast.session() >= node.self().first_incarnation()) return true;
     if (windows_.is_expected(broadcast.origin(), broadcast.session(), broadcast.sequence())) return true;
     wire::record_view const author = node.table()[node.table().find(broadcast.origin())].record();
     // Older releases sign no timestamps. A record without a run key is a registry's copy, which hides the release.
     bool const is_older_release =
         !author.run_key().empty() && !wire::find_block(author.blocks(), timestamp::block_type);
     if (is_older_release) return true;
-    if (!stamp || stamp->time < node.self().session()) return false;
+    if (!stamp || stamp->time < node.self().first_incarnation()) return false;
     // A bad signature is not charged to the forwarder, which may have had no reason to check it.
     ++node.counters().signatures_checked;
     return node.signatures().is_valid(node, author.id(), timestamp::domain, stamp->signed_part(broadcast),

@@ -367,8 +367,8 @@ PEERKIT_DECL void request_client::forget(context node, short_id key, gossip_erro
     pending_.drop_route(key);
 }
 
-PEERKIT_DECL void request_client::fail_all(context node) {
-    pending_.for_each([&](pending_request& req) { fail_request(node, req, gossip_error::not_running); });
+PEERKIT_DECL void request_client::fail_all(context node, gossip_error why) {
+    pending_.for_each([&](pending_request& req) { fail_request(node, req, why); });
 }
 
 PEERKIT_DECL void request_client::on_member_gone(context node, short_id key) {

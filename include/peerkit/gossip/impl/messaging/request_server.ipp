@@ -27,7 +27,7 @@ PEERKIT_DECL membership::slot request_server::check_sender(context node, std::ui
     } else if (node.table()[at].revoked()) { // by an earlier message in this packet
         node.refuse(gossip_error::not_admitted);
         return no_slot;
-    } else if (session < node.self().session()) {
+    } else if (session < node.self().first_incarnation()) {
         answer.announce(node.self().own_slot()); // tell the sender about the restart
         node.refuse(gossip_error::stale);
         return no_slot;
