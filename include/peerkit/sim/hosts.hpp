@@ -352,7 +352,8 @@ private:
     /// the same holds for a relay.
     [[nodiscard]] bool in_touch(node_index a, node_index b) const {
         auto const there = [&](node_index i) {
-            return world_.up(i) && !world_.paused(i) && !world_.leaving(i) && !world_.net().impaired(i) && sincere(i);
+            return world_.up(i) && !world_.paused(i) && !world_.leaving(i) && !world_.net().impaired(i) &&
+                   !world_.cpu_limited(i) && sincere(i);
         };
         auto const linked = [&](node_index one, node_index two) {
             return there(one) && there(two) && !world_.net().is_cut(one, two) && !world_.net().is_cut(two, one) &&
@@ -394,7 +395,8 @@ private:
         std::erase_if(questions_, [&](auto const& q) {
             auto const& [who, life, which] = q.first;
             if (world_.life(who) != life || !world_.up(who) || world_.leaving(who)) return true;
-            if (world_.paused(who) || world_.elapsed() < q.second + std::chrono::seconds{30}) return false;
+            if (world_.paused(who) || world_.cpu_limited(who) || world_.elapsed() < q.second + std::chrono::seconds{30})
+                return false;
             complain(property::requests_end, "node " + std::to_string(who) + " never learnt the outcome of a request");
             return true;
         });

@@ -202,11 +202,13 @@ private:
     }
 };
 
-/// Ends all faults: restores the network, resumes paused nodes and restarts those that are down.
+/// Ends all faults: restores the network, lifts CPU limits, resumes paused nodes and restarts those that are down.
 template <typename World>
 void put_right(World& world) {
     world.net().restore();
+    world.set_host_cpu(0);
     for (node_index i = 0; i < world.size(); ++i) {
+        world.set_cpu(i, 0);
         if (world.paused(i)) world.resume(i);
         detail::revive(world, i, memory::kept);
     }

@@ -51,6 +51,7 @@ struct alignas(64) resident {
     std::unique_ptr<Node> node; ///< null while down
     node_clock clock;
     bool paused = false;
+    bool waits_for_cpu = false;
     bool leaving = false;
     bool gone_for_good = false; ///< the node reported `self_left`
     bool machine_down = false;
@@ -61,7 +62,8 @@ struct alignas(64) resident {
     time_point armed_for = never;
     std::uint64_t last_incarnation = 0;
     node_statistics stats;
-    std::uint64_t window = 0; ///< number of the period that the next three counts are for
+    std::uint64_t checks_charged = 0; ///< signature checks of this run that `stats` includes
+    std::uint64_t window = 0;         ///< number of the period that the next three counts are for
     std::uint32_t timer_datagrams = 0;
     std::uint32_t received = 0;
     std::uint32_t received_before = 0;
@@ -94,6 +96,8 @@ struct alignas(64) resident {
     std::size_t waiting_datagrams = 0;
     std::vector<simulated_interface> interfaces; ///< without the first one
 
+    /// Returns true if the process exists but does not run.
+    [[nodiscard]] bool suspended() const noexcept { return paused || waits_for_cpu; }
     /// Returns false for an `insider` that is dishonest now. The invariants do not limit what such a node sends.
     [[nodiscard]] bool honest() const noexcept {
         if constexpr (requires { node->dishonest(); }) {

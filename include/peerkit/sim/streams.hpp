@@ -45,7 +45,8 @@ struct stream_options {
 
 /// The streams of a simulated cluster. `Host` is the `world`, which owns this object and provides:
 /// - `now()`, `schedule(when, occurrence)`, `park(node, occurrence)`, `net()`, `network_rng()`
-/// - `process_up(n)`, `machine_up(n)`, `life(n)`, `is_paused(n)`, `is_deaf(n)`
+/// - `process_up(n)`, `machine_up(n)`, `life(n)`, `is_deaf(n)`
+/// - `paused(n)`, and `is_paused(n)`, which is also true while the node waits for the CPU
 /// - `tell_opened(n, id)`, `tell_frame(n, id, from, bytes)`, `tell_closed(n, id, why)`
 /// - `tell_accepted(n, dialer, connection) -> bool`, which calls `bind` before anything is sent
 ///
@@ -184,9 +185,15 @@ public:
             host_.schedule(host_.now() + latency(target, dialer), what);
             return;
         case dial_stage::answered:
-            if (host_.is_paused(dialer)) return host_.park(dialer, what);
+            if (host_.paused(dialer)) return host_.park(dialer, what);
             c.stage = dial_stage::established;
+            c.is_unreported = true;
             push(what.a, 0, {item_kind::accept});
+            [[fallthrough]];
+        case dial_stage::established:
+            if (!c.is_unreported || c.halves[0].state != half_state::open) return;
+            if (host_.is_paused(dialer)) return host_.park(dialer, what);
+            c.is_unreported = false;
             host_.tell_opened(dialer, c.halves[0].id);
             return;
         case dial_stage::refused:
@@ -200,7 +207,6 @@ public:
                               error{refused ? sim_error::connection_refused : sim_error::connection_timed_out});
             return;
         }
-        case dial_stage::established: return;
         }
     }
 
@@ -226,6 +232,7 @@ public:
             from.pumping = true;
             return host_.park(to.node, what);
         }
+        if (sending == 1 && c.is_unreported) return pump_at(index, sending, host_.now()); // the report is due now
         item const taken = pop(from);
         switch (taken.kind) {
         case item_kind::accept:
@@ -321,6 +328,7 @@ private:
         time_point deadline{};
         duration retry{};
         bool silenced = false;
+        bool is_unreported = false; ///< established while the dialer was waiting for the CPU
     };
     struct sender {
         std::uint32_t connection;

@@ -21,6 +21,7 @@
 #include <peerkit/membership/shared_records.hpp>
 #include <peerkit/sim/audit.hpp>
 #include <peerkit/sim/birth.hpp>
+#include <peerkit/sim/cpu.hpp>
 #include <peerkit/sim/detail/byte_pool.hpp>
 #include <peerkit/sim/detail/virtual_time.hpp>
 #include <peerkit/sim/discovery_source.hpp>
@@ -226,7 +227,24 @@ public:
         residents_[i].clock.set_drift(millionths, now_);
         if (up(i) && !residents_[i].paused) arm(i);
     }
+    /// Makes all machines share that many thousandths of a core fairly; 0 lifts the limit. A node that has used more
+    /// than its share waits for the CPU: its timers and packets wait as if it were paused, but `call` still works and
+    /// its kernel completes TCP handshakes. See `cpu_costs`.
+    void set_host_cpu(std::uint32_t millicores) {
+        cpu_.set_host_limit(millicores, now_);
+        schedule_cpu();
+    }
+    /// Limits one machine to that many thousandths of a core, for all its runs and in addition to the limit of the
+    /// host; 0 lifts the limit. The node must exist.
+    void set_cpu(node_index i, std::uint32_t millicores) {
+        cpu_.set_limit(i, millicores, now_);
+        schedule_cpu();
+    }
 
+    /// Returns true if the machine of the node or the host has a CPU limit.
+    [[nodiscard]] bool cpu_limited(node_index i) const noexcept { return cpu_.is_limited(i); }
+    /// Returns true if the node is waiting for the CPU. This is independent of `paused`.
+    [[nodiscard]] bool waits_for_cpu(node_index i) const noexcept { return residents_[i].waits_for_cpu; }
     /// Returns true if the process of the node exists, also while it is paused.
     [[nodiscard]] bool up(node_index i) const noexcept { return residents_[i].node != nullptr; }
     /// Returns true if the node is paused.
@@ -461,6 +479,17 @@ private:
         }
     }
     void hear(node_index i);
+    /// Lets a node handle what became due while it was suspended, unless it still is.
+    void catch_up(node_index i);
+
+    // impl/world_cpu.hpp
+    /// Charges a node for the call that has just ended, and suspends it if it has to wait for the CPU.
+    void charge_call(node_index i);
+    void charge_key_agreement(node_index i, node_index peer) {
+        if (cpu_.is_limited(i) && peer != nobody && cpu_.agrees_key(i, peer)) work_ += options_.cpu.key_agreement;
+    }
+    void schedule_cpu();
+    void on_cpu();
 
     // impl/world_loop.hpp
     template <typename F>
@@ -528,7 +557,7 @@ private:
     void park(node_index i, occurrence const& what) { residents_[i].waiting.push_back(what); }
     [[nodiscard]] bool process_up(node_index i) const noexcept { return up(i); }
     [[nodiscard]] bool machine_up(node_index i) const noexcept { return !residents_[i].machine_down; }
-    [[nodiscard]] bool is_paused(node_index i) const noexcept { return residents_[i].paused; }
+    [[nodiscard]] bool is_paused(node_index i) const noexcept { return residents_[i].suspended(); }
 
     void send_frame(node_index i, gossip::stream_id stream, byte_view bytes);
     void tell_opened(node_index i, gossip::stream_id stream);
@@ -576,6 +605,9 @@ private:
     byte_pool pool_;
     event_queue<occurrence> queue_;
     timer_queue timers_;
+    detail::cpu_scheduler cpu_{options_.cpu.slice};
+    time_point cpu_event_ = never; ///< when `on_cpu` is due
+    duration work_{};              ///< of the present call, so far
     stream_layer<world> streams_;
     time_point now_{};
     membership::shared_records shared_; // outlives the nodes
@@ -602,6 +634,7 @@ private:
 } // namespace sim
 PEERKIT_END_NAMESPACE
 
+#include <peerkit/sim/impl/world_cpu.hpp>
 #include <peerkit/sim/impl/world_discovery.hpp>
 #include <peerkit/sim/impl/world_lives.hpp>
 #include <peerkit/sim/impl/world_loop.hpp>

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/clock.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/sim/cpu.hpp>
 #include <peerkit/sim/intruder.hpp>
 #include <peerkit/sim/invariants.hpp>
 #include <peerkit/sim/network.hpp>
@@ -36,6 +37,7 @@ struct world_options {
     std::size_t socket_buffer = 256;                          ///< datagrams that can wait for a paused node
     std::size_t trace_lines = 32;                             ///< last lines of the trace that `report` shows
     std::size_t max_violations = 32;                          ///< violations that are kept; all are counted
+    cpu_costs cpu{};                                          ///< what the work of a node costs
 };
 
 } // namespace sim

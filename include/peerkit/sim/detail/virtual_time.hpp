@@ -27,6 +27,7 @@ enum class occurrence_kind : std::uint8_t {
     noise,     ///< the intruder sends
     report,    ///< a machine reports that no node received a datagram; a: its parcel
     uplink,    ///< an uplink has room for more stream data; a: node
+    cpu,       ///< a node may have waited long enough for the CPU
 };
 
 /// Something that will happen, for an `event_queue`.

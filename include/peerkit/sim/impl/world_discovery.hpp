@@ -45,7 +45,7 @@ void world<Node>::on_discovery(occurrence const& what) {
     node_index const i = what.a;
     resident_type& r = residents_[i];
     if (r.node == nullptr || r.discovery_run != what.b) return;
-    if (r.paused) return r.waiting.push_back(what);
+    if (r.suspended()) return r.waiting.push_back(what);
     if (r.discovery != nullptr && !r.answer) {
         take_progress(i, r.discovery->resume(r.clock.to_node(now_)));
         if (r.answer) return;

@@ -22,6 +22,7 @@ node_index world<Node>::spawn(std::string name, node_index copy_of, node_index a
     r.self.rng_seed = seeds_();
     r.clock = node_clock{std::chrono::seconds{1000} + uniform(seeds_, duration{std::chrono::hours{300}})};
     timers_.add();
+    cpu_.add();
     searches_.emplace_back();
     net_.know(i);
     streams_.know(i);
@@ -86,15 +87,22 @@ bool world<Node>::resume(node_index i) {
     resident_type& r = residents_[i];
     if (busy() || !r.paused) return false;
     r.paused = false;
-    r.looked = now_;
     note({elapsed(), trace_kind::resumed, nobody, i, 0, 0});
+    catch_up(i);
+    return true;
+}
+
+template <SimulatedNode Node>
+void world<Node>::catch_up(node_index i) {
+    resident_type& r = residents_[i];
+    if (r.suspended()) return;
+    r.looked = now_;
     // What a real loop finds first, the timer or the socket, is chance.
     if (happens(network_rng_, 500'000) && r.node->next_deadline() <= r.clock.to_node(now_)) tick(i);
     hear(i);
     if (up(i)) arm(i);
     audit_.disturb();
     audit_.impair();
-    return true;
 }
 
 template <SimulatedNode Node>
@@ -162,7 +170,7 @@ void world<Node>::bring_up(node_index i, std::uint64_t incarnation) {
     r.last_incarnation = 0;
     r.looked = now_;
     r.relayed = 0;
-    r.checked = 0;
+    r.checked = r.checks_charged = 0;
     r.checked_at = r.clock.to_node(now_);
     residents_.set_node(i, make_(r.self));
     if (r.node == nullptr) return audit_.violate(i, "the factory made no node");
@@ -193,7 +201,9 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
     r.discovering = false;
     searches_[i].last_answer.clear();
     r.machine_down = machine_too;
-    r.paused = false;
+    r.paused = r.waits_for_cpu = false;
+    cpu_.end_run(i, now_);
+    if (cpu_event_ != never) schedule_cpu();
     for (occurrence const& o : r.waiting) {
         if (o.kind == occurrence_kind::datagram || o.kind == occurrence_kind::report) give_back_parcel(o.a);
     }

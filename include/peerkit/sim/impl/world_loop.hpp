@@ -89,6 +89,7 @@ void world<Node>::settle(node_index i, call_reason why) {
         r.last_incarnation = incarnation;
     }
     std::uint32_t const sent = carry_out(i);
+    charge_call(i);
     arm(i);
     if constexpr (NodeIsProcess<Node>) r.gone_for_good = r.node->has_exited();
     bool const has_dropped_events = NodeIsProcess<Node> && r.gone_for_good;
@@ -142,7 +143,7 @@ std::uint32_t world<Node>::carry_out(node_index i) {
 template <SimulatedNode Node>
 void world<Node>::arm(node_index i) {
     resident_type& r = residents_[i];
-    if (r.paused) return;
+    if (r.suspended()) return;
     time_point when = std::max(now_, r.clock.to_world(r.node->next_deadline()));
     if (options_.timer_lateness > duration::zero() && when != never) {
         // Drawn once per deadline: a call that leaves the deadline alone leaves the lateness alone.
@@ -212,6 +213,7 @@ void world<Node>::happen(occurrence const& what) {
     case occurrence_kind::broken: streams_.on_broken(what); break;
     case occurrence_kind::uplink: streams_.on_uplink(what.a); break;
     case occurrence_kind::discovery: on_discovery(what); break;
+    case occurrence_kind::cpu: on_cpu(); break;
     case occurrence_kind::noise: make_noise(); break;
     case occurrence_kind::report: deliver_report(what); break;
     case occurrence_kind::script: {

@@ -58,6 +58,8 @@ void world<Node>::send_datagram(node_index from, ip_endpoint const& where, byte_
     stats_.datagram_bytes_sent += bytes.size();
     simulated_route const route = route_datagram(from, where);
     node_index const to = route.to;
+    work_ += options_.cpu.packet;
+    charge_key_agreement(from, to);
     if (routers_.at(where.address) == no_router) audit_.check_destination(from, where);
     audit_.check_datagram(from, bytes.size());
     if (send_handler_) send_handler_(from, to, bytes);
@@ -119,6 +121,7 @@ void world<Node>::deliver_datagram(occurrence const& what) {
         deliver_unauthentic(p.to, p.source, bytes, "a packet damaged in transit", false);
     } else {
         audit_.know_node(p.to, p.from);
+        charge_key_agreement(p.to, p.from);
         enter(
             p.to, line, [&](Node& n, time_point now, gossip::outbox& out) { n.on_datagram(bytes, p.source, now, out); },
             call_reason::datagram);
@@ -133,7 +136,7 @@ void world<Node>::deliver_datagram(occurrence const& what) {
 template <SimulatedNode Node>
 bool world<Node>::put_aside(node_index to, occurrence const& what) {
     resident_type& r = residents_[to];
-    if (!r.paused && !is_deaf(to)) return false;
+    if (!r.suspended() && !is_deaf(to)) return false;
     if (r.waiting_datagrams >= options_.socket_buffer) {
         ++stats_.buffer_full;
         give_back_parcel(what.a);
@@ -208,7 +211,7 @@ void world<Node>::make_noise() {
         return replay_stream(*recorded, dialled);
     auto const same_life = [&](node_index i, std::uint32_t life) { return up(i) && residents_[i].self.life == life; };
     intruder::shot const shot = intruder_.forge(residents_.size(), noise_, same_life);
-    if (shot.to == nobody || !up(shot.to) || residents_[shot.to].paused || is_deaf(shot.to)) return;
+    if (shot.to == nobody || !up(shot.to) || is_paused(shot.to) || is_deaf(shot.to)) return;
     // A node that gets a packet of an earlier run of its own asks once whether there is a copy of it.
     if (shot.kind == noise_kind::replayed && shot.from == endpoint_of(shot.to)) return;
     ++stats_.noise;
@@ -218,7 +221,7 @@ void world<Node>::make_noise() {
 
 template <SimulatedNode Node>
 void world<Node>::replay_stream(intruder::recorded_stream const& recorded, node_index to) {
-    if (!up(to) || residents_[to].paused || is_deaf(to)) return;
+    if (!up(to) || is_paused(to) || is_deaf(to)) return;
     resident_type& r = residents_[to];
     time_point const now = r.clock.to_node(now_);
     if (r.node->next_deadline() <= now) return; // it may do on any input what its timer is due for
@@ -257,6 +260,7 @@ void world<Node>::send_frame(node_index i, gossip::stream_id stream, byte_view b
     ++r.stats.frames_sent;
     r.stats.frame_bytes_sent += bytes.size();
     ++stats_.frames_sent;
+    work_ += options_.cpu.packet;
     stats_.frame_bytes_sent += bytes.size();
     if (bytes.size() < 4 || bytes.size() > byte_pool::max_size ||
         load_big<std::uint32_t>(bytes.data()) != bytes.size() - 4) {
@@ -268,6 +272,7 @@ void world<Node>::send_frame(node_index i, gossip::stream_id stream, byte_view b
 
 template <SimulatedNode Node>
 void world<Node>::tell_opened(node_index i, gossip::stream_id stream) {
+    work_ += options_.cpu.handshake;
     enter(i, {elapsed(), trace_kind::dial_opened, nobody, i, 0, static_cast<std::uint64_t>(stream)},
           [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_opened(stream, now, out); });
 }
@@ -284,6 +289,7 @@ bool world<Node>::tell_accepted(node_index i, node_index dialer, std::uint32_t c
               auto const id = n.on_stream_accepted(from, now, out);
               taken = id.has_value();
               if (!taken) return;
+              work_ += options_.cpu.handshake;
               streams_.bind(connection, *id);
               if (intruder_.active()) intruder_.overhear_stream(i, residents_[i].self.life, *id);
           });
