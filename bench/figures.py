@@ -66,6 +66,10 @@ def outages(figures: Figures) -> Cell:
     return figures["declared_dead"], f"{figures['declared_dead']} of {figures['trials']}"
 
 
+def total(figures: Figures) -> Cell:
+    return figures["count"], rounded(figures["count"])
+
+
 class Comparison(NamedTuple):
     title: str
     cell: Callable[[Figures], Cell]
@@ -81,6 +85,16 @@ COMPARISONS = {
         f"{percent}% packet loss": f"loss{percent}" for percent in (10, 30, 50)}),
     "outages": Comparison("Trials in which the node was declared dead", outages, {
         f"{seconds} s outage": f"outage{seconds}" for seconds in (2, 5)}, has_chart=False),
+    "flaky-outages": Comparison("Outages after which the member was declared dead", outages, {
+        "All outages": "flaky.all",
+        "Without each member's first outage of 3 s or more": "flaky.without_first_long"}, has_chart=False),
+    "flaky-side-effects": Comparison("Side effects", total, {
+        "Healthy members reported dead by healthy members": "flaky.healthy_dead_at_healthy",
+        "Healthy members reported dead by flaky members": "flaky.healthy_dead_at_flaky",
+        "Outages followed only by a later death": "flaky.late_deaths",
+        "Outages that began before the member had rejoined": "flaky.not_rejoined"}, has_chart=False),
+    "flaky-detection": Comparison("Seconds to detect a silent failure", timing, {
+        "Stable member": "flaky.detect_stable", "Flaky member": "flaky.detect_flaky"}, has_chart=False),
     "join": Comparison("Seconds until every member list is complete", timing, {
         f"{size} nodes": f"join{size}.all_see_all_s" for size in (32, 128, 256)}),
     "partial-join": Comparison("Seconds until the lists are 99% complete", timing, {

@@ -61,11 +61,14 @@ class Nodes:
                 self.deaths.append(Death(float(timestamp), observer, subject))
                 self._alive_at[subject].discard(observer)
 
-    def observers(self, subject: str) -> int:
-        """The number of these nodes that list `subject` as alive or suspected."""
+    def listed_by(self, subject: str) -> frozenset[str]:
+        """The ids of these nodes that list `subject` as alive or suspected."""
         if self._process.poll() is not None:
             raise RuntimeError(f"{self._process.args!r} exited with status {self._process.returncode}")
-        return len(self._alive_at[subject])
+        return frozenset(self._alive_at[subject])
+
+    def observers(self, subject: str) -> int:
+        return len(self.listed_by(subject))
 
     def missing_share(self) -> float:
         """The share of ordered pairs of these nodes in which one does not list the other."""

@@ -135,19 +135,29 @@ def run_concurrently(phase: str, scenarios: Mapping[str, Scenario], seconds: flo
     return {f"compare.{key}.{name}": value for key, figures in results.items() for name, value in figures.items()}
 
 
-def compare(programs: Mapping[str, pathlib.Path], seconds: float) -> Figures:
-    """Runs three phases of `seconds` each. Returns no figures if this system cannot inject faults."""
+def can_inject_faults() -> bool:
     try:
         with ThreadPoolExecutor(1) as pool:
             pool.submit(lambda: Network().verify_silence()).result()
     except (OSError, subprocess.CalledProcessError) as error:
         print(f"skipping the failure scenarios, which need root, ip and nft: {error}")
-        return {}
+        return False
+    return True
+
+
+def configurations(programs: Mapping[str, pathlib.Path]) -> dict[str, Library]:
     libraries = {name: Library(str(program)) for name, program in programs.items()}
     if "memberlist" in programs:
         libraries["memberlist_tuned"] = Library(str(programs["memberlist"]), ("1",))
+    return libraries
+
+
+def compare(programs: Mapping[str, pathlib.Path], seconds: float) -> Figures:
+    """Runs three phases of `seconds` each. Returns no figures if this system cannot inject faults."""
+    if not can_inject_faults():
+        return {}
     phases: dict[str, dict[str, Scenario]] = {"silent": {}, "killed": {}, "loss": {}}
-    for name, library in libraries.items():
+    for name, library in configurations(programs).items():
         for fault, size in itertools.product(("silent", "killed"), DETECTION_SIZES):
             measure = partial(detection, library, fault == "silent")
             phases[fault][f"{name}.{fault}{size}"] = Scenario(library, size - 1, measure)

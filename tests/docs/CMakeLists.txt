@@ -15,6 +15,7 @@ peerkit_add_test(docs.examples.selftest LABELS manual COMMAND ${python} "${here}
 peerkit_add_test(docs.vectors LABELS manual COMMAND ${python} "${here}/../data/vectors/make.py" --check)
 # The table from which the figures of the documentation come.
 peerkit_add_test(docs.table LABELS manual COMMAND ${python} "${here}/bench_table.py")
+peerkit_add_test(docs.flaky LABELS manual COMMAND ${python} "${here}/bench_flaky.py")
 peerkit_add_test(docs.figures LABELS manual COMMAND ${python} "${PROJECT_SOURCE_DIR}/bench/figures.py" --check)
 
 if(PEERKIT_BUILD_EXAMPLES AND NOT PEERKIT_SANITIZE)
