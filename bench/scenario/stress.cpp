@@ -1,0 +1,327 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Simulated membership under stress: a bad node, overload, mass failure, churn, heavy updates, flapping and zones.
+#include <support/choices.hpp>
+#include <support/measure.hpp>
+#include <support/scenarios.hpp>
+
+#include <peerkit/gossip/peer_selection.hpp>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <cstdio>
+#include <functional>
+#include <map>
+#include <numeric>
+#include <random>
+#include <string>
+#include <vector>
+
+namespace {
+
+using namespace scenarios;
+using gossip::event_kind;
+
+constexpr char const* usage = R"(usage: bench_stress [--what NAME] [--nodes N] [--trials N] [--seed N]
+
+Reports the worst of the trials for each key. Without options, it measures all keys sim.stress.*.
+NAME is one of cut_off, deaf, mass_start, starvation, mass_failure, churn, updates, flapping and zones.
+)";
+
+/// One trial's results by key. Lower is better for all of them.
+using figures = std::map<std::string, double>;
+
+template <typename Policies>
+struct cluster : sim::world<node::node_logic<Policies>> {
+    cluster(sim::basic_nodes<Policies> const& nodes, std::uint64_t seed)
+        : sim::world<node::node_logic<Policies>>{unaudited(sim::options_for(nodes, seed)), nodes} {}
+
+    static sim::world_options unaudited(sim::world_options options) {
+        options.invariants.enabled = false;
+        return options;
+    }
+    /// Much cheaper than `all_see_all`, but only compares counts.
+    [[nodiscard]] bool has_converged() const {
+        for (node_index i = 0; i < this->size(); ++i) {
+            if (!this->up(i)) continue;
+            auto const& engine = this->node(i).engine();
+            if (engine.alive_count() != this->running() || engine.count(membership::member_state::suspect) != 0)
+                return false;
+        }
+        return true;
+    }
+    double seconds_until(std::function<bool()> const& done, duration limit, duration every = 50ms) {
+        return seconds(this->run_until(done, limit, every).value_or(limit));
+    }
+    double seconds_to_converge(duration limit = 10min) {
+        return seconds_until([this] { return has_converged(); }, limit);
+    }
+    void form(std::size_t count) {
+        this->spawn_many(count);
+        if (count > 300) this->acquaint_all();
+        if (seconds_to_converge(1min) >= 60) give_up("no cluster", this->seed());
+        this->run_for(40s);
+    }
+    [[nodiscard]] double bytes_sent() const {
+        return static_cast<double>(this->statistics().datagram_bytes_sent + this->statistics().frame_bytes_sent);
+    }
+    void change_version(node_index i) {
+        this->call(i, [](auto& node, time_point now, gossip::outbox& out) {
+            description changed = node.engine().self();
+            changed.version = std::to_string(node.incarnation());
+            static_cast<void>(node.update(std::move(changed), now, out));
+        });
+    }
+    /// Changes a member's record, and returns how long the first `count` members took to learn it.
+    double seconds_to_spread(node_index origin, node_index count) {
+        change_version(origin);
+        std::uint64_t const incarnation = this->node(origin).incarnation();
+        node_index informed = 0;
+        auto const all_know = [&] {
+            while (informed < count && this->node(informed).find(this->id_of(origin))->incarnation() >= incarnation)
+                ++informed;
+            return informed == count;
+        };
+        return seconds_until(all_know, 1min, 1ms);
+    }
+    /// Changes a random record every `interval` from now on.
+    void keep_updating(duration interval) {
+        this->after(interval, [this, interval] {
+            change_version(static_cast<node_index>(uniform(this->rng(), std::uint64_t{this->size()})));
+            keep_updating(interval);
+        });
+    }
+};
+using default_cluster = cluster<sim::default_policies>;
+
+/// One node is cut off, or deaf, for 60 s. The traffic includes that minute and the following 15 s.
+figures one_bad_node(setting const& s, bool is_deaf) {
+    constexpr node_index bad = 7;
+    default_cluster world{{}, s.seed};
+    world.form(s.nodes);
+    double refutations = 0;
+    world.on_event([&](node_index by, gossip::event const& e) {
+        if (by != bad && e.kind == event_kind::self_refuted) ++refutations;
+    });
+    double const before = world.bytes_sent();
+    if (is_deaf)
+        world.net().set_ingress_loss(bad, sim::percent(100));
+    else
+        world.net().set_group(bad, 1);
+    world.run_for(60s);
+    world.net().restore();
+    double const recovery = world.seconds_to_converge();
+    world.run_for(15s);
+    double const kilobytes = (world.bytes_sent() - before) / 1000 / static_cast<double>(s.nodes);
+    return {{"refutations", refutations}, {"kb_per_member", kilobytes}, {"recovery_s", recovery}};
+}
+
+figures mass_start(setting const& s) {
+    default_cluster world{{}, s.seed};
+    world.set_host_cpu(static_cast<std::uint32_t>(2 * s.nodes));
+    world.spawn_many(s.nodes);
+    double const formed = world.seconds_to_converge(5min);
+    return {{"s", formed}, {"false_deaths", static_cast<double>(world.statistics().count(event_kind::member_dead))}};
+}
+
+/// For a minute, the host has a quarter of the CPU time that the idle cluster needs.
+figures starvation(setting const& s) {
+    default_cluster world{{}, s.seed};
+    world.form(s.nodes);
+    world.set_host_cpu(static_cast<std::uint32_t>(s.nodes / 20));
+    world.run_for(60s);
+    world.set_host_cpu(static_cast<std::uint32_t>(2 * s.nodes));
+    auto const is_idle = [&] {
+        for (node_index i = 0; i < world.size(); ++i) {
+            if (world.node(i).engine().load_factor() != 1) return false;
+        }
+        return world.has_converged();
+    };
+    double const recovery = world.seconds_until(is_idle, 5min);
+    return {{"recovery_s", recovery},
+            {"false_deaths", static_cast<double>(world.statistics().count(event_kind::member_dead))}};
+}
+
+/// All but one node in 21 fail at once.
+figures most_fail(setting const& s) {
+    figures result;
+    for (bool const is_silent : {false, true}) {
+        default_cluster world{{}, s.seed};
+        world.form(s.nodes);
+        for (auto i = static_cast<node_index>(s.nodes / 21); i < s.nodes; ++i)
+            static_cast<void>(is_silent ? world.power_off(i) : world.crash(i));
+        result[is_silent ? "silent_s" : "killed_s"] = world.seconds_to_converge();
+    }
+    return result;
+}
+
+/// 2,000 workers with new identities stay for three seconds each. Half of them leave, and half lose power.
+figures churn(setting const& s) {
+    auto const members = static_cast<node_index>(s.nodes);
+    default_cluster world{{}, s.seed};
+    world.form(members);
+    for (int i = 0; i < 2000; ++i) {
+        world.after(3s, [&world, i, worker = world.spawn()] {
+            static_cast<void>(i % 2 == 0 ? world.leave(worker) : world.power_off(worker));
+        });
+        world.run_for(500ms);
+    }
+    world.run_for(5min);
+
+    figures result;
+    std::vector<double> received(members);
+    world.on_send([&](node_index, node_index to, byte_view) {
+        if (to < members) ++received[to];
+    });
+    for (node_index i = 0; i < 100; ++i) {
+        result["slowest_update_s"] = std::max(result["slowest_update_s"], world.seconds_to_spread(i % members, members));
+        world.run_for(3s);
+    }
+    world.on_send({});
+    result["busiest_percent"] = 100 * std::ranges::max(received) / std::reduce(received.begin(), received.end());
+
+    node_index const joiner = world.spawn();
+    world.run_for(1min);
+    result["join_checks"] = static_cast<double>(world.node(joiner).counters().signatures_checked);
+
+    for (node_index i = 0; i < members / 2; ++i) world.net().set_group(i, 1);
+    world.run_for(40s);
+    world.net().heal();
+    result["heal_s"] = world.seconds_to_converge();
+    return result;
+}
+
+/// A node loses power while others change 100 records of about 950 bytes per second.
+figures heavy_updates(setting const& s) {
+    sim::default_nodes nodes;
+    nodes.describe = [](sim::birth const&, description& self) {
+        for (int i = 0; i < 7; ++i) self.labels.push_back({"label" + std::to_string(i), std::string(105, 'x')});
+    };
+    default_cluster world{nodes, s.seed};
+    world.form(s.nodes);
+    world.keep_updating(10ms);
+    world.run_for(5s);
+    world.power_off(3);
+    return {{"detect_s", world.seconds_until([&] { return world.gone(3); }, 1min)}};
+}
+
+/// Five members each suffer 30 blackouts, with log-normal lengths around 1.5 s. Then two members lose power.
+figures flapping(setting const& s) {
+    constexpr node_index flaky = 5;
+    constexpr int rounds = 30;
+    default_cluster world{{}, s.seed};
+    world.form(s.nodes);
+    std::mt19937_64 random{s.seed};
+    std::lognormal_distribution<> length{std::log(1.5), 1};
+    std::vector<bool> was_declared(flaky);
+    double declared = 0;
+    world.on_event([&](node_index by, gossip::event const& e) {
+        node_index const subject = world.index_of(e.subject);
+        if (e.kind == event_kind::member_dead && by >= flaky && subject < flaky) was_declared[subject] = true;
+    });
+    for (int round = 0; round < rounds; ++round) {
+        for (node_index i = 0; i < flaky; ++i) {
+            auto const outage = std::chrono::duration<double>{std::min(length(random), 60.0)};
+            world.net().set_group(i, i + 1);
+            world.after(std::chrono::duration_cast<duration>(outage), [&world, i] { world.net().set_group(i, 0); });
+            world.run_for(24s + uniform(world.rng(), duration{1s}));
+        }
+        declared += static_cast<double>(std::ranges::count(was_declared, true));
+        was_declared.assign(flaky, false);
+    }
+    world.run_for(1min);
+    figures result{{"declared_percent", 100 * declared / (flaky * rounds)}};
+    for (node_index const victim : {flaky, node_index{0}}) {
+        world.power_off(victim);
+        result[victim < flaky ? "detect_flaky_s" : "detect_stable_s"] =
+            world.seconds_until([&] { return world.gone(victim); }, 1min);
+    }
+    return result;
+}
+
+/// Returns the cross-zone bytes and the mean time for an update to reach everybody, with three zones 1 ms apart.
+template <typename Policies>
+std::pair<double, double> zone_costs(setting const& s, duration update_interval) {
+    constexpr node_index zones = 3, samples = 100;
+    auto const members = static_cast<node_index>(s.nodes);
+    sim::basic_nodes<Policies> nodes;
+    nodes.describe = [](sim::birth const& b, description& self) {
+        self.labels.push_back({"zone", std::to_string(b.index % zones)});
+    };
+    cluster<Policies> world{nodes, s.seed};
+    world.form(members);
+    for (node_index from = 0; from < members; ++from) {
+        for (node_index to = 0; to < members; ++to) {
+            if (from % zones != to % zones) world.net().set_link(from, to, {.latency_min = 1ms, .latency_max = 2ms});
+        }
+    }
+    world.keep_updating(update_interval);
+    world.run_for(30s);
+    double bytes = -static_cast<double>(world.statistics().frame_bytes_sent); // all TCP counts as cross-zone
+    world.on_send([&](node_index from, node_index to, byte_view datagram) {
+        if (from % zones != to % zones) bytes += static_cast<double>(datagram.size());
+    });
+    duration const start = world.elapsed();
+    double latency = 0;
+    for (node_index i = 0; i < samples; ++i) {
+        latency += world.seconds_to_spread(i % members, members) / samples;
+        world.run_for(1s);
+    }
+    bytes += static_cast<double>(world.statistics().frame_bytes_sent);
+    return {bytes / seconds(world.elapsed() - start), latency};
+}
+
+/// The ratios of `prefer_own_zone` to `uniform_peers`, at one update per node and minute, and at ten times that.
+figures zones(setting const& s) {
+    figures result;
+    for (duration const per_node : {60s, 6s}) {
+        duration const interval = per_node / static_cast<duration::rep>(s.nodes);
+        auto const uniform = zone_costs<sim::default_policies>(s, interval);
+        auto const zoned = zone_costs<sim::default_policies::with_peer_selection<gossip::prefer_own_zone>>(s, interval);
+        result["bytes"] = std::max(result["bytes"], zoned.first / uniform.first);
+        result["latency"] = std::max(result["latency"], zoned.second / uniform.second);
+    }
+    return result;
+}
+
+struct experiment {
+    std::string name;
+    std::size_t nodes;
+    std::function<figures(setting const&)> run;
+};
+
+} // namespace
+
+int main(int count, char** words) {
+    choices const chosen{count, words, "what nodes trials seed", usage};
+    std::vector<experiment> const experiments{
+        {"cut_off", 1000, [](setting const& s) { return one_bad_node(s, false); }},
+        {"deaf", 1000, [](setting const& s) { return one_bad_node(s, true); }},
+        {"mass_start", 500, mass_start},
+        {"starvation", 200, starvation},
+        {"mass_failure", 84, most_fail},
+        {"churn", 50, churn},
+        {"updates", 1000, heavy_updates},
+        {"flapping", 50, flapping},
+        {"zones", 90, zones},
+    };
+    std::uint64_t const trials = chosen.count("trials", measure::quick() ? 1 : 20);
+    bool has_run = false;
+    for (experiment const& e : experiments) {
+        if (chosen.text("what", e.name) != e.name) continue;
+        has_run = true;
+        std::map<std::string, std::vector<double>> samples;
+        for (std::uint64_t trial = 0; trial < trials; ++trial) {
+            setting const s{.seed = chosen.count("seed", 1) + trial, .nodes = chosen.count("nodes", e.nodes)};
+            for (auto const& [key, value] : e.run(s)) samples[e.name + "." + key].push_back(value);
+        }
+        for (auto const& [key, values] : samples) {
+            std::printf("%-32s median %-10.4g worst %.4g\n", key.c_str(), measure::median(values),
+                        std::ranges::max(values));
+            measure::report("sim.stress." + key, std::ranges::max(values));
+        }
+        static_cast<void>(std::fflush(stdout));
+    }
+    if (!has_run) static_cast<void>(std::fputs(usage, stderr));
+    return has_run ? 0 : 2;
+}
