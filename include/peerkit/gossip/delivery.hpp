@@ -9,6 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -77,6 +78,12 @@ enum class sender_access : std::uint8_t {
     /// retransmits it, which restores `granted`.
     suspended,
     denied, ///< the sender was removed
+};
+
+/// What a node still owes to its clients; see `engine_core::drain`.
+struct drain_status {
+    std::size_t handlers = 0;  ///< requests and reliable messages that the host has yet to finish
+    std::size_t responses = 0; ///< responses that may not have arrived yet
 };
 
 } // namespace gossip

@@ -158,6 +158,11 @@ public:
     /// Leaves the cluster. The event `self_left` follows when enough members have confirmed the leave message, or after
     /// `tunables::leave_patience`. After that this node sends nothing more.
     PEERKIT_DECL void leave(time_point now, outbox& out);
+    /// Prepares for `leave`: from now on, other members' new requests and reliable messages get `request_refused`,
+    /// except on topics that start with `peerkit/`. Leave once `undrained` is all zero, or after a timeout.
+    PEERKIT_DECL void drain(time_point now, outbox& out);
+    /// After `drain`, counts the earlier requests whose senders are still waiting.
+    [[nodiscard]] drain_status undrained() const noexcept { return request_server_.undrained(); }
 
     // Access control. Both the policy and the lists must admit a node. A member that loses access is removed at once,
     // with the events `member_dead` and `member_removed` and the cause `not_admitted`.

@@ -55,6 +55,7 @@ enum class input_kind : std::uint8_t {
     measure = 35,
     defer_confirmation = 36,
     compare_with = 37,
+    drain = 38,
 };
 
 /// Returns the kind in words, such as "discovery failed".
@@ -97,12 +98,13 @@ enum class input_kind : std::uint8_t {
     case input_kind::measure: return "measure";
     case input_kind::defer_confirmation: return "defer confirmation";
     case input_kind::compare_with: return "compare with";
+    case input_kind::drain: return "drain";
     }
     return "unknown";
 }
 
 /// The kind with the highest number.
-inline constexpr input_kind last_input_kind = input_kind::compare_with;
+inline constexpr input_kind last_input_kind = input_kind::drain;
 
 /// What a policy returned while the node handled an input. Recordings have these answers in the order of the calls,
 /// each followed by the data that the comment names.

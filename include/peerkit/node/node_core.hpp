@@ -177,6 +177,8 @@ public:
     PEERKIT_DECL void moved(std::vector<ip_prefix> subnets, std::vector<ip_address> own);
     /// @copydoc gossip::engine_core::leave
     PEERKIT_DECL void leave(time_point now, gossip::outbox& out);
+    /// @copydoc gossip::engine_core::drain
+    PEERKIT_DECL void drain(time_point now, gossip::outbox& out);
 
     // Access control. Call these functions right after `start`, before the node has handled any packet.
 

@@ -209,6 +209,7 @@ namespace detail {
     case discovery_hint:
     case moved:
     case leave:
+    case drain:
     case kept:
     case recollect:
     case set_access:

@@ -63,6 +63,7 @@
 #include <peerkit/gossip/impl/messaging/message_store.ipp>
 #include <peerkit/gossip/impl/messaging/message_windows.ipp>
 #include <peerkit/gossip/impl/messaging/request_client.ipp>
+#include <peerkit/gossip/impl/messaging/request_drain.ipp>
 #include <peerkit/gossip/impl/messaging/request_retries.ipp>
 #include <peerkit/gossip/impl/messaging/request_server.ipp>
 #include <peerkit/gossip/impl/messaging/request_table.ipp>

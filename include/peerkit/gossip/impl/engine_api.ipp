@@ -79,6 +79,12 @@ PEERKIT_DECL result<void> engine_core::defer_confirmation(request_id which, time
     return request_server_.defer_confirmation(which);
 }
 
+PEERKIT_DECL void engine_core::drain(time_point now, outbox& out) {
+    if (!active()) return;
+    enter(now, &out);
+    request_server_.begin_drain(*this);
+}
+
 PEERKIT_DECL result<void> engine_core::decline(request_id which, time_point now, outbox& out) {
     enter(now, &out);
     check_keys();

@@ -29,6 +29,7 @@
 #include <peerkit/gossip/impl/messaging/broadcast_recovery.ipp>
 #include <peerkit/gossip/impl/messaging/broadcasts.ipp>
 #include <peerkit/gossip/impl/messaging/request_client.ipp>
+#include <peerkit/gossip/impl/messaging/request_drain.ipp>
 #include <peerkit/gossip/impl/messaging/request_retries.ipp>
 #include <peerkit/gossip/impl/messaging/request_server.ipp>
 #include <peerkit/gossip/impl/nat/dial_backs.ipp>

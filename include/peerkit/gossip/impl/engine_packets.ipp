@@ -321,6 +321,7 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
     answer.has_ack = true;
     if (prober_.on_ack(*this, m.nonce, from, answer)) return;
     if (updates_.on_leave_ack(m.nonce, from.sender)) return;
+    if (request_server_.on_ack(m.nonce, from.sender)) return;
     slot const at = sender_slot(from);
     bool const acks_hello = transport_.acks_hello(m.nonce, from.source, now());
     // A suspect's ack restarts its final probes. Only a newer record, usually in this packet, ends the suspicion.

@@ -257,6 +257,10 @@ PEERKIT_DECL void node_core::moved(std::vector<ip_prefix> subnets, std::vector<i
     });
 }
 
+PEERKIT_DECL void node_core::drain(time_point now, gossip::outbox& out) {
+    record(input::drain, now, &out, arguments(), [&] { engine().drain(now, out); });
+}
+
 PEERKIT_DECL void node_core::leave(time_point now, gossip::outbox& out) {
     record(input::leave, now, &out, arguments(), [&] { engine().leave(now, out); });
 }

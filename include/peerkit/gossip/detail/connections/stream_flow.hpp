@@ -80,6 +80,8 @@ public:
         if (paced() && in_flight() != 0) await_report(now);
     }
     [[nodiscard]] std::uint64_t in_flight() const noexcept { return written_ - acked_; }
+    [[nodiscard]] std::uint64_t written() const noexcept { return written_; }
+    [[nodiscard]] std::uint64_t acked() const noexcept { return acked_; }
 
     /// Moves the items to write now from `queue` to `chosen`, oldest first. `describe(index)` returns an `item`. Large
     /// items stay queued if they would miss their deadline, unless the connection is otherwise idle.

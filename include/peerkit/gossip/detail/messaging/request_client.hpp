@@ -76,7 +76,7 @@ public:
 
     /// The member's UDP port is unreachable (ICMP). Requests move to TCP, and fail if that cannot connect either.
     PEERKIT_DECL void on_unreachable(context node, short_id key);
-    /// The member died, left or restarted. Its requests fail at the next tick.
+    /// The member died, left or restarted. Its requests fail at the next tick, or after one last try if it left.
     PEERKIT_DECL void on_member_gone(context node, short_id key);
     /// The member was removed. Its requests fail now.
     PEERKIT_DECL void forget(context node, short_id key, gossip_error why);

@@ -18,9 +18,11 @@
 #include <peerkit/membership/detail/plain_vector.hpp>
 #include <peerkit/wire/user_message.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
@@ -30,7 +32,12 @@ namespace gossip::detail {
 /// Invariant: a request is handled at most once. Each client session has a sliding window of ids (`served_requests`).
 /// A duplicate gets a *receipt* while the handler runs, and the cached response afterwards, until the client reports
 /// the id as completed. Each request names the server's incarnation, so a restarted node rejects it.
-class request_server : component<broadcasts, connection_table, entries, path_selector, request_client, transport> {
+///
+/// A client fails its requests once it learns that the server has left, so a *drain* comes before the leave message. It
+/// refuses new requests, and makes sure that the responses to earlier ones have arrived. Clients acknowledge a response
+/// only with their next request, so the drain relies on TCP progress reports, or resends it together with a ping.
+class request_server
+    : component<broadcasts, connection_table, entries, path_selector, request_client, ring, transport> {
 public:
     explicit request_server(tunables const& config) noexcept
         : served_{config.max_served_requests, config.max_message_bytes} {}
@@ -62,8 +69,19 @@ public:
     /// The connection to the member may have space for queued responses.
     PEERKIT_DECL void on_writable(context node, short_id key);
 
+    /// @see engine_core::drain
+    PEERKIT_DECL void begin_drain(context node);
+    /// @see engine_core::undrained
+    [[nodiscard]] PEERKIT_DECL drain_status undrained() const noexcept;
+    /// Returns true if the ack confirms a response that the drain has resent.
+    [[nodiscard]] PEERKIT_DECL bool on_ack(std::uint64_t nonce, short_id sender) noexcept;
+    /// The member's UDP port is unreachable (ICMP), so the drain stops resending datagrams to it.
+    PEERKIT_DECL void on_unreachable(short_id key) noexcept;
+
     /// When `tick` is due.
-    [[nodiscard]] time_point next() const noexcept { return ready_.empty() ? served_.next_expiry() : ready_since_; }
+    [[nodiscard]] time_point next() const noexcept {
+        return ready_.empty() ? std::min(served_.next_expiry(), next_drain_) : ready_since_;
+    }
     /// Sends the batched responses and drops expired requests.
     PEERKIT_DECL void tick(context node);
     /// Whether a request from the connection is awaiting the application.
@@ -92,9 +110,23 @@ private:
     static constexpr duration backlog_time = std::chrono::milliseconds{25};
     /// With more unread bytes than this on a connection, a small response is faster over UDP.
     static constexpr std::size_t max_unread_ahead = std::size_t{64} << 10U;
+    static constexpr duration drain_interval = std::chrono::milliseconds{5};
+    /// A client that acks none of this many copies of a response is presumably gone.
+    static constexpr std::uint8_t max_resends = 5;
+    /// Per `drain_interval`. A longer burst could overrun the receiver's replay window.
+    static constexpr std::size_t max_resend_burst = 32;
+
+    /// Maps, pub/sub, streams and `flush` need their own requests in order to hand over, so a drain ignores those.
+    [[nodiscard]] static bool is_internal(std::string_view topic) noexcept { return topic.starts_with("peerkit/"); }
+    [[nodiscard]] bool is_draining() const noexcept { return drain_nonce_ != 0; }
+    [[nodiscard]] std::uint64_t nonce_of(served_request const& served) const noexcept {
+        return drain_nonce_ ^ static_cast<std::uint64_t>(served.handle);
+    }
+    PEERKIT_DECL void tick_drain(context node);
+    [[nodiscard]] PEERKIT_DECL bool pursue_response(context node, served_request& served, std::size_t& burst);
 
     [[nodiscard]] PEERKIT_DECL static slot check_sender(context node, std::uint64_t session, origin const& from,
-                                                        reply& answer) noexcept;
+                                                        reply& answer, bool even_if_leaving = false) noexcept;
     [[nodiscard]] PEERKIT_DECL request_source* client_of(context node, origin const& from, stream_id stream,
                                                          bool numbered);
     PEERKIT_DECL void deliver(context node, request_source& client, node_id const& from,
@@ -119,6 +151,8 @@ private:
     time_point ready_since_{};
     time_point backlog_until_ = time_point::min();
     duration pause_{};
+    std::uint64_t drain_nonce_ = 0; ///< zero until the drain begins
+    time_point next_drain_ = never;
 };
 
 } // namespace gossip::detail

@@ -43,7 +43,11 @@ struct served_request {
     time_point until{};   ///< by then the sender has given up
     std::size_t size = 0; ///< of the answer, if that went over a stream or is queued for one
     std::vector<std::byte> answer{};
-    std::uint32_t key_id = 0; ///< the network key that authenticated its latest copy
+    std::uint32_t key_id = 0;     ///< the network key that authenticated its latest copy
+    bool owed = false;            ///< a drain waits until the sender has the response
+    std::uint8_t resends = 0;     ///< of the response, by a drain
+    time_point sent_at{};         ///< when the response was last sent
+    std::uint64_t stream_end = 0; ///< a drain waits until the sender has read this much of `stream`; zero: not set
 };
 
 /// A member that sends requests.
@@ -98,6 +102,21 @@ public:
     [[nodiscard]] PEERKIT_DECL served_request* find(request_id handle) noexcept;
     [[nodiscard]] PEERKIT_DECL served_request const* find(request_id handle) const noexcept;
     [[nodiscard]] served_request& at(std::uint16_t place) noexcept { return entries_[place]; }
+    /// Calls `f(served_request&)` for each request that is `owed`.
+    /// @{
+    template <typename F>
+    void for_each_owed(F const& f) {
+        for (served_request& request : entries_) {
+            if (request.owed) f(request);
+        }
+    }
+    template <typename F>
+    void for_each_owed(F const& f) const {
+        for (served_request const& request : entries_) {
+            if (request.owed) f(request);
+        }
+    }
+    /// @}
     /// Remembers a request that is neither found nor over. Null: there is no room.
     [[nodiscard]] PEERKIT_DECL served_request* add(request_source& by, std::uint64_t id, time_point until,
                                                    time_point now);

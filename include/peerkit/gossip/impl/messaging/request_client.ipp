@@ -372,9 +372,16 @@ PEERKIT_DECL void request_client::fail_all(context node, gossip_error why) {
 }
 
 PEERKIT_DECL void request_client::on_member_gone(context node, short_id key) {
+    // A leaving member still responds for a moment, and its refusal tells the caller that a retry is safe.
+    slot const at = node.table().find(key);
+    bool const may_respond =
+        at != no_slot && node.table()[at].state == member_state::left && !node.table()[at].revoked();
     pending_.for_each_to(key, [&](pending_request& req) {
+        if (may_respond && req.over) return;
+        bool const has_last_try = may_respond && !req.unconfirmed;
+        if (has_last_try && req.stream == stream_id{}) make_ready(node, *pending_.route(key), req);
         req.over = gossip_error::not_reachable;
-        req.next = node.now();
+        req.next = has_last_try ? node.now() + node.ping_timeout(at) : node.now();
         pending_.sooner(req);
     });
 }

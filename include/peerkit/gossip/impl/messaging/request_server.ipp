@@ -19,7 +19,7 @@ namespace gossip::detail {
 /// Returns the sender's slot, or `no_slot` if its message must be dropped. `session` is the incarnation of this node
 /// that the sender addressed.
 PEERKIT_DECL membership::slot request_server::check_sender(context node, std::uint64_t session, origin const& from,
-                                                           reply& answer) noexcept {
+                                                           reply& answer, bool even_if_leaving) noexcept {
     slot const at = node.sender_slot(from);
     if (at == no_slot) {
         answer.want(from.sender, 0);
@@ -31,7 +31,7 @@ PEERKIT_DECL membership::slot request_server::check_sender(context node, std::ui
         answer.announce(node.self().own_slot()); // tell the sender about the restart
         node.refuse(gossip_error::stale);
         return no_slot;
-    } else if (!node.self().active()) {
+    } else if (!node.self().active() && !even_if_leaving) {
         node.refuse(gossip_error::not_running);
         return no_slot;
     }
@@ -66,8 +66,10 @@ PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origi
         node.refuse_malformed();
         return false;
     }
-    slot const at = check_sender(node, request->life, from, answer);
+    slot const at = check_sender(node, request->life, from, answer, !is_internal(request->topic));
     if (at == no_slot) return false;
+    // Gossip may not reach this client before the node stops, and its requests would then go unanswered.
+    if (node.self().leaving()) answer.announce(node.self().own_slot());
     // Anti-amplification: reserve the response now, because it may be sent later.
     constexpr std::size_t max_response = transport::max_unproven_response;
     bool const is_unproven = stream == stream_id{} && !node.paths().is_path_proven(node, at);
@@ -112,6 +114,8 @@ PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origi
     served->key_id = from.key_id;
     if (request->topic == wire::flush_topic) [[unlikely]]
         serve_flush(node, request->payload, *served, from, answer);
+    else if ((is_draining() || node.self().leaving()) && !is_internal(request->topic)) [[unlikely]]
+        (void)finish(node, served->handle, wire::response_status::refused, {});
     else
         deliver(node, *client, node.table()[at].record().id(), *request, *served);
     return false;
@@ -133,6 +137,7 @@ PEERKIT_DECL bool request_server::on_local_request(context node, wire::request_v
 PEERKIT_DECL void request_server::deliver(context node, request_source& client, node_id const& from,
                                           wire::request_view const& request, served_request& served) {
     ++node.counters().messages_delivered;
+    served.owed = !is_draining() && !is_internal(request.topic);
     served.confirms = (request.flags & wire::request_view::confirm_only) != 0;
     delivery incoming{served.confirms ? delivery_kind::message : delivery_kind::request, from,
                       bounded_text<limits::topic>::cut(request.topic), served.confirms ? request_id{} : served.handle};
@@ -299,6 +304,7 @@ PEERKIT_DECL void request_server::tick(context node) {
     }
     ready_.clear();
     if (served_.next_expiry() <= node.now()) served_.let_go_expired(node.now());
+    if (next_drain_ <= node.now()) tick_drain(node);
 }
 
 /// Moves large responses from `ready` to `queued`, drops the expired ones, and moves back as many as the connection's
@@ -365,6 +371,8 @@ PEERKIT_DECL void request_server::send_ready(context node, request_source& clien
         served_request& served = served_.at(index);
         if (served.waiting) served_.answered(served, wire::response_status::confirmed, {}); // a reliable message
         served.ready = false;
+        served.sent_at = node.now();
+        served.stream_end = 0;
         bool const is_large = served.answer.size() > limits::datagram_payload;
         if (is_large && client.numbered()) served_.set_unsent(client, served, served.queued || !served.sent);
     }

@@ -224,7 +224,7 @@ PEERKIT_DECL void served_requests::release(request_source& by, served_request& o
     keep(by, of, {});
     by.unread -= of.size;
     of.handle = request_id{};
-    of.waiting = of.ready = false;
+    of.waiting = of.ready = of.owed = false;
     free_.push_back(place_of(of));
 }
 

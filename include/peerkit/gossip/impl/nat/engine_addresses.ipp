@@ -103,7 +103,9 @@ PEERKIT_DECL void engine_core::on_unreachable(ip_endpoint const& where, time_poi
     }
     bool const has_other_path = at != no_slot && paths_.on_unreachable(*this, at);
     prober_.on_unreachable(*this, at, where);
-    if (at != no_slot && !has_other_path) request_client_.on_unreachable(*this, table_[at].key);
+    if (at == no_slot || has_other_path) return;
+    request_client_.on_unreachable(*this, table_[at].key);
+    request_server_.on_unreachable(table_[at].key);
 }
 
 PEERKIT_DECL membership::slot engine_core::find_by_path(ip_endpoint const& where) const noexcept {

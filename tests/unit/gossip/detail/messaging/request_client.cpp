@@ -328,12 +328,17 @@ TEST_CASE("requests move to TCP before they exceed the member's datagram rate li
     CHECK(s.frames.size() == 1);
 }
 
-TEST_CASE("requests to a member that has left or is dead fail at once") {
+TEST_CASE("requests fail at once if their member restarts, and after one last try if it leaves") {
     stage s{quiet()};
     puppet& p = s.add_member(1);
     REQUIRE(ask(s, p, text("q"), 60s));
     SUBCASE("it leaves") {
+        s.forget();
         s.deliver(p, [&](auto& packet) { packet.announce(p.record(2, true)); });
+        s.advance(0s);
+        CHECK(s.sent_count(message_type::request) == 1);
+        CHECK(s.delivered.empty());
+        s.advance(1s);
     }
     SUBCASE("it restarts") {
         p.session = 9;
