@@ -214,6 +214,8 @@ private:
 
     PEERKIT_DECL void count_dropped(std::string const& prefix, std::uint64_t messages);
 
+    /// A leave does not wait for this node's own subscriptions while `is_abandoned` says that nobody runs handlers.
+    PEERKIT_DECL void set_abandoned_check(std::function<bool()> is_abandoned);
     /// Lets `try_stage` succeed until the node stops accepting messages.
     PEERKIT_DECL void enable_staging();
     /// `publish_now` for any thread. If it returns false, call `publish_after_staged` on the node's executor.

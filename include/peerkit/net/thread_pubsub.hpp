@@ -49,6 +49,9 @@ public:
             return topics;
         });
         if (!opened) return fail(opened.error());
+        (*opened)->call([inbox = (*opened)->thread()->inbox()](pubsub& inner) {
+            inner.set_abandoned_check([inbox] { return !inbox->is_polled(); });
+        });
         return basic_thread_pubsub{std::move(*opened)};
     }
     [[nodiscard]] result<subscription> subscribe(std::string_view prefix, pubsub::message_handler on_message,

@@ -59,6 +59,8 @@ public:
 private:
     using state = peerkit::node::detail::flush::state;
 
+    /// Refuses new requests and waits for the handlers of earlier ones, which may still send and write.
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> finish_handlers(std::shared_ptr<node_runtime> runtime);
     /// Stops accepting new work and flushes. Concurrent calls wait for the first one.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> drain(std::shared_ptr<node_runtime> runtime);
 

@@ -6,6 +6,7 @@
 #include <peerkit/core/bytes.hpp>
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/error.hpp>
+#include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/discovery/strategy.hpp>
 #include <peerkit/gossip/delivery.hpp>
@@ -103,11 +104,33 @@ public:
     PEERKIT_DECL std::size_t poll(duration timeout, std::function<void(gossip::event const&)> const& on_event);
     PEERKIT_DECL void clear();
 
+    /// The calling thread begins or ends its wait for the node to leave, during which it cannot poll or respond.
+    PEERKIT_DECL void set_leaving(bool is_leaving);
+    /// Returns the requests whose handlers are waiting for the node to leave.
+    [[nodiscard]] PEERKIT_DECL std::vector<gossip::request_id> blocked_requests();
+    /// Returns true if a thread that is not waiting for the node to leave is polling, or did so a moment ago.
+    [[nodiscard]] PEERKIT_DECL bool is_polled();
+    /// Removes the queued requests and reliable messages, except those from `spared`, and returns their ids.
+    [[nodiscard]] PEERKIT_DECL std::vector<gossip::request_id> take_requests(std::optional<node_id> const& spared);
+
 private:
+    /// A program that has not polled for this long is assumed to have stopped doing so.
+    static constexpr duration max_poll_gap = std::chrono::milliseconds{250};
+
     struct queued_call {
         std::function<void()> call;
         std::shared_ptr<strand> order;
+        gossip::request_id request{}; ///< zero unless a sender is waiting for the call
+        node_id from{};
     };
+    /// A call of `poll` in progress. It lives on its thread's stack.
+    struct poller {
+        std::thread::id thread = std::this_thread::get_id();
+        gossip::request_id request{}; ///< the one that it is handling
+        bool is_leaving = false;
+    };
+
+    PEERKIT_DECL void enqueue(queued_call call);
 
     [[nodiscard]] bool has_event() const noexcept {
         return (dropped_messages_ != 0 || !events_.empty()) && event_order_.is_free();
@@ -140,6 +163,8 @@ private:
     std::size_t dropped_notices_ = 0;
     std::shared_ptr<discovery::notice_handler const> on_notice_;
     std::size_t interrupts_ = 0;
+    std::vector<poller*> pollers_;
+    time_point polled_until_ = time_point::min(); ///< `max_poll_gap` after the last `poll` returned
     sys::flag ready_flag_;
     bool is_ready_ = false; ///< the descriptor is readable
 };

@@ -49,6 +49,11 @@ public:
         static_topics_.reset();
     }
 
+    /// @see node_base::on_drain
+    void on_drain(std::function<std::vector<gossip::request_id>()> hook) { on_drain_ = std::move(hook); }
+    /// During a drain, returns the number of requests and reliable messages whose handlers are worth waiting for.
+    [[nodiscard]] PEERKIT_DECL std::size_t count_unfinished();
+
     /// Calls a message's handler, or declines the message if it has none. The caller must then carry out the outbox.
     PEERKIT_DECL void dispatch(gossip::delivery const& in_outbox, byte_view payload);
     /// Called once every message received so far has been dispatched.
@@ -100,9 +105,10 @@ private:
     node_logger& logger_;
     std::map<std::string, std::shared_ptr<message_handler const>, std::less<>> by_topic_;
     std::shared_ptr<topics_handler const> static_topics_; ///< from `node_base::on_topics`; tried first
-    std::vector<std::byte> payload_;                      ///< copy of the current message's payload
-    bool ran_handler_ = false;                            ///< since the outbox was last empty
-    bool deferred_ = false;                               ///< the handler that was just called will finish later
+    std::function<std::vector<gossip::request_id>()> on_drain_;
+    std::vector<std::byte> payload_; ///< copy of the current message's payload
+    bool ran_handler_ = false;       ///< since the outbox was last empty
+    bool deferred_ = false;          ///< the handler that was just called will finish later
     bool are_keys_unchecked_ = false;
     /// The engine's removal count when the outbox was last empty. Shared with each `access_ticket`.
     std::shared_ptr<std::atomic<std::uint64_t>> removals_ = std::make_shared<std::atomic<std::uint64_t>>(0);

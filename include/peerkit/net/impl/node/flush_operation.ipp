@@ -34,12 +34,22 @@ PEERKIT_DECL asio::awaitable<void> flush_operation::leave(std::shared_ptr<node_r
     try {
         co_await asio::post(runtime->executor(),
                             asio::use_awaitable); // lets posted sends start first
+        if (runtime->check_running() && runtime->logic().running()) co_await finish_handlers(runtime);
         if (runtime->check_running() && runtime->logic().running()) co_await drain(runtime);
         co_await node_runtime::leave(std::move(runtime));
     } catch (...) {
         outcome.thrown = std::current_exception();
     }
     operation->finish(std::move(outcome));
+}
+
+PEERKIT_DECL asio::awaitable<void> flush_operation::finish_handlers(std::shared_ptr<node_runtime> runtime) {
+    runtime->call_logic([](auto& logic, time_point now, gossip::outbox& out) { logic.drain(now, out); });
+    time_point const deadline = saturating_add(runtime->now(), runtime->tunables().leave_patience);
+    while (!runtime->stopped() && runtime->logic().running() && !runtime->requests().drain_gate()) {
+        if (runtime->handlers().count_unfinished() == 0 || runtime->now() >= deadline) break;
+        co_await pause_for(runtime->executor(), runtime->stopping(), std::chrono::milliseconds{5});
+    }
 }
 
 PEERKIT_DECL asio::awaitable<void> flush_operation::drain(std::shared_ptr<node_runtime> runtime) {
@@ -77,7 +87,10 @@ PEERKIT_DECL asio::awaitable<void> flush_operation::wait(duration timeout, bool 
             request_confirmation(std::move(request));
         bool const is_replicated =
             replication_.status() == state::confirmed || (is_leaving && replication_.status() == state::alone);
-        if ((is_replicated && sends_.empty() && remaining_backlog() == 0) || runtime_->now() >= deadline) break;
+        bool const has_responded = !is_leaving || runtime_->logic().engine().undrained().responses == 0;
+        // Backlogs come first, because polling one may release a send.
+        if (remaining_backlog() == 0 && is_replicated && sends_.empty() && has_responded) break;
+        if (runtime_->now() >= deadline) break;
         co_await pause_for(runtime_->executor(), runtime_->stopping(), std::chrono::milliseconds{5});
     }
 }
@@ -107,7 +120,10 @@ PEERKIT_DECL void flush_operation::warn_of_unconfirmed() const {
     if (engine.alive_count() == 1 && engine.count(membership::member_state::dead) == 0) return;
     std::string text;
     std::size_t total = 0;
-    for (auto const& [count, kind] : unconfirmed(0)) {
+    auto counts = unconfirmed(0);
+    auto const [handlers, responses] = engine.undrained();
+    counts.emplace_back(handlers + responses, "responses");
+    for (auto const& [count, kind] : counts) {
         if (count != 0) text.append(total == 0 ? "" : ", ").append(kind).append(": " + std::to_string(count));
         total += count;
     }

@@ -105,8 +105,12 @@ PEERKIT_DECL void inbox::interrupt() {
 }
 
 PEERKIT_DECL void inbox::push(std::function<void()> call, std::shared_ptr<strand> order) {
+    enqueue({std::move(call), std::move(order)});
+}
+
+PEERKIT_DECL void inbox::enqueue(queued_call call) {
     std::lock_guard const locked{mutex_};
-    calls_.push_back({std::move(call), std::move(order)});
+    calls_.push_back(std::move(call));
     signal_ready();
 }
 
@@ -122,19 +126,26 @@ PEERKIT_DECL message_handler inbox::defer_to_poll(asio::any_io_executor node, me
         if (!self->try_admit(received.what))
             return origin->handler_failed(received.what, "too many messages are waiting for the application");
         origin->handler_deferred(received.what);
-        self->push([shared, host = std::make_shared<host_proxy>(node, origin), copy = message::copy_of(received),
-                    deadline = origin->deadline_of(received.what), ticket = access_ticket{*origin}] {
+        auto call = [shared, host = std::make_shared<host_proxy>(node, origin), copy = message::copy_of(received),
+                     deadline = origin->deadline_of(received.what), ticket = access_ticket{*origin}] {
             if (deadline <= system_steady_clock{}.now()) return; // the sender has timed out
             // A member may have lost access while this message was queued, so the node must check its sender.
             if (ticket.expired()) return host->redeliver(copy);
             (*shared)(host, gossip::incoming{copy.what, copy.payload});
             host->handler_ended(copy.what);
-        });
+        };
+        self->enqueue({std::move(call), nullptr, received.what.awaited(), received.what.from});
     };
 }
 
 PEERKIT_DECL std::size_t inbox::poll(duration timeout, std::function<void(gossip::event const&)> const& on_event) {
     std::unique_lock locked{mutex_};
+    poller current;
+    pollers_.push_back(&current);
+    at_exit const on_exit{[&] {
+        std::erase(pollers_, &current);
+        polled_until_ = system_steady_clock{}.now() + max_poll_gap;
+    }};
     if (timeout > duration::zero()) {
         auto const capped = std::min<duration>(timeout, std::chrono::hours{24});
         work_arrived_.wait_for(locked, capped, [this] {
@@ -154,8 +165,10 @@ PEERKIT_DECL std::size_t inbox::poll(duration timeout, std::function<void(gossip
         } else if (auto const found = next_call(); found != calls_.end()) {
             queued_call next = std::move(*found);
             calls_.erase(found);
+            current.request = next.request;
             // Destroy the call while unlocked: it may own objects whose destructors use the inbox.
             run(locked, next.order.get(), [&] { std::exchange(next.call, nullptr)(); });
+            current.request = {};
         } else {
             break;
         }
@@ -171,6 +184,42 @@ PEERKIT_DECL void inbox::clear() {
     dropped_messages_ = 0;
     dropped_notices_ = 0;
     clear_ready();
+}
+
+PEERKIT_DECL void inbox::set_leaving(bool is_leaving) {
+    std::lock_guard const locked{mutex_};
+    for (poller* const active : pollers_) {
+        if (active->thread == std::this_thread::get_id()) active->is_leaving = is_leaving;
+    }
+}
+
+PEERKIT_DECL std::vector<gossip::request_id> inbox::blocked_requests() {
+    std::lock_guard const locked{mutex_};
+    std::vector<gossip::request_id> blocked;
+    for (poller const* const active : pollers_) {
+        if (active->is_leaving && active->request != gossip::request_id{}) blocked.push_back(active->request);
+    }
+    return blocked;
+}
+
+PEERKIT_DECL bool inbox::is_polled() {
+    std::lock_guard const locked{mutex_};
+    return system_steady_clock{}.now() < polled_until_ || !std::ranges::all_of(pollers_, &poller::is_leaving);
+}
+
+PEERKIT_DECL std::vector<gossip::request_id> inbox::take_requests(std::optional<node_id> const& spared) {
+    std::deque<queued_call> all; // destroyed after unlocking: a call may own objects whose destructors use the inbox
+    std::lock_guard const locked{mutex_};
+    all.swap(calls_);
+    std::vector<gossip::request_id> taken;
+    for (queued_call& queued : all) {
+        if (queued.request == gossip::request_id{} || queued.from == spared)
+            calls_.push_back(std::move(queued));
+        else
+            taken.push_back(queued.request);
+    }
+    if (empty()) clear_ready();
+    return taken;
 }
 
 PEERKIT_DECL std::deque<inbox::queued_call>::iterator inbox::next_call() {

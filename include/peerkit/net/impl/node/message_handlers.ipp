@@ -6,6 +6,7 @@
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/node/message_handlers.hpp>
 
+#include <algorithm>
 #include <chrono>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -50,6 +51,17 @@ PEERKIT_DECL void message_handlers::call_handler(gossip::incoming const& message
     if (found == by_topic_.end() || !found->second) return decline(message.what);
     auto const handler = found->second; // a copy, because the handler may replace itself
     (*handler)(context_.share<handler_host>(*this), message);
+}
+
+PEERKIT_DECL std::size_t message_handlers::count_unfinished() {
+    auto const blocked = on_drain_ ? on_drain_() : std::vector<gossip::request_id>{};
+    auto const& engine = context_.logic().engine();
+    auto const hopeless = static_cast<std::size_t>(std::ranges::count_if(blocked, [&](gossip::request_id id) {
+        time_point const deadline = engine.deadline_of(id);
+        return deadline != never && deadline > context_.now();
+    }));
+    std::size_t const handlers = engine.undrained().handlers;
+    return handlers - std::min(handlers, hopeless);
 }
 
 PEERKIT_DECL void message_handlers::answer(gossip::request_id id, byte_view response) {

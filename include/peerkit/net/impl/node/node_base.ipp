@@ -699,6 +699,10 @@ PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_backlog(backlog_source so
     return shared;
 }
 
+PEERKIT_NODE_DECL void node_base::on_drain(std::function<std::vector<gossip::request_id>()> hook) {
+    runtime_->handlers().on_drain(std::move(hook));
+}
+
 PEERKIT_NODE_DECL void node_base::postpone_leave() noexcept { runtime_->on_backlog_progress(); }
 
 PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_troubles(trouble_source source) {

@@ -36,6 +36,12 @@ PEERKIT_DECL result<std::shared_ptr<node_runner>> node_runner::create() {
 PEERKIT_DECL result<void> node_runner::launch(std::shared_ptr<node_base> node) {
     node_ = std::move(node);
     id_ = node_->id();
+    node_->on_drain([this] {
+        // Another member can retry elsewhere, but what the node has sent to itself is part of its flush.
+        auto const spared = inbox_->is_polled() ? std::optional{id_} : std::nullopt;
+        for (gossip::request_id const id : inbox_->take_requests(spared)) (void)node_->decline(id);
+        return inbox_->blocked_requests();
+    });
     collect_notices();
     int const failed = start_thread(thread_, [this] { run_loop(); });
     if (failed != 0) return fail(net_error::no_thread, static_cast<std::uint64_t>(failed), "node");

@@ -17,6 +17,7 @@
 
 #include <algorithm>
 #include <array>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -50,6 +51,17 @@ public:
         inline_until_ = link->now() + max_inline_time;
     }
 
+    /// Acknowledges this node's batches to itself if nobody runs their handlers. They stay queued for those.
+    void ack_abandoned_batches() {
+        if (!is_abandoned || !is_abandoned()) return;
+        for (auto const& weak : std::exchange(own_batches_, {})) {
+            auto const unacked = weak.lock();
+            if (!unacked) continue;
+            unacked->weak.reset();
+            link->input([&] { machine->confirm(unacked->batch); });
+        }
+    }
+
     void report_gap(std::string_view prefix, data::topic_gap const& gap) {
         if (link->now() < next_gap_log_) return;
         next_gap_log_ = link->now() + std::chrono::seconds{10};
@@ -65,6 +77,7 @@ public:
     data::detail::prefix_handlers<batch_handler> handlers;
     detail::staged_messages staged;
     std::shared_ptr<void> staging_backlog;
+    std::function<bool()> is_abandoned;
 
 private:
     static constexpr std::size_t max_inline_bytes = std::size_t{256} << 10U;
@@ -94,6 +107,10 @@ private:
     }
     void deliver(data::detail::received_batch received) {
         auto const unacked = std::make_shared<unacked_batch>(std::move(received), *this);
+        if (is_abandoned && unacked->batch.from == link->id()) {
+            std::erase_if(own_batches_, [](auto const& weak) { return weak.expired(); });
+            own_batches_.push_back(unacked);
+        }
         topic_batch const batch{
             unacked, {unacked->batch.from, unacked->batch.lost}, unacked->batch.prefix, unacked->batch.messages};
         for (auto const& ticket : handlers.exact(unacked->batch.prefix)) {
@@ -108,6 +125,7 @@ private:
 
     time_point next_gap_log_ = time_point::min(), inline_until_ = time_point::min();
     std::size_t inline_bytes_ = 0;
+    std::vector<std::weak_ptr<unacked_batch>> own_batches_; ///< only with `is_abandoned`
 };
 
 PEERKIT_DECL void topic_batch::for_each(std::function<void(data::topic_message const&)> const& visit) const {
@@ -130,7 +148,10 @@ PEERKIT_DECL result<pubsub> pubsub::open(node_base& local_node, data::topic_opti
     shared->staging_backlog = local_node.add_backlog([&self = *shared](bool is_leaving) -> backlog_count {
         if (is_leaving) self.staged.set_open(false);
         self.publish_staged();
-        return [] { return std::size_t{0}; };
+        return [weak = self.weak_from_this(), is_leaving] {
+            if (auto const alive = weak.lock(); alive && is_leaving) alive->ack_abandoned_batches();
+            return std::size_t{0};
+        };
     });
     shared->link->run(shared->machine);
     pubsub topics{shared, local_node.executor()};
@@ -235,6 +256,10 @@ PEERKIT_DECL asio::awaitable<result<void>> pubsub::publish_from_coroutine(std::s
     auto const outcome = co_await async_publish(self, self->link->executor(), std::move(outgoing), asio::use_awaitable);
     if (is_on_node) self->on_yielded();
     co_return outcome;
+}
+
+PEERKIT_DECL void pubsub::set_abandoned_check(std::function<bool()> is_abandoned) {
+    state_->is_abandoned = std::move(is_abandoned);
 }
 
 PEERKIT_DECL void pubsub::enable_staging() {
