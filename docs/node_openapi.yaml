@@ -491,6 +491,16 @@ paths:
       responses:
         "200": { $ref: "#/components/responses/Done" }
         default: { $ref: "#/components/responses/Error" }
+  /prune/{id}:
+    parameters:
+      - $ref: "#/components/parameters/idInPath"
+    post:
+      operationId: prune
+      summary: Remove a departed member and its entries from every node's member list
+      description: Returns once gossip has begun. A running member rejoins, and a revoked one is refused with 400.
+      responses:
+        "200": { $ref: "#/components/responses/Done" }
+        default: { $ref: "#/components/responses/Error" }
   /reload:
     post:
       operationId: reload

@@ -303,7 +303,7 @@ void exclude(world& w, script& in, std::size_t i, std::uint8_t chosen) {
     w.call(i, [&](auto& e, auto& out) {
         switch (chosen / 4 % 4) {
         case 0: (void)e.ban(whom, w.now, out); break;
-        case 1: (void)e.force_leave(whom, w.now, out); break;
+        case 1: (void)(chosen < 128 ? e.force_leave(whom, w.now, out) : e.prune(whom, w.now, out)); break;
         default: (void)e.unban(whom, w.now, out);
         }
     });

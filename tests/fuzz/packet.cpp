@@ -91,7 +91,7 @@ void check_known_part(byte_view written, byte_view plain) {
         if (type == static_cast<std::uint8_t>(message_type::exchange_begin)) begins[0] &= std::byte{3};
         bool const has_flags = type == static_cast<std::uint8_t>(message_type::dead) &&
                                (known.size() - wire::detail::accusation_head) % 8 == 1;
-        if (has_flags) begins.back() &= std::byte{wire::dead_flags::forced_out};
+        if (has_flags) begins.back() &= std::byte{wire::dead_flags::forced_out | wire::dead_flags::pruned};
         require(equal(known, begins));
     }
     require(ours.remaining() == 0);

@@ -47,7 +47,7 @@ class Routes(ApiCase):
         for target in ("/entries/e", "/labels/zone", "/maintenance/job", "/services/job", "/maps/flags/k", "/counters/flags/c"):
             self.api("DELETE", target)
         for target in (f"/forget/sessions/{'1' * 64}", "/accept-loss/sessions", "/drain/sessions", f"/force-leave/{other}",
-                       "/reload", "/leave"):
+                       f"/prune/{other}", "/reload", "/leave"):
             self.api("POST", target)
         self.assertEqual(self.succeeded, set(OPERATIONS))
 

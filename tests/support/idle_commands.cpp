@@ -37,7 +37,7 @@ int maintain(maintenance_request const&) { return 0; }
 int join(change_request const&) { return 0; }
 int send_event(event_request const&) { return 0; }
 int query_members(query_request const&) { return 0; }
-int force_leave(member_choice const&) { return 0; }
+int force_leave(force_leave_request const&) { return 0; }
 int leave(api_target const&) { return 0; }
 int reload(api_target const&) { return 0; }
 int publish(data_request const&) { return 0; }

@@ -61,6 +61,21 @@ TEST_CASE("a node remembers a revocation longer than it remembers members that l
     CHECK_FALSE(node.state_of(node.second));
 }
 
+TEST_CASE("neither an operator nor a member can prune a revocation") {
+    cluster node;
+    node.tell(revocation_of(node.first));
+    auto const pruned = node.call([&](auto& e, auto now, auto& out) { return e.prune(node.first.id(), now, out); });
+    REQUIRE_FALSE(pruned);
+    CHECK(pruned.error() == gossip::gossip_error::member_revoked);
+    node.deliver(node.second, [&](wire::packet_writer& packet) {
+        short_id const accuser = node.second.key();
+        CHECK(packet.accuse(wire::message_type::dead, node.first.key(), node.incarnation_of(node.first),
+                            std::span{&accuser, 1}, wire::dead_flags::forced_out | wire::dead_flags::pruned));
+    });
+    node.advance(1min);
+    CHECK(node.state_of(node.first) == member_state::left);
+}
+
 TEST_CASE("nothing that a revoked identity signs or sends counts") {
     cluster node;
     bytes const message = node.first.datagram(node->id(), [&](wire::packet_writer& packet) {

@@ -251,6 +251,11 @@ void add_removal(reader& all, member_choice& to) {
     add_api_and_token(all, to.api);
 }
 
+void add_force_leave(reader& all, force_leave_request& to) {
+    all.yes_no("--prune", to.prune, "Also remove the member and its entries from every node's member list");
+    add_removal(all, to.target);
+}
+
 void add_publication(reader& all, data_request& to) {
     all.text("topic", to.key, "TOPIC", "Topic name").is_needed = true;
     to.value.declare(all, "payload", "Message payload");
@@ -405,7 +410,7 @@ command_line all_commands() {
     add(all, {"event", "Change", "Broadcast a message to all members"}, add_event, send_event);
     add(all, {"query", "Change", "Send a request to all members, and print the responses as they arrive"}, add_query,
         query_members);
-    add(all, {"force-leave", "Change", "Mark a permanently failed member as left, cluster-wide"}, add_removal,
+    add(all, {"force-leave", "Change", "Mark a permanently failed member as left, cluster-wide"}, add_force_leave,
         force_leave);
     add(all, {"leave", "Change", "Tell a node to leave the cluster and stop"}, add_api_and_token, leave);
     add(all, {"reload", "Change", "Reload a node's settings, as SIGHUP does"}, add_api_and_token, reload);

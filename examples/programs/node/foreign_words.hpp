@@ -52,7 +52,7 @@ inline std::vector<program_settings::foreign_word> words_of_serf_and_consul() {
             {"monitor", "-log-level", "use --kind"},
             {"set-label", "-set", "use KEY=VALUE without a flag"},
             {"set-label", "-delete", "use KEY without a flag"},
-            {"force-leave", "-prune", "leave it out: nodes forget the member after --tombstone-time"},
+            {"force-leave", "-prune", "use --prune"},
             {"watch", "-type", "leave it out for a map; for members and services use `peerkit-node monitor`"},
             {"keys", "-list", "leave it out"},
             {"keys", "-install", "use `peerkit-node rotate-key`"},

@@ -181,6 +181,9 @@ public:
     /// @copydoc net::node_base::force_leave
     /// @note An engine that does not run returns `not_running`.
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, outbox& out);
+    /// @copydoc net::node_base::prune
+    /// @note An engine that does not run returns `not_running`.
+    [[nodiscard]] PEERKIT_DECL result<void> prune(node_id const& id, time_point now, outbox& out);
 
     /// Pings a member to learn its round trip time, which `member_view::round_trip` returns after the answer. Nothing
     /// follows if there is none.
@@ -552,6 +555,10 @@ private:
     [[nodiscard]] PEERKIT_DECL bool on_connect(stream_state& s, short_id target);
 
     // impl/engine_access.ipp
+    static constexpr duration prune_interval = std::chrono::seconds{1}; ///< between sweeps while a row is pruned
+    PEERKIT_DECL void mark_pruned(slot at);
+    PEERKIT_DECL void sweep_pruned(slot at);
+    [[nodiscard]] PEERKIT_DECL bool stays_pruned(wire::record_view const& record, short_id sender) const noexcept;
     PEERKIT_DECL void apply_access(bool recheck_records);
     PEERKIT_DECL void drop_refused(bool recheck_records);
     /// Runs the announcement handler on a verified record. `at` is the node's row, if it has one.
@@ -607,6 +614,7 @@ private:
     token_bucket icmp_errors_{50, 50}; ///< limits the calls of `on_unreachable` that search the table
     contact_notes other_networks_;
     membership::forgotten forgotten_;
+    membership::forgotten pruned_; ///< those of `forgotten_` that must not even return as tombstones
     detail::address_conflicts address_conflicts_;
     bool is_watching_addresses_ = false; ///< `address_conflicts_` needs to see each packet's source
     std::uint64_t removals_ = 0;

@@ -72,6 +72,7 @@ enum class gossip_error : std::uint16_t {
     no_path,                ///< The other member is hidden and has no relay, and this node does not reach it.
     not_relayed,       ///< A member asked for a relay that is none, or for one to a node that is not a live member.
     relay_over_budget, ///< A member asked this relay for more than `relay_limits` allow.
+    member_revoked,    ///< A revoked member cannot be pruned.
 };
 
 namespace detail {
@@ -148,6 +149,8 @@ struct domain_of<gossip::gossip_error> : detail::domain_functions<gossip::gossip
         {not_relayed, "not_relayed",
          "cannot relay: the chosen node is not a relay, or the destination is not a live member"},
         {relay_over_budget, "relay_over_budget", "a member exceeded this relay's limits"},
+        {member_revoked, "member_revoked",
+         "a revoked member cannot be pruned, because nodes must remember the revocation"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("gossip");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -56,6 +56,7 @@ enum class input_kind : std::uint8_t {
     defer_confirmation = 36,
     compare_with = 37,
     drain = 38,
+    prune = 39,
 };
 
 /// Returns the kind in words, such as "discovery failed".
@@ -99,12 +100,13 @@ enum class input_kind : std::uint8_t {
     case input_kind::defer_confirmation: return "defer confirmation";
     case input_kind::compare_with: return "compare with";
     case input_kind::drain: return "drain";
+    case input_kind::prune: return "prune";
     }
     return "unknown";
 }
 
 /// The kind with the highest number.
-inline constexpr input_kind last_input_kind = input_kind::drain;
+inline constexpr input_kind last_input_kind = input_kind::prune;
 
 /// What a policy returned while the node handled an input. Recordings have these answers in the order of the calls,
 /// each followed by the data that the comment names.

@@ -53,6 +53,8 @@ struct alignas(64) member {
     static constexpr std::uint16_t forced_mark = 0xfffe;
     /// In `suspicion` of a dead member: this node declared it dead while it heard from nobody.
     static constexpr std::uint16_t local_mark = 0xfffd;
+    /// In `suspicion` of a member that is dead or has left: it is about to be removed. This is the lowest mark.
+    static constexpr std::uint16_t pruned_mark = 0xfffc;
 
     short_id key{};
     time_point since{};               ///< when `state` last changed
@@ -86,10 +88,14 @@ struct alignas(64) member {
     /// Returns the incarnation of the record.
     [[nodiscard]] std::uint64_t incarnation() const noexcept { return record().incarnation(); }
     /// Returns whether `suspicion` is the index of a running suspicion.
-    [[nodiscard]] bool has_suspicion() const noexcept { return suspicion < local_mark; }
+    [[nodiscard]] bool has_suspicion() const noexcept { return suspicion < pruned_mark; }
     /// Returns whether the member is dead and was forced to leave. Programs see it as `left`; the protocol treats it as
     /// dead, so that it can refute this.
-    [[nodiscard]] bool forced_out() const noexcept { return suspicion == forced_mark; }
+    [[nodiscard]] bool forced_out() const noexcept {
+        return suspicion == forced_mark || (pruned() && state == member_state::dead);
+    }
+    /// Returns whether the member was pruned, and is kept only until the other members have been told.
+    [[nodiscard]] bool pruned() const noexcept { return suspicion == pruned_mark; }
     /// Returns whether the member is dead only in the view of this node, which may have been cut off itself.
     [[nodiscard]] bool locally_dead() const noexcept { return suspicion == local_mark; }
     /// Returns whether the identity of the member was revoked. Such a row is never removed.

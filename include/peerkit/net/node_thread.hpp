@@ -215,6 +215,9 @@ public:
     [[nodiscard]] std::optional<std::vector<std::byte>> get(node_id const& owner, std::string_view key) const {
         return runner_->call([&, &n = runner_->node()] { return n.get(owner, key); });
     }
+    [[nodiscard]] result<void> prune(node_id const& id) {
+        return call([&](Node& n) { return n.prune(id); });
+    }
     [[nodiscard]] result<void> send_message(node_id const& to, std::string_view topic, payload_view payload) {
         return call([&](Node& n) { return n.send_message(to, topic, payload); });
     }

@@ -194,6 +194,8 @@ public:
     PEERKIT_DECL void compare_with(node_id const& id, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::force_leave
     [[nodiscard]] PEERKIT_DECL result<void> force_leave(node_id const& id, time_point now, gossip::outbox& out);
+    /// @copydoc gossip::engine_core::prune
+    [[nodiscard]] PEERKIT_DECL result<void> prune(node_id const& id, time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::measure
     [[nodiscard]] PEERKIT_DECL result<void> measure(node_id const& id, time_point now, gossip::outbox& out);
     /// Returns the access lists.

@@ -201,6 +201,7 @@ namespace detail {
     case unban:
     case measure:
     case compare_with:
+    case prune:
     case force_leave: return text.append(" " + to_string(in.get<node_id>().short_id()));
     case put:
     case erase: return text.append(" '" + detail::shortened(in.text()) + "'");

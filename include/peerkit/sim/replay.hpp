@@ -240,6 +240,7 @@ private:
         case compare_with: return call(&to::compare_with, in);
         case drain: return call(&to::drain, in);
         case force_leave: return call(&to::force_leave, in);
+        case prune: return call(&to::prune, in);
         case report_failure: return call(&to::report_failure, in);
         case defer_confirmation: return call(&to::defer_confirmation, in);
         case measure: return call(&to::measure, in);

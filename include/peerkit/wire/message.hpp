@@ -78,6 +78,7 @@ inline constexpr std::uint8_t reply = 2; ///< this is the answer of the side tha
 /// Flags of a `dead` message.
 namespace dead_flags {
 inline constexpr std::uint8_t forced_out = 1; ///< an operator has declared that the subject will not come back
+inline constexpr std::uint8_t pruned = 2;     ///< with `forced_out`: members should also drop the subject's tombstone
 } // namespace dead_flags
 
 /// The purpose of a packet that begins with a `digest` message.
@@ -368,7 +369,8 @@ private:
             next(out.subject, out.incarnation, out.accuser_count);
             for (std::size_t i = 0; i < out.accuser_count && i < limits::accusers; ++i) next(out.accusers[i]);
             if (type == dead && next.at < body + size)
-                out.flags = std::to_integer<std::uint8_t>(*next.at & std::byte{dead_flags::forced_out});
+                out.flags =
+                    std::to_integer<std::uint8_t>(*next.at & std::byte{dead_flags::forced_out | dead_flags::pruned});
             break;
         case exchange_begin:
             next(out.flags);

@@ -126,6 +126,7 @@ std::vector<row> const of_node{
     {"--state", kind::list, "dead, left", open_quote},
     {"--reason", kind::text, "new disk", unseen},
     {"--keep", kind::yes_no, "yes", "maybe"},
+    {"--prune", kind::yes_no, "yes", "maybe"},
     {"set-service --check", kind::free, "ttl:30s", ""},
     {"passing|warning|critical", kind::choice, "warning", "ok"},
     {"SERVICE", kind::text, "web*", unseen},

@@ -214,6 +214,7 @@ TEST_CASE("every kind of input is recorded and replayed: streams, discovery, hos
         CHECK(n.measure(other, now, out));
         n.compare_with(world.id_of(1), now, out);
         CHECK(n.force_leave(world.id_of(2), now, out));
+        CHECK(n.prune(world.id_of(2), now, out));
     });
     world.run_for(1s);
     world.call(0, [&](recorded_node& n, time_point, gossip::outbox& out) { n.cancel_request(asked, out); });

@@ -367,7 +367,7 @@ TEST_CASE("fields that a later version adds behind those of a message are not re
         grown.insert(grown.end(), head.begin(), head.end());
         store_big(grown.data() + grown.size() - 2, static_cast<std::uint16_t>(body.size() + more));
         grown.insert(grown.end(), body.begin(), body.end());
-        grown.insert(grown.end(), more, std::byte{0xfe}); // bit 0 after the accusers is `dead_flags::forced_out`
+        grown.insert(grown.end(), more, std::byte{0xfc}); // bits 0 and 1 after the accusers are `dead_flags`
     }
     CHECK(grown.size() == packet.size() + 16 * 5);
     auto const before = read_all(packet), after = read_all(grown);

@@ -133,16 +133,19 @@ int query_members(query_request const& what) {
     return all.any() ? exit_ok : exit_failed;
 }
 
-int force_leave(member_choice const& which) {
+int force_leave(force_leave_request const& request) {
+    member_choice const& which = request.target;
     std::vector<known_member> const all = known_members(which.api.where);
     // A node without an identity file leaves one dead member behind at each crash.
     std::vector<known_member> chosen;
-    std::copy_if(all.begin(), all.end(), std::back_inserter(chosen),
-                 [&](known_member const& m) { return m.name == which.member && m.state == "dead"; });
+    std::copy_if(all.begin(), all.end(), std::back_inserter(chosen), [&](known_member const& m) {
+        return m.name == which.member && (m.state == "dead" || (request.prune && m.state == "left" && !m.revoked));
+    });
     if (chosen.empty()) chosen.push_back(find_member(all, which.member));
     for (known_member const& m : chosen) {
-        change(which.api, "POST", "/force-leave/" + m.id);
+        change(which.api, "POST", (request.prune ? "/prune/" : "/force-leave/") + m.id);
         put_line(m.name + " [" + m.id.substr(0, 16) + "] has left" +
+                 (request.prune ? " and is being removed from the member list" : "") +
                  (m.state == "alive" || m.state == "suspect" ? "; if it is still running, it will rejoin automatically"
                                                              : ""));
     }

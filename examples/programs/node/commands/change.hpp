@@ -41,8 +41,13 @@ struct query_request {
 /// Asks all members and prints each answer as it comes. @returns `exit_failed` if none answers
 int query_members(query_request const& what);
 
-/// Gives a member that will not come back the state `left`. A name stands for all dead members that have it.
-int force_leave(member_choice const& which);
+struct force_leave_request {
+    member_choice target{};
+    bool prune = false;
+};
+/// Gives a member that will not come back the state `left`. A name stands for all dead members that have it, and when
+/// pruning also for those that left.
+int force_leave(force_leave_request const& request);
 /// Has a node leave and stop.
 int leave(api_target const& node);
 /// Has a node read its settings again, and prints what has changed.

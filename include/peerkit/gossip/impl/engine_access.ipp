@@ -83,6 +83,46 @@ PEERKIT_DECL result<void> engine_core::measure(node_id const& id, time_point now
     return {};
 }
 
+// ---- Pruning -------------------------------------------------------------------------------------------------------
+//
+// Pruning is a forced leave with one more flag. A node adopts the flag only for a member that it already counts as dead
+// or departed, and only for that incarnation, so pruning cannot evict a member that is able to refute.
+
+PEERKIT_DECL result<void> engine_core::prune(node_id const& id, time_point now, outbox& out) {
+    if (auto forced = force_leave(id, now, out); !forced) return forced;
+    slot const at = slot_of(id);
+    if (table_[at].revoked()) return fail(gossip_error::member_revoked, 0, "prune");
+    enter(now, &out);
+    mark_pruned(at);
+    updates_.schedule(*this);
+    return {};
+}
+
+PEERKIT_DECL void engine_core::mark_pruned(slot at) {
+    if (table_[at].revoked()) return;
+    table_[at].suspicion = member::pruned_mark;
+    updates_.enqueue(*this, at);
+    next_sweep_ = std::min(next_sweep_, now() + prune_interval);
+}
+
+/// Removes a pruned member once the flag has been gossiped. A recent death stays for `gossip_to_dead`: the member may
+/// yet refute it, and nodes that still suspect the member get the flag only in reply to their own verdict.
+PEERKIT_DECL void engine_core::sweep_pruned(slot at) {
+    member const& row = table_[at];
+    bool const is_spreading = row.queued && table_.reachable() > 1;
+    if (is_spreading || (row.state == member_state::dead && now() - row.since < tuning().gossip_to_dead)) {
+        next_sweep_ = std::min(next_sweep_, now() + prune_interval);
+        return;
+    }
+    pruned_.add(row.key, row.incarnation());
+    forget(at, cause::requested);
+}
+
+/// Nodes that missed the flag still send the record. Only the member itself, or a newer record, brings it back.
+PEERKIT_DECL bool engine_core::stays_pruned(wire::record_view const& record, short_id sender) const noexcept {
+    return sender != record.short_id() && !record.revoked() && pruned_.covers(record.short_id(), record.incarnation());
+}
+
 // ---- Removing members ----------------------------------------------------------------------------------------------
 //
 // A datagram needs a current network key and a pair key, which only a member that is served has. Streams, relayed

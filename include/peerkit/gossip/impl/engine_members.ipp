@@ -33,6 +33,7 @@ PEERKIT_DECL void engine_core::on_new_record(byte_view bytes, origin const& from
     if (at != no_slot && table_[at].record().id() != record->id()) return refuse(gossip_error::short_id_taken);
     if (at == no_slot && key.left && !record->revoked() && forgotten_.covers(key.subject, key.incarnation))
         return refuse(gossip_error::stale);
+    if (at == no_slot && stays_pruned(*record, from.sender)) return refuse(gossip_error::stale);
     if (!trustworthy(*record, from, answer, at)) return;
     bool const late = is_late(*record, from);
     // A dead member has no claim to a name that a live one uses.
@@ -208,6 +209,7 @@ PEERKIT_DECL result<void> engine_core::introduce(byte_view bytes, time_point now
         if (table_[at].record().id() != record->id()) return fail(gossip_error::short_id_taken, 0, "introduce");
         if (record->incarnation() <= table_[at].incarnation()) return {};
     }
+    if (at == no_slot && stays_pruned(*record, key_)) return {};
     if (!access().admits(record->id()) || !admits(record->id()))
         return fail(gossip_error::not_admitted, 0, "introduce");
     if (!shares_version(*record)) {

@@ -129,7 +129,10 @@ PEERKIT_DECL void engine_core::tick_tombstones() {
     for (slot at = 0; at < table_.end(); ++at) {
         member const& row = table_[at];
         if (!row.used || at == self_ || row.state < member_state::dead || row.revoked()) continue;
-        if (now() - row.since >= tuning().tombstone_time) forget(at, cause::tombstone_expired);
+        if (row.pruned())
+            sweep_pruned(at);
+        else if (now() - row.since >= tuning().tombstone_time)
+            forget(at, cause::tombstone_expired);
     }
 }
 

@@ -52,9 +52,10 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
         }
         return;
     }
+    bool const pruned = (m.flags & wire::dead_flags::pruned) != 0;
     slot const at = table_.find(m.subject);
     if (at == no_slot) {
-        answer.want(m.subject, 0);
+        if (!pruned) answer.want(m.subject, 0);
         return refuse(gossip_error::unknown_subject);
     }
     std::array<short_id, limits::accusers> kept;
@@ -70,7 +71,9 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
         return refuse(gossip_error::stale);
     }
     bool const final = m.type == wire::message_type::dead;
-    bool const forced = m.flags == wire::dead_flags::forced_out;
+    bool const forced = (m.flags & wire::dead_flags::forced_out) != 0;
+    if (row.state >= member_state::dead && final && pruned != row.pruned())
+        return pruned ? mark_pruned(at) : answer.announce(at);
     // Another member has come to the same verdict, so it is no longer this node's alone.
     if (row.locally_dead() && final) table_[at].suspicion = member::no_suspicion;
     if (row.state == member_state::dead && final && forced != row.forced_out()) {
@@ -102,6 +105,7 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
     if (final && !from.in_exchange) {
         declare_dead(at, cause::declared_by_other, accusers.front());
         if (forced) force_out(at);
+        if (pruned) mark_pruned(at);
         return;
     }
     suspect(at, accusers, cause::accused);
@@ -109,7 +113,7 @@ PEERKIT_DECL void engine_core::on_accusation(wire::message const& m, origin cons
 
 /// Marks a dead member as one that will not come back, and sends that on.
 PEERKIT_DECL void engine_core::force_out(slot at) {
-    table_[at].suspicion = member::forced_mark;
+    if (!table_[at].pruned()) table_[at].suspicion = member::forced_mark;
     if (!table_[at].hearsay()) updates_.enqueue(*this, at);
 }
 

@@ -38,8 +38,8 @@ inline void list_newest_first(member_table const& table, member_state state, pla
 /// 3. The `max_tombstones` members that died last, which the partner needs to heal a partition, and as many that left.
 ///    Older ones are included only if they have entries, which must stay readable until their owner is forgotten.
 ///
-/// Second-hand tombstones are not forwarded, so that they die out, and neither are local verdicts. The partner always
-/// gets its own: it may have restarted below that incarnation, and has no other way to find out.
+/// Second-hand and pruned tombstones are not forwarded, so that they die out, and neither are local verdicts. The
+/// partner always gets its own: it may have restarted below that incarnation, and has no other way to find out.
 ///
 /// The table must not change during the iteration. Only a table with more tombstones than the limit causes allocations.
 class exchange_cursor {
@@ -77,7 +77,7 @@ private:
         if (at == self_ || row.revoked()) return self_and_revocations;
         if (row.state <= member_state::suspect) return live_members;
         if (row.key == partner_) return tombstones;
-        if (row.hearsay() || row.locally_dead()) return omitted;
+        if (row.hearsay() || row.locally_dead() || row.pruned()) return omitted;
         slot const too_old = row.state == member_state::dead ? dead_cutoff_ : left_cutoff_;
         bool const is_recent = too_old == no_slot || is_newer(*table_, at, too_old);
         return is_recent || table_->entries_sum(at) != 0 ? tombstones : omitted;

@@ -299,6 +299,10 @@ PEERKIT_DECL result<void> node_core::force_leave(node_id const& id, time_point n
     return handle(input::force_leave, now, out, arguments(id), [&] { return engine().force_leave(id, now, out); });
 }
 
+PEERKIT_DECL result<void> node_core::prune(node_id const& id, time_point now, gossip::outbox& out) {
+    return handle(input::prune, now, out, arguments(id), [&] { return engine().prune(id, now, out); });
+}
+
 PEERKIT_DECL result<void> node_core::measure(node_id const& id, time_point now, gossip::outbox& out) {
     return handle(input::measure, now, out, arguments(id), [&] { return engine().measure(id, now, out); });
 }
@@ -641,7 +645,7 @@ PEERKIT_DECL void node_core::process_events(std::size_t first_event, time_point 
                 decider_.hurry(now + schedule_.retry_first);
             break;
         case gossip::event_kind::member_removed:
-            if (event.why == gossip::cause::not_admitted) {
+            if (event.why == gossip::cause::not_admitted || event.why == gossip::cause::requested) {
                 book_.said_goodbye(event.subject);
                 break;
             }

@@ -194,6 +194,10 @@ PEERKIT_DECL bool updates::write_update(const_context node, slot at, wire::packe
     member const& row = node.table()[at];
     short_id const self = node.self().key();
     if (row.locally_dead() || (row.has_suspicion() && node.suspicions()[row.suspicion].is_local)) return true;
+    if (row.pruned()) {
+        return packet.accuse(wire::message_type::dead, row.key, row.incarnation(), std::span{&self, 1},
+                             wire::dead_flags::forced_out | wire::dead_flags::pruned);
+    }
     switch (row.state) {
     case member_state::alive:
     case member_state::left: return packet.announce(row.record_bytes());

@@ -115,6 +115,11 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             followers.add(std::move(to), call.request.header("last-event-id"), hidden);
         });
     }
+    /// Calls `removal` for the member whose id ends the path.
+    [[nodiscard]] http_response remove(api_call const& call, result<void> (node_base::*removal)(node_id const&)) const {
+        auto const id = node_id::parse(call.below);
+        return id ? api_done((node().*removal)(*id)) : api_error(400, id.error().message());
+    }
     void add_changing() {
         on("PUT", "/entries/",
            [this](api_call const& call) { return api_done(node().put(call.below, as_bytes(call.request.body))); });
@@ -134,11 +139,8 @@ struct node_api::state : std::enable_shared_from_this<node_api::state> {
             if (there->is_host_name()) return api_error(400, "expected an IP address, not a host name");
             return api_done(node().contact(there->ip()));
         });
-        on("POST", "/force-leave/", [this](api_call const& call) {
-            auto const id = node_id::parse(call.below);
-            if (!id) return api_error(400, id.error().message());
-            return api_done(node().force_leave(*id));
-        });
+        on("POST", "/force-leave/", [this](api_call const& call) { return remove(call, &node_base::force_leave); });
+        on("POST", "/prune/", [this](api_call const& call) { return remove(call, &node_base::prune); });
         routes.add("POST", "/events/", [this](api_call const& call, http_responder to) {
             byte_view const payload = as_bytes(call.request.body);
             if (auto const sent = node().broadcast(call.below, payload); !sent) return to(api_done(fail(sent.error())));

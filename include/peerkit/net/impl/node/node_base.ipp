@@ -409,6 +409,10 @@ PEERKIT_NODE_DECL result<void> node_base::force_leave(node_id const& id) {
     return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.force_leave(id, now, out); });
 }
 
+PEERKIT_NODE_DECL result<void> node_base::prune(node_id const& id) {
+    return runtime_->call_if_running([&](auto& logic, auto now, auto& out) { return logic.prune(id, now, out); });
+}
+
 PEERKIT_NODE_DECL void node_base::set_key_operators(std::vector<node_id> operators) {
     operators.push_back(id());
     runtime_->trust().keys().set_operators(std::move(operators));
