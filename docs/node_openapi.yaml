@@ -869,6 +869,10 @@ components:
         uptime_s: { type: integer }
         counts: { type: object, additionalProperties: { type: integer } }
         refused: { type: integer }
+        load_factor:
+          description: The factor by which this node is stretching its membership timers; 1 unless it is overloaded.
+          type: integer
+          minimum: 1
         memory: { $ref: "#/components/schemas/PeerStore" }
         members: { type: array, items: { $ref: "#/components/schemas/Member" } }
         candidates: { type: array, items: { $ref: "#/components/schemas/Candidate" } }

@@ -111,6 +111,14 @@ groups:
             {{ $labels.node }} was suspended {{ $value }} times in 15 minutes. Its host is short of processor time or
             memory. Run `top` and `peerkit-node status` on {{ $labels.node }}.
 
+      - alert: PeerkitNodeOverloaded
+        expr: group by (node) (peerkit_node_load_factor > 1)
+        for: 5m
+        annotations:
+          summary: >-
+            {{ $labels.node }} is overloaded, and detects failures more slowly. Run `top` and `peerkit-node status` on
+            {{ $labels.node }}.
+
       - alert: PeerkitStoreFails
         expr: peerkit_node_store_failing == 1
         for: 5m

@@ -435,6 +435,22 @@ tests:
         eval_time: 30m
         exp_samples: []
 
+  - name: ten minutes of overload are reported; a short overload is not
+    interval: 1m
+    input_series:
+      - {series: 'peerkit_node_load_factor{job="peerkit",instance="a",node="a"}', values: '1x4 2x4 8x4 1x25'}
+      - {series: 'peerkit_node_load_factor{job="peerkit",instance="b",node="b"}', values: '1x9 16x2 1x27'}
+    alert_rule_test:
+      - alertname: PeerkitNodeOverloaded
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {node: a}
+            exp_annotations:
+              summary: a is overloaded, and detects failures more slowly. Run `top` and `peerkit-node status` on a.
+      - alertname: PeerkitNodeOverloaded
+        eval_time: 20m
+        exp_alerts: []
+
   - name: a store that fails for ten minutes is reported; a short failure is not
     interval: 1m
     input_series:

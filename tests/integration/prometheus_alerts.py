@@ -23,7 +23,7 @@ RANGE = 60  # seconds, instead of 15 minutes
 SHORTER = {"for: 1m": "for: 6s", "for: 2m": "for: 12s", "for: 5m": "for: 6s", "[15m]": f"[{RANGE}s]"}
 SHORTER |= {"for: 30s": "for: 3s", "for: 10m": "for: 6s"}
 # A busy machine really causes these, so a test cannot demand that they never fire.
-OVERLOAD = {"PeerkitNodeStandsStill", "PeerkitMembersComeAndGo"}
+OVERLOAD = {"PeerkitNodeStandsStill", "PeerkitMembersComeAndGo", "PeerkitNodeOverloaded"}
 
 
 def run(*words):
@@ -284,6 +284,18 @@ class Alerts(PrometheusCase):
         self.until(suspend, "PeerkitNodeStandsStill fires", 3 * RANGE)
         self.assertRegex(summary, r"n1 was suspended \d+ times")
         self.ends("PeerkitNodeStandsStill", 3 * RANGE)
+
+    def test_a_node_that_stays_overloaded_is_named(self):
+        node = self.start(2)[1]
+
+        def starve():
+            node.process.send_signal(signal.SIGSTOP)
+            time.sleep(0.8)
+            node.process.send_signal(signal.SIGCONT)
+            return "n1" in (self.summaries("PeerkitNodeOverloaded", "node") or {})
+
+        self.until(starve, "PeerkitNodeOverloaded fires", 3 * RANGE)
+        self.ends("PeerkitNodeOverloaded")
 
     def test_a_node_that_cannot_save_its_state_is_named(self):
         obstacle = self.where / "state1/gossip_state.json.new"  # the node cannot write this file while it is a folder

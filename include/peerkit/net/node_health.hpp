@@ -45,6 +45,7 @@ struct node_health {
     std::map<std::string, data::map_overview> map_overviews{};      ///< by name
     /// Set only while no other member is alive: the reasons that `troubles` does not cover. See `findings_besides`.
     std::optional<std::vector<std::string>> alone{};
+    unsigned load_factor = 1; ///< see `node_base::load_factor`
 };
 
 /// Returns the report's findings, without the candidates that one of the `troubles` is about. The list is empty only if
@@ -68,7 +69,7 @@ struct node_health {
 /// Returns the health as JSON, as `GET /health` does:
 /// @code{.json}
 /// {"status":"ok","id":"..","name":"a","incarnation":1,"network":"peerkit","open":false,"uptime_s":7,
-///  "counts":{"alive":2,"suspect":0,"dead":0,"left":0},"refused":0,
+///  "counts":{"alive":2,"suspect":0,"dead":0,"left":0},"refused":0,"load_factor":1,
 ///  "members":[{"name":"a","id":"..","state":"alive","self":true,"endpoint":"127.0.0.1:9000",
 ///              "addresses":["127.0.0.1:9000"],"api_port":8000,..},..],
 ///  "memory":{"store":"file","recalled":3,"left_out":0,"saves":7},

@@ -209,6 +209,9 @@ public:
     [[nodiscard]] bool ready() const {
         return runner_->call([&, &n = runner_->node()] { return n.ready(); });
     }
+    [[nodiscard]] unsigned load_factor() const {
+        return runner_->call([&, &n = runner_->node()] { return n.load_factor(); });
+    }
     [[nodiscard]] std::optional<member_info> find(node_id const& member) const {
         return runner_->call([&, &n = runner_->node()] { return n.find(member); });
     }

@@ -74,6 +74,8 @@ std::vector<row> const of_node{
     {"--profile", kind::choice, "WAN", "moon"},
     {"--gossip-interval", kind::number, "20", "1.5"},
     {"--tombstone-time", kind::number, "900", "soon"},
+    {"--max-flap-penalty", kind::number, "20", "3601"},
+    {"--max-load-factor", kind::number, "4", "0"},
     {"--expect-members", kind::number, "100", "-1"},
     {"--expect-loss", kind::number, "5%", "61"},
     {"--key-operators", kind::list, a_key, "db1"},

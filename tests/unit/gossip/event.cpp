@@ -36,10 +36,10 @@ TEST_CASE("every kind of event and every cause has a name of its own") {
     std::set<std::string_view> kinds, causes;
     for (unsigned i = 0; i < peerkit::gossip::event_kind_count; ++i)
         kinds.insert(to_string(static_cast<event_kind>(i)));
-    for (unsigned i = 0; i <= static_cast<unsigned>(cause::address_taken); ++i)
+    for (unsigned i = 0; i <= static_cast<unsigned>(cause::withdrawn); ++i)
         causes.insert(to_string(static_cast<cause>(i)));
     CHECK(kinds.size() == peerkit::gossip::event_kind_count);
-    CHECK(causes.size() == static_cast<unsigned>(cause::address_taken) + 1);
+    CHECK(causes.size() == static_cast<unsigned>(cause::withdrawn) + 1);
     CHECK(kinds.count("unknown") == 0);
     CHECK(causes.count("unknown") == 0);
     CHECK(to_string(static_cast<event_kind>(200)) == "unknown");

@@ -42,6 +42,7 @@ TEST_CASE("the metrics of a node tell its members by state, and its events by ki
     CHECK(has(text, R"(peerkit_node_members{state="dead"} 0)"));
     CHECK(has(text, R"(peerkit_node_events_total{kind="up"} 1)"));
     CHECK(has(text, "peerkit_node_ready 1"));
+    CHECK(has(text, "peerkit_node_verdicts_withdrawn_total 0"));
     b.stop();
     REQUIRE(eventually(loop, [&] { return a.alive_count() == 1; }));
     CHECK(has(metrics_text(a), R"(peerkit_node_members{state="dead"} 1)"));

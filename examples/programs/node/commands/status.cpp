@@ -117,6 +117,11 @@ void print_words(std::string const& api, node_answer const& health, readiness co
     add_some(texts_in(root, "troubles"), "info", problems);
     if (element memory; root["memory"].get(memory) == simdjson::SUCCESS && !text_of(memory, "trouble").empty())
         problems.push_back("this node cannot store its state: " + text_of(memory, "trouble"));
+    if (auto const factor = number_of(root, "load_factor"); factor > 1) {
+        problems.push_back("this node is overloaded and has stretched its timers " + std::to_string(factor) +
+                           "x, so it detects failures more slowly; check its host for CPU starvation, swapping or a "
+                           "saturated network");
+    }
     for (element const& map : list_in(root, "maps")) {
         // Only release 0.2 leaves this out of its troubles.
         std::string const why = text_of(map, "trouble");

@@ -171,6 +171,9 @@ void check_timing(timing_settings& t, reader const& given) {
     }
     duration const quiet = t.gossip_interval;
     if (quiet != duration::zero()) t.tunables = gossip::paced(t.tunables, quiet / 6, quiet);
+    if (setting const* const flag = given.find("--max-flap-penalty"); flag != nullptr && !flag->values.empty())
+        t.tunables.max_flap_penalty = t.max_flap_penalty;
+    t.tunables.max_load_factor = t.max_load_factor;
     t.tunables.tombstone_time = t.tombstone_time;
     auto const shortest =
         std::chrono::ceil<std::chrono::seconds>(std::max(t.tunables.exchange_period * 4, t.tunables.gossip_to_dead));

@@ -39,6 +39,13 @@ void add_network(reader& all, run_settings& s) {
              "--profile)");
     all.time("--tombstone-time", s.timing.tombstone_time,
              "How long to remember members that died or left; a longer partition heals only through discovery");
+    all.time("--max-flap-penalty", s.timing.max_flap_penalty,
+             "Longest time that a recently flapping member gets to refute a suspicion; 0 disables flap damping "
+             "(default: set by --profile)",
+             0, 3600);
+    all.number("--max-load-factor", s.timing.max_load_factor, unit::number,
+               "Maximum factor by which an overloaded node stretches its membership timers; 1 disables stretching", 1,
+               64);
     all.number("--expect-members", s.timing.expect_members, unit::number,
                "Expected cluster size, used to set memory limits");
     all.number("--expect-loss", s.timing.expect_loss, unit::percent,

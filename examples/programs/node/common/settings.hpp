@@ -132,6 +132,8 @@ struct timing_settings {
     peerkit::gossip::tunables (*profile)() noexcept = &peerkit::gossip::lan;
     std::chrono::seconds gossip_interval{}; ///< 0: by the profile
     std::chrono::seconds tombstone_time = std::chrono::floor<std::chrono::seconds>(profile().tombstone_time);
+    std::chrono::seconds max_flap_penalty{}; ///< applies only if given, because 0 turns damping off
+    std::uint8_t max_load_factor = profile().max_load_factor;
     std::uint32_t expect_members = 0, expect_loss = 0;           ///< 0: not given
     peerkit::gossip::tunables tunables = peerkit::gossip::lan(); ///< made of the above
 };

@@ -110,6 +110,7 @@ PEERKIT_DECL std::string to_text(explanation const& e) {
         text += "  " + short_duration(one.ago) + " ago: " + std::string{to_string(one.kind)};
         if (one.why != cause::none) text += ", " + std::string{to_string(one.why)};
         if (static_cast<std::uint64_t>(one.by.id) != 0) text += ", by " + detail::text_of(one.by);
+        if (one.why == cause::withdrawn) text += " (this node had been cut off)";
         text += '\n';
     }
     return text;

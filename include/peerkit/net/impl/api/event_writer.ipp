@@ -33,6 +33,7 @@ inline std::pair<std::string_view, std::string_view> cause_words(gossip::cause w
     case refuted:
     case revoked: return {to_string(why), {}};
     case said_goodbye: return {"left gracefully", {}};
+    case withdrawn: return {"verdict withdrawn: this node was cut off", {}};
     case state_exchange: return {to_string(why), " with "};
     case suspicion_expired: return {to_string(why), ", accused by "};
     case probe_failed: return {to_string(why), ", reported by "};

@@ -79,6 +79,7 @@ PEERKIT_DECL node_health health_of(node_base const& of) {
     made.members = of.members();
     made.candidates = of.candidates();
     made.memory = of.memory();
+    made.load_factor = of.load_factor();
     std::vector<peerkit::node::trouble> const troubles = of.troubles();
     for (peerkit::node::trouble const& one : troubles) {
         made.troubles.push_back(one.message());
@@ -103,7 +104,7 @@ PEERKIT_DECL std::string to_json(node_health const& h) {
     out.field("open", h.open).field("uptime_s", h.uptime.count()).key("counts").open('{');
     for (std::size_t i = 0; i < counts.size(); ++i)
         out.field(membership::to_string(static_cast<membership::member_state>(i)), counts[i]);
-    out.close('}').field("refused", h.refused);
+    out.close('}').field("refused", h.refused).field("load_factor", h.load_factor);
     out.key("memory").open('{').field("store", h.memory.store).field("recalled", h.memory.recalled);
     out.field("left_out", h.memory.left_out).field("saves", h.memory.saves);
     if (h.memory.trouble) out.field("trouble", h.memory.trouble->message());

@@ -106,6 +106,11 @@ inline void write_probes(gossip::counters const& c, metrics_writer& out) {
                   c.round_trips.counts, c.round_trips.sum);
     out.counter("pauses", "Process stalls longer than pause_gap.");
     out.sample(c.pauses);
+    out.counter("late_timers", "Timers that fired over a quarter of a probe period late.").sample(c.late_timers);
+    out.counter("late_acks", "Acknowledgements that arrived after their probe had failed.").sample(c.late_acks);
+    out.counter("verdicts_withdrawn", "Suspicions and deaths that this node took back after being cut off.")
+        .sample(c.verdicts_withdrawn);
+    out.counter("sessions_renewed", "New sessions after a snapshot revert or a long pause.").sample(c.sessions_renewed);
 }
 
 inline void write_traffic(gossip::counters const& c, traffic const& t, metrics_writer& out) {
@@ -178,6 +183,8 @@ inline void write_node(node_base const& of, metrics_writer& out) {
     write_work(of.counters(), out);
     write_discovery(of, out);
     out.gauge("updates_queued", "Updates in the gossip queue.").sample(of.queued());
+    out.gauge("load_factor", "Factor by which this node stretches its membership timers; above 1 under overload.")
+        .sample(of.load_factor());
     if (!self.services.empty()) out.gauge("service_health", "1 for each local service, labelled with its health.");
     for (service const& s : self.services)
         out.sample(1, {{"service", s.name}, {"port", std::to_string(s.port)}, {"health", to_string(s.health)}});

@@ -594,6 +594,9 @@ function assess() {
   const explained = (severe ? critical : warning).filter(s => s.reason);
   details.push(...explained.slice(0, 3).map(s => `${place(s)}: ${s.reason}`));
   const troubles = [...node.troubles, ...(node.memory?.trouble ? [node.memory.trouble] : [])];
+  if (node.load_factor > 1) {
+    troubles.push(`${node.name} is overloaded and has stretched its timers ${node.load_factor}x. Check its host.`);
+  }
   details.push(...troubles.slice(0, 3));
   if (troubles.length > 3) details.push(`"peerkit-node status" lists ${count(troubles.length - 3, 'more problem')}.`);
   const findings = node.alone ?? [];
@@ -606,11 +609,11 @@ function assess() {
   if (lone && node.alone) details.push('It has no discovery source, so it waits to be contacted.');
   if (lone) return { level: 'lone', clauses: [[node.name + ' is running and is the only member']], details, lone };
   const served = services.length ? ' and no service is critical' : '';
-  return { level: 'well', clauses: [[`All is well: ${alive.length} members are alive${served}`]], details };
+)page",
+R"page(  return { level: 'well', clauses: [[`All is well: ${alive.length} members are alive${served}`]], details };
 }
 const quoted = word => (/^[\w.:=,/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-)page",
-R"page(function secondNode() {
+function secondNode() {
   const here = members.get(node.id)?.endpoint ?? '', port = +here.split(':').at(-1);
   const words = ['peerkit-node', '--name', node.name === 'second' ? 'third' : 'second'];
   words.push('--port', String(port > 0 && port < 65535 ? port + 1 : 0), '--peers', port ? here : 'HOST:PORT');
@@ -931,11 +934,11 @@ function showFound() {
   const isMember = c => [c.id, ...c.addresses].some(one => known.has(one));
   const rank = c => Object.keys(outcomes).indexOf(c.last);
   const others = node.candidates.filter(c => !isMember(c)).sort((a, b) => rank(a) - rank(b)).slice(0, 100);
-  const found = [...groupBy(node.candidates.filter(isMember).flatMap(c => c.sources.split('+')), name => name)];
+)page",
+R"page(  const found = [...groupBy(node.candidates.filter(isMember).flatMap(c => c.sources.split('+')), name => name)];
   const lines = [
     ...others.map(c => [c.name || c.addresses[0], ...(outcomes[c.last] ?? [c.last, 'left']),
-)page",
-R"page(      [c.addresses.filter(a => a !== c.name).join(', '), sources(c), c.why].filter(Boolean).join(' \u00b7 ')]),
+      [c.addresses.filter(a => a !== c.name).join(', '), sources(c), c.why].filter(Boolean).join(' \u00b7 ')]),
     ...found.map(([name, all]) => [name, count(all.length, 'member'), '', '']),
   ];
   fill($('found'), lines, () => lines.map(([name, word, shade, more]) => {
@@ -1222,7 +1225,8 @@ const drawCharts = soon(() => {
   const from = Math.min(samples[0].time_ms, to - 60000), away = i => Math.abs(samples[i].time_ms - (pointed ?? to));
   const shown = samples.reduce((best, _, i) => (away(i) < away(best) ? i : best), 0);
   write($('h-charts'), 'The last ' + (to - from > 3540000 ? 'hour' : to - from < 120000 ? 'minute' : span(to - from)));
-  for (const chart of charts) drawChart(chart, from, to, shown);
+)page",
+R"page(  for (const chart of charts) drawChart(chart, from, to, shown);
 });
 
 // ---- Start ----
@@ -1232,8 +1236,7 @@ setInterval(watch, 250);
 setInterval(() => {
   showSummary();
   if (!document.hidden)
-)page",
-R"page(    for (const [id, row] of rows) write(row.cells[2], age(members.get(id)?.since ?? Date.now()));
+    for (const [id, row] of rows) write(row.cells[2], age(members.get(id)?.since ?? Date.now()));
 }, 1000);
 document.onvisibilitychange = watch;
 new ResizeObserver(() => {

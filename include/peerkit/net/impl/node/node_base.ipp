@@ -544,6 +544,8 @@ PEERKIT_NODE_DECL std::size_t node_base::count(membership::member_state state) c
 
 PEERKIT_NODE_DECL std::size_t node_base::queued() const noexcept { return runtime_->logic().engine().queued(); }
 
+PEERKIT_NODE_DECL unsigned node_base::load_factor() const noexcept { return runtime_->logic().engine().load_factor(); }
+
 PEERKIT_NODE_DECL std::uint64_t node_base::count(gossip::event_kind kind) const noexcept {
     return runtime_->events().count(kind);
 }

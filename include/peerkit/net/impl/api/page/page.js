@@ -262,6 +262,9 @@ function assess() {
   const explained = (severe ? critical : warning).filter(s => s.reason);
   details.push(...explained.slice(0, 3).map(s => `${place(s)}: ${s.reason}`));
   const troubles = [...node.troubles, ...(node.memory?.trouble ? [node.memory.trouble] : [])];
+  if (node.load_factor > 1) {
+    troubles.push(`${node.name} is overloaded and has stretched its timers ${node.load_factor}x. Check its host.`);
+  }
   details.push(...troubles.slice(0, 3));
   if (troubles.length > 3) details.push(`"peerkit-node status" lists ${count(troubles.length - 3, 'more problem')}.`);
   const findings = node.alone ?? [];

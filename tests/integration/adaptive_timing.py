@@ -1,0 +1,70 @@
+#!/usr/bin/env python3
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# A daemon reports its load factor, and `--max-load-factor` and `--max-flap-penalty` limit how its timing adapts.
+"""Needs PEERKIT_EXAMPLES_DIR with peerkit-node."""
+
+import signal
+import time
+import urllib.request
+
+from harness.node_case import NodeCase
+from replaced_nodes import PATIENCE, Node, main
+
+
+def metric(node: Node, name: str) -> int:
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.api}/metrics", timeout=PATIENCE) as response:
+        return int(response.read().decode().partition(f"\npeerkit_node_{name} ")[2].split()[0])
+
+
+def stall(node: Node, seconds: float) -> None:
+    node.process.send_signal(signal.SIGSTOP)
+    time.sleep(seconds)
+    node.process.send_signal(signal.SIGCONT)
+    time.sleep(0.1)
+
+
+class AdaptiveTiming(NodeCase):
+    def start_cluster(self, size: int, *flags: str) -> None:
+        for number in range(size):
+            self.start(number, *flags)
+        self.meet()
+
+    def meet(self) -> None:
+        self.until(lambda: all(len(node.alive()) == len(self.nodes) for node in self.nodes), "all nodes are alive")
+
+    def status(self) -> str:
+        return self.call("status", "--format", "text").stdout
+
+    def test_status_and_metrics_report_overload_while_it_lasts(self) -> None:
+        self.start_cluster(2)
+        node = self.nodes[0]
+
+        def reports_overload() -> bool:
+            stall(node, 1)
+            stall(node, 1)
+            return metric(node, "load_factor") > 1 and "is overloaded and has stretched its timers" in self.status()
+
+        self.until(reports_overload, "the node reports its overload")
+        self.until(lambda: metric(node, "load_factor") == 1 and "overloaded" not in self.status(), "it has recovered")
+
+    def test_the_timing_of_release_0_3_never_stretches(self) -> None:
+        self.start_cluster(2, "--max-flap-penalty", "0", "--max-load-factor", "1")
+        node = self.nodes[0]
+        for _ in range(4):
+            stall(node, 1)
+            self.assertEqual(metric(node, "load_factor"), 1)
+        self.assertGreaterEqual(metric(node, "late_timers_total"), 2)
+
+    def test_a_higher_flap_penalty_gives_a_flapping_member_longer_than_the_profile_does(self) -> None:
+        self.start_cluster(3, "--max-flap-penalty", "60", "--max-load-factor", "1")
+        flapping = self.nodes[2]
+        for _ in range(5):
+            stall(flapping, 3)
+            self.meet()
+        flapping.kill()
+        time.sleep(10)  # the local profile allows a penalty of 6 s
+        self.assertNotIn("n2", self.call("members", "--state", "dead").stdout)
+
+
+if __name__ == "__main__":
+    main()
