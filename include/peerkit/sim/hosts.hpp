@@ -89,6 +89,11 @@ public:
     /// Returns the property that `complaint()` is about.
     [[nodiscard]] property broken() const noexcept { return broken_; }
 
+    /// Returns how many broadcasts all nodes together have delivered.
+    [[nodiscard]] std::uint64_t broadcasts_delivered() const noexcept { return broadcasts_delivered_; }
+    /// Returns how many requests have got a response.
+    [[nodiscard]] std::uint64_t responses_delivered() const noexcept { return responses_delivered_; }
+
     /// Sends a broadcast from a node every `gap`: one of eight has 20,000 bytes, the others 100.
     void speak(node_index who, duration gap, duration lasts) {
         detail::alternate(world_, gap, lasts, [this, who](std::uint32_t k) { say(who, k % 8 == 5 ? 20'000 : 100); });
@@ -103,9 +108,11 @@ public:
     }
     /// Changes a label of a node every `gap`.
     void describe(node_index who, duration gap, duration lasts) {
-        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t k) {
-            update(who, [k](description& d) { (void)set_label(d, "mood", std::to_string(k)); });
-        });
+        detail::alternate(world_, gap, lasts, [this, who](std::uint32_t k) { relabel(who, std::to_string(k)); });
+    }
+    /// Sets that label once.
+    void relabel(node_index who, std::string const& value) {
+        update(who, [&value](description& d) { (void)set_label(d, "mood", value); });
     }
     /// Moves a node to a second network, and back after `lasts`. All nodes are connected to that network and announce
     /// their addresses there.
@@ -222,7 +229,12 @@ public:
     /// once, and the sender must learn the result. One of eight is too large for a datagram.
     void ask_one(node_index who, bool answer) {
         if constexpr (served) {
-            auto const to = static_cast<node_index>(uniform(world_.rng(), std::uint64_t{world_.size()}));
+            ask_node(who, static_cast<node_index>(uniform(world_.rng(), std::uint64_t{world_.size()})), answer);
+        }
+    }
+    /// Does the same with a given receiver.
+    void ask_node(node_index who, node_index to, bool answer) {
+        if constexpr (served) {
             std::string text = std::to_string(asked_++);
             if (asked_ % 8 == 5) text.append(" ").append(3'000, 'x');
             duration const patience = std::chrono::seconds{5};
@@ -352,6 +364,9 @@ private:
     /// the same holds for a relay.
     [[nodiscard]] bool in_touch(node_index a, node_index b) const {
         auto const there = [&](node_index i) {
+            // A reverted node needs a few probe periods to find out.
+            if (auto const at = world_.reverted_at(i); at && world_.elapsed() - *at < std::chrono::seconds{5})
+                return false;
             return world_.up(i) && !world_.paused(i) && !world_.leaving(i) && !world_.net().impaired(i) &&
                    !world_.cpu_limited(i) && sincere(i);
         };
@@ -402,11 +417,19 @@ private:
         });
     }
 
+    /// A revert of either side may repeat a request that was in flight.
+    [[nodiscard]] duration last_revert(node_index to, node_index from) const {
+        auto const of = [this](node_index i) {
+            return i == nobody ? duration{} : world_.reverted_at(i).value_or(duration{});
+        };
+        return std::max(of(to), of(from));
+    }
     void take(node_index to, gossip::delivery const& d, std::string_view text) {
         using enum gossip::delivery_kind;
         std::string const serial{text.substr(0, text.find(' '))};
         switch (d.kind) {
         case broadcast: {
+            ++broadcasts_delivered_;
             std::uint64_t number = said_;
             (void)std::from_chars(serial.data(), serial.data() + serial.size(), number);
             std::uint64_t const first = said_ - letters_.size();
@@ -419,7 +442,8 @@ private:
         case request:
         case message:
             // Two nodes with one key may both get the request.
-            if (!carried_out_.insert(serial).second && !copied_.contains(world_.id_of(to).short_id()))
+            if (!carried_out_.insert({serial, last_revert(to, world_.index_of(d.from))}).second &&
+                !copied_.contains(world_.id_of(to).short_id()))
                 complain(property::requests_end, "node " + std::to_string(to) + " handled the same request twice");
             if (d.kind == request) {
                 world_.after({}, [this, to, which = d.request, serial] {
@@ -429,7 +453,7 @@ private:
                 });
             }
             return;
-        case response:
+        case response: ++responses_delivered_; [[fallthrough]];
         case confirmed:
         case failed:
             // A request that is refused at once ends before its id is known here.
@@ -444,9 +468,11 @@ private:
     std::deque<letter> letters_; ///< the latest of all that were sent
     std::uint64_t said_ = 0;
     std::uint64_t asked_ = 0;
+    std::uint64_t broadcasts_delivered_ = 0;
+    std::uint64_t responses_delivered_ = 0;
     duration keep_ = std::chrono::minutes{1};
     std::map<std::tuple<node_index, std::uint32_t, gossip::request_id>, duration> questions_; ///< until when
-    std::set<std::string> carried_out_;
+    std::set<std::pair<std::string, duration>> carried_out_;
     std::map<std::pair<node_index, std::uint32_t>, std::map<std::string, std::string>> entries_; ///< put in that run
     std::set<std::pair<node_index, std::uint32_t>> liars_;
     std::set<short_id> copied_;

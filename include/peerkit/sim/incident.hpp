@@ -7,9 +7,11 @@
 #include <peerkit/core/rng.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sim/birth.hpp>
+#include <peerkit/sim/cost_audit.hpp>
 #include <peerkit/sim/hosts.hpp>
 #include <peerkit/sim/network.hpp>
 #include <peerkit/sim/scenarios.hpp>
+#include <peerkit/sim/stress.hpp>
 #include <peerkit/sim/trace.hpp>
 
 #include <algorithm>
@@ -23,7 +25,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace sim {
 
 /// What can happen in a simulated cluster. Most kinds have the name of the function that carries them out, in
-/// `sim/scenarios.hpp`, `world` or `hosts`.
+/// `sim/scenarios.hpp`, `sim/stress.hpp`, `world` or `hosts`.
 enum class incident_kind : std::uint8_t {
     crash,
     power_off,
@@ -64,13 +66,23 @@ enum class incident_kind : std::uint8_t {
     exchange_addresses,
     trade_addresses,
     restart_routers, ///< only in plans with routers
+    short_lives,     ///< the first kind that occurs only in plans with `plan_bounds::stress`
+    go_deaf,         ///< a node receives nothing at all
+    flap_deaf,
+    heavy_tailed_outages,
+    fail_most,
+    starve,
+    starve_host,
+    revert,
 };
 /// The number of kinds.
-inline constexpr std::size_t incident_kinds = static_cast<std::size_t>(incident_kind::restart_routers) + 1;
+inline constexpr std::size_t incident_kinds = static_cast<std::size_t>(incident_kind::revert) + 1;
 /// The number of kinds that are faults and leave every node its key and address. They come first.
 inline constexpr std::size_t fault_kinds = static_cast<std::size_t>(incident_kind::slowness) + 1;
 /// The first kind in which keys or addresses change. The actions of `hosts` come before it.
 inline constexpr std::size_t first_handover = static_cast<std::size_t>(incident_kind::replace);
+/// The first of the kinds that stress membership. They come last.
+inline constexpr std::size_t first_stress = static_cast<std::size_t>(incident_kind::short_lives);
 
 namespace detail {
 
@@ -124,6 +136,14 @@ inline constexpr incident_row incident_rows[]{
     {"exchange addresses", "sim::exchange_addresses(world, NODE, OTHER, LASTS)"},
     {"trade addresses", "hosts.trade_addresses(NODE, OTHER)"},
     {"restart routers", "world.restart_routers(NODE)"},
+    {"short lives", "sim::short_lives(world, AMOUNT, LASTS)", 1, 20},
+    {"go deaf", "sim::deafen_for(world, NODE, sim::percent(100), LASTS)"},
+    {"flap deaf", "sim::flap_deaf(world, NODE, AMOUNTms, LASTS)", 1'000, 20'000},
+    {"heavy-tailed outages", "sim::heavy_tailed_outages(world, NODE, AMOUNTms, LASTS)", 1'000, 5'000},
+    {"fail most", "sim::fail_most(world, FAILURE, LASTS)", 0, 1},
+    {"starve", "sim::starve(world, NODE, AMOUNT, LASTS)", 1, 4},
+    {"starve host", "sim::starve_host(world, AMOUNT, LASTS)", 50, 450},
+    {"revert", "sim::revert_after(world, NODE, CLOCK, LASTS)", 0, 1},
     {"unknown", "/* unknown */"},
 };
 static_assert(std::size(incident_rows) == incident_kinds + 1);
@@ -223,6 +243,40 @@ struct incident {
         case incident_kind::exchange_addresses: return exchange_addresses(world, struck, second, lasts);
         case incident_kind::trade_addresses: return hosts.trade_addresses(struck, second);
         case incident_kind::restart_routers: return world.restart_routers(struck);
+        case incident_kind::short_lives: return short_lives(world, amount, lasts);
+        case incident_kind::go_deaf: return deafen_for(world, struck, percent(100), lasts);
+        case incident_kind::flap_deaf: return flap_deaf(world, struck, step, lasts);
+        case incident_kind::heavy_tailed_outages: return heavy_tailed_outages(world, struck, step, lasts);
+        case incident_kind::fail_most: return fail_most(world, failure_of_amount(), lasts);
+        case incident_kind::starve: return starve(world, struck, amount, lasts);
+        case incident_kind::starve_host: return starve_host(world, amount, lasts);
+        case incident_kind::revert: return revert_after(world, struck, clock_of_amount(), lasts);
+        }
+    }
+
+    /// Checks what the incident costs when it occurs alone, which runs the simulation; see `cost_audit`. Short lives
+    /// are not repeated: the check is of what they left behind. Kinds without a bound do nothing.
+    template <typename World>
+    void check_cost(World& world, hosts<World>& hosts, cost_audit<World>& costs) const {
+        if (node >= world.size()) return;
+        node_index const struck = world.successor(node);
+        auto const repeat = [&] { carry_out(world, hosts); };
+        auto const contain = [&](duration cycle) {
+            auto const outages = static_cast<std::uint64_t>(lasts / std::max(cycle, duration{1})) + 1;
+            costs.check_containment(struck, outages, lasts, repeat);
+        };
+        switch (what) {
+        case incident_kind::short_lives: costs.check_join(); return costs.check_spread();
+        case incident_kind::isolate:
+        case incident_kind::go_deaf:
+        case incident_kind::starve: return costs.check_containment(struck, 1, lasts, repeat);
+        case incident_kind::flap:
+        case incident_kind::flap_deaf: return contain(2 * std::chrono::milliseconds{amount});
+        case incident_kind::heavy_tailed_outages: return contain(detail::outage_gap);
+        case incident_kind::fail_most: return costs.check_mass_failure(failure_of_amount());
+        case incident_kind::starve_host: costs.check_recovery(lasts, repeat); return costs.check_mass_start();
+        case incident_kind::revert: return costs.check_revert(struck, clock_of_amount(), lasts);
+        default: return;
         }
     }
 
@@ -240,14 +294,35 @@ struct incident {
         fill_in("OTHER", name(other));
         fill_in("AMOUNT", std::to_string(amount));
         fill_in("LASTS", milliseconds(lasts));
+        fill_in("FAILURE", amount == 0 ? "sim::failure_mode::killed" : "sim::failure_mode::powered_off");
+        fill_in("CLOCK", amount == 0 ? "sim::revert_clock::shows_gap" : "sim::revert_clock::hides_gap");
         fill_in("MEMORY", std::string{"sim::memory::"} + memories[static_cast<std::size_t>(memory_of_amount())]);
         return "world.at(" + milliseconds(when) + ", [&] { " + call + "; });";
+    }
+    /// Returns a line of C++ that does the same as `check_cost`.
+    [[nodiscard]] std::string cost_code() const {
+        std::string kind{to_string(what)};
+        std::ranges::replace_if(kind, [](char c) { return c == ' ' || c == '-'; }, '_');
+        return "sim::incident{.what = sim::incident_kind::" + kind + ", .lasts = " + milliseconds(lasts) +
+               ", .node = " + std::to_string(node) + ", .amount = " + std::to_string(amount) +
+               "}.check_cost(world, hosts, costs);";
+    }
+    /// Returns true if `check_cost` has a bound for this kind.
+    [[nodiscard]] bool has_cost_bound() const noexcept {
+        return static_cast<std::size_t>(what) >= first_stress || what == incident_kind::isolate ||
+               what == incident_kind::flap;
     }
 
 private:
     /// True if `node` is a number of nodes.
     [[nodiscard]] bool counts_nodes() const noexcept { return what == incident_kind::split; }
     [[nodiscard]] memory memory_of_amount() const noexcept { return static_cast<memory>(std::min(amount, 2U)); }
+    [[nodiscard]] failure_mode failure_of_amount() const noexcept {
+        return static_cast<failure_mode>(std::min(amount, 1U));
+    }
+    [[nodiscard]] revert_clock clock_of_amount() const noexcept {
+        return static_cast<revert_clock>(std::min(amount, 1U));
+    }
     // Whole milliseconds if possible, nanoseconds otherwise.
     [[nodiscard]] static std::string milliseconds(duration d) {
         return d.count() % 1'000'000 == 0 ? std::to_string(d.count() / 1'000'000) + "ms"

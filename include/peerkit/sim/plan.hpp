@@ -9,6 +9,7 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/membership/member_state.hpp>
 #include <peerkit/sim/birth.hpp>
+#include <peerkit/sim/cost_audit.hpp>
 #include <peerkit/sim/incident.hpp>
 #include <peerkit/sim/property.hpp>
 #include <peerkit/sim/statistics.hpp>
@@ -38,6 +39,9 @@ struct plan_bounds {
     bool handovers = true;
     /// Most nodes are behind routers, and some of the others are relays. Then there are no `handovers`.
     bool routers = false;
+    /// Adds the faults of `sim/stress.hpp`, and sets `plan::checks_costs`. For 20 nodes or more, without `routers`.
+    bool stress = false;
+    std::uint32_t short_lives_most = 600; ///< with `stress`: a plan has none, or at least half as many
 };
 
 /// A test scenario for a simulated cluster. `live_through` runs it: nodes join, incidents happen until `faults` is
@@ -65,6 +69,7 @@ struct plan {
     std::vector<router_options> routers{}; ///< by number
     std::vector<router_index> behind{};    ///< by node: the router in front of it; further nodes have none
     std::uint32_t relays = 0;              ///< the first so many nodes are relays
+    bool checks_costs = false;             ///< ends with `incident::check_cost` for each of `costed_incidents()`
 
     [[nodiscard]] friend bool operator==(plan const&, plan const&) noexcept = default;
 
@@ -100,6 +105,7 @@ struct plan {
         if (bounds.hosts) p.draw_hosts();
         if (bounds.routers) p.draw_routers();
         if (bounds.handovers && !bounds.routers) p.draw_handovers();
+        if (bounds.stress) p.draw_stress(bounds.short_lives_most);
         std::stable_sort(p.incidents.begin(), p.incidents.end(),
                          [](incident const& a, incident const& b) { return a.when < b.when; });
         return p;
@@ -152,6 +158,41 @@ struct plan {
             incidents.push_back(incident::draw(incident_kind::restart_routers, nodes, join_within, faults, dice));
     }
 
+    /// Adds incidents that stress membership, drawn from the seed, and sets `checks_costs`. `faults` grows
+    /// if short-lived nodes need more time.
+    void draw_stress(std::uint32_t short_lives_most) {
+        checks_costs = true;
+        seeded_rng dice{seed ^ 0x737472657373ULL};
+        // Consecutive seeds cover all kinds.
+        std::size_t const certain = first_stress + static_cast<std::size_t>(seed % (incident_kinds - first_stress));
+        for (std::size_t kind = first_stress; kind < incident_kinds; ++kind) {
+            if (!happens(dice, 200'000) && kind != certain) continue;
+            incident drawn = incident::draw(static_cast<incident_kind>(kind), nodes, join_within, faults, dice);
+            if (drawn.what == incident_kind::short_lives) {
+                drawn.amount = short_lives_most -
+                               static_cast<std::uint32_t>(uniform(dice, std::uint64_t{short_lives_most / 2 + 1}));
+                drawn.lasts = std::chrono::seconds{10} + std::chrono::milliseconds{200} * drawn.amount;
+            }
+            // Long enough to exceed the protocol's timeouts.
+            drawn.lasts = std::max<duration>(drawn.lasts, std::chrono::seconds{5});
+            faults = std::max(faults, drawn.when + drawn.lasts);
+            // A reverted node forgets which packets it has seen.
+            if (drawn.what == incident_kind::revert) strangers = 0;
+            incidents.push_back(drawn);
+        }
+    }
+
+    /// Returns the incidents whose cost is checked: the first of each kind that has a bound, if `checks_costs` is set.
+    [[nodiscard]] std::vector<incident> costed_incidents() const {
+        std::vector<incident> costed;
+        for (incident const& i : incidents) {
+            bool const is_first = std::ranges::find(costed, i.what, &incident::what) == costed.end();
+            if (checks_costs && is_first && i.has_cost_bound()) costed.push_back(i);
+        }
+        // Other checks restart nodes, which then forget the short-lived ones.
+        std::ranges::stable_partition(costed, [](incident const& i) { return i.what == incident_kind::short_lives; });
+        return costed;
+    }
     /// Returns true if the plan has an incident of that kind.
     [[nodiscard]] bool has(incident_kind what) const noexcept {
         return std::any_of(incidents.begin(), incidents.end(), [&](incident const& i) { return i.what == what; });
@@ -173,15 +214,21 @@ struct plan {
         if (strangers != 0) made += "options.intruder.packets_per_second = " + std::to_string(strangers) + ";\n";
         if (timer_lateness != duration::zero()) made += "options.timer_lateness = " + ms(timer_lateness) + ";\n";
         made += "sim::default_world world{options, nodes};\n";
-        if (hosts || has(incident_kind::trade_addresses)) made += "sim::hosts hosts{world};\n";
+        if (hosts || checks_costs || has(incident_kind::trade_addresses)) made += "sim::hosts hosts{world};\n";
         made += routers_code();
+        for (incident const& i : incidents) {
+            if (i.what == incident_kind::revert) made += "world.allow_snapshot(" + std::to_string(i.node) + ");\n";
+        }
         made += "world.spawn_many(" + std::to_string(nodes) + ", " + ms(join_within) + ");\n";
         bool const replaced =
             has(incident_kind::replace) || has(incident_kind::replace_all) || has(incident_kind::rolling_replacement);
         for (incident const& i : incidents) made += i.code(replaced) + "\n";
         made += "world.run_for(" + ms(faults) + ");\nsim::put_right(world);\n";
         made += "world.run_until([&] { return world.all_see_all(); }, " + ms(patience) + ");\n";
-        return made + "world.run_for(" + ms(rest) + ");\n";
+        made += "world.run_for(" + ms(rest) + ");\n";
+        if (checks_costs) made += "sim::cost_audit costs{world, hosts};\n";
+        for (incident const& i : costed_incidents()) made += i.cost_code() + "\n";
+        return made;
     }
 
 private:
@@ -291,6 +338,7 @@ template <typename World>
     };
     for (incident const& i : p.incidents) {
         if (i.when >= p.faults) continue;
+        if (i.what == incident_kind::revert) world.allow_snapshot(i.node);
         incident due = i;
         due.lasts = std::min(due.lasts, p.faults - due.when);
         world.at(due.when, [&world, &hosts, &found, due] {
@@ -334,6 +382,12 @@ template <typename World>
         if (!world.all_see_all()) fail(property::convergence, "the member lists converged and then diverged");
     }
     // Again, without any other fault.
+    if (found.fine() && p.checks_costs) {
+        cost_audit<World> costs{world, hosts};
+        for (incident const& i : p.costed_incidents()) i.check_cost(world, hosts, costs);
+        if (!costs.complaint().empty()) fail(costs.broken(), costs.complaint());
+        see_all("the checks of costs");
+    }
     if (found.fine() && p.has(incident_kind::lie)) {
         auto const deaths = [&] { return world.statistics().count(gossip::event_kind::member_dead); };
         std::uint64_t const before = deaths();

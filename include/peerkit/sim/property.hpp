@@ -42,6 +42,13 @@ enum class property : std::uint8_t {
     requests_end = 47,             ///< a request is handled at most once, and its sender learns the result
     entries_agree = 48,            ///< all nodes have the same records and entries
     one_holder = 49,               ///< if two nodes have one key, all others see the same one
+    faults_are_contained = 50,     ///< one node's outage makes no healthy member refute or accuse another
+    faults_are_cheap = 51,         ///< one node's outage costs the others few signature checks and bytes
+    overload_ends = 52,            ///< a cluster with CPU to spare returns to idle after an overload or a mass start
+    mass_failure_is_detected = 53, ///< the survivors of a mass failure soon know of it
+    gossip_is_even = 54,           ///< no member receives much more than its share, even after churn
+    joining_is_cheap = 55,         ///< a joiner's signature checks follow the number of live members
+    reverts_lose_nothing = 56,     ///< messages arrive again shortly after a node is reverted to a snapshot
 };
 
 /// Returns the number and name of a property, such as "P8 no resurrection"; empty for `none`.
@@ -80,6 +87,13 @@ enum class property : std::uint8_t {
     case property::requests_end: return "P47 requests are carried out once and end";
     case property::entries_agree: return "P48 all nodes hold the same in the end";
     case property::one_holder: return "P49 all agree who has a key";
+    case property::faults_are_contained: return "P50 faults are contained";
+    case property::faults_are_cheap: return "P51 faults are cheap";
+    case property::overload_ends: return "P52 overload ends";
+    case property::mass_failure_is_detected: return "P53 mass failure is detected";
+    case property::gossip_is_even: return "P54 gossip is evenly spread";
+    case property::joining_is_cheap: return "P55 joining is cheap";
+    case property::reverts_lose_nothing: return "P56 a revert loses no later message";
     }
     return "an unknown property";
 }

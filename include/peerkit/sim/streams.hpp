@@ -69,6 +69,12 @@ public:
     }
     /// Returns how many streams a node has, including those that are still connecting.
     [[nodiscard]] std::size_t count(node_index node) const noexcept { return ends_[node].size(); }
+    /// Returns the ids of those streams.
+    [[nodiscard]] std::vector<gossip::stream_id> ids(node_index node) const {
+        std::vector<gossip::stream_id> found;
+        for (end_of const& e : ends_[node]) found.push_back(e.id);
+        return found;
+    }
     /// Returns how many connections there are, in any state.
     [[nodiscard]] std::size_t connections() const noexcept { return connections_.size() - free_.size(); }
 
@@ -132,6 +138,17 @@ public:
                 push(e.connection, e.half, {item_kind::reset});
             }
         }
+    }
+
+    /// Gives a reverted node a stream that it had at the time of its snapshot. The other end is gone, so it breaks.
+    void restore_broken(node_index node, gossip::stream_id id) {
+        std::uint32_t const index = take_slot(connections_, free_);
+        connection& c = connections_[index];
+        c.halves[0] = {node, host_.life(node), id, half_state::open};
+        c.halves[1] = {node, 0, {}, half_state::closed};
+        c.stage = dial_stage::established;
+        ends_[node].push_back({id, index, 0});
+        give_up(index);
     }
 
     /// Breaks all streams of a machine that gets another address. Connection attempts time out.

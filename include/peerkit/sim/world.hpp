@@ -43,6 +43,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -227,6 +228,18 @@ public:
         residents_[i].clock.set_drift(millionths, now_);
         if (up(i) && !residents_[i].paused) arm(i);
     }
+    /// Allows one snapshot in each run of node `i`, from its next start on. The node need not exist yet. Until the
+    /// snapshot, a twin of the node gets all its inputs: the factory, and every function given to `call`, is called for
+    /// the twin first and then for the node. Has no effect on nodes that are whole processes.
+    void allow_snapshot(node_index i) { revertible_.push_back(i); }
+    /// Takes a snapshot of a node's memory and stored state. Returns false if the node is down or leaving, or if
+    /// `allow_snapshot` does not allow one.
+    bool take_snapshot(node_index i);
+    /// Reverts a node to its snapshot, as a hypervisor does. This counts as a new run, and its streams break. Returns
+    /// false if the present run has no snapshot, or the node is leaving.
+    bool revert(node_index i, revert_clock clock = revert_clock::shows_gap);
+    /// Returns the value of `elapsed()` at the node's last revert, if there was one.
+    [[nodiscard]] std::optional<duration> reverted_at(node_index i) const noexcept { return residents_[i].reverted_at; }
     /// Makes all machines share that many thousandths of a core fairly; 0 lifts the limit. A node that has used more
     /// than its share waits for the CPU: its timers and packets wait as if it were paused, but `call` still works and
     /// its kernel completes TCP handshakes. See `cpu_costs`.
@@ -491,11 +504,41 @@ private:
     void schedule_cpu();
     void on_cpu();
 
+    // impl/world_snapshots.hpp
+    struct snapshot {
+        std::unique_ptr<Node> twin;
+        time_point taken_at = never; ///< on the node's clock
+        std::vector<gossip::stream_id> streams;
+        bool discovering = false;
+        typename resident_type::revertible_values state;
+    };
+    void make_twin(node_index i);
+    /// Returns the twin that still follows the node's inputs; null if there is none.
+    [[nodiscard]] Node* twin_of(node_index i) const noexcept {
+        auto const found = snapshots_.find(i);
+        return found != snapshots_.end() && found->second.taken_at == never ? found->second.twin.get() : nullptr;
+    }
+    /// Gives an input to the twin of a node, if it has one, and discards its actions.
+    template <typename F>
+    void mirror(node_index i, F& f) {
+        Node* const twin = twin_of(i);
+        if (twin == nullptr) return;
+        f(*twin, clock_of(i), twin_out_);
+        twin_out_.clear();
+    }
+    /// Nodes decrypt in place, so a twin, known by its outbox, gets a copy.
+    [[nodiscard]] byte_span input_for(gossip::outbox const& out, byte_span bytes) {
+        if (&out == &out_) return bytes;
+        twin_input_.assign(bytes.begin(), bytes.end());
+        return twin_input_;
+    }
+
     // impl/world_loop.hpp
     template <typename F>
     void enter(node_index i, trace_line const& line, F&& f, call_reason why = call_reason::other) {
         note(line);
         resident_type& r = residents_[i];
+        mirror(i, f);
         f(*r.node, r.clock.to_node(now_), out_);
         settle(i, why);
     }
@@ -612,6 +655,10 @@ private:
     time_point now_{};
     membership::shared_records shared_; // outlives the nodes
     population<Node> residents_;
+    std::vector<node_index> revertible_;
+    std::map<node_index, snapshot> snapshots_;
+    gossip::outbox twin_out_;
+    std::vector<std::byte> twin_input_;
     std::vector<search_state> searches_; ///< by node index
     audit<Node> audit_;
     std::size_t running_ = 0;
@@ -638,6 +685,7 @@ PEERKIT_END_NAMESPACE
 #include <peerkit/sim/impl/world_discovery.hpp>
 #include <peerkit/sim/impl/world_lives.hpp>
 #include <peerkit/sim/impl/world_loop.hpp>
+#include <peerkit/sim/impl/world_snapshots.hpp>
 #include <peerkit/sim/impl/world_traffic.hpp>
 
 #endif

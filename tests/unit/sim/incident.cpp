@@ -32,6 +32,7 @@ TEST_CASE("every kind can be drawn, carried out and written down, and is over wh
             CHECK(drawn.code().find("world.at(") == 0);
             if (i == 0) lines.insert(drawn.code().substr(drawn.code().find("{ ")));
             toy::world w{{.seed = 3, .invariants = {.enabled = false}}, toy::make};
+            w.allow_snapshot(drawn.node);
             w.spawn_many(6);
             sim::hosts hosts{w};
             w.at(drawn.when, [&] { drawn.carry_out(w, hosts); });
@@ -39,7 +40,7 @@ TEST_CASE("every kind can be drawn, carried out and written down, and is over wh
             w.run_for(80s - drawn.when); // what crashed last in a churn is away for a while
             CHECK(w.net().calm());
             std::size_t replaced = 0;
-            for (sim::node_index k = 0; k < w.size(); ++k) replaced += w.successor(k) != k ? 1 : 0;
+            for (sim::node_index k = 0; k < w.size(); ++k) replaced += w.retired(k) ? 1 : 0;
             CHECK(w.running() + replaced == w.size());
         }
     }

@@ -175,6 +175,7 @@ void world<Node>::bring_up(node_index i, std::uint64_t incarnation) {
     residents_.set_node(i, make_(r.self));
     if (r.node == nullptr) return audit_.violate(i, "the factory made no node");
     ++running_;
+    make_twin(i);
     residents_.set_id(i, r.node->id());
     audit_.disturb();
     result<void> started{};
@@ -195,6 +196,7 @@ bool world<Node>::take_down(node_index i, bool machine_too) {
         r.remembered = r.node->recollect(r.clock.to_node(now_), static_cast<std::int64_t>(wall_clock() / 1000));
     }
     residents_.set_node(i, nullptr);
+    snapshots_.erase(i);
     r.ended = now_;
     --running_;
     ++r.discovery_run;

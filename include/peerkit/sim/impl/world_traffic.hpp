@@ -123,7 +123,10 @@ void world<Node>::deliver_datagram(occurrence const& what) {
         audit_.know_node(p.to, p.from);
         charge_key_agreement(p.to, p.from);
         enter(
-            p.to, line, [&](Node& n, time_point now, gossip::outbox& out) { n.on_datagram(bytes, p.source, now, out); },
+            p.to, line,
+            [&](Node& n, time_point now, gossip::outbox& out) {
+                n.on_datagram(input_for(out, bytes), p.source, now, out);
+            },
             call_reason::datagram);
         // What its receiver could not read yet may count when it comes again, and so may the answer of a member whose
         // record it did not have.
@@ -184,7 +187,11 @@ void world<Node>::deliver_unauthentic(node_index to, ip_endpoint const& from, by
     std::uint64_t const state = audit_.digest(*r.node, false);
     time_point const timer = r.node->next_deadline();
     property const nothing = genuine ? property::replay_is_nothing : property::strangers_change_nothing;
-    r.node->on_datagram(bytes, from, r.clock.to_node(now_), out_);
+    auto const receive = [&](Node& n, time_point now, gossip::outbox& out) {
+        n.on_datagram(input_for(out, bytes), from, now, out);
+    };
+    mirror(to, receive);
+    receive(*r.node, r.clock.to_node(now_), out_);
     if (audit_.digest(*r.node, false) != state)
         audit_.violate(to, nothing, std::string{what} + " changed its state");
     else if (punctual && r.node->next_deadline() != timer)
@@ -221,7 +228,7 @@ void world<Node>::make_noise() {
 
 template <SimulatedNode Node>
 void world<Node>::replay_stream(intruder::recorded_stream const& recorded, node_index to) {
-    if (!up(to) || is_paused(to) || is_deaf(to)) return;
+    if (!up(to) || is_paused(to) || is_deaf(to) || twin_of(to) != nullptr) return;
     resident_type& r = residents_[to];
     time_point const now = r.clock.to_node(now_);
     if (r.node->next_deadline() <= now) return; // it may do on any input what its timer is due for
@@ -288,7 +295,7 @@ bool world<Node>::tell_accepted(node_index i, node_index dialer, std::uint32_t c
           [&](Node& n, time_point now, gossip::outbox& out) {
               auto const id = n.on_stream_accepted(from, now, out);
               taken = id.has_value();
-              if (!taken) return;
+              if (!taken || &out != &out_) return;
               work_ += options_.cpu.handshake;
               streams_.bind(connection, *id);
               if (intruder_.active()) intruder_.overhear_stream(i, residents_[i].self.life, *id);
@@ -300,7 +307,9 @@ template <SimulatedNode Node>
 void world<Node>::tell_frame(node_index i, gossip::stream_id stream, node_index from, byte_span bytes) {
     if (intruder_.active()) intruder_.overhear_frame(i, residents_[i].self.life, stream, bytes);
     enter(i, {elapsed(), trace_kind::frame, from, i, static_cast<std::uint32_t>(bytes.size()), hash_bytes(bytes)},
-          [&](Node& n, time_point now, gossip::outbox& out) { n.on_stream_frame(stream, bytes, now, out); });
+          [&](Node& n, time_point now, gossip::outbox& out) {
+              n.on_stream_frame(stream, input_for(out, bytes), now, out);
+          });
 }
 
 template <SimulatedNode Node>
