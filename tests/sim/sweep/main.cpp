@@ -30,9 +30,9 @@ using namespace sweep;
 
 char const usage[] =
     "usage: tests/sim/run [--seeds A..B] [--hours H] [--nodes N] [--routers] [--shrink] [--trace]\n"
-    "                     [--faults | --hosts | --traffic | --entries | --sharing |\n"
+    "                     [--faults | --hosts | --stress | --traffic | --entries | --sharing |\n"
     "                      --topics | --replicated | --partitioned | --data]\n"
-    "                     [--operations single|sequential|overlapping] [--expect FILE]\n"
+    "                     [--operations single|sequential|overlapping] [--expect FILE] [--identities N]\n"
     "\n"
     "Every seed is a world of its own: random size, faults and weather, then fair weather in which all is to be well.\n"
     "\n"
@@ -42,6 +42,9 @@ char const usage[] =
     "  --routers     most nodes are behind routers that translate addresses, and some others are relays\n"
     "  --faults      faults only: hosts leave their nodes alone, and every node keeps its address and its key\n"
     "  --hosts       faults and hosts: every node keeps its address and its key\n"
+    "  --stress      like --hosts, with at least 20 nodes, and with short-lived identities, outages, mass failures,\n"
+    "                CPU starvation and snapshot reverts; checks what each of them costs\n"
+    "  --identities N  at most so many short-lived identities in a world with --stress (600)\n"
     "  --traffic     many requests and broadcasts, whose history is checked\n"
     "  --entries     the same with changes of entries\n"
     "  --sharing     the same with a shared map and flushes\n"
@@ -63,10 +66,12 @@ struct mode {
     sim::verdict (*run_with_history)(sim::plan const&) = nullptr;
     bool hosts = false, handovers = true;
     std::optional<maps::map_kind> map{};
+    bool stress = false;
 };
 constexpr mode modes[]{
     {.flag = "--faults", .handovers = false},
     {.flag = "--hosts", .hosts = true, .handovers = false},
+    {.flag = "--stress", .hosts = true, .handovers = false, .stress = true},
     {"--traffic", run_with_traffic},
     {"--entries", run_with_entries},
     {"--sharing", run_with_sharing},
@@ -91,10 +96,13 @@ constexpr operations_mode operations_modes[]{
     {"overlapping", sim::plan_mode::overlapping},
 };
 
+constexpr std::uint32_t stress_nodes_least = 20;
+
 struct options {
     std::uint64_t first = 1, last = 100;
     std::uint64_t hours = ~std::uint64_t{0};
     std::uint32_t nodes = 0; ///< 0 if it was not given
+    std::uint32_t identities = sim::plan_bounds{}.short_lives_most;
     mode kind{.flag = "", .hosts = true};
     bool routers = false, shrink = false, trace = false;
     operations_mode const* operations = nullptr;
@@ -133,6 +141,8 @@ bool read(int count, char** words, options& o) {
             if (!number(value, o.hours)) return false;
         } else if (word == "--nodes") {
             if (!number(value, o.nodes) || o.nodes < 3) return false;
+        } else if (word == "--identities") {
+            if (!number(value, o.identities)) return false;
         } else if (word == "--operations") {
             o.operations = std::ranges::find(operations_modes, value, &operations_mode::name);
             if (o.operations == std::end(operations_modes)) return false;
@@ -148,6 +158,7 @@ bool read(int count, char** words, options& o) {
             return false;
         }
     }
+    if (o.kind.stress && (o.routers || (o.nodes != 0 && o.nodes < stress_nodes_least))) return false;
     return o.operations == nullptr || (o.kind.map && !o.routers);
 }
 
@@ -204,6 +215,7 @@ bool report(mode const& kind, options const& o, std::uint64_t seed, trial const&
         name += "/routers";
         flags += " --routers";
     }
+    if (kind.stress) flags += " --identities " + std::to_string(o.identities);
     if (o.operations != nullptr) {
         name.append("/").append(o.operations->name);
         flags.append(" --operations ").append(o.operations->name);
@@ -234,10 +246,14 @@ int main(int count, char** words) {
     }
     bool const has_history = o.kind.run_with_history != nullptr || o.kind.map || o.kind.flag == "--data";
     if (o.nodes == 0) o.nodes = o.operations ? 6 : has_history ? 8 : 40;
-    sim::plan_bounds const bounds{.nodes_most = o.nodes,
+    sim::plan_bounds const bounds{.nodes_least = o.kind.stress ? stress_nodes_least : sim::plan_bounds{}.nodes_least,
+                                  .nodes_most = o.nodes,
+                                  .faults_most = o.kind.stress ? 3min : sim::plan_bounds{}.faults_most,
                                   .hosts = o.kind.hosts,
                                   .handovers = o.kind.handovers && !o.routers,
-                                  .routers = o.routers};
+                                  .routers = o.routers,
+                                  .stress = o.kind.stress,
+                                  .short_lives_most = o.identities};
     auto const begin = std::chrono::steady_clock::now();
     std::array<std::uint64_t, sim::incident_kinds> struck{};
     std::uint64_t seconds = 0, failed = 0, lived = 0;
@@ -267,7 +283,9 @@ int main(int count, char** words) {
         std::printf("%8ju %.*s\n", std::uintmax_t{struck[kind]}, static_cast<int>(name.size()), name.data());
         bool const of_routers = static_cast<sim::incident_kind>(kind) == sim::incident_kind::restart_routers;
         bool const of_others = kind < sim::first_handover ? bounds.hosts : bounds.handovers;
-        bool const wanted = kind < sim::fault_kinds || (of_routers ? bounds.routers : of_others);
+        bool const wanted = kind >= sim::first_stress
+                                ? bounds.stress
+                                : kind < sim::fault_kinds || (of_routers ? bounds.routers : of_others);
         if (lived < 200 || struck[kind] >= lived / 10 || !wanted) continue;
         ++failed;
         std::printf("FAILED: %s: %.*s struck %ju times in %ju worlds\n",
