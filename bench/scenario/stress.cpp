@@ -25,7 +25,7 @@ using gossip::event_kind;
 constexpr char const* usage = R"(usage: bench_stress [--what NAME] [--nodes N] [--trials N] [--seed N]
 
 Reports the worst of the trials for each key. Without options, it measures all keys sim.stress.*.
-NAME is one of cut_off, deaf, mass_start, starvation, mass_failure, churn, updates, flapping and zones.
+NAME is one of cut_off, deaf, mass_start, update_storm, mass_failure, churn, updates, flapping and zones.
 )";
 
 /// One trial's results by key. Lower is better for all of them.
@@ -84,11 +84,12 @@ struct cluster : sim::world<node::node_logic<Policies>> {
         };
         return seconds_until(all_know, 1min, 1ms);
     }
-    /// Changes a random record every `interval` from now on.
-    void keep_updating(duration interval) {
-        this->after(interval, [this, interval] {
+    /// Changes a random record every `interval`, for the given time.
+    void keep_updating(duration interval, duration time = 24h) {
+        if (time < interval) return;
+        this->after(interval, [this, interval, time] {
             change_version(static_cast<node_index>(uniform(this->rng(), std::uint64_t{this->size()})));
-            keep_updating(interval);
+            keep_updating(interval, time - interval);
         });
     }
 };
@@ -124,13 +125,13 @@ figures mass_start(setting const& s) {
     return {{"s", formed}, {"false_deaths", static_cast<double>(world.statistics().count(event_kind::member_dead))}};
 }
 
-/// For a minute, the host has a quarter of the CPU time that the idle cluster needs.
-figures starvation(setting const& s) {
+/// On the same host as `mass_start`, records change 20 times per second for a minute, which needs several times its CPU.
+figures update_storm(setting const& s) {
     default_cluster world{{}, s.seed};
     world.form(s.nodes);
-    world.set_host_cpu(static_cast<std::uint32_t>(s.nodes / 20));
-    world.run_for(60s);
     world.set_host_cpu(static_cast<std::uint32_t>(2 * s.nodes));
+    world.keep_updating(50ms, 60s);
+    world.run_for(60s);
     auto const is_idle = [&] {
         for (node_index i = 0; i < world.size(); ++i) {
             if (world.node(i).engine().load_factor() != 1) return false;
@@ -174,7 +175,8 @@ figures churn(setting const& s) {
         if (to < members) ++received[to];
     });
     for (node_index i = 0; i < 100; ++i) {
-        result["slowest_update_s"] = std::max(result["slowest_update_s"], world.seconds_to_spread(i % members, members));
+        result["slowest_update_s"] =
+            std::max(result["slowest_update_s"], world.seconds_to_spread(i % members, members));
         world.run_for(3s);
     }
     world.on_send({});
@@ -298,7 +300,7 @@ int main(int count, char** words) {
         {"cut_off", 1000, [](setting const& s) { return one_bad_node(s, false); }},
         {"deaf", 1000, [](setting const& s) { return one_bad_node(s, true); }},
         {"mass_start", 500, mass_start},
-        {"starvation", 200, starvation},
+        {"update_storm", 200, update_storm},
         {"mass_failure", 84, most_fail},
         {"churn", 50, churn},
         {"updates", 1000, heavy_updates},

@@ -127,8 +127,8 @@ concept HasSuspicionTime = requires(T const& d, tunables const& t, std::size_t m
     { d.suspicion(t, members) } noexcept -> std::same_as<membership::suspicion_time>;
 };
 
-/// Optional: `d.suspicion_for(tunables, member, usual)` returns the suspicion timeout for one particular member. `usual`
-/// is the result of `d.suspicion`, multiplied by the node's load factor.
+/// Optional: `d.suspicion_for(tunables, member, usual)` returns the suspicion timeout for one particular member.
+/// `usual` is the result of `d.suspicion`, multiplied by the node's load factor.
 template <typename T>
 concept HasMemberSuspicion =
     requires(T const& d, tunables const& t, suspected_member const& member, membership::suspicion_time usual) {

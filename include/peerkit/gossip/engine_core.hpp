@@ -404,8 +404,8 @@ public:
     [[nodiscard]] std::size_t most_relayed_streams() const noexcept {
         return relay_server_.is_enabled() ? options_.relay_limits.streams : 0U;
     }
-    /// Returns the factor by which this node is stretching its membership timers: 1 unless it is overloaded, and at
-    /// most `tunables::max_load_factor`.
+    /// Returns the factor by which this node is stretching its membership timers: 1 unless it or several members
+    /// are overloaded, and at most `tunables::max_load_factor`.
     [[nodiscard]] unsigned load_factor() const noexcept { return load().value(); }
     /// Returns the number of membership updates that are still being gossiped.
     [[nodiscard]] std::size_t queued() const noexcept { return updates_.size(); }

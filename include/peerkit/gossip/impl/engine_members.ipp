@@ -269,8 +269,11 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     byte_view const run = row.record().run_key(); // the record that registries get has none
     bool const restarted = !run.empty() && !record.run_key().empty() && !equal(run, record.run_key());
     save_evidence(at);
-    if (!restarted && !record.left() && (before == member_state::suspect || before == member_state::dead))
+    if (!restarted && !record.left() && (before == member_state::suspect || before == member_state::dead)) {
         note_flap(at);
+        if (wire::find_block(record.blocks(), wire::record_layout::overloaded_block))
+            load_.on_slow_member(row.key, now(), tuning());
+    }
     if (changed && !membership::detail::covers(record, row.record())) paths_.forget_return_path(row, at);
     suspicions_.stop(table_, at);
     bool const moved = replace(at, record);

@@ -54,8 +54,8 @@ PEERKIT_DECL result<void> engine_core::check_addresses(description const& self) 
 // ---- Time -----------------------------------------------------------------------------------------------------------
 
 /// A late timer raises the load factor. A very late one means that this process was paused, not that the other members
-/// have failed, so all timeouts are extended by the gap. Measuring from the last input makes a delay count once, however
-/// many inputs queued up during it.
+/// have failed, so all timeouts are extended by the gap. Measuring from the last input makes a delay count once,
+/// however many inputs queued up during it.
 // Inline by its declaration: g++ warns if a definition repeats that after `noinline`.
 void engine_core::check_delay(time_point last_input, time_point now) noexcept {
     time_point const due = next_deadline(), pause_start = std::max(due, last_input);
@@ -64,7 +64,7 @@ void engine_core::check_delay(time_point last_input, time_point now) noexcept {
     bool const is_long = gap > load_.stretch(tuning().stream_timeout);
     if (gap > detail::load_factor::tolerance(tuning())) {
         ++counters_.late_timers;
-        load_.on_delay(gap, now, tuning());
+        load_.on_late_timer(gap, now, tuning());
     }
     if (gap <= tuning().pause_gap) return;
     ++counters_.pauses;

@@ -17,14 +17,12 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace gossip::detail {
 
-/// Remembers the latest failed probes. A late ack has one of three causes: the subject was paused, its path is long, or
-/// the delay is in this node or its host. They differ in how such acks repeat.
+/// Remembers the latest failed probes. A late ack shows either that a node was slow, or that the path is long.
 class late_acks {
 public:
     struct diagnosis {
-        duration delay{};           ///< since the ping was sent
-        bool is_long_path = false;  ///< the member's previous late ack took as long; after a pause they come in a burst
-        bool is_widespread = false; ///< several members have been late, so none of them is to blame
+        duration delay{};          ///< since the ping was sent
+        bool is_long_path = false; ///< the member's previous late ack took as long; after a pause they come in a burst
     };
 
     void on_failure(probe const& failed, time_point now) noexcept {
@@ -32,21 +30,17 @@ public:
             probes_[next_++ % probes_.size()] = {failed.subject_key(), failed.nonce(), now - *age, failed.plan().retry};
     }
 
-    /// Returns nothing unless `nonce` belongs to a direct ping of a remembered probe of `sender`. Each ping counts
-    /// once. Acks further apart than `window` are unrelated.
-    [[nodiscard]] std::optional<diagnosis> on_ack(short_id sender, std::uint64_t nonce, time_point now,
-                                                  duration window) noexcept {
+    /// Returns nothing unless `nonce` belongs to a direct ping of a remembered probe of `sender`. Each counts once.
+    [[nodiscard]] std::optional<diagnosis> on_ack(short_id sender, std::uint64_t nonce, time_point now) noexcept {
         for (sent_probe& sent : probes_) {
             std::uint64_t const ping = probe::ping_number(sent.nonce, nonce);
             if (sent.subject != sender || ping >= max_pings || (sent.acked >> ping & 1U) != 0) continue;
             sent.acked |= 1U << ping;
             duration const delay = now - sent.start - sent.retry * static_cast<duration::rep>(ping);
-            if (now - last_ack_ > window) senders_ = {};
-            last_ack_ = now;
-            bool const is_long_path = sender == senders_[0] && std::chrono::abs(delay - last_delay_) < sent.retry / 2;
+            bool const is_long_path = sender == last_sender_ && std::chrono::abs(delay - last_delay_) < sent.retry / 2;
+            last_sender_ = sender;
             last_delay_ = delay;
-            if (sender != senders_[0]) senders_ = {sender, senders_[0], senders_[1]};
-            return diagnosis{delay, is_long_path, senders_[2] != short_id{} && senders_[2] != sender};
+            return diagnosis{delay, is_long_path};
         }
         return std::nullopt;
     }
@@ -64,8 +58,7 @@ private:
 
     std::array<sent_probe, 8> probes_{};
     std::size_t next_ = 0;
-    std::array<short_id, 3> senders_{}; ///< of the latest acks, newest first; neighbours differ
-    time_point last_ack_{};
+    short_id last_sender_{};
     duration last_delay_{};
 };
 

@@ -37,8 +37,8 @@ namespace gossip::detail {
 /// Epidemic broadcast of signed application messages, identified by origin, session and sequence number.
 ///
 /// - **Eager push** (broadcasts.ipp). `send` signs a broadcast and stores it. `push_round` transmits it to this node's
-///   successor (`peer_selector`) and then to random members. There, `on_broadcast` verifies, delivers and stores it, and so
-///   pushes it on.
+///   successor (`peer_selector`) and then to random members. There, `on_broadcast` verifies, delivers and stores it,
+///   and so pushes it on.
 /// - **Lazy push** (broadcast_recovery.ipp). Members retain broadcasts for `tunables::message_keep`, and `offer_round`
 ///   lists their ids to a random member. Its `on_offer` fetches what it lacks: a few over UDP, more over TCP. A failed
 ///   fetch is retried at the next member that offers, or at the origin. Large broadcasts spread only this way.

@@ -141,12 +141,14 @@ PEERKIT_DECL bool prober::on_ack(context node, std::uint64_t nonce, origin const
 }
 
 PEERKIT_DECL void prober::on_late_ack(context node, slot sender, std::uint64_t nonce) {
-    duration const window = node.stretch(node.tunables().probe_period * load_factor::hold_periods);
-    auto const late = late_acks_.on_ack(node.table()[sender].key, nonce, node.now(), window);
+    short_id const key = node.table()[sender].key;
+    auto const late = late_acks_.on_ack(key, nonce, node.now());
     if (!late) return;
     ++node.counters().late_acks;
-    if (late->is_long_path) node.contacts().measured(sender, late->delay);
-    if (late->is_widespread) node.self().load().on_delay(late->delay, node.now(), node.tunables());
+    if (late->is_long_path)
+        node.contacts().measured(sender, late->delay);
+    else
+        node.self().load().on_slow_member(key, node.now(), node.tunables());
 }
 
 /// Only a direct ack proves an address. One over TCP or through a helper suggests that the direct UDP path is broken.

@@ -79,19 +79,22 @@ PEERKIT_DECL void own_addresses::on_consensus_changed(context node) {
 PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, std::uint64_t incarnation, bool left,
                                                            byte_span buffer) const {
     byte_view const session = node.self().run_block();
+    constexpr std::size_t empty_block = wire::record_layout::block_head;
     constexpr auto timestamps = wire::detail::broadcast_timestamp::block;
-    std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes + timestamps.size()> blocks{};
+    std::array<std::byte, wire::run_block::whole + wire::detail::hidden_block::most_bytes + 2 * empty_block> blocks{};
     copy_bytes(session, blocks);
     auto const& hidden = node.own_relays().announced();
     std::size_t const size = session.size() + (hidden ? hidden->write(byte_span{blocks}.subspan(session.size())) : 0);
     copy_bytes(timestamps, byte_span{blocks}.subspan(size));
+    blocks[size + empty_block] = std::byte{wire::record_layout::overloaded_block};
+    std::size_t const optional_size = (node.self().load().is_overloaded(node.now()) ? 2 : 1) * empty_block;
     auto const signed_record = [&](description const& self) {
         auto const sign_with = [&](byte_view included) {
             return crypto::sign_record(local_signer{node.policies(), node.self()}, node.self().network(), self,
                                        incarnation, left, buffer, included);
         };
-        // A description near the size limit leaves too little space: drop the timestamp block, then the NAT block.
-        auto attempt = sign_with(byte_view{blocks}.first(size + wire::record_layout::block_head));
+        // A description near the size limit leaves too little space: drop the empty blocks, then the NAT block.
+        auto attempt = sign_with(byte_view{blocks}.first(size + optional_size));
         if (!attempt) attempt = sign_with(byte_view{blocks}.first(size));
         return attempt || size == session.size() ? attempt : sign_with(session);
     };
