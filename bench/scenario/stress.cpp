@@ -125,7 +125,7 @@ figures mass_start(setting const& s) {
     return {{"s", formed}, {"false_deaths", static_cast<double>(world.statistics().count(event_kind::member_dead))}};
 }
 
-/// On the same host as `mass_start`, records change 20 times per second for a minute, which needs several times its CPU.
+/// On the host of `mass_start`, records change 20 times per second for a minute, which needs several times its CPU.
 figures update_storm(setting const& s) {
     default_cluster world{{}, s.seed};
     world.form(s.nodes);

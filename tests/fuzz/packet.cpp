@@ -67,6 +67,7 @@ void write_again(message const& m, wire::packet_writer& out) {
     case message_type::relayed:
     case message_type::ping_me:
     case message_type::tunnelled:
+    case message_type::seen:
     case message_type::arrived: {
         byte_span const body = out.body(m.type, m.record.size());
         require(body.size() == m.record.size() && !body.empty());
@@ -83,7 +84,7 @@ void check_known_part(byte_view written, byte_view plain) {
         std::uint8_t const type = theirs.u8();
         byte_view const whole = theirs.bytes(theirs.u16());
         require(static_cast<bool>(theirs));
-        if (type > static_cast<std::uint8_t>(message_type::tunnelled)) continue;
+        if (type > static_cast<std::uint8_t>(wire::detail::last_message_type)) continue;
         require(ours.u8() == type);
         byte_view const known = ours.bytes(ours.u16());
         require(ours && !known.empty() && known.size() <= whole.size());

@@ -121,7 +121,7 @@ TEST_CASE("a member that restarts with a wrong clock rejoins, however many have 
     PEERKIT_CHECK_WORLD(world);
 }
 
-TEST_CASE("a partition heals without discovery within a contact period, however many died before it") {
+TEST_CASE("a partition heals without discovery within six seconds, however many died before it") {
     cluster world{member_count(), 4};
     REQUIRE(world.joined);
     pass_workers(world, worker_count(), departure::power_off);
@@ -129,7 +129,7 @@ TEST_CASE("a partition heals without discovery within a contact period, however 
     world.run_for(10min); // until discovery has dropped the seed
     for (int round = 0; round < 10; ++round) {
         split(world, member_count() / 2);
-        CHECK(heal(world) <= 10s);
+        CHECK(heal(world) <= 6s);
         world.run_for(1min);
     }
     PEERKIT_CHECK_WORLD(world);

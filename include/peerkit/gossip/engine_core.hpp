@@ -523,6 +523,10 @@ private:
     PEERKIT_DECL void withdraw_verdict(slot at);
 
     // impl/engine_rollback.ipp
+    /// Whether to answer a frame with `seen`. Reordering is the usual cause, so the reports are rate limited.
+    [[nodiscard]] bool is_worth_reporting(member const& sender, std::uint64_t counter) const noexcept {
+        return now() >= next_seen_report_ && counter < sender.window.highest;
+    }
     PEERKIT_DECL void write_seen(slot member_at, wire::packet_writer& packet) const noexcept;
     PEERKIT_DECL void on_seen(byte_view body);
     PEERKIT_DECL void on_long_pause() noexcept;
@@ -603,6 +607,7 @@ private:
 
     std::array<sender_at, 2> senders_{}; ///< prefetched for this datagram and the next
     duration shortest_delay_;            ///< an input that follows the previous one sooner cannot reveal a late timer
+    time_point next_seen_report_ = time_point::min();
     service_versions services_;
     time_point started_{};
     bool may_be_restored_ = false; ///< this node was paused for long, and has not renewed its session since

@@ -75,6 +75,7 @@ namespace sim {
     case wire::message_type::ping_me: return "ping_me";
     case wire::message_type::tunnelled: return "tunnelled";
     case wire::message_type::timestamp: return "timestamp";
+    case wire::message_type::seen: return "seen";
     }
     return "unknown";
 }

@@ -96,8 +96,8 @@ public:
     /// @par Errors
     /// `recording_truncated`, `other_protocol`, `other_suite`, and those of `recorded_birth::parse`
     [[nodiscard]] static result<replay> of(recording_view const& recording) { return with_policies(recording); }
-    /// Does the same for a node that was given detector, anti-entropy, compression or peer selection objects. Pass equal
-    /// ones, in any order. The recording has the decisions of the other policies.
+    /// Does the same for a node that was given detector, anti-entropy, compression or peer selection objects. Pass
+    /// equal ones, in any order. The recording has the decisions of the other policies.
     template <typename... Objects>
     [[nodiscard]] static result<replay> with_policies(recording_view const& recording, Objects... objects) {
         static_assert(

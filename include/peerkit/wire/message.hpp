@@ -126,6 +126,7 @@ inline constexpr std::size_t message_head = 3;
 
 namespace detail {
 
+inline constexpr message_type last_message_type = message_type::seen;
 inline constexpr std::size_t accusation_head = 17;   // subject, incarnation, count
 inline constexpr std::size_t answer_proof_size = 28; // nonce, key id, tag
 
@@ -197,6 +198,7 @@ inline constexpr auto all_limits = [] {
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;
     return by_type;
 }();
+static_assert(!all_limits[static_cast<std::size_t>(last_message_type) + 1].known(), "the cursor would skip a type");
 [[nodiscard]] constexpr body_limits const& limits_of(message_type type) noexcept {
     return all_limits[static_cast<std::size_t>(type)];
 }
@@ -317,7 +319,7 @@ public:
             std::byte const* const body = rest_.data() + message_head;
             if (size > rest_.size() - message_head) break; // not in a checked packet
             rest_ = rest_.subspan(message_head + size);
-            if (type > message_type::tunnelled) continue;
+            if (type > detail::last_message_type) continue;
             read(type, body, size, out);
             return true;
         }

@@ -120,6 +120,9 @@ TEST_CASE("every relation between the tunables is checked on both of its sides")
     CHECK(refuses("2 <= max_members <= 2^24", [](tunables& t) { t.max_members = (1U << 24U) + 1; }));
     CHECK(accepts([](tunables& t) { t.max_members = 2; }));
     CHECK(accepts([](tunables& t) { t.max_members = 1U << 24U; }));
+    CHECK(refuses("0 <= max_flap_penalty <= 1 h", [](tunables& t) { t.max_flap_penalty = -1s; }));
+    CHECK(refuses("1 <= max_load_factor <= 64", [](tunables& t) { t.max_load_factor = 0; }));
+    CHECK(refuses("1 <= max_load_factor <= 64", [](tunables& t) { t.max_load_factor = 65; }));
     CHECK(refuses("max_streams >= 4, max_suspicions >= 1, max_relays >= 1", [](tunables& t) { t.max_streams = 3; }));
     CHECK(refuses("max_streams >= 4, max_suspicions >= 1, max_relays >= 1", [](tunables& t) { t.max_suspicions = 0; }));
     CHECK(refuses("max_streams >= 4, max_suspicions >= 1, max_relays >= 1", [](tunables& t) { t.max_relays = 0; }));

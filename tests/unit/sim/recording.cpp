@@ -171,6 +171,7 @@ TEST_CASE("a dump of a later release is read, without what that release has adde
     recorder.birth().u8(3);
     recorder.birth().u8(0);
     node::value_writer{recorder.birth()}.put(std::uint32_t{100'000}, std::uint16_t{6}, std::uint16_t{9});
+    node::value_writer{recorder.birth()}.put(duration{7s}, std::uint8_t{4});
     recorder.birth().u8(77);
     (void)recorder.begin(input_kind::start, time_point{100s});
     recorder.end(1, never);
@@ -195,6 +196,8 @@ TEST_CASE("a dump of a later release is read, without what that release has adde
     CHECK_FALSE(birth->discovery.search_ports);
     CHECK(birth->relay_limits == gossip::relay_limits{100'000, 6});
     CHECK(birth->tunables.max_connections == 9);
+    CHECK(birth->tunables.max_flap_penalty == 7s);
+    CHECK(birth->tunables.max_load_factor == 4);
 }
 
 TEST_CASE("a node of an earlier release searched other ports, and does so in its replay") {
@@ -204,6 +207,8 @@ TEST_CASE("a node of an earlier release searched other ports, and does so in its
     REQUIRE(birth);
     CHECK(birth->discovery.search_ports);
     CHECK(birth->tunables.max_connections == 0);
+    CHECK(birth->tunables.max_flap_penalty == 0s);
+    CHECK(birth->tunables.max_load_factor == 1);
 }
 
 TEST_CASE("what a node cannot have been made of is refused") {

@@ -79,7 +79,7 @@ struct origin {
     bool called = false;                        ///< in a call, which may be a recording from before this was forgotten
     membership::slot row = membership::no_slot; ///< of the sender when its packet came in; may have changed since
     std::uint32_t key_id = 0;                   ///< the network key that authenticated the packet
-    bool is_behind = false;                     ///< the sender has already used a higher frame counter
+    bool is_behind = false;                     ///< report that the sender has used a higher frame counter
 
     /// Only the sender itself can have sent it.
     [[nodiscard]] bool proven() const noexcept { return over_stream || (row != membership::no_slot && !called); }

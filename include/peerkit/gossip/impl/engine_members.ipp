@@ -294,6 +294,7 @@ PEERKIT_DECL void engine_core::renew(slot at, wire::record_view const& record, o
     if (before == member_state::suspect) notify(event_kind::member_refuted, cause::refuted, at, from.sender);
     if (before >= member_state::dead) {
         row.reported = true;
+        if (before == member_state::dead && !restarted) digest_sync_.on_return(*this);
         broadcasts_.tallies().on_recovery(*this, at);
         if (from.in_exchange && from.sender != row.key) push_pull_.on_newcomer();
         prober_.add_member(*this, at);

@@ -69,7 +69,7 @@ inline short_id engine_core::on_paired_datagram(wire::envelope const& head, byte
                         .sender = head.sender,
                         .row = sender,
                         .key_id = head.key_id,
-                        .is_behind = head.counter < row.window.highest};
+                        .is_behind = is_worth_reporting(row, head.counter)};
     if (plain[0] == static_cast<std::byte>(wire::message_type::relayed)) [[unlikely]]
         on_relayed(plain, source);
     else
@@ -108,7 +108,7 @@ inline engine_core::ping_outcome engine_core::try_fast_ping(wire::detail::lone_p
     auto const source = source_cache_.find(sender, from, ping.incarnation);
     bool const is_fast = source && row.has_answered(*source) && row.state == member_state::alive &&
                          !has_pending_updates() && updates_.next() == never && !is_watching_addresses_ && active() &&
-                         !has_local_suspicions_ && counter > row.window.highest;
+                         !has_local_suspicions_ && !is_worth_reporting(row, counter);
     // Without this hint, g++ treats the rest as cold and optimises it for size.
     if (!is_fast || row.window.accept(session, counter) != crypto::replay_verdict::fresh) [[unlikely]]
         return ping_outcome::slow_path;
@@ -365,7 +365,10 @@ PEERKIT_DECL void engine_core::send_reply(reply const& answer, origin const& fro
             transport_.write_ack_proof(*this, answer.question, answer.question_of, packet);
         for (std::size_t i = 0; i < answer.ack_count; ++i) packet.ack(answer.acks[i], incarnation_, ring_.epoch());
         if (answer.accuse_sender && sender != no_slot) (void)updates_.write_update(*this, sender, packet);
-        if (sender != no_slot && (answer.reports_seen || from.is_behind)) write_seen(sender, packet);
+        if (sender != no_slot && (answer.reports_seen || from.is_behind)) {
+            write_seen(sender, packet);
+            next_seen_report_ = now() + tuning().probe_retry;
+        }
         for (std::size_t i = 0; i < answer.announce_count; ++i)
             updates_.write_member(*this, answer.announces[i], packet);
         for (std::size_t i = 0; i < answer.entry_count; ++i) {

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
@@ -163,5 +164,22 @@ TEST_CASE("the invariant check detects broken links, wrong sizes and misplaced r
     SUBCASE("a list") {
         q.table[b].transmits = 3;
         CHECK(q.queue.check_invariants(q.table) == 23);
+    }
+}
+
+TEST_CASE("an urgent row overtakes fresher ones, once per packet and only until its limit") {
+    queued q;
+    std::vector<slot> const urgent{q.add(1)};
+    for (std::uint64_t packet = 0; packet < 4; ++packet) {
+        slot const fresh = q.add(2 + packet);
+        std::vector<slot> taken;
+        auto const write = [&](slot at) {
+            taken.push_back(at);
+            return true;
+        };
+        q.queue.fill(q.table, 3, write, urgent);
+        CHECK(taken.front() == (packet < 3 ? urgent[0] : fresh));
+        CHECK(std::ranges::count(taken, urgent[0]) == (packet < 3 ? 1 : 0));
+        CHECK(q.queue.check_invariants(q.table) == 0);
     }
 }

@@ -17,11 +17,11 @@ namespace gossip::detail {
 /// The factor by which a node stretches all its membership timers.
 ///
 /// With fixed timers, overload is a metastable failure (Bronson et al., HotOS 2021): late acks cause accusations, whose
-/// gossip and signatures make more acks late. So the factor doubles while the stretched timers cannot absorb the delays,
-/// and halves every `hold_periods` after that. An isolated delay, such as one garbage collection, changes nothing.
+/// gossip and signatures make more acks late. So the factor doubles while the stretched timers cannot absorb the
+/// delays, and then halves every `hold_periods`. An isolated delay, such as one garbage collection, changes nothing.
 ///
-/// A fair scheduler starves only the busiest nodes, such as a seed, while all the others cause the load. So slow members
-/// raise the factor too, but only several together: one must not slow down the cluster.
+/// A fair scheduler starves only the busiest nodes, such as a seed, while all the others cause the load. So slow
+/// members raise the factor too, but only several together: one must not slow down the cluster.
 class load_factor {
 public:
     static constexpr int hold_periods = 10;

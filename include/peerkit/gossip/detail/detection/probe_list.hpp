@@ -53,7 +53,7 @@ struct running_probe {
 class probe_list {
 public:
     static constexpr std::size_t max_witness_probes = 56;
-    static constexpr std::size_t max_per_requester = 16; ///< of the witness probes
+    static constexpr std::size_t max_per_requester = 16; ///< of the witness probes; also half of the indirect ones
     static constexpr std::size_t max_extra_probes = 8;
     static constexpr std::size_t max_rtt_probes = 64;
 

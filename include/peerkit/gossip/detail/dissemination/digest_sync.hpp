@@ -77,6 +77,8 @@ public:
     /// Counts a death. After a mass failure we may have missed one, so a round follows as soon as no suspects remain.
     /// Any earlier, all members' views would still differ widely.
     PEERKIT_DECL void on_death(context node) noexcept;
+    /// Counts a dead member's return. Many mean that a partition is healing, and gossip may miss a few of them.
+    void on_return(context node) noexcept { adapt_interval(node, ++returns_, true); }
 
 private:
     /// The encoded size of the root digest that every anti-entropy packet carries.
@@ -132,6 +134,7 @@ private:
     bool tcp_works_ = true;
     std::uint32_t next_batch_ = 0; ///< for `table_comparison::choose_in_turn`
     std::uint32_t deaths_ = 0;     ///< since there were last no suspects
+    std::uint32_t returns_ = 0;    ///< since the last round
     time_point next_ = never, next_early_ = time_point::min();
     time_point last_tcp_response_{};
     time_point next_push_pull_{}; ///< rate limit for `start_push_pull`

@@ -20,7 +20,8 @@ PEERKIT_DECL bool probe_list::can_add(probe_reason reason, short_id requester) c
     switch (reason) {
     case probe_reason::periodic: return total == 0;
     case probe_reason::extra: return total < max_extra_probes;
-    case probe_reason::indirect: return total < max_indirect_;
+    case probe_reason::indirect:
+        return total < max_indirect_ && from_requester < std::max(max_indirect_ / 2, max_per_requester);
     case probe_reason::witness: return total < max_witness_probes && from_requester < max_per_requester;
     case probe_reason::rtt: return total < max_rtt_probes;
     }

@@ -22,7 +22,7 @@ PEERKIT_DECL void prober::on_indirect_ping(context node, wire::message const& m,
     if (!node.transport().may_respond(node, requester, from.source, ack_size) ||
         !node.transport().may_ping_indirectly(node, at))
         return;
-    if (!in_flight_.can_add(probe_reason::indirect)) return node.refuse(gossip_error::too_many_relays);
+    if (!in_flight_.can_add(probe_reason::indirect, from.sender)) return node.refuse(gossip_error::too_many_relays);
     probe_plan const policy = node.policies().probe_times(node.tunables());
     probe_plan plan{};
     plan.tries = policy.helpers_retry ? 2 : 1;

@@ -409,6 +409,7 @@ PEERKIT_DECL void digest_sync::tick(context node) {
     bool const busy = partners_.learnt(node.self().updates_accepted()) > busy_threshold(node);
     interval_ = std::min(interval_ * 2, busy ? std::clamp(node.tunables().exchange_least, period / 6, period) : period);
     is_expedited_ = false;
+    returns_ = 0;
     next_ = now + jitter(node.rng(), node.stretch(interval_), 20);
     short_id const last = partners_.last();
     if (partners_.end(node.self().updates_accepted(), now, period * 16)) {

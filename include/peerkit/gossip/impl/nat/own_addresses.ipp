@@ -93,10 +93,11 @@ PEERKIT_DECL result<wire::record_view> own_addresses::sign(const_context node, s
             return crypto::sign_record(local_signer{node.policies(), node.self()}, node.self().network(), self,
                                        incarnation, left, buffer, included);
         };
-        // A description near the size limit leaves too little space: drop the empty blocks, then the NAT block.
-        auto attempt = sign_with(byte_view{blocks}.first(size + optional_size));
-        if (!attempt) attempt = sign_with(byte_view{blocks}.first(size));
-        return attempt || size == session.size() ? attempt : sign_with(session);
+        // A description near the size limit leaves too little space, so drop blocks from the end.
+        for (std::size_t const included : {size + optional_size, size + empty_block, size}) {
+            if (auto attempt = sign_with(byte_view{blocks}.first(included))) return attempt;
+        }
+        return sign_with(session);
     };
     if (node.self().config().advertise_observed && reports_.any()) {
         description extended = node.self().config().self;

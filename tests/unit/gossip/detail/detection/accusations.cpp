@@ -481,3 +481,71 @@ TEST_CASE("an ack of a final probe pays for exactly one signature check") {
     }
     CHECK(s->counters().signatures_checked == before + 1);
 }
+
+TEST_CASE("verdicts reached alone are never sent, and a packet withdraws them") {
+    scripted_cluster s{4};
+    s.ignores_pings.insert(s.members.begin(), s.members.end());
+    s.ignores_checks.insert(s.members.begin(), s.members.end());
+    auto const hear_from_first = [&] { s.deliver(*s.members[0], [](auto& packet) { packet.ping(7, 1); }); };
+    SUBCASE("all suspicions") {
+        while (s->count(member_state::suspect) < 2) s.run_for(100ms);
+        hear_from_first();
+        CHECK(s->count(member_state::alive) == 5);
+        CHECK(s.last(event_kind::member_refuted)->why == gossip::cause::withdrawn);
+    }
+    SUBCASE("only the sender's death") {
+        s.run_for(30s);
+        hear_from_first();
+        CHECK(s.state_of(*s.members[0]) == member_state::alive);
+        CHECK(s->count(member_state::dead) == 3);
+        CHECK(s.last(event_kind::member_up)->why == gossip::cause::withdrawn);
+    }
+    CHECK(s.sent_count(message_type::suspect) + s.sent_count(message_type::dead) == 0);
+    CHECK(s.fault == "");
+}
+
+TEST_CASE("a member that has refuted a confirmed suspicion gets longer for the next one") {
+    scripted_cluster s{6};
+    puppet& flaky = *s.members[2];
+    std::vector<short_id> accusers{short_id{1000}, short_id{1001}, short_id{1002}, short_id{1003}};
+    bool is_damped = true;
+    SUBCASE("confirmed") {}
+    SUBCASE("a single accuser") {
+        accusers.resize(1);
+        is_damped = false;
+    }
+    s.accuse(*s.members[0], message_type::suspect, flaky, 1, accusers);
+    s.deliver(flaky, [&](auto& packet) { packet.announce(flaky.record(2)); });
+    s.ignores_pings.insert(&flaky);
+    s.accuse(*s.members[0], message_type::dead, flaky, 2);
+    s.run_for(3900ms);
+    CHECK(s.state_of(flaky) == (is_damped ? member_state::suspect : member_state::dead));
+    s.run_for(200ms);
+    CHECK(s.state_of(flaky) == member_state::dead);
+}
+
+TEST_CASE("repeatedly late timers lengthen the suspicion timeout") {
+    scripted_cluster s{6};
+    for (int i = 0; i < 2; ++i) {
+        s.sleep(s->next_deadline() - s.now() + 600ms);
+        s.tick();
+    }
+    REQUIRE(s->load_factor() == 2);
+    s.ignores_pings.insert(s.members[2]);
+    s.accuse(*s.members[0], message_type::dead, *s.members[2], 1);
+    s.run_for(3190ms);
+    CHECK(s.state_of(*s.members[2]) == member_state::suspect);
+    s.run_for(20ms);
+    CHECK(s.state_of(*s.members[2]) == member_state::dead);
+}
+
+TEST_CASE("one member cannot take all indirect probes") {
+    scripted_cluster s{3};
+    s.ignores_pings.insert(s.members.begin(), s.members.end());
+    auto const ask = [&](puppet& requester, std::uint64_t nonce) {
+        s.deliver(requester, [&](auto& packet) { packet.indirect_ping(nonce, s.members[2]->key()); });
+    };
+    for (std::uint64_t nonce = 1; nonce <= 128; ++nonce) ask(*s.members[0], nonce);
+    ask(*s.members[1], 1);
+    CHECK(s.refused(gossip_error::too_many_relays) == 64);
+}

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <chrono>
 #include <cstddef>
 #include <set>
 
@@ -51,4 +52,22 @@ TEST_CASE("a small cluster has fewer witnesses") {
     CHECK(witness_set{w.table, w.keys[0], w.keys[1], 1}.size() == 2);
     world const two{2};
     CHECK(witness_set{two.table, two.keys[0], two.keys[1], 1}.size() == 0);
+}
+
+TEST_CASE("the second group consists of the members that were heard last, and the first does not depend on that") {
+    world const w{60};
+    time_point const now{std::chrono::hours{1}};
+    witness_set const unbiased{w.table, w.keys[0], w.keys[9], 1};
+    membership::last_heard heard;
+    std::set<short_id> survivors;
+    for (std::size_t i = 10; i < 60; ++i) {
+        bool const survives = survivors.size() < 6 && !unbiased.contains(w.keys[i]);
+        heard.note(w.slots[i], survives ? now : now - std::chrono::seconds{4});
+        if (survives) survivors.insert(w.keys[i]);
+    }
+    witness_set const witnesses{w.table, w.keys[0], w.keys[9], 1, heard, now};
+    for (std::size_t i = 0; i < 6; ++i) {
+        CHECK(witnesses[i] == unbiased[i]);
+        CHECK(survivors.contains(witnesses[6 + i]));
+    }
 }
