@@ -198,7 +198,7 @@ struct puppet {
     [[nodiscard]] peerkit::wire::envelope next_head() {
         peerkit::wire::envelope head;
         head.sender = key();
-        head.session = session;
+        head.session = session + renewals;
         head.counter = ++counter;
         head.random = counter;
         return head;
@@ -211,6 +211,7 @@ struct puppet {
     peerkit::description self;
     std::uint64_t incarnation = 1;
     std::uint64_t session = 1;
+    std::uint64_t renewals = 0; ///< of the session, which keep its keys
     std::uint64_t counter = 0;
     std::uint64_t others_session = 1;            ///< with which the run of the receivers began
     peerkit::wire::version_range versions{2, 2}; ///< of the protocol, in its record

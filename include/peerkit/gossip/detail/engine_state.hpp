@@ -80,6 +80,7 @@ struct origin {
     membership::slot row = membership::no_slot; ///< of the sender when its packet came in; may have changed since
     std::uint32_t key_id = 0;                   ///< the network key that authenticated the packet
     bool is_behind = false;                     ///< report that the sender has used a higher frame counter
+    std::uint64_t known_session = 0;            ///< of the sender, before this packet
 
     /// Only the sender itself can have sent it.
     [[nodiscard]] bool proven() const noexcept { return over_stream || (row != membership::no_slot && !called); }

@@ -46,6 +46,7 @@ inline short_id engine_core::on_paired_datagram(wire::envelope const& head, byte
         return {};
     }
     member& row = table_[sender];
+    std::uint64_t const known_session = row.window.session;
     crypto::replay_verdict const verdict = row.window.accept(head.session, head.counter);
     bool const is_unseen =
         !reordered_frames_.empty() && reordered_frames_.note(head.sender, head.session, head.counter);
@@ -69,7 +70,8 @@ inline short_id engine_core::on_paired_datagram(wire::envelope const& head, byte
                         .sender = head.sender,
                         .row = sender,
                         .key_id = head.key_id,
-                        .is_behind = is_worth_reporting(row, head.counter)};
+                        .is_behind = is_worth_reporting(row, head.counter),
+                        .known_session = known_session};
     if (plain[0] == static_cast<std::byte>(wire::message_type::relayed)) [[unlikely]]
         on_relayed(plain, source);
     else
@@ -175,7 +177,8 @@ PEERKIT_DECL std::optional<std::uint64_t> engine_core::counter_before_ping(wire:
         if (detail::running_probe const* const pending = prober_.find_awaiting(sender.key, m.nonce))
             return pending->counter_before;
         if (accusations_.acks_final_probe(*this, m, sender)) return accusations_.counter_before_final_probe(sender);
-        if (sender.window.session > session && transport_.acks_challenge(m.nonce, sender.key, from, now()))
+        if (sender.window.session > session &&
+            transport_.acks_challenge(m.nonce ^ sender.window.session, sender.key, from, now()))
             return sender.window.highest;
     }
     return std::nullopt;
@@ -330,7 +333,10 @@ PEERKIT_DECL void engine_core::on_ack(wire::message const& m, origin const& from
         return suspicions_.answered(table_, at, now());
     }
     bool const direct = at != no_slot && !from.over_stream;
-    if (!acks_hello && !(direct && transport_.acks_challenge(m.nonce, from.sender, from.source, now()))) {
+    auto const acks_challenge = [&](std::uint64_t mask) {
+        return direct && transport_.acks_challenge(m.nonce ^ mask, from.sender, from.source, now());
+    };
+    if (!acks_hello && !acks_challenge(0) && !acks_challenge(from.known_session)) {
         if (direct) prober_.on_late_ack(*this, at, m.nonce);
         return refuse(gossip_error::unexpected_ack);
     }

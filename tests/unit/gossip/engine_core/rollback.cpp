@@ -33,3 +33,20 @@ TEST_CASE("a node renews its session if a member has seen numbers that it has no
     CHECK(s.refused(gossip_error::unproven) == 1);
     CHECK(s.fault.empty());
 }
+
+TEST_CASE("a replayed ack from before a member renewed its session does not reopen the old session") {
+    stage s;
+    puppet& member = s.add_member(1);
+    ip_endpoint const elsewhere{ip_address::v4(192, 0, 2, 1), 9000};
+    auto const replies = s.deliver(member, [](auto& packet) { packet.ping(1, 1); }, elsewhere);
+    REQUIRE(replies.size() == 1);
+    REQUIRE(replies[0].find(message_type::ping) != nullptr);
+    std::uint64_t const challenge = replies[0].find(message_type::ping)->nonce;
+    bytes const ack = member.datagram(s->id(), [&](auto& packet) { packet.ack(challenge, 1); });
+    s.deliver_raw(ack, elsewhere);
+
+    ++member.renewals;
+    s.deliver(member, [](auto& packet) { packet.ping(2, 1); });
+    s.deliver_raw(ack, elsewhere);
+    CHECK(s.refused(gossip_error::replayed) == 1);
+}

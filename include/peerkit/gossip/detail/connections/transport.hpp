@@ -130,9 +130,9 @@ public:
 
     /// @name Address validation
     /// @{
-    /// Writes a ping whose ack proves that the member is at `where`.
+    /// Writes a ping whose ack proves that the member is at `where`. `mask` is XORed into the nonce.
     PEERKIT_DECL void write_challenge(const_context node, slot to, ip_endpoint const& where,
-                                      wire::packet_writer& packet) const noexcept;
+                                      wire::packet_writer& packet, std::uint64_t mask = 0) const noexcept;
     PEERKIT_DECL void send_challenge(context node, slot to, ip_endpoint const& where);
     [[nodiscard]] bool acks_challenge(std::uint64_t nonce, short_id sender, ip_endpoint const& from,
                                       time_point now) const noexcept {

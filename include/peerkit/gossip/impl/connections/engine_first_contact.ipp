@@ -202,7 +202,8 @@ PEERKIT_DECL void engine_core::challenge_stale_session(slot sender, wire::envelo
     if (!try_spend_unproven(contact_budget::answer, head, from)) return;
     transport_.respond(*this, from, sender, detail::transport::max_unproven, [&](wire::packet_writer& packet) {
         if (ping_nonce != 0) packet.ack(ping_nonce, incarnation_, ring_.epoch());
-        transport_.write_challenge(*this, sender, from, packet);
+        // Bound to the known session, or a replayed ack from just before a renewal would rewind the window.
+        transport_.write_challenge(*this, sender, from, packet, table_[sender].window.session);
     });
 }
 

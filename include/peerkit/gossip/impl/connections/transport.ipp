@@ -258,9 +258,9 @@ PEERKIT_DECL bool transport::verify_ack_proof(context node, short_id subject, st
 // ---- Address validation --------------------------------------------------------------------------------------------
 
 PEERKIT_DECL void transport::write_challenge(const_context node, slot to, ip_endpoint const& where,
-                                             wire::packet_writer& packet) const noexcept {
+                                             wire::packet_writer& packet, std::uint64_t mask) const noexcept {
     std::uint64_t const nonce = challenges_.nonce(node.table()[to].key, where, node.now());
-    packet.ping(nonce, node.self().incarnation(), node.ring().epoch());
+    packet.ping(nonce ^ mask, node.self().incarnation(), node.ring().epoch());
 }
 
 PEERKIT_DECL void transport::send_challenge(context node, slot to, ip_endpoint const& where) {
