@@ -24,7 +24,7 @@ constexpr map_kind both_kinds[]{map_kind::replicated, map_kind::partitioned};
 
 outcome run_wrapped(map_kind kind, decorator const& decorate) {
     sim::operation const add_node{.kind = sim::operation_kind::scale_out, .delay = 40s};
-    return run(kind, sim::operations_plan{20, {.nodes = 2, .disks = true}, {add_node}}, decorate);
+    return run(kind, sim::operations_plan{21, {.nodes = 2, .disks = true}, {add_node}}, decorate);
 }
 
 void expect(std::vector<std::string_view> const& anomalies, decorator const& bug) {

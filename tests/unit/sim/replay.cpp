@@ -383,7 +383,9 @@ TEST_CASE("a recording that is not what happened is found out at the input where
                 CHECK(other->kind == sim::replay_difference::what::outputs);
                 CHECK(other->recorded != other->now);
             }
-            if (a.kind == gossip::answer_kind::key_known && at > 20 && !key) {
+            bool const opens_next =
+                in.position() < input.answers.size() && *end == static_cast<std::byte>(gossip::answer_kind::opened);
+            if (a.kind == gossip::answer_kind::key_known && opens_next && at > 20 && !key) {
                 key = true;
                 auto const other = difference_in(forged(dump, end - 1, dump)); // an unknown key now
                 REQUIRE(other);
