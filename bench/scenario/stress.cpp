@@ -322,6 +322,7 @@ int main(int count, char** words) {
                         std::ranges::max(values));
             measure::report("sim.stress." + key, std::ranges::max(values));
         }
+        measure::report("sim.stress." + e.name + ".trials", static_cast<double>(trials));
         static_cast<void>(std::fflush(stdout));
     }
     if (!has_run) static_cast<void>(std::fputs(usage, stderr));
