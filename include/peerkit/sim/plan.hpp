@@ -190,7 +190,8 @@ struct plan {
             if (checks_costs && is_first && i.has_cost_bound()) costed.push_back(i);
         }
         // Other checks restart nodes, which then forget the short-lived ones.
-        std::ranges::stable_partition(costed, [](incident const& i) { return i.what == incident_kind::short_lives; });
+        auto const is_churn = [](incident const& i) { return i.what == incident_kind::short_lives; };
+        std::stable_partition(costed.begin(), costed.end(), is_churn);
         return costed;
     }
     /// Returns true if the plan has an incident of that kind.
