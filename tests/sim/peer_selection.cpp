@@ -94,3 +94,14 @@ TEST_CASE("members with weight zero are still probed, and still get updates") {
     CHECK(world.run_until([&] { return world.gone(3); }, 6s));
     PEERKIT_CHECK_WORLD(world);
 }
+
+TEST_CASE("a leave does not wait for its timeout when only one member has a weight") {
+    zoned_cluster world{{.label = "rack", .own_zone_weight = 0}};
+    for (node_index i = 2; i < members; ++i) {
+        if (i % zones != 0) world.leave(i);
+    }
+    REQUIRE(world.run_until([&] { return world.running() == members / zones + 1 && world.all_see_all(); }, 15s));
+    world.leave(0);
+    CHECK(world.run_until([&] { return !world.up(0); }, 2s));
+    PEERKIT_CHECK_WORLD(world);
+}

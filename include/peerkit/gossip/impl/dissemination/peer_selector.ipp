@@ -38,7 +38,8 @@ PEERKIT_DECL membership::slot peer_selector::pick(context node) {
         });
         has_candidates_ = true;
     }
-    if (!candidates_.empty()) {
+    // A leave needs acks from several members, and the weights may favour just one.
+    if (!candidates_.empty() && !node.self().leaving()) {
         std::uint64_t const point = uniform(node.rng(), std::uint64_t{candidates_.back().weight_through});
         auto const is_before = [&](candidate const& c) { return c.weight_through <= point; };
         return std::partition_point(candidates_.begin(), candidates_.end(), is_before)->at;
