@@ -55,7 +55,7 @@ enum class gossip_error : std::uint16_t {
     too_many_messages,      ///< Too many broadcasts from one member, or from too many members.
     too_many_requests,      ///< Too many requests of this node at a time.
     request_timed_out,      ///< There was no answer in time.
-    request_refused,        ///< The other member has no handler for the topic, or the handler declined.
+    request_refused,        ///< The other member is leaving, has no handler for the topic, or the handler declined.
     request_busy,           ///< The other member has too many requests at a time, and has not handled this one.
     no_such_request,        ///< The request has been answered, is not known, or its sender does not wait any more.
     name_taken,             ///< Another member has the same name and the better claim to it; see `name_policy`.
@@ -128,7 +128,8 @@ struct domain_of<gossip::gossip_error> : detail::domain_functions<gossip::gossip
         {too_many_messages, "too_many_messages", "too many broadcasts from one member, or from too many members"},
         {too_many_requests, "too_many_requests", "this node has too many requests in flight"},
         {request_timed_out, "request_timed_out", "the request timed out"},
-        {request_refused, "request_refused", "the other member has no handler for the topic, or the handler declined"},
+        {request_refused, "request_refused",
+         "the other member has no handler for the topic, the handler declined, or the member is leaving"},
         {request_busy, "request_busy", "the other member is busy with too many requests and did not handle this one"},
         {no_such_request, "no_such_request", "the request is unknown, was already answered, or has expired"},
         {name_taken, "name_taken", "another member has the same name and takes precedence"},
