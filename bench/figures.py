@@ -3,11 +3,13 @@
 # Generates the performance page, its charts and the README's figures from the stored results.
 """usage: bench/figures.py [--check]
 
-Reads bench/results.json (from bench/run.sh) and bench/membership.json (from bench/compare/run.py --membership).
+Reads bench/results.json (from bench/run.sh), bench/membership.json (from bench/compare/run.py --membership) and
+bench/mass_start.json (from bench/compare/mass_start.py).
 With --check it changes nothing, and exits with 1 if a generated file is out of date.
 
-In bench/performance.md.in, {KEY} is a result, {KEY/1000} a thousandth of it, and {membership.KEY} a result of the
-membership run. {table.NAME} and {derived.NAME} are computed here, and no figure combines the two runs."""
+In bench/performance.md.in, {KEY} is a result, {KEY/1000} a thousandth of it, and {membership.KEY} and
+{mass_start.KEY} results of the other two runs. {table.NAME} and {derived.NAME} are computed here, and no figure combines
+runs."""
 import json
 import pathlib
 import re
@@ -141,7 +143,7 @@ def fill(template: str, results: Mapping[str, Union[str, float]]) -> str:
     return PLACEHOLDER.sub(figure, template)
 
 
-def generated_files(suite: Figures, membership: Figures) -> dict[str, str]:
+def generated_files(suite: Figures, membership: Figures, mass_start: Figures) -> dict[str, str]:
     """Returns the text that each file should have."""
     rows = [[heading, *(cell.replace("*", library) for library in ("peerkit", "memberlist", "memberlist_tuned"))]
             for heading, cell in HEADLINES.items()]
@@ -155,6 +157,7 @@ def generated_files(suite: Figures, membership: Figures) -> dict[str, str]:
     values: dict[str, Union[str, float]] = {
         **suite,
         **{f"membership.{key}": value for key, value in membership.items()},
+        **{f"mass_start.{key}": value for key, value in mass_start.items()},
         "derived.verify_us": 1e6 / suite["machine.verifies_per_s"],
         "derived.first_build_s": suite["compile.first_build"] * suite["compile.echo_s.O0"],
         "table.thresholds": missed_thresholds({"suite": suite_only, "membership": membership}),
@@ -171,8 +174,8 @@ def generated_files(suite: Figures, membership: Figures) -> dict[str, str]:
 
 
 def main(only_check: bool) -> None:
-    suite, membership = (json.loads((ROOT / f"bench/{name}.json").read_text()) for name in ("results", "membership"))
-    for name, text in generated_files(suite, membership).items():
+    runs = (json.loads((ROOT / f"bench/{name}.json").read_text()) for name in ("results", "membership", "mass_start"))
+    for name, text in generated_files(*runs).items():
         path = ROOT / name
         if not only_check:
             path.write_text(text)

@@ -22,10 +22,11 @@ namespace {
 using namespace scenarios;
 using gossip::event_kind;
 
-constexpr char const* usage = R"(usage: bench_stress [--what NAME] [--nodes N] [--trials N] [--seed N]
+constexpr char const* usage = R"(usage: bench_stress [--what NAME] [--nodes N] [--trials N] [--seed N] [--millicores N]
 
 Reports the worst of the trials for each key. Without options, it measures all keys sim.stress.*.
 NAME is one of cut_off, deaf, mass_start, update_storm, mass_failure, churn, updates, flapping and zones.
+--millicores sets the host's CPU for mass_start; the default is 2 per node.
 )";
 
 /// One trial's results by key. Lower is better for all of them.
@@ -117,12 +118,14 @@ figures one_bad_node(setting const& s, bool is_deaf) {
     return {{"refutations", refutations}, {"kb_per_member", kilobytes}, {"recovery_s", recovery}};
 }
 
-figures mass_start(setting const& s) {
+figures mass_start(setting const& s, std::uint64_t millicores) {
     default_cluster world{{}, s.seed};
-    world.set_host_cpu(static_cast<std::uint32_t>(2 * s.nodes));
+    world.set_host_cpu(static_cast<std::uint32_t>(millicores));
     world.spawn_many(s.nodes);
     double const formed = world.seconds_to_converge(5min);
-    return {{"s", formed}, {"false_deaths", static_cast<double>(world.statistics().count(event_kind::member_dead))}};
+    return {{"s", formed},
+            {"cpu_s", seconds(world.statistics().cpu_time)},
+            {"false_deaths", static_cast<double>(world.statistics().count(event_kind::member_dead))}};
 }
 
 /// On the host of `mass_start`, records change 20 times per second for a minute, which needs several times its CPU.
@@ -295,11 +298,11 @@ struct experiment {
 } // namespace
 
 int main(int count, char** words) {
-    choices const chosen{count, words, "what nodes trials seed", usage};
+    choices const chosen{count, words, "what nodes trials seed millicores", usage};
     std::vector<experiment> const experiments{
         {"cut_off", 1000, [](setting const& s) { return one_bad_node(s, false); }},
         {"deaf", 1000, [](setting const& s) { return one_bad_node(s, true); }},
-        {"mass_start", 500, mass_start},
+        {"mass_start", 500, [&](setting const& s) { return mass_start(s, chosen.count("millicores", 2 * s.nodes)); }},
         {"update_storm", 200, update_storm},
         {"mass_failure", 84, most_fail},
         {"churn", 50, churn},
