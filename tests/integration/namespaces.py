@@ -95,8 +95,8 @@ class Machine:
         """The switch's end: the machine loses the carrier."""
         ip("link", "set", self.port_of(subnet), state, where=self.lab.switch)
 
-    def start(self, key, *words, profile="lan", port=PORT):
-        command = ["ip", "netns", "exec", self.space, PROGRAM, "--name", self.name, "--network-key-file", key]
+    def start(self, key, *words, profile="lan", port=PORT, program=PROGRAM):
+        command = ["ip", "netns", "exec", self.space, program, "--name", self.name, "--network-key-file", key]
         command += ["--port", port, "--api-port", API, "--profile", profile, "--format", "json", *words]
         clean = {k: v for k, v in os.environ.items() if not k.startswith(("PEERKIT_", "TS_"))}
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
