@@ -62,7 +62,7 @@ class MissedThresholds(unittest.TestCase):
         result = {"dispatch.ping.ns_10k": 300}  # its threshold is <= 200, scaled
         text = figures.missed_thresholds({"fast": result, "slow": {**result, "machine.verifies_per_s": 15_000}})
         self.assertIn("| fast | not met |", text)
-        self.assertNotIn("slow", text)
+        self.assertNotIn("| slow |", text)
 
 
 if __name__ == "__main__":

@@ -60,6 +60,11 @@ consteval bool check_peer_selection() {
 }
 
 /// The default peer selection: every live member is equally likely.
+///
+/// @par Example
+/// @code
+/// static_assert(std::same_as<net::node::policies::peer_selection, gossip::uniform_peers>);
+/// @endcode
 struct uniform_peers {
     /// See `PeerSelection`.
     [[nodiscard]] static constexpr std::uint8_t weight(wire::record_view const& /*self*/,
