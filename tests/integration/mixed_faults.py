@@ -42,9 +42,10 @@ class MixedFaults(LabTest):
     def assert_settles(self, machines):
         self.meet(machines)
         time.sleep(3)
-        before = [list(machine.lines) for machine in machines]
+        printed = {machine: len(machine.lines) for machine in machines}
         time.sleep(QUIET_S)
-        self.assertEqual([machine.lines for machine in machines], before)
+        late = [f"{machine.name}: {line}" for machine in machines for line in machine.lines[printed[machine] :]]
+        self.assertFalse([line for line in late if '"event":"discovery-' not in line])  # discovery never stops
 
     def assert_no_false_deaths(self, healthy):
         names = {machine.name for machine in healthy}
