@@ -77,10 +77,31 @@ struct socket_transfer {
     }
 };
 
+/// Repeats `stream_ref::transfer` until the whole buffer is queued.
+struct send_all {
+    stream_ref ref;
+    byte_view rest;
+
+    template <typename Self>
+    void operator()(Self& self) {
+        ref.transfer(rest, std::move(self));
+    }
+    template <typename Self>
+    void operator()(Self& self, result<std::size_t> const& size) {
+        if (!size) return self.complete(fail(size.error()));
+        rest = rest.subspan(*size);
+        if (rest.empty()) return self.complete(result<void>{});
+        if (self.get_cancellation_state().cancelled() != asio::cancellation_type::none)
+            return self.complete(fail(net_error::cancelled));
+        (*this)(self);
+    }
+};
+
 } // namespace detail
 
 /// A reliable, ordered, encrypted byte stream to a member, with backpressure and half-close. It is an Asio
-/// `AsyncReadStream` and `AsyncWriteStream`, so it works with `asio::async_read`, `async_write` and `async_read_until`.
+/// `AsyncReadStream` and `AsyncWriteStream`, so it works with `asio::async_read`, `async_write` and `async_read_until`,
+/// and as the next layer of an `asio::ssl::stream`.
 ///
 /// The peer sees a clean end only after `finish`. Closing or destroying the stream earlier discards what is still
 /// queued, and the peer gets `data_error::stream_reset`.
@@ -97,13 +118,15 @@ struct socket_transfer {
 /// @code
 /// auto transfers = net::or_throw(net::streams::open(node));
 /// net::stream upload = net::or_throw(co_await transfers.connect(member, "files"));
-/// co_await asio::async_write(upload, asio::buffer("hello", 5), asio::use_awaitable);
+/// net::or_throw(co_await upload.send("hello"));
 /// net::or_throw(co_await upload.finish());
 /// @endcode
 class stream {
 public:
     /// The type of the node's executor.
     using executor_type = asio::any_io_executor;
+    /// A stream has no lower layer that the application can access.
+    using lowest_layer_type = stream;
 
     /// Constructs a stream that, like a moved-from one, may only be destroyed or assigned to.
     stream() = default;
@@ -112,6 +135,11 @@ public:
 
     /// Returns the node's executor.
     [[nodiscard]] executor_type get_executor() const noexcept { return ref_.executor; }
+    /// Returns this stream, for layered streams such as `asio::ssl::stream`.
+    /// @{
+    [[nodiscard]] lowest_layer_type& lowest_layer() noexcept { return *this; }
+    [[nodiscard]] lowest_layer_type const& lowest_layer() const noexcept { return *this; }
+    /// @}
     /// Returns the member at the other end, which is authenticated.
     [[nodiscard]] node_id const& peer() const noexcept { return ref_.peer; }
 
@@ -128,8 +156,15 @@ public:
         return ref_.transfer(buffer, std::forward<Token>(token));
     }
 
-    /// The same operations with Asio's signature, `void(asio::error_code, std::size_t)`. The end of the stream is
-    /// `asio::error::eof`, and cancellation is `asio::error::operation_aborted`.
+    /// Queues the whole buffer, as a series of writes. The completion signature is `void(result<void>)`. Supports
+    /// `terminal` cancellation. After an error or a cancellation, some of the bytes may have been sent.
+    template <typename Token = asio::use_awaitable_t<>>
+    auto send(payload_view bytes, Token&& token = {}) {
+        return asio::async_compose<Token, void(result<void>)>(detail::send_all{ref_, bytes}, token, ref_.executor);
+    }
+
+    /// `receive_some` and `send_some` with Asio's signature, `void(asio::error_code, std::size_t)`. The end of the
+    /// stream is `asio::error::eof`, and cancellation is `asio::error::operation_aborted`.
     /// @{
     template <typename Buffers, typename Token = asio::use_awaitable_t<>>
     auto async_read_some(Buffers const& buffers, Token&& token = {}) {

@@ -34,7 +34,7 @@ class basic_thread_stream {
 public:
     /// Sends all the bytes. After an error, some of them may have been sent.
     [[nodiscard]] result<void> send(payload_view bytes) {
-        return stream_->call([&](stream& inner) { return send_all(inner, bytes); });
+        return stream_->call([&](stream& inner) { return inner.send(bytes); });
     }
     /// Blocking version of the `stream` function.
     /// @{
@@ -63,14 +63,6 @@ private:
         auto opened = proxy::adopt(parent.thread(), parent.call(open));
         if (!opened) return fail(opened.error());
         return basic_thread_stream{std::move(*opened)};
-    }
-    [[nodiscard]] static asio::awaitable<result<void>> send_all(stream& inner, byte_view rest) {
-        while (!rest.empty()) {
-            auto const sent = co_await inner.send_some(rest);
-            if (!sent) co_return fail(sent.error());
-            rest = rest.subspan(*sent);
-        }
-        co_return result<void>{};
     }
 
     std::shared_ptr<proxy> stream_;
