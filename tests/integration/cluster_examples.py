@@ -145,6 +145,20 @@ class ClusterExamples(unittest.TestCase):
         if FILE_MEGABYTES >= 1_000:
             self.assertLess(max(int(status.split("VmHWM:")[1].split()[0]) for status in peaks), 64_000)
 
+    def test_a_file_that_changes_after_it_was_hashed_is_hashed_again(self) -> None:
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        original, copy = folder / "original", folder / "copy"
+        original.write_bytes(secrets.token_bytes(200_000))
+        sender = self.start("send_file", 1, "send", str(original))
+        while int(pathlib.Path(f"/proc/{sender.pid}/io").read_text().split()[1]) < 200_000:  # bytes read
+            time.sleep(0.01)
+        time.sleep(0.5)  # it reads the end of the file after its last byte
+        with original.open("ab") as file:
+            file.write(b"one more line\n")
+        receiver = self.start("send_file", 0, "receive", str(copy))
+        self.assertEqual((sender.wait(30), receiver.wait(30)), (0, 0))
+        self.assertTrue(filecmp.cmp(original, copy, shallow=False))
+
     def test_a_player_whose_process_is_killed_leaves_the_lobby(self) -> None:
         players = [self.start("lobby", number, name) for number, name in enumerate(("ann", "bob", "cy"))]
         for player in players:
