@@ -34,6 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
             respond(bytes{body.begin(), body.end()});
         } else if (step == 2 || stream == nullptr) {
             host.pass(std::chrono::seconds{body.size()});
+            host.run_posted();
             streams.on_tick();
         } else if (step == 3) {
             stream->read(buffer, {ignore});

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -57,10 +58,16 @@ struct lone_host final : peerkit::data::detail::host {
     std::vector<bytes> answers;
     std::vector<peerkit::error> notices;
     peerkit::time_point next_wake = peerkit::never;
+    std::deque<std::weak_ptr<continuation>> posted;
 
     void pass(peerkit::duration span) {
         time += span;
         wall += static_cast<std::uint64_t>(span / std::chrono::microseconds{1});
+    }
+    void run_posted() {
+        for (; !posted.empty(); posted.pop_front()) {
+            if (auto const resume = posted.front().lock()) (*resume)();
+        }
     }
     /// Adds a live member that announces `part` in its entry, and returns the `member_up` event.
     peerkit::gossip::event add_member(peerkit::node_id const& id, std::uint64_t token, peerkit::byte_view part) {
@@ -108,6 +115,7 @@ struct lone_host final : peerkit::data::detail::host {
     [[nodiscard]] std::size_t spare_requests() const override { return spare; }
     void respond(peerkit::gossip::request_id, bytes answer) override { answers.push_back(std::move(answer)); }
     void wake_at(peerkit::time_point when) override { next_wake = std::min(next_wake, when); }
+    void post(std::weak_ptr<continuation> resume) override { posted.push_back(std::move(resume)); }
     void notify(peerkit::error what, std::string) override { notices.push_back(what); }
 };
 

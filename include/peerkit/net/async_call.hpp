@@ -24,12 +24,14 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net {
 namespace detail {
 
+class data_link;
+
 /// Shared by the copies of a `completer`.
 struct completer_state {
     explicit completer_state(std::shared_ptr<pending_operation> operation) noexcept : caller{std::move(operation)} {}
     completer_state(completer_state const&) = delete;
     completer_state& operator=(completer_state const&) = delete;
-    ~completer_state() { caller->finish({fail(net_error::stopped)}); }
+    ~completer_state() { caller->finish({fail(caller->is_wanted() ? net_error::stopped : net_error::cancelled)}); }
 
     [[nodiscard]] std::function<bool()> interest() const {
         return [operation = caller.get()] { return !operation->finished(); };
@@ -50,19 +52,23 @@ public:
         : state_{std::make_shared<detail::completer_state>(std::move(caller))} {}
 
     /// Posts the completion handler, which never runs inside this call. Later calls do nothing.
-    void operator()(result<T> outcome) const {
-        completion erased;
-        if (!outcome)
-            erased.answer = fail(outcome.error());
-        else if constexpr (!std::is_void_v<T>)
-            erased.value = std::make_shared<T>(std::move(*outcome));
-        state_->caller->finish(std::move(erased));
-    }
+    void operator()(result<T> outcome) const { state_->caller->finish(to_completion(std::move(outcome))); }
     /// Returns a predicate that turns false once the operation has completed or been cancelled. It is valid only while
     /// a copy of this object exists.
     [[nodiscard]] std::function<bool()> interest() const { return state_->interest(); }
 
 private:
+    friend class detail::data_link;
+
+    [[nodiscard]] static completion to_completion(result<T> outcome) {
+        completion erased;
+        if (!outcome)
+            erased.answer = fail(outcome.error());
+        else if constexpr (!std::is_void_v<T>)
+            erased.value = std::make_shared<T>(std::move(*outcome));
+        return erased;
+    }
+
     std::shared_ptr<detail::completer_state> state_;
 };
 

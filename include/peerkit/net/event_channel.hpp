@@ -56,7 +56,7 @@ public:
     PEERKIT_DECL explicit event_subscription(std::shared_ptr<event_channel> from) noexcept;
 
     /// Waits for the next event and returns it. Returns none when the node has stopped and all events were read. The
-    /// coroutine continues on its own executor.
+    /// coroutine continues on its own executor. A cancelled call throws `operation_aborted` and consumes no event.
     [[nodiscard]] PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> next();
 
 private:

@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -48,6 +49,7 @@ public:
         std::uint64_t version = 0;
     };
     using response_handler = std::function<void(result<bytes> const&)>;
+    using continuation = std::function<void()>;
 
     /// The message topic of this machine's requests, and the prefix of its entry keys.
     [[nodiscard]] virtual std::string const& topic() const = 0;
@@ -77,6 +79,10 @@ public:
     /// Schedules `machine::on_tick` for `when` or earlier. A tick cancels all pending wake-ups, so each component must
     /// renew its own on every tick.
     virtual void wake_at(time_point when) = 0;
+    /// Runs `resume` soon, as a separate input, unless it has been destroyed. The handlers of the calls that it completes
+    /// follow at once, so no timer can cancel a call between its effect and its result. A call that has had to wait
+    /// must therefore take effect only in a continuation.
+    virtual void post(std::weak_ptr<continuation> resume) = 0;
     /// Asks the membership layer to reconcile with a peer that keeps seeing other participants than this node does.
     /// Gossip can miss a node, and periodic anti-entropy takes longer than a call may wait.
     virtual void compare_with(node_id const&) {}

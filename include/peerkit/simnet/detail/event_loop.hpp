@@ -38,12 +38,14 @@ public:
     [[nodiscard]] PEERKIT_DECL asio::any_io_executor get_executor();
     [[nodiscard]] PEERKIT_DECL std::unique_ptr<net::detail::virtual_timer> make_timer() override;
 
-    /// Calls `input` as a handler, then runs everything that is due at `time`. Throws if the handlers never stop, or if
-    /// another thread has used the executor.
+    /// Calls `input` as a handler, then runs everything that is due at `time`. As in a real loop, timers that have
+    /// already expired run before whatever the input posts. Throws if the handlers never stop, or if another thread has
+    /// used the executor.
     template <typename Input>
     void run(time_point time, Input const& input) {
         is_running_ = true;
         net::detail::at_exit const reset{[this] { is_running_ = false; }};
+        expire_timers(time);
         input();
         drain(time);
     }
@@ -68,6 +70,7 @@ private:
 
     PEERKIT_DECL void post(handler work, asio::error_code outcome);
     PEERKIT_DECL bool cancel(wait_id const& wait);
+    PEERKIT_DECL void expire_timers(time_point time);
     PEERKIT_DECL void drain(time_point time);
 
     std::deque<std::pair<handler, asio::error_code>> ready_;

@@ -103,13 +103,17 @@ PEERKIT_DECL bool event_loop::cancel(wait_id const& wait) {
     return !pending.empty();
 }
 
+PEERKIT_DECL void event_loop::expire_timers(time_point time) {
+    while (next_expiry() <= time) post(std::move(waits_.extract(waits_.begin()).mapped()), {});
+}
+
 PEERKIT_DECL void event_loop::drain(time_point time) {
     if (has_foreign_handlers_) {
         throw std::logic_error{"a real timer, socket or thread used the simulated executor; replace "
                                "asio::steady_timer with net::node_timer, and keep sockets and threads in main"};
     }
     for (std::size_t count = 0; count < max_handlers_per_instant; ++count) {
-        while (next_expiry() <= time) post(std::move(waits_.extract(waits_.begin()).mapped()), {});
+        expire_timers(time);
         if (ready_.empty()) return;
         auto const [work, outcome] = std::move(ready_.front());
         ready_.pop_front();

@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -87,6 +88,7 @@ private:
     using call_id = std::uint64_t;
     using call_queue = std::map<call_id, waiting_call>;
 
+    PEERKIT_DECL void resume_soon();
     PEERKIT_DECL void publish_waiting();
     /// Takes `topic` by value because callers pass a string that this erases.
     PEERKIT_DECL void complete(std::string topic, call_id id, result<void> outcome);
@@ -100,6 +102,8 @@ private:
     std::map<std::pair<time_point, call_id>, std::string> deadlines_;
     std::size_t waiting_bytes_ = 0;
     call_id last_call_id_ = 0;
+    std::shared_ptr<host::continuation> resume_ = std::make_shared<host::continuation>([this] { publish_waiting(); });
+    bool is_resuming_ = false;
 };
 
 } // namespace data::detail

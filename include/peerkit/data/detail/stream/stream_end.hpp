@@ -11,6 +11,7 @@
 #include <peerkit/data/detail/host.hpp>
 #include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/detail/stream/receive_buffer.hpp>
+#include <peerkit/data/detail/waiter.hpp>
 #include <peerkit/data/stream.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/wire/detail/data/stream_messages.hpp>
@@ -18,7 +19,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -33,16 +33,6 @@ struct stream_key {
     std::uint64_t id = 0;
 
     friend auto operator<=>(stream_key const&, stream_key const&) = default;
-};
-
-/// An operation that the application is waiting for, and may cancel.
-template <typename T>
-struct waiter {
-    std::function<void(result<T>)> done{};
-    std::function<bool()> is_wanted{};
-
-    [[nodiscard]] bool is_pending() const { return done && (!is_wanted || is_wanted()); }
-    void complete(result<T> outcome) { std::exchange(*this, {}).done(std::move(outcome)); }
 };
 
 /// Sends numbered chunks as pipelined requests, with selective retransmission and credit-based flow control. Requests
@@ -66,6 +56,8 @@ public:
     PEERKIT_DECL void finish(waiter<void> caller);
     /// Fails the pending and all later calls. The first reason sticks.
     PEERKIT_DECL void fail_with(error const& reason);
+    /// Fails the pending calls at once, even if there is unread data.
+    PEERKIT_DECL void close();
     /// @}
 
     /// @name The peer's messages
@@ -109,7 +101,15 @@ private:
         chunk_state state = chunk_state::filling;
     };
 
+    [[nodiscard]] PEERKIT_DECL bool can_read() const;
+    [[nodiscard]] PEERKIT_DECL bool can_write() const;
+    PEERKIT_DECL void complete_read();
+    PEERKIT_DECL void complete_write();
     PEERKIT_DECL void complete_calls();
+    PEERKIT_DECL void resume();
+    /// How many bytes the last chunk, or else a new one, can take now.
+    [[nodiscard]] PEERKIT_DECL std::size_t write_space() const;
+    [[nodiscard]] PEERKIT_DECL bool can_extend_last_chunk() const noexcept;
     [[nodiscard]] PEERKIT_DECL std::size_t enqueue(byte_view data);
     PEERKIT_DECL void add_chunk();
     PEERKIT_DECL void send_chunks(time_point now);
@@ -125,6 +125,8 @@ private:
     time_point last_heard_ = never; ///< `never` until the stream is established
     time_point retry_at_ = time_point::min();
     unsigned failures_ = 0;
+    std::shared_ptr<host::continuation> resume_ = std::make_shared<host::continuation>([this] { resume(); });
+    bool is_resuming_ = false;
 
     receive_buffer incoming_;
     std::uint64_t granted_ = incoming_.limit();

@@ -56,6 +56,7 @@ private:
 
     struct listener {
         std::string name;
+        std::shared_ptr<host::continuation> resume; ///< posted once per stream that finds an acceptor waiting
         std::deque<stream_key> backlog{};
         std::deque<waiter<stream_key>> acceptors{};
     };
@@ -68,6 +69,7 @@ private:
                                                                            msg::open_stream_request const& request);
     PEERKIT_DECL void on_connected(stream_key const& key, result<std::uint64_t> const& credit);
     PEERKIT_DECL void send_reset(stream_key const& key, stream_end const& stream);
+    PEERKIT_DECL static void drop_cancelled(listener& queues);
     PEERKIT_DECL static void match(listener& queues);
 
     host& node_;

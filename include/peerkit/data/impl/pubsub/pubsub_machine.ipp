@@ -21,7 +21,7 @@ PEERKIT_DECL pubsub_machine::pubsub_machine(host& node, topic_options const& opt
                                             std::function<void(received_batch)> deliver)
     : group_{node, options.members}, publisher_{group_, options, counters_},
       subscriber_{group_, counters_, std::move(deliver)}, max_waiting_bytes_{options.total_bytes} {
-    publisher_.on_progress = [this] { publish_waiting(); };
+    publisher_.on_progress = [this] { resume_soon(); };
     for (auto const& [member, participant] : group_.members()) publisher_.on_member_changed(member);
 }
 
@@ -96,7 +96,7 @@ PEERKIT_DECL void pubsub_machine::on_tick() {
         complete(topic, id, fail(data_error::queue_full));
     }
     // A subscriber that stalls or dies frees space without sending a response.
-    publish_waiting();
+    resume_soon();
     publisher_.on_tick();
     if (!deadlines_.empty()) group_.node().wake_at(deadlines_.begin()->first.first);
 }
@@ -112,7 +112,12 @@ PEERKIT_DECL result<void> pubsub_machine::check(std::string_view topic, byte_vie
     return wire::check_topic(topic);
 }
 
+PEERKIT_DECL void pubsub_machine::resume_soon() {
+    if (!waiting_.empty() && !std::exchange(is_resuming_, true)) group_.node().post(resume_);
+}
+
 PEERKIT_DECL void pubsub_machine::publish_waiting() {
+    is_resuming_ = false;
     for (auto it = waiting_.begin(); it != waiting_.end();) {
         std::string const topic = it->first;
         auto const& [id, call] = *it->second.begin();

@@ -20,6 +20,7 @@ PEERKIT_DECL void stream_end::read(byte_span into, waiter<std::size_t> caller) {
     if (into.empty()) return caller.complete(0);
     read_buffer_ = into;
     reader_ = std::move(caller);
+    if (can_read()) complete_read();
     advance();
 }
 
@@ -29,6 +30,7 @@ PEERKIT_DECL void stream_end::write(byte_view from, waiter<std::size_t> caller) 
     if (from.empty()) return caller.complete(0);
     write_buffer_ = from;
     writer_ = std::move(caller);
+    if (can_write()) complete_write();
     advance();
 }
 
@@ -48,6 +50,12 @@ PEERKIT_DECL void stream_end::fail_with(error const& reason) {
     complete_calls();
 }
 
+PEERKIT_DECL void stream_end::close() {
+    if (reader_.is_pending()) reader_.complete(fail(data_error::stream_closed));
+    if (writer_.is_pending()) writer_.complete(fail(data_error::stream_closed));
+    fail_with(data_error::stream_closed);
+}
+
 PEERKIT_DECL void stream_end::on_credit(std::uint64_t limit) {
     last_heard_ = node_.now();
     send_limit_ = std::max(send_limit_, limit);
@@ -57,7 +65,6 @@ PEERKIT_DECL result<msg::stream_credit_response> stream_end::on_chunk(msg::strea
     if (!failure_ && !incoming_.add(chunk)) fail_with(data_error::malformed);
     if (failure_) return fail(data_error::stream_reset);
     on_credit(chunk.limit);
-    complete_calls();
     granted_ = incoming_.limit();
     advance();
     return msg::stream_credit_response{granted_};
@@ -105,7 +112,7 @@ PEERKIT_DECL result<std::uint64_t> stream_end::parse_credit(result<bytes> const&
 
 PEERKIT_DECL std::string_view stream_end::check_invariants() const {
     if (written_ - (is_finishing_ ? 1U : 0U) > send_limit_) return "a stream has exceeded its credit";
-    if (reader_.is_pending() && (!incoming_.empty() || failure_)) return "a read waits although it could complete";
+    if ((can_read() || can_write()) && !is_resuming_) return "a call waits although it could complete";
     std::uint64_t offset = outgoing_.empty() ? written_ : outgoing_.front().offset;
     for (outgoing_chunk const& chunk : outgoing_) {
         if (chunk.offset != offset) return "a stream's chunks are not contiguous";
@@ -114,39 +121,62 @@ PEERKIT_DECL std::string_view stream_end::check_invariants() const {
     return offset == written_ ? "" : "a stream has lost queued bytes";
 }
 
+PEERKIT_DECL bool stream_end::can_read() const {
+    return reader_.is_pending() && (!incoming_.empty() || incoming_.is_complete() || failure_);
+}
+
+PEERKIT_DECL bool stream_end::can_write() const { return writer_.is_pending() && (failure_ || write_space() != 0); }
+
+PEERKIT_DECL void stream_end::complete_read() {
+    if (failure_ && incoming_.empty() && !incoming_.is_complete()) return reader_.complete(fail(*failure_));
+    reader_.complete(incoming_.read(read_buffer_));
+}
+
+PEERKIT_DECL void stream_end::complete_write() {
+    is_delivered_ = false;
+    if (failure_) return writer_.complete(fail(*failure_));
+    writer_.complete(enqueue(write_buffer_));
+}
+
 PEERKIT_DECL void stream_end::complete_calls() {
-    if (reader_.is_pending()) {
-        if (!incoming_.empty() || incoming_.is_complete())
-            reader_.complete(incoming_.read(read_buffer_));
-        else if (failure_)
-            reader_.complete(fail(*failure_));
-    }
-    if (writer_.is_pending()) {
-        is_delivered_ = false;
-        if (failure_)
-            writer_.complete(fail(*failure_));
-        else if (std::size_t const size = enqueue(write_buffer_); size != 0)
-            writer_.complete(size);
-    }
+    if ((can_read() || can_write()) && !std::exchange(is_resuming_, true)) node_.post(resume_);
     if (finisher_.is_pending() && (is_delivered_ || failure_))
         finisher_.complete(is_delivered_ ? result<void>{} : fail(*failure_));
 }
 
-PEERKIT_DECL std::size_t stream_end::enqueue(byte_view data) {
+/// Completes only one call, because its handler may cancel the other.
+PEERKIT_DECL void stream_end::resume() {
+    is_resuming_ = false;
+    if (can_write())
+        complete_write();
+    else if (can_read())
+        complete_read();
+    advance();
+}
+
+PEERKIT_DECL std::size_t stream_end::write_space() const {
     // Queue only what the next acknowledgement can release, so that completed writes reflect real progress.
     std::uint64_t const acked = outgoing_.empty() ? written_ : outgoing_.front().offset;
     std::uint64_t const limit = std::min(send_limit_, acked + pipe_->window() + 2 * max_chunk);
+    bool const can_extend = can_extend_last_chunk();
+    if (written_ >= limit || (!can_extend && outgoing_.size() == receive_buffer::max_early_chunks)) return 0;
+    std::size_t const in_chunk = max_chunk - (can_extend ? outgoing_.back().data.size() : 0);
+    return static_cast<std::size_t>(std::min<std::uint64_t>(in_chunk, limit - written_));
+}
+
+PEERKIT_DECL bool stream_end::can_extend_last_chunk() const noexcept {
+    return !outgoing_.empty() && outgoing_.back().state == chunk_state::filling &&
+           outgoing_.back().data.size() < max_chunk;
+}
+
+PEERKIT_DECL std::size_t stream_end::enqueue(byte_view data) {
     std::size_t total = 0;
-    while (total < data.size() && written_ < limit) {
-        if (outgoing_.empty() || outgoing_.back().state != chunk_state::filling ||
-            outgoing_.back().data.size() == max_chunk) {
-            if (outgoing_.size() == receive_buffer::max_early_chunks) break;
+    while (std::size_t const size = std::min(data.size() - total, write_space())) {
+        if (!can_extend_last_chunk()) {
             add_chunk();
             if (total != 0) outgoing_.back().data.reserve(max_chunk);
         }
         bytes& last = outgoing_.back().data;
-        std::size_t const size =
-            std::min({data.size() - total, max_chunk - last.size(), static_cast<std::size_t>(limit - written_)});
         byte_view const part = data.subspan(total, size);
         last.insert(last.end(), part.begin(), part.end());
         total += size;

@@ -33,7 +33,9 @@ PEERKIT_DECL result<void> stream_machine::check(stream_options const& options) {
 PEERKIT_DECL result<std::uint64_t> stream_machine::listen(std::string_view name) {
     if (auto const checked = wire::check_topic(name); !checked) return fail(checked.error());
     if (find_listener(name) != nullptr) return fail(data_error::name_in_use);
-    listeners_.emplace(++last_listener_id_, listener{std::string{name}});
+    listener& added = listeners_[++last_listener_id_];
+    added.name = name;
+    added.resume = std::make_shared<host::continuation>([&added] { match(added); });
     return last_listener_id_;
 }
 
@@ -47,8 +49,10 @@ PEERKIT_DECL void stream_machine::close_listener(std::uint64_t id) {
 PEERKIT_DECL void stream_machine::accept(std::uint64_t listener_id, waiter<stream_key> caller) {
     auto const found = listeners_.find(listener_id);
     if (found == listeners_.end()) return caller.complete(fail(data_error::stream_closed));
-    found->second.acceptors.push_back(std::move(caller));
-    match(found->second);
+    listener& queues = found->second;
+    drop_cancelled(queues);
+    queues.acceptors.push_back(std::move(caller));
+    if (queues.acceptors.size() == 1) match(queues);
 }
 
 PEERKIT_DECL void stream_machine::connect(node_id const& member, std::string_view name, waiter<stream_key> caller) {
@@ -66,7 +70,7 @@ PEERKIT_DECL void stream_machine::close(stream_key key) {
     auto const closed = streams_.extract(key);
     if (!closed) return;
     send_reset(key, *closed.mapped());
-    closed.mapped()->fail_with(data_error::stream_closed);
+    closed.mapped()->close();
 }
 
 PEERKIT_DECL std::function<std::size_t()> stream_machine::backlog(bool is_leaving) const {
@@ -159,13 +163,15 @@ PEERKIT_DECL result<msg::stream_credit_response> stream_machine::on_open(stream_
     if (target == nullptr) return fail(data_error::no_listener);
     // A listener that has stopped accepting must leave room for the others.
     std::size_t const max_backlog = options_.max_streams - options_.max_streams / 2;
-    if (target->backlog.size() >= max_backlog) return fail(data_error::stream_limit, max_backlog);
+    drop_cancelled(*target);
+    if (target->backlog.size() >= max_backlog + target->acceptors.size())
+        return fail(data_error::stream_limit, max_backlog);
     auto const stream = add(key);
     if (!stream) return fail(stream.error());
     (*stream)->on_credit(request.limit);
     (*stream)->advance();
     target->backlog.push_back(key);
-    match(*target);
+    if (!target->acceptors.empty()) node_.post(target->resume);
     return msg::stream_credit_response{options_.receive_window};
 }
 
@@ -186,8 +192,12 @@ PEERKIT_DECL void stream_machine::send_reset(stream_key const& key, stream_end c
                 [this, key](result<bytes> const&) { lingering_.erase(key); });
 }
 
-PEERKIT_DECL void stream_machine::match(listener& queues) {
+PEERKIT_DECL void stream_machine::drop_cancelled(listener& queues) {
     std::erase_if(queues.acceptors, [](waiter<stream_key> const& caller) { return !caller.is_pending(); });
+}
+
+PEERKIT_DECL void stream_machine::match(listener& queues) {
+    drop_cancelled(queues);
     if (queues.acceptors.empty() || queues.backlog.empty()) return;
     queues.acceptors.front().complete(queues.backlog.front());
     queues.acceptors.pop_front();

@@ -19,6 +19,7 @@
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>
 
+#include <atomic>
 #include <concepts>
 #include <cstddef>
 #include <exception>
@@ -54,11 +55,16 @@ public:
     /// may safely re-enter the node.
     PEERKIT_DECL void finish_now(completion outcome);
     [[nodiscard]] bool finished() const noexcept { return finished_; }
+    /// Whether the operation has neither finished nor been asked to cancel. Check it before consuming anything on the
+    /// caller's behalf, because `cancel` follows the caller's signal only in a later handler.
+    [[nodiscard]] bool is_wanted() const noexcept { return !finished_ && !is_cancelling_; }
 
     /// Sets the function that abandons the work if the operation is cancelled before it finishes.
     PEERKIT_DECL void on_cancel(std::function<void()> abandon);
     /// Finishes the operation with `net_error::cancelled`.
     PEERKIT_DECL void cancel();
+    /// Announces a `cancel`. May be called on any thread.
+    void expect_cancel() noexcept { is_cancelling_ = true; }
 
     std::size_t reserved_slots = 0; ///< request slots that a nested request must leave free
 
@@ -68,6 +74,7 @@ private:
 
     std::function<void()> abandon_;
     bool finished_ = false;
+    std::atomic<bool> is_cancelling_ = false;
 };
 
 namespace detail {
@@ -80,6 +87,9 @@ struct cancel_operation {
     std::weak_ptr<pending_operation> operation;
     asio::cancellation_type supported;
 };
+
+/// Compares executors, but ignores whether they track outstanding work, as those of composed operations do.
+[[nodiscard]] PEERKIT_DECL bool is_same_executor(asio::any_io_executor const& left, asio::any_io_executor const& right);
 
 /// Converts a `completion` to the argument of a handler with the signature `void(Outcome)`.
 template <typename Outcome>
@@ -148,8 +158,15 @@ private:
         work_guard_.reset();
     }
     void complete_now(completion outcome) override {
-        if (work_guard_) return complete(std::move(outcome));
+        if (!is_local()) return complete(std::move(outcome));
+        work_guard_.reset();
         invocation{handler_.take(), std::move(outcome)}();
+    }
+    [[nodiscard]] bool is_local() const {
+        if constexpr (std::convertible_to<Executor, asio::any_io_executor>)
+            return !work_guard_ || is_same_executor(work_guard_->get_executor(), executor_);
+        else
+            return false;
     }
 
     asio::any_io_executor executor_; ///< of the node

@@ -39,8 +39,9 @@ namespace net::detail {
 class flush_operation {
 public:
     /// @see node_base::flush
-    [[nodiscard]] PEERKIT_DECL static asio::awaitable<result<void>> flush(std::shared_ptr<node_runtime> runtime,
-                                                                          duration timeout);
+    [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> flush(std::shared_ptr<node_runtime> runtime,
+                                                                  duration timeout,
+                                                                  std::shared_ptr<pending_operation> operation);
 
     /// Drains the node and then leaves the cluster, even if the caller cancels its wait.
     [[nodiscard]] PEERKIT_DECL static asio::awaitable<void> leave(std::shared_ptr<node_runtime> runtime,

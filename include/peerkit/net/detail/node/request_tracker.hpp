@@ -84,9 +84,9 @@ public:
     [[nodiscard]] PEERKIT_DECL std::vector<operation_ptr> operations() const;
     /// Returns how many detached sends had failed when the last flush ended.
     [[nodiscard]] std::uint64_t reported_failures() const noexcept { return reported_failures_; }
-    /// Called at the end of a flush. Returns the new value of `reported_failures`.
-    [[nodiscard]] std::uint64_t mark_failures_reported() noexcept {
-        return reported_failures_ = context_.counters()->detached_failures;
+    /// Called when a flush reports the first `total` failures to the application.
+    void mark_failures_reported(std::uint64_t total) noexcept {
+        reported_failures_ = std::max(reported_failures_, total);
     }
     /// Opens once a leaving node has delivered what it could. Null until `begin_drain`.
     [[nodiscard]] std::shared_ptr<gate> drain_gate() const noexcept { return drain_gate_; }

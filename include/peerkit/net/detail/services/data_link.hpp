@@ -8,7 +8,9 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/crypto/secure_rng.hpp>
 #include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/waiter.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/net/async_call.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/io/virtual_host.hpp>
 #include <peerkit/net/detail/services/reader_lock.hpp>
@@ -81,6 +83,14 @@ public:
         });
         if (!accepted) done(fail(accepted.error()));
     }
+    /// Hands over a call that consumes or sends something, and must do neither once it is cancelled. See `host::post`.
+    template <typename T>
+    [[nodiscard]] data::detail::waiter<T> make_waiter(completer<T> const& done) {
+        auto complete_call = [this, call = done.state_](result<T> outcome) {
+            complete(call, completer<T>::to_completion(std::move(outcome)));
+        };
+        return {std::move(complete_call), [operation = done.state_->caller.get()] { return operation->is_wanted(); }};
+    }
     /// Feeds the machine an input through `call`, then runs the deferred calls. Does nothing after `close`.
     PEERKIT_DECL void input(std::function<void()> const& call);
     /// Defers a call into application code until the machine has returned.
@@ -112,6 +122,7 @@ public:
     [[nodiscard]] std::size_t spare_requests() const override { return node_ ? node_->spare_requests() : 0; }
     PEERKIT_DECL void respond(gossip::request_id to, data::detail::bytes response) override;
     PEERKIT_DECL void wake_at(time_point when) override;
+    PEERKIT_DECL void post(std::weak_ptr<continuation> resume) override;
     PEERKIT_DECL void compare_with(node_id const& peer) override;
     PEERKIT_DECL void postpone_leave() override;
     PEERKIT_DECL void notify(error code, std::string text) override;
@@ -124,6 +135,8 @@ private:
     }
     PEERKIT_DECL void connect(std::shared_ptr<data::detail::machine> machine, backlog_source source);
     PEERKIT_DECL void flush_outputs();
+    PEERKIT_DECL void run_continuation(continuation const& resume);
+    PEERKIT_DECL void complete(std::shared_ptr<completer_state> const& call, completion outcome);
 
     node_ref node_;
     std::shared_ptr<stop_state> stop_;
@@ -142,6 +155,8 @@ private:
     time_point timer_deadline_ = never;
     bool is_tick_posted_ = false;
     bool is_in_input_ = false;
+    bool is_in_continuation_ = false;
+    std::deque<std::pair<std::shared_ptr<completer_state>, completion>> completed_; ///< by the running continuation
     std::deque<std::pair<gossip::request_id, data::detail::bytes>> responses_;
     std::deque<std::function<void()>> deferred_;
 };

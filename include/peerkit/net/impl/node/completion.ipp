@@ -5,6 +5,9 @@
 
 #include <peerkit/net/detail/node/completion.hpp>
 
+#include <asio/execution/outstanding_work.hpp>
+#include <asio/prefer.hpp>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
@@ -34,9 +37,15 @@ namespace detail {
 
 PEERKIT_DECL void cancel_operation::operator()(asio::cancellation_type requested) const {
     if ((requested & supported) == asio::cancellation_type::none) return;
-    post_task(executor, [weak = operation] {
-        if (auto const found = weak.lock()) found->cancel();
-    });
+    auto target = operation.lock();
+    if (!target) return;
+    target->expect_cancel();
+    post_task(executor, [target = std::move(target)] { target->cancel(); });
+}
+
+PEERKIT_DECL bool is_same_executor(asio::any_io_executor const& left, asio::any_io_executor const& right) {
+    return asio::prefer(left, asio::execution::outstanding_work_t::untracked) ==
+           asio::prefer(right, asio::execution::outstanding_work_t::untracked);
 }
 
 PEERKIT_DECL std::shared_ptr<pending_operation> create_erased_operation(erased_completion&& handler,

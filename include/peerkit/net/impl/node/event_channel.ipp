@@ -3,9 +3,12 @@
 #ifndef PEERKIT_NET_IMPL_NODE_EVENT_CHANNEL_IPP
 #define PEERKIT_NET_IMPL_NODE_EVENT_CHANNEL_IPP
 
+#include <peerkit/net/async_run.hpp>
 #include <peerkit/net/detail/io/file_read.hpp>
 #include <peerkit/net/detail/node/subscription_queue.hpp>
 #include <peerkit/net/event_channel.hpp>
+
+#include <asio/system_error.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -17,11 +20,12 @@ PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> event_subscription::n
 
 PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> event_subscription::read(
     std::shared_ptr<event_channel> channel) {
-    // Asio compiles much less code for a coroutine that returns nothing.
-    std::optional<gossip::event> taken;
-    auto const take = [&]() -> asio::awaitable<void> { taken = co_await event_channel::next(channel); };
-    co_await asio::co_spawn(channel->executor(), take(), asio::use_awaitable);
-    co_return taken;
+    if (!channel->is_ready()) {
+        auto const wait = [channel] { return event_channel::wait(channel); };
+        auto const woken = co_await async_run(channel->executor(), wait, asio::use_awaitable);
+        if (!woken) throw asio::system_error{asio::error::operation_aborted};
+    }
+    co_return co_await channel->pop();
 }
 
 } // namespace net

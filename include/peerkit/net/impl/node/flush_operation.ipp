@@ -8,9 +8,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
-PEERKIT_DECL asio::awaitable<result<void>> flush_operation::flush(std::shared_ptr<node_runtime> runtime,
-                                                                  duration timeout) {
-    if (auto const ready = runtime->check_running(); !ready) co_return ready;
+PEERKIT_DECL asio::awaitable<void> flush_operation::flush(std::shared_ptr<node_runtime> runtime, duration timeout,
+                                                          std::shared_ptr<pending_operation> operation) {
+    if (auto const ready = runtime->check_running(); !ready) co_return operation->finish({fail(ready.error())});
     // Nobody reads a detached send's result, so a flush reports the failures since the previous flush.
     std::uint64_t const reported = runtime->requests().reported_failures();
     flush_operation barrier{runtime, collect_backlogs(*runtime, false)};
@@ -18,14 +18,20 @@ PEERKIT_DECL asio::awaitable<result<void>> flush_operation::flush(std::shared_pt
         co_await barrier.wait(timeout, false);
     } catch (std::system_error const&) { // Asio throws this into a cancelled coroutine
         if (runtime->stopped()) throw;   // not a cancellation: an application handler threw
-        co_return fail(net_error::cancelled);
+        co_return operation->finish({fail(net_error::cancelled)});
     }
-    if (auto const ready = runtime->check_running(); !ready) co_return ready;
-    auto const failed = static_cast<std::size_t>(runtime->requests().mark_failures_reported() - reported);
-    for (auto const& [count, kind] : barrier.unconfirmed(failed)) {
-        if (count != 0) co_return fail(net_error::not_delivered, count, kind);
+    if (auto const ready = runtime->check_running(); !ready) co_return operation->finish({fail(ready.error())});
+    std::uint64_t const failures = runtime->counters()->detached_failures;
+    completion outcome;
+    for (auto const& [count, kind] : barrier.unconfirmed(static_cast<std::size_t>(failures - reported))) {
+        if (count != 0 && outcome.answer) outcome.answer = fail(net_error::not_delivered, count, kind);
     }
-    co_return result<void>{};
+    // A flush that is cancelled at the last moment leaves the failures to the next one.
+    post_task(runtime->executor(), [runtime, operation, failures, outcome = std::move(outcome)]() mutable {
+        if (!operation->is_wanted()) return operation->cancel();
+        runtime->requests().mark_failures_reported(failures);
+        operation->finish_now(std::move(outcome));
+    });
 }
 
 PEERKIT_DECL asio::awaitable<void> flush_operation::leave(std::shared_ptr<node_runtime> runtime,

@@ -654,7 +654,7 @@ PEERKIT_NODE_DECL void node_base::start_measure(runtime_pointer const& runtime, 
 
 PEERKIT_NODE_DECL void node_base::start_flush(runtime_pointer const& runtime, duration timeout,
                                               std::shared_ptr<pending_operation> const& operation) {
-    detail::run_as_operation(runtime->executor(), detail::flush_operation::flush(runtime, timeout), operation);
+    detail::spawn_for(runtime->executor(), detail::flush_operation::flush(runtime, timeout, operation), operation);
 }
 
 PEERKIT_NODE_DECL void node_base::spawn(asio::awaitable<void> what) { runtime_->spawn(std::move(what)); }

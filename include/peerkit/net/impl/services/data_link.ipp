@@ -202,6 +202,41 @@ PEERKIT_DECL void data_link::wake_at(time_point when) {
     }
 }
 
+PEERKIT_DECL void data_link::post(std::weak_ptr<continuation> resume) {
+    detail::post_task(executor_, [weak = weak_from_this(), weak_resume = std::move(resume)] {
+        auto const self = weak.lock();
+        auto const function = weak_resume.lock();
+        if (self && self->node_ && function) self->run_continuation(*function);
+    });
+}
+
+PEERKIT_DECL void data_link::run_continuation(continuation const& resume) {
+    // If a handler throws, the remaining ones are posted.
+    at_exit const post_rest{[this] {
+        is_in_continuation_ = false;
+        for (; !completed_.empty(); completed_.pop_front())
+            completed_.front().first->caller->finish(std::move(completed_.front().second));
+    }};
+    is_in_continuation_ = true;
+    exclusively(resume);
+    is_in_continuation_ = false;
+    flush_outputs();
+    while (!completed_.empty()) {
+        auto [call, outcome] = std::move(completed_.front());
+        completed_.pop_front();
+        call->caller->finish_now(std::move(outcome));
+    }
+}
+
+PEERKIT_DECL void data_link::complete(std::shared_ptr<completer_state> const& call, completion outcome) {
+    if (!outcome.answer && !call->caller->is_wanted())
+        call->caller->cancel();
+    else if (is_in_continuation_)
+        completed_.emplace_back(call, std::move(outcome));
+    else
+        call->caller->finish(std::move(outcome));
+}
+
 PEERKIT_DECL void data_link::compare_with(node_id const& peer) {
     later([this, peer] { node_->compare_with(peer); });
 }

@@ -32,7 +32,7 @@ struct streams_state {
         self->link->begin(done, [&] {
             data::detail::stream_end* const end = self->machine->find({ref.peer, ref.id});
             if (end == nullptr) return done(fail(data::data_error::stream_closed));
-            start(*end, data::detail::waiter<T>{done, done.interest()});
+            start(*end, self->link->make_waiter(done));
         });
     }
 
@@ -47,13 +47,14 @@ struct streams_state {
         }};
     }
 
-    [[nodiscard]] static data::detail::waiter<data::detail::stream_key> stream_waiter(stream_ref const& ref,
-                                                                                      completer<stream> const& done) {
-        auto wrap = [ref, done](result<data::detail::stream_key> const& key) {
-            if (!key) return done(fail(key.error()));
-            done(stream{{ref.state, ref.executor, key->peer, key->id}});
+    [[nodiscard]] data::detail::waiter<data::detail::stream_key> stream_waiter(stream_ref const& ref,
+                                                                               completer<stream> const& done) const {
+        data::detail::waiter<stream> caller = link->make_waiter(done);
+        auto wrap = [ref, complete = std::move(caller.done)](result<data::detail::stream_key> const& key) {
+            if (!key) return complete(fail(key.error()));
+            complete(stream{{ref.state, ref.executor, key->peer, key->id}});
         };
-        return {std::move(wrap), done.interest()};
+        return {std::move(wrap), std::move(caller.is_wanted)};
     }
 };
 
@@ -83,7 +84,7 @@ PEERKIT_DECL stream_listener::stream_listener(detail::stream_ref ref) : ref_{std
 PEERKIT_DECL void stream_listener::start_accept(detail::stream_ref const& ref, completer<stream> const& done) {
     // Unlike other operations, this one may start before the node does.
     if (auto const self = ref.state.lock())
-        self->link->input([&] { self->machine->accept(ref.id, detail::streams_state::stream_waiter(ref, done)); });
+        self->link->input([&] { self->machine->accept(ref.id, self->stream_waiter(ref, done)); });
 }
 
 PEERKIT_DECL result<streams> streams::open(node_base& local_node, data::stream_options const& options) {
@@ -108,7 +109,7 @@ PEERKIT_DECL void streams::start_connect(detail::stream_ref const& ref, node_id 
                                          completer<stream> const& done) {
     if (auto const self = ref.state.lock())
         self->link->begin(
-            done, [&] { self->machine->connect(member, name, detail::streams_state::stream_waiter(ref, done)); });
+            done, [&] { self->machine->connect(member, name, self->stream_waiter(ref, done)); });
 }
 
 } // namespace net

@@ -183,6 +183,50 @@ TEST_CASE("a cancelled read consumes nothing, and a second read is refused") {
     CHECK(c.arrives(1, 2));
 }
 
+TEST_CASE("a read loses nothing if its data and its timeout are both due when a pause ends") {
+    stream_cluster c;
+    std::array<std::byte, 8> buffer{};
+    asio::cancellation_signal signal;
+    std::optional<peerkit::result<std::size_t>> outcome;
+    c.apps[2].stream.receive_some(buffer,
+                                  asio::bind_cancellation_slot(signal.slot(), [&](auto size) { outcome = size; }));
+    peerkit::net::node_timer timer{c[2].executor(), 10ms};
+    timer.async_wait([&](asio::error_code) { signal.emit(asio::cancellation_type::total); });
+    c.run_for(1ms);
+    c.pause(2);
+    c.apps[1].send_and_finish(10);
+    c.run_for(50ms);
+    c.resume(2);
+    c.run_for(1s);
+    CHECK(outcome.value().error() == peerkit::net::net_error::cancelled);
+    c.apps[2].read_all();
+    CHECK(c.arrives(1, 2));
+}
+
+TEST_CASE("send queues a whole buffer, unless it is cancelled") {
+    stream_cluster c{{.receive_window = 100'000}};
+    std::string const text(1'000'000, 'x');
+    asio::cancellation_signal signal;
+    std::optional<peerkit::result<void>> outcome;
+    c.apps[1].stream.send(text, asio::bind_cancellation_slot(signal.slot(), [&](auto sent) { outcome = sent; }));
+    c.run_for(1s);
+    signal.emit(asio::cancellation_type::total); // some bytes have been sent
+    c.run_for(1s);
+    CHECK_FALSE(outcome);
+    SUBCASE("cancelled") {
+        signal.emit(asio::cancellation_type::terminal);
+        c.run_for(1s);
+        CHECK(outcome.value().error() == peerkit::net::net_error::cancelled);
+    }
+    SUBCASE("read") {
+        c.apps[2].read_all();
+        c.run_for(1s);
+        CHECK(outcome.value());
+        CHECK(c.run(1, c.apps[1].stream.finish()));
+        CHECK((c.apps[2].received == text));
+    }
+}
+
 TEST_CASE("finish succeeds after the peer has closed, if and only if every byte had arrived") {
     for (bool const is_late : {false, true}) {
         stream_cluster c;

@@ -24,7 +24,12 @@ TEST_CASE("a channel returns its events in order, and none once closed") {
     std::vector<event_kind> read;
     bool over = false;
     auto const consume = [&]() -> asio::awaitable<void> {
-        while (auto const e = co_await event_channel::next(channel)) read.push_back(e->kind);
+        for (;;) {
+            co_await event_channel::wait(channel);
+            auto const next = co_await channel->pop();
+            if (!next) break;
+            read.push_back(next->kind);
+        }
         over = true;
     };
     net_test::spawn_on(loop, consume());
