@@ -68,6 +68,7 @@ void write_again(message const& m, wire::packet_writer& out) {
     case message_type::ping_me:
     case message_type::tunnelled:
     case message_type::seen:
+    case message_type::fragment:
     case message_type::arrived: {
         byte_span const body = out.body(m.type, m.record.size());
         require(body.size() == m.record.size() && !body.empty());

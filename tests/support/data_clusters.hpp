@@ -120,12 +120,12 @@ struct topic_cluster : data_cluster<topic_app> {
     }
     [[nodiscard]] peerkit::net::pubsub& topics(node_index i) const { return apps[i].topics; }
 
-    void publish_now(std::size_t count, std::size_t bytes = 100) {
-        for (std::size_t i = 0; i < count; ++i) REQUIRE(topics(0).publish_now("t/a", next_payload(bytes)));
+    void publish_now(std::size_t count, std::size_t length = 100) {
+        for (std::size_t i = 0; i < count; ++i) REQUIRE(topics(0).publish_now("t/a", next_payload(length)));
     }
     /// Publishes one message at a time, with backpressure.
-    void publish(std::size_t count, std::size_t bytes = 1'000) {
-        for (std::size_t i = 0; i < count; ++i) REQUIRE(run(0, topics(0).publish("t/a", next_payload(bytes), 30s)));
+    void publish(std::size_t count, std::size_t length = 1'000) {
+        for (std::size_t i = 0; i < count; ++i) REQUIRE(run(0, topics(0).publish("t/a", next_payload(length), 30s)));
     }
     /// Waits until a subscriber has received exactly the published messages, in order.
     [[nodiscard]] bool has_all(node_index i, peerkit::duration timeout = 1min) {
@@ -133,9 +133,9 @@ struct topic_cluster : data_cluster<topic_app> {
                apps[i].payloads == published;
     }
     /// Returns a unique payload and records it as published.
-    std::string const& next_payload(std::size_t bytes) {
+    std::string const& next_payload(std::size_t length) {
         std::string payload = std::to_string(published.size());
-        payload.resize(std::max(bytes, payload.size()), '.');
+        payload.resize(std::max(length, payload.size()), '.');
         return published.emplace_back(std::move(payload));
     }
 

@@ -109,10 +109,11 @@ struct lone_host final : peerkit::data::detail::host {
         return {};
     }
     void erase(std::string_view key) override { all_entries.erase({self, std::string{key}}); }
-    void request(peerkit::node_id const& to, bytes payload, peerkit::duration, response_handler then) override {
+    void request(peerkit::node_id const& to, bytes payload, peerkit::data::detail::time_limit,
+                 response_handler then) override {
         requests.push_back({to, std::move(payload), std::move(then)});
     }
-    [[nodiscard]] std::size_t spare_requests() const override { return spare; }
+    [[nodiscard]] std::size_t spare_requests(bool) const override { return spare; }
     void respond(peerkit::gossip::request_id, bytes answer) override { answers.push_back(std::move(answer)); }
     void wake_at(peerkit::time_point when) override { next_wake = std::min(next_wake, when); }
     void post(std::weak_ptr<continuation> resume) override { posted.push_back(std::move(resume)); }

@@ -222,6 +222,14 @@ public:
     /// those of `send_reliably`
     [[nodiscard]] PEERKIT_DECL result<request_id> request(node_id const& to, std::string_view topic, byte_view payload,
                                                           duration timeout, time_point now, outbox& out);
+    /// Sends a request that is part of a bulk transfer. It takes none of the `tunables::max_requests` slots, and all
+    /// bulk requests together get one share of a connection. The caller must limit how many it has in flight.
+    /// @param timeout restarts whenever the connection makes progress while the request or its response is in transit
+    /// @par Errors
+    /// those of `request`; `too_many_requests` only with 4,096 bulk requests in flight
+    [[nodiscard]] PEERKIT_DECL result<request_id> bulk_request(node_id const& to, std::string_view topic,
+                                                               byte_view payload, duration timeout, time_point now,
+                                                               outbox& out);
     /// Stops waiting for the answer to a request, or for the confirmation of a reliable message. No delivery follows.
     /// The member may have got it already.
     PEERKIT_DECL void cancel_request(request_id which, outbox& out);
@@ -582,10 +590,12 @@ private:
     PEERKIT_DECL void on_established(stream_state& s);
     [[nodiscard]] PEERKIT_DECL bool apply_stream_message(stream_id id, wire::message const& m, bool as_dead,
                                                          reply& answer);
+    [[nodiscard]] PEERKIT_DECL bool on_fragment(stream_state& s, byte_view body, reply& answer);
     [[nodiscard]] PEERKIT_DECL bool reply_on_stream(stream_state& s, reply& answer);
     PEERKIT_DECL void tick_streams();
     PEERKIT_DECL void share(stream_state& s);
     PEERKIT_DECL void on_progress(stream_state& s, std::uint64_t bytes_read);
+    PEERKIT_DECL void resume_writing(stream_state& s);
     PEERKIT_DECL void report_progress();
     PEERKIT_DECL void on_report_overdue(stream_state& s);
     PEERKIT_DECL void evict_unproven(ip_address const& from);

@@ -57,6 +57,7 @@ enum class input_kind : std::uint8_t {
     compare_with = 37,
     drain = 38,
     prune = 39,
+    bulk_request = 40,
 };
 
 /// Returns the kind in words, such as "discovery failed".
@@ -101,12 +102,13 @@ enum class input_kind : std::uint8_t {
     case input_kind::compare_with: return "compare with";
     case input_kind::drain: return "drain";
     case input_kind::prune: return "prune";
+    case input_kind::bulk_request: return "bulk request";
     }
     return "unknown";
 }
 
 /// The kind with the highest number.
-inline constexpr input_kind last_input_kind = input_kind::prune;
+inline constexpr input_kind last_input_kind = input_kind::bulk_request;
 
 /// What a policy returned while the node handled an input. Recordings have these answers in the order of the calls,
 /// each followed by the data that the comment names.

@@ -217,6 +217,10 @@ public:
     [[nodiscard]] PEERKIT_DECL result<gossip::request_id> request(node_id const& to, std::string_view topic,
                                                                   byte_view payload, duration timeout, time_point now,
                                                                   gossip::outbox& out);
+    /// @copydoc gossip::engine_core::bulk_request
+    [[nodiscard]] PEERKIT_DECL result<gossip::request_id> bulk_request(node_id const& to, std::string_view topic,
+                                                                       byte_view payload, duration timeout,
+                                                                       time_point now, gossip::outbox& out);
     /// @copydoc gossip::engine_core::cancel_request
     PEERKIT_DECL void cancel_request(gossip::request_id id, gossip::outbox& out);
     /// @copydoc gossip::engine_core::respond

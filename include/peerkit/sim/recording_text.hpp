@@ -76,6 +76,7 @@ namespace sim {
     case wire::message_type::tunnelled: return "tunnelled";
     case wire::message_type::timestamp: return "timestamp";
     case wire::message_type::seen: return "seen";
+    case wire::message_type::fragment: return "fragment";
     }
     return "unknown";
 }
@@ -195,6 +196,7 @@ namespace detail {
     case send_message:
     case send_reliably:
     case request:
+    case bulk_request:
         text.append(" to " + to_string(in.get<node_id>().short_id()));
         text.append(", topic '" + detail::shortened(in.text()) + "'");
         return text.append(", " + std::to_string(in.block().size()) + " bytes");

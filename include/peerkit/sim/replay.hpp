@@ -238,6 +238,7 @@ private:
         case ban: return call(&to::ban, in);
         case unban: return call(&to::unban, in);
         case compare_with: return call(&to::compare_with, in);
+        case bulk_request: return call(&to::bulk_request, in);
         case drain: return call(&to::drain, in);
         case force_leave: return call(&to::force_leave, in);
         case prune: return call(&to::prune, in);

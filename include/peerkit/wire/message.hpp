@@ -67,6 +67,7 @@ enum class message_type : std::uint8_t {
     timestamp = 135,     ///< when the next broadcast in the packet was sent, signed by its origin
     tunnelled = 136,     ///< a whole datagram, on a stream between a relay and a member without UDP
     seen = 137,          ///< session, frame counter and broadcast number: the highest that came from the receiver
+    fragment = 138,      ///< lane, then part of a request or response; only on a stream
 };
 
 /// Flags of an `exchange_begin` message.
@@ -126,7 +127,7 @@ inline constexpr std::size_t message_head = 3;
 
 namespace detail {
 
-inline constexpr message_type last_message_type = message_type::seen;
+inline constexpr message_type last_message_type = message_type::fragment;
 inline constexpr std::size_t accusation_head = 17;   // subject, incarnation, count
 inline constexpr std::size_t answer_proof_size = 28; // nonce, key id, tag
 
@@ -193,6 +194,7 @@ inline constexpr auto all_limits = [] {
         {timestamp, 8 + 64},
         {tunnelled, 1, limits::datagram},
         {seen, 24},
+        {fragment, 2},
     };
     std::array<body_limits, 256> by_type{};
     for (body_limits const& row : rows) by_type[static_cast<std::size_t>(row.type)] = row;

@@ -422,7 +422,7 @@ def vectors():
 
     def proof(of, session, counter):
         signature = sign(of, b"peerkit/stream-key/2\0" + network + first[22:38] + nonce[8:])
-        return b"\x29" + public_of(of) + signature + struct.pack(">QQB", session, counter, 3)
+        return b"\x29" + public_of(of) + signature + struct.pack(">QQB", session, counter, 7)
 
     first = frame(0, None, (me[:8], 0, 1, 3), network, None, (bytes(24), 0, 0), b"\x29" + bytes(127))
     nonce = struct.pack(">QQQ", 0, 1, 3)  # of the second message

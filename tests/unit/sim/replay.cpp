@@ -240,7 +240,10 @@ TEST_CASE("every kind of input is recorded and replayed: streams, discovery, hos
     });
     world.net().block_datagrams(2); // streams, dialled and accepted
     world.run_for(60s);
-    world.call(0, [](recorded_node& n, time_point now, gossip::outbox& out) { n.drain(now, out); });
+    world.call(0, [&](recorded_node& n, time_point now, gossip::outbox& out) {
+        CHECK(n.bulk_request(world.id_of(0), "question", as_bytes("in bulk"), 5s, now, out));
+        n.drain(now, out);
+    });
     world.leave(0);
     world.run_for(10s);
 

@@ -153,7 +153,8 @@ TEST_CASE("the patience of a request is clamped, its unknown flags are ignored, 
     bytes asked = body_of([&](auto& p) { return request_view{1, 2, 0, 0xffffffffU, "q", {}}.write(p); });
     CHECK(request_view::parse(asked)->patience == limits::patience);
     asked[16] = std::byte{0xff};
-    CHECK(request_view::parse(asked)->flags == (request_view::confirm_only | request_view::numbered));
+    CHECK(request_view::parse(asked)->flags ==
+          (request_view::confirm_only | request_view::numbered | request_view::bulk));
     CHECK(request_view::parse(byte_view{asked}.first(21)).error() == wire_error::truncated);
 
     bytes told = body_of([&](auto& p) { return response_view{5, response_status::refused, {}}.write(p); });
@@ -193,7 +194,7 @@ TEST_CASE("what a receiver would refuse is not written") {
     bytes const large = filled(limits::payload + 1);
     CHECK_FALSE(user_message_view{1, "", {}}.write(packet));
     CHECK_FALSE(user_message_view{1, "t", large}.write(packet));
-    CHECK_FALSE(request_view{1, 2, 4, 0, "t", {}}.write(packet));
+    CHECK_FALSE(request_view{1, 2, 8, 0, "t", {}}.write(packet));
     CHECK_FALSE(request_view{1, 2, 0, 0, "t", large}.write(packet));
     CHECK_FALSE(response_view{1, response_status::answered, large}.write(packet));
     CHECK_FALSE(response_view{1, response_status::busy, filled(1)}.write(packet));

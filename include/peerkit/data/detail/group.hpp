@@ -95,7 +95,7 @@ public:
     /// @name Client side
     /// @{
     template <typename Request>
-    void send(node_id const& to, std::uint64_t token, Request const& message, duration timeout,
+    void send(node_id const& to, std::uint64_t token, Request const& message, time_limit timeout,
               response_handler on_response) {
         byte_sink payload = begin_request(Request::kind, token);
         message.write(payload);
@@ -137,7 +137,7 @@ public:
     /// @{
     [[nodiscard]] PEERKIT_DECL static byte_sink begin_request(request_kind kind, std::uint64_t token,
                                                               std::size_t capacity = 64);
-    PEERKIT_DECL void send(node_id const& to, byte_sink payload, duration timeout, response_handler on_response);
+    PEERKIT_DECL void send(node_id const& to, byte_sink payload, time_limit timeout, response_handler on_response);
     [[nodiscard]] PEERKIT_DECL static byte_sink begin_response(std::size_t capacity = 15);
     [[nodiscard]] PEERKIT_DECL static byte_sink rejection(error const& reason);
     /// Returns the body of a response, or the reason for a rejection.

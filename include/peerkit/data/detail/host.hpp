@@ -14,6 +14,7 @@
 #include <peerkit/membership/member_state.hpp>
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -32,6 +33,18 @@ using digest = std::array<std::byte, 32>;
 /// The message topics of the two kinds of map, each followed by the map's name.
 inline constexpr std::string_view replicated_topic_prefix = "peerkit/map/";
 inline constexpr std::string_view partitioned_topic_prefix = "peerkit/shards/";
+
+/// How long a request may take, or for how long a bulk request may make no progress.
+/// @see gossip::engine_core::bulk_request
+struct time_limit {
+    template <typename Rep, typename Period>
+    constexpr time_limit(std::chrono::duration<Rep, Period> limit,
+                         bool for_bulk = false) noexcept // NOLINT(*-explicit-*)
+        : timeout{limit}, is_bulk{for_bulk} {}
+
+    duration timeout;
+    bool is_bulk;
+};
 
 /// The services that a real or simulated node provides to a `machine`. They never re-enter the machine: responses and
 /// ticks arrive later, as separate inputs.
@@ -72,16 +85,16 @@ public:
     virtual void erase(std::string_view key) = 0;
 
     /// Sends a request, queueing it while too many are in flight. `on_response` is not called once the machine stops.
-    virtual void request(node_id const& to, bytes payload, duration timeout, response_handler on_response) = 0;
-    /// How many more requests the node's pipelines may have in flight together.
-    [[nodiscard]] virtual std::size_t spare_requests() const = 0;
+    virtual void request(node_id const& to, bytes payload, time_limit limit, response_handler on_response) = 0;
+    /// How many more requests the node's pipelines may have in flight together. Bulk requests are counted apart.
+    [[nodiscard]] virtual std::size_t spare_requests(bool for_bulk) const = 0;
     virtual void respond(gossip::request_id to, bytes response) = 0;
     /// Schedules `machine::on_tick` for `when` or earlier. A tick cancels all pending wake-ups, so each component must
     /// renew its own on every tick.
     virtual void wake_at(time_point when) = 0;
-    /// Runs `resume` soon, as a separate input, unless it has been destroyed. The handlers of the calls that it completes
-    /// follow at once, so no timer can cancel a call between its effect and its result. A call that has had to wait
-    /// must therefore take effect only in a continuation.
+    /// Runs `resume` soon, as a separate input, unless it has been destroyed. The handlers of the calls that it
+    /// completes follow at once, so no timer can cancel a call between its effect and its result. A call that has had
+    /// to wait must therefore take effect only in a continuation.
     virtual void post(std::weak_ptr<continuation> resume) = 0;
     /// Asks the membership layer to reconcile with a peer that keeps seeing other participants than this node does.
     /// Gossip can miss a node, and periodic anti-entropy takes longer than a call may wait.

@@ -37,22 +37,36 @@ inline constexpr duration max_background_backoff = std::chrono::milliseconds{1'2
 /// Requests can overtake each other, so a flow that needs ordering numbers them.
 class pipeline : public std::enable_shared_from_this<pipeline> {
 public:
+    /// Less than a full request, so that a very slow link carries one at a time.
+    static constexpr std::size_t initial_window = std::size_t{48} << 10U;
+
+    struct options {
+        bool is_bulk = false; ///< no caller is waiting for an individual request
+        std::size_t expected_response = 0;
+        std::size_t min_window = initial_window;
+    };
+
     /// Must be owned by a `shared_ptr`.
-    explicit pipeline(host& node, std::size_t expected_response = 0) noexcept
-        : node_{node}, expected_response_{expected_response} {}
+    pipeline(host& node, options const& config) noexcept
+        : node_{node}, window_{config.min_window, initial_window, tolerated_delay}, is_bulk_{config.is_bulk},
+          expected_response_{config.expected_response} {}
 
     [[nodiscard]] std::size_t in_flight() const noexcept { return in_flight_; }
     [[nodiscard]] std::size_t window() const noexcept { return window_.size(); }
     /// How many more small requests may be sent now.
     [[nodiscard]] PEERKIT_DECL std::size_t free_slots() const;
     [[nodiscard]] bool has_room() const { return free_slots() != 0; }
+    /// How many requests this flow could have in flight if its window allowed them.
+    [[nodiscard]] std::size_t slot_share() const {
+        return std::max((node_.spare_requests(is_bulk_) + in_flight_) / 2, guaranteed_slots);
+    }
     /// When a request that is not full may be sent. Spreading those over the RTT keeps them from using up the slots.
     [[nodiscard]] time_point next_partial() const noexcept {
         return in_flight_ == 0 ? time_point::min() : last_sent_ + delay_ / partials_per_round_trip;
     }
     /// The smoothed time until a response, or zero before the first.
     [[nodiscard]] duration delay() const noexcept { return delay_; }
-    [[nodiscard]] duration timeout() const noexcept { return std::max(min_timeout, 4 * delay_); }
+    [[nodiscard]] time_limit timeout() const noexcept { return {std::max(min_timeout, 4 * delay_), is_bulk_}; }
 
     /// Counts a request of `size` bytes as in flight until the returned response handler is called.
     template <typename Handler>
@@ -65,8 +79,6 @@ public:
     }
 
 private:
-    /// Less than a full request, so that a very slow link carries one at a time.
-    static constexpr std::size_t min_window = std::size_t{48} << 10U;
     /// More than the connection's own window tolerates, so that the connection never runs dry.
     static constexpr duration tolerated_delay = std::chrono::milliseconds{200};
     static constexpr duration min_timeout = std::chrono::seconds{10};
@@ -75,7 +87,8 @@ private:
 
     struct sent_request {
         std::size_t size;
-        time_point sent_at;
+        std::size_t in_flight;                      ///< requests, including this one
+        gossip::detail::send_window::sample sample; ///< without the responses, whose size is not known yet
     };
 
     [[nodiscard]] std::size_t charged() const noexcept { return request_bytes_ + in_flight_ * expected_response_; }
@@ -83,11 +96,12 @@ private:
     PEERKIT_DECL void on_ended(sent_request const& sent, result<std::size_t> const& response_size);
 
     host& node_;
-    gossip::detail::send_window window_{min_window, tolerated_delay};
+    gossip::detail::send_window window_;
+    bool is_bulk_;
     std::size_t expected_response_;
     std::size_t in_flight_ = 0, request_bytes_ = 0;
     duration delay_{};
-    time_point last_sent_{}, last_full_ = time_point::min();
+    time_point last_sent_{};
 };
 
 } // namespace data::detail

@@ -39,7 +39,7 @@ public:
 
     /// Like `host::request`. A request that is stuck on a broken link or at a suspect fails early, so that its caller
     /// retries.
-    PEERKIT_DECL void send(node_id const& to, bytes payload, duration timeout, host::response_handler on_response);
+    PEERKIT_DECL void send(node_id const& to, bytes payload, time_limit limit, host::response_handler on_response);
     PEERKIT_DECL void on_member_changed(node_id const& member);
     PEERKIT_DECL void on_tick();
     void stop() { in_flight_.clear(); }
@@ -72,7 +72,7 @@ private:
         time_point avoid_until = time_point::min();
     };
 
-    PEERKIT_DECL void transmit(node_id const& to, std::optional<detour> const& route, bytes payload, duration timeout,
+    PEERKIT_DECL void transmit(node_id const& to, std::optional<detour> const& route, bytes payload, time_limit limit,
                                host::response_handler on_response);
     PEERKIT_DECL void on_response(std::uint64_t id, result<bytes> const& outcome);
     PEERKIT_DECL void check_link(node_id const& peer);

@@ -161,7 +161,7 @@ PEERKIT_DECL byte_sink group::begin_request(request_kind kind, std::uint64_t tok
     return payload;
 }
 
-PEERKIT_DECL void group::send(node_id const& to, byte_sink payload, duration timeout, response_handler on_response) {
+PEERKIT_DECL void group::send(node_id const& to, byte_sink payload, time_limit timeout, response_handler on_response) {
     auto const kind = msg::request_envelope::parse(payload.bytes())->kind;
     auto unwrap = [kind, on_response = std::move(on_response)](result<bytes> const& outcome) {
         if (!outcome) return on_response(fail(outcome.error()));

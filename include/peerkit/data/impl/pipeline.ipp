@@ -14,7 +14,7 @@ namespace data::detail {
 
 PEERKIT_DECL std::size_t pipeline::free_slots() const {
     // A flow never holds more slots than remain free, so stalled flows leave some for the others.
-    std::size_t const slots = std::max(node_.spare_requests(), guaranteed_slots);
+    std::size_t const slots = std::max(node_.spare_requests(is_bulk_), guaranteed_slots);
     if (charged() >= window() || in_flight_ >= slots) return 0;
     return std::min((slots - in_flight_ + 1) / 2, (window() - charged()) / (expected_response_ + 1) + 1);
 }
@@ -23,18 +23,18 @@ PEERKIT_DECL pipeline::sent_request pipeline::on_sent(std::size_t size) {
     ++in_flight_;
     request_bytes_ += size;
     last_sent_ = node_.now();
-    if (charged() >= window()) last_full_ = last_sent_;
-    return {size, last_sent_};
+    return {size, in_flight_, {last_sent_, request_bytes_, window()}};
 }
 
 PEERKIT_DECL void pipeline::on_ended(sent_request const& sent, result<std::size_t> const& response_size) {
     time_point const now = node_.now();
     if (response_size) {
         expected_response_ = std::max(*response_size, expected_response_ - expected_response_ / 16);
-        if (charged() >= window()) last_full_ = now;
-        duration const took = now - sent.sent_at;
+        duration const took = now - sent.sample.sent_at;
         delay_ = delay_ == duration{} ? took : delay_ + (took - delay_) / 4;
-        window_.on_acked(sent.size + *response_size, took, last_full_ >= sent.sent_at);
+        gossip::detail::send_window::sample sample = sent.sample;
+        sample.in_flight += sent.in_flight * expected_response_;
+        window_.on_acked(sample, now);
     } else if (response_size.error() == gossip::gossip_error::request_timed_out) {
         window_.reset();
     }

@@ -17,14 +17,14 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-PEERKIT_DECL void request_router::send(node_id const& to, bytes payload, duration timeout,
+PEERKIT_DECL void request_router::send(node_id const& to, bytes payload, time_limit limit,
                                        host::response_handler on_response) {
     time_point const now = node_.now();
     auto const link = links_.find(to);
     std::optional<detour> const route = link != links_.end() ? link->second.route : std::nullopt;
     if (in_flight_.empty()) node_.wake_at(now + slow_request_age);
     in_flight_.emplace_hint(in_flight_.end(), ++last_id_, attempt{to, now, !route, std::move(on_response)});
-    transmit(to, route, std::move(payload), timeout,
+    transmit(to, route, std::move(payload), limit,
              [this, id = last_id_](result<bytes> const& outcome) { this->on_response(id, outcome); });
 }
 
@@ -57,14 +57,14 @@ PEERKIT_DECL void request_router::on_tick() {
 }
 
 PEERKIT_DECL void request_router::transmit(node_id const& to, std::optional<detour> const& route, bytes payload,
-                                           duration timeout, host::response_handler on_response) {
-    if (!route) return node_.request(to, std::move(payload), timeout, std::move(on_response));
-    auto const milliseconds =
-        std::clamp<std::int64_t>(timeout / std::chrono::milliseconds{1}, 1, std::numeric_limits<std::uint32_t>::max());
+                                           time_limit limit, host::response_handler on_response) {
+    if (!route) return node_.request(to, std::move(payload), limit, std::move(on_response));
+    auto const milliseconds = std::clamp<std::int64_t>(limit.timeout / std::chrono::milliseconds{1}, 1,
+                                                       std::numeric_limits<std::uint32_t>::max());
     byte_sink wrapped;
     wire::detail::request_envelope{wire::detail::forward_request::kind, route->token}.write(wrapped);
     wire::detail::forward_request{node_.id(), to, static_cast<std::uint32_t>(milliseconds), payload}.write(wrapped);
-    node_.request(route->via, wrapped.take(), timeout, std::move(on_response));
+    node_.request(route->via, wrapped.take(), limit, std::move(on_response));
 }
 
 PEERKIT_DECL void request_router::on_response(std::uint64_t id, result<bytes> const& outcome) {

@@ -9,6 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/anti_entropy.hpp>
+#include <peerkit/gossip/detail/connections/frame_scheduler.hpp>
 #include <peerkit/gossip/detail/connections/stream_flow.hpp>
 #include <peerkit/gossip/detail/connections/stream_session.hpp>
 #include <peerkit/gossip/error.hpp>
@@ -45,6 +46,7 @@ struct stream_state {
     ip_endpoint where{};     ///< a way through a relay if that has joined it with the member's stream
     stream_session session{};
     stream_flow flow{};
+    fragment_assembler fragments{};
     time_point deadline = never;
     std::size_t received = 0;
     std::uint64_t partner_session = 0;     ///< the run of the node at the other end

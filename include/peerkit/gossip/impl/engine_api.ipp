@@ -42,6 +42,12 @@ PEERKIT_DECL result<request_id> engine_core::request(node_id const& to, std::str
     return send_request(detail::request_client::kind::request, to, topic, payload, timeout);
 }
 
+PEERKIT_DECL result<request_id> engine_core::bulk_request(node_id const& to, std::string_view topic, byte_view payload,
+                                                          duration timeout, time_point now, outbox& out) {
+    enter(now, &out);
+    return send_request(detail::request_client::kind::bulk_request, to, topic, payload, timeout);
+}
+
 PEERKIT_DECL result<request_id> engine_core::send_request(detail::request_client::kind type, node_id const& to,
                                                           std::string_view topic, byte_view payload, duration timeout) {
     check_keys();

@@ -292,6 +292,7 @@ PEERKIT_DECL void engine_core::apply(wire::message const& m, origin const& from,
     case seen: on_seen(m.record); break;
     case relayed:
     case tunnelled:
+    case fragment:
     case exchange_begin:
     case exchange_end:
     case proof: refuse(gossip_error::message_out_of_place); break;

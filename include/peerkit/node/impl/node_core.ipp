@@ -343,6 +343,13 @@ PEERKIT_DECL result<gossip::request_id> node_core::request(node_id const& to, st
                   [&] { return engine().request(to, topic, payload, timeout, now, out); });
 }
 
+PEERKIT_DECL result<gossip::request_id> node_core::bulk_request(node_id const& to, std::string_view topic,
+                                                                byte_view payload, duration timeout, time_point now,
+                                                                gossip::outbox& out) {
+    return record(input::bulk_request, now, &out, arguments(to, topic, payload, timeout),
+                  [&] { return engine().bulk_request(to, topic, payload, timeout, now, out); });
+}
+
 PEERKIT_DECL void node_core::cancel_request(gossip::request_id id, gossip::outbox& out) {
     record(input::cancel_request, last_input_time(), &out, arguments(id), [&] { engine().cancel_request(id, out); });
 }

@@ -94,7 +94,7 @@ PEERKIT_DECL result<request_view> request_view::parse(byte_view body) noexcept {
     request_view made;
     made.life = load_big<std::uint64_t>(body.data());
     made.id = load_big<std::uint64_t>(body.data() + 8);
-    made.flags = std::to_integer<std::uint8_t>(body[16]) & (confirm_only | numbered);
+    made.flags = std::to_integer<std::uint8_t>(body[16]) & (confirm_only | numbered | bulk);
     made.patience = std::min(load_big<std::uint32_t>(body.data() + 17), limits::patience);
     made.topic = rest->topic;
     made.payload = rest->payload;
@@ -102,7 +102,7 @@ PEERKIT_DECL result<request_view> request_view::parse(byte_view body) noexcept {
 }
 
 PEERKIT_DECL bool request_view::write(packet_writer& packet) const noexcept {
-    if (!detail::fits(topic, payload) || (flags & ~(confirm_only | numbered)) != 0) return false;
+    if (!detail::fits(topic, payload) || (flags & ~(confirm_only | numbered | bulk)) != 0) return false;
     byte_span const to = packet.body(message_type::request, head + 1 + topic.size() + payload.size());
     if (to.empty()) return false;
     store_big(to.data(), life);

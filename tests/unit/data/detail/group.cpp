@@ -45,7 +45,7 @@ TEST_CASE("the reason for a rejection reaches the sender") {
     group members{host, {}};
     members.reject({}, {data_error::map_full, 4'096});
     std::optional<peerkit::error> reason;
-    members.send(numbered_id(1), group::begin_request(request_kind::read_key, 7), {},
+    members.send(numbered_id(1), group::begin_request(request_kind::read_key, 7), peerkit::duration{},
                  [&](auto const& outcome) { reason = outcome.error(); });
     host.requests.back().then(host.answers.back());
     CHECK(reason == data_error::map_full);

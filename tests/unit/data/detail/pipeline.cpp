@@ -19,26 +19,32 @@ using peerkit::sim::link_profile;
 namespace {
 
 struct lone_pipeline {
-    /// Sends as many requests as fit, and answers them after `delay`. Returns how many that were.
+    /// Sends as many requests as fit, and answers them in turn after `delay`. Returns how many that were.
     std::size_t round_trip(peerkit::duration delay, std::size_t request_size, std::size_t response_size = 0) {
         std::vector<tests::lone_host::response_handler> handlers;
         for (; pipe->has_room(); --host.spare) handlers.emplace_back(pipe->track(request_size, [](auto const&) {}));
         host.pass(delay);
         host.spare += handlers.size();
-        for (auto const& handler : handlers) handler(tests::lone_host::bytes(response_size));
+        for (auto const& handler : handlers) {
+            host.pass(service_time);
+            handler(tests::lone_host::bytes(response_size));
+        }
         return handlers.size();
     }
 
+    peerkit::duration service_time{}; ///< per request
     tests::lone_host host;
-    std::shared_ptr<pipeline> pipe = std::make_shared<pipeline>(host);
+    std::shared_ptr<pipeline> pipe = std::make_shared<pipeline>(host, pipeline::options{});
 };
 
 } // namespace
 
-TEST_CASE("a pipeline doubles per round trip, and halves once requests queue") {
+TEST_CASE("a pipeline triples per round trip, and shrinks in proportion once requests queue") {
     lone_pipeline s;
-    for (std::size_t const expected : {1U, 2U, 4U, 8U, 16U}) CHECK(s.round_trip(100ms, 60'000) == expected);
-    for (std::size_t const expected : {32U, 16U, 8U}) CHECK(s.round_trip(1s, 60'000) == expected);
+    for (std::size_t const expected : {1U, 3U, 9U}) CHECK(s.round_trip(100ms, 60'000) == expected);
+    s.service_time = 50ms;
+    CHECK(s.round_trip(100ms, 60'000) == 27);
+    CHECK(s.round_trip(100ms, 60'000) == 8); // 27 took 1,450 ms, and the target is 400 ms
 }
 
 TEST_CASE("a pipeline counts responses, and leaves half of the spare slots to others") {

@@ -50,6 +50,13 @@ TEST_CASE("an out-of-place message ends the connection, and the rest of its fram
         CHECK(s.frames.empty());
         CHECK(s->counters().exchanges == 0);
     };
+    auto const ends_at_fragment = [&](bytes const& body) {
+        ends([&](auto& packet) { copy_bytes(body, packet.body(wire::message_type::fragment, body.size())); });
+    };
+    SUBCASE("a fragment in an unknown lane") { ends_at_fragment({std::byte{4}, std::byte{0}}); }
+    SUBCASE("fragments of a message that is neither a request nor a response") {
+        ends_at_fragment({std::byte{0x80}, std::byte{16}, std::byte{0}, std::byte{1}, std::byte{0}});
+    }
     SUBCASE("an end without a beginning") {
         ends([](auto& packet) { packet.exchange_end(0); });
     }

@@ -46,7 +46,8 @@ public:
 
     /// Concurrent syncs from one peer should share a pipeline.
     [[nodiscard]] static std::shared_ptr<pipeline> make_pipeline(host& node) {
-        return std::make_shared<pipeline>(node, limits::payload / 8);
+        return std::make_shared<pipeline>(node,
+                                          pipeline::options{.is_bulk = true, .expected_response = limits::payload / 8});
     }
     /// How long to wait after a failed sync.
     [[nodiscard]] static duration backoff_after(error const& reason) noexcept {

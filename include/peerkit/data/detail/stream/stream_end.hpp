@@ -9,8 +9,8 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/host.hpp>
-#include <peerkit/data/detail/pipeline.hpp>
 #include <peerkit/data/detail/stream/receive_buffer.hpp>
+#include <peerkit/data/detail/stream/stream_scheduler.hpp>
 #include <peerkit/data/detail/waiter.hpp>
 #include <peerkit/data/stream.hpp>
 #include <peerkit/detail/config.hpp>
@@ -35,15 +35,17 @@ struct stream_key {
     friend auto operator<=>(stream_key const&, stream_key const&) = default;
 };
 
-/// Sends numbered chunks as pipelined requests, with selective retransmission and credit-based flow control. Requests
-/// outlive connections, so a stream survives a reconnect or a change of path.
+/// Sends numbered chunks as bulk requests, with credit-based flow control. A chunk is resent only after its request has
+/// failed. Requests outlive connections, so a stream survives a reconnect or a change of path.
 ///
 /// Only the peer's explicit end, with every byte before it, is a clean end. The bytes that arrived in order before a
 /// failure stay readable.
-class stream_end : public std::enable_shared_from_this<stream_end> {
+class stream_end final : public stream_scheduler::sender, public std::enable_shared_from_this<stream_end> {
 public:
-    stream_end(host& node, stream_key const& key, stream_options const& options)
-        : node_{node}, key_{key}, options_{options}, incoming_{options.receive_window} {}
+    stream_end(host& node, stream_key const& key, stream_options const& options,
+               std::shared_ptr<stream_scheduler> scheduler)
+        : node_{node}, key_{key}, options_{options}, incoming_{options.receive_window},
+          scheduler_{std::move(scheduler)} {}
 
     /// @name The application's calls
     /// A buffer is used only while its waiter is pending. An empty buffer completes at once.
@@ -69,10 +71,13 @@ public:
 
     /// Completes the calls that can be completed, sends what is due and renews the wake-up.
     PEERKIT_DECL void advance();
+    PEERKIT_DECL void take_turn() override;
+    /// That of all streams to this peer.
+    [[nodiscard]] std::shared_ptr<stream_scheduler> const& scheduler() const noexcept { return scheduler_; }
 
     /// Sends a message to the other end.
     template <typename Request>
-    void send(Request const& message, duration timeout, host::response_handler on_response) const {
+    void send(Request const& message, time_limit timeout, host::response_handler on_response) const {
         byte_sink payload = group::begin_request(Request::kind, key_.id ^ 1U);
         message.write(payload);
         node_.request(key_.peer, payload.take(), timeout, std::move(on_response));
@@ -91,7 +96,6 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
-    static constexpr std::size_t max_chunk = msg::stream_chunk_request::max_data;
     static constexpr int keepalives_per_timeout = 6;
 
     enum class chunk_state : std::uint8_t { filling, in_flight, failed, acked };
@@ -109,10 +113,14 @@ private:
     PEERKIT_DECL void resume();
     /// How many bytes the last chunk, or else a new one, can take now.
     [[nodiscard]] PEERKIT_DECL std::size_t write_space() const;
-    [[nodiscard]] PEERKIT_DECL bool can_extend_last_chunk() const noexcept;
+    [[nodiscard]] PEERKIT_DECL bool can_extend_last_chunk() const;
     [[nodiscard]] PEERKIT_DECL std::size_t enqueue(byte_view data);
     PEERKIT_DECL void add_chunk();
-    PEERKIT_DECL void send_chunks(time_point now);
+    /// Returns the first chunk that is ready to be sent, or null.
+    [[nodiscard]] PEERKIT_DECL outgoing_chunk* next_chunk();
+    PEERKIT_DECL void request_turn();
+    PEERKIT_DECL void send_chunk(outgoing_chunk& chunk);
+    [[nodiscard]] PEERKIT_DECL time_point next_keepalive() const noexcept;
     PEERKIT_DECL void send_keepalive();
     PEERKIT_DECL void on_chunk_response(std::uint64_t offset, result<bytes> const& outcome);
     /// Returns true for an acknowledgement. Otherwise backs off, or aborts if the peer has refused.
@@ -134,10 +142,12 @@ private:
     byte_span read_buffer_;
     waiter<std::size_t> reader_;
 
-    std::shared_ptr<pipeline> pipe_ = std::make_shared<pipeline>(node_);
+    std::shared_ptr<stream_scheduler> scheduler_;
+    std::shared_ptr<void> busy_mark_; ///< while there are outgoing chunks
+    bool is_awaiting_turn_ = false;
     std::deque<outgoing_chunk> outgoing_; ///< from the first unacknowledged one
     std::uint64_t written_ = 0, send_limit_ = 0;
-    time_point last_ack_{};
+    time_point busy_since_{};
     bool is_finishing_ = false, is_delivered_ = false;
     byte_view write_buffer_;
     waiter<std::size_t> writer_;

@@ -119,7 +119,7 @@ PEERKIT_DECL void partition_client::submit(call_pointer const& call, time_point 
 
 PEERKIT_DECL partition_client::lane& partition_client::lane_for(call_state const& call, storage_node const& owner) {
     lane& route = lanes_[{owner.id.short_id(), call.is_write()}];
-    if (!route.pipe) route.pipe = std::make_shared<pipeline>(group_.node());
+    if (!route.pipe) route.pipe = std::make_shared<pipeline>(group_.node(), pipeline::options{});
     return route;
 }
 

@@ -162,7 +162,8 @@ PEERKIT_DECL void publisher::update_cursor(std::string const& prefix, node_id co
         // A new token means that the subscriber restarted or reopened pub/sub, so it starts at the end of the log.
         stream_position const end = chan.log.end();
         *it = std::make_shared<cursor>(
-            cursor{&chan, member, participant.token, end, end, end, std::make_shared<pipeline>(group_.node())});
+            cursor{&chan, member, participant.token, end, end, end,
+                   std::make_shared<pipeline>(group_.node(), pipeline::options{.is_bulk = true})});
         (*it)->last_ack = (*it)->last_progress = group_.node().now();
     }
     cursor& sub = **it;
@@ -401,7 +402,7 @@ PEERKIT_DECL void publisher::send(cursor_pointer const& sub, topic_log::range co
         send_queued();
         if (on_progress) on_progress();
     };
-    group_.send(sub->member, sub->token, request, sent.is_probe ? probe_timeout : sub->pipe->timeout(),
+    group_.send(sub->member, sub->token, request, sent.is_probe ? time_limit{probe_timeout} : sub->pipe->timeout(),
                 sub->pipe->track(batch.messages.size(), std::move(on_done)));
 }
 

@@ -47,6 +47,7 @@ PEERKIT_DECL void stream_end::finish(waiter<void> caller) {
 PEERKIT_DECL void stream_end::fail_with(error const& reason) {
     if (!failure_) failure_ = reason;
     outgoing_.clear();
+    busy_mark_.reset();
     complete_calls();
 }
 
@@ -57,7 +58,7 @@ PEERKIT_DECL void stream_end::close() {
 }
 
 PEERKIT_DECL void stream_end::on_credit(std::uint64_t limit) {
-    last_heard_ = node_.now();
+    scheduler_->last_heard = last_heard_ = node_.now();
     send_limit_ = std::max(send_limit_, limit);
 }
 
@@ -81,14 +82,17 @@ PEERKIT_DECL void stream_end::advance() {
     if (failure_ || !is_established()) return;
     time_point const now = node_.now();
     // Keepalives are datagrams, so they do not show that chunks get through.
-    time_point const deadline = saturating_add(outgoing_.empty() ? last_heard_ : last_ack_, options_.timeout);
+    time_point const silent_since =
+        outgoing_.empty() ? scheduler_->last_heard : std::max(busy_since_, scheduler_->stalled_since);
+    time_point const deadline = saturating_add(silent_since, options_.timeout);
     if (now >= deadline) return fail_with(data_error::stream_stalled);
     node_.wake_at(deadline);
     if (now < retry_at_) return node_.wake_at(retry_at_);
-    send_chunks(now);
+    request_turn();
+    scheduler_->run();
 
     if (is_keepalive_in_flight_) return;
-    time_point const keepalive_at = saturating_add(last_heard_, options_.timeout / keepalives_per_timeout);
+    time_point const keepalive_at = outgoing_.empty() ? next_keepalive() : never;
     bool const owes_credit = !incoming_.is_complete() && incoming_.limit() - granted_ >= options_.receive_window / 4;
     if (owes_credit || now >= keepalive_at)
         send_keepalive();
@@ -112,7 +116,8 @@ PEERKIT_DECL result<std::uint64_t> stream_end::parse_credit(result<bytes> const&
 
 PEERKIT_DECL std::string_view stream_end::check_invariants() const {
     if (written_ - (is_finishing_ ? 1U : 0U) > send_limit_) return "a stream has exceeded its credit";
-    if ((can_read() || can_write()) && !is_resuming_) return "a call waits although it could complete";
+    if ((can_read() || (can_write() && outgoing_.empty())) && !is_resuming_)
+        return "a call waits although it could complete";
     std::uint64_t offset = outgoing_.empty() ? written_ : outgoing_.front().offset;
     for (outgoing_chunk const& chunk : outgoing_) {
         if (chunk.offset != offset) return "a stream's chunks are not contiguous";
@@ -155,18 +160,17 @@ PEERKIT_DECL void stream_end::resume() {
 }
 
 PEERKIT_DECL std::size_t stream_end::write_space() const {
-    // Queue only what the next acknowledgement can release, so that completed writes reflect real progress.
     std::uint64_t const acked = outgoing_.empty() ? written_ : outgoing_.front().offset;
-    std::uint64_t const limit = std::min(send_limit_, acked + pipe_->window() + 2 * max_chunk);
+    std::uint64_t const limit = std::min(send_limit_, acked + scheduler_->buffer_size());
     bool const can_extend = can_extend_last_chunk();
     if (written_ >= limit || (!can_extend && outgoing_.size() == receive_buffer::max_early_chunks)) return 0;
-    std::size_t const in_chunk = max_chunk - (can_extend ? outgoing_.back().data.size() : 0);
+    std::size_t const in_chunk = scheduler_->chunk_size() - (can_extend ? outgoing_.back().data.size() : 0);
     return static_cast<std::size_t>(std::min<std::uint64_t>(in_chunk, limit - written_));
 }
 
-PEERKIT_DECL bool stream_end::can_extend_last_chunk() const noexcept {
+PEERKIT_DECL bool stream_end::can_extend_last_chunk() const {
     return !outgoing_.empty() && outgoing_.back().state == chunk_state::filling &&
-           outgoing_.back().data.size() < max_chunk;
+           outgoing_.back().data.size() < scheduler_->chunk_size();
 }
 
 PEERKIT_DECL std::size_t stream_end::enqueue(byte_view data) {
@@ -174,7 +178,7 @@ PEERKIT_DECL std::size_t stream_end::enqueue(byte_view data) {
     while (std::size_t const size = std::min(data.size() - total, write_space())) {
         if (!can_extend_last_chunk()) {
             add_chunk();
-            if (total != 0) outgoing_.back().data.reserve(max_chunk);
+            if (total != 0) outgoing_.back().data.reserve(scheduler_->chunk_size());
         }
         bytes& last = outgoing_.back().data;
         byte_view const part = data.subspan(total, size);
@@ -186,29 +190,66 @@ PEERKIT_DECL std::size_t stream_end::enqueue(byte_view data) {
 }
 
 PEERKIT_DECL void stream_end::add_chunk() {
-    if (outgoing_.empty()) last_ack_ = node_.now();
+    if (outgoing_.empty()) {
+        busy_since_ = node_.now();
+        busy_mark_ = scheduler_->mark_busy();
+    }
     outgoing_.push_back({written_});
 }
 
-PEERKIT_DECL void stream_end::send_chunks(time_point now) {
-    for (outgoing_chunk& chunk : outgoing_) {
-        if (chunk.state == chunk_state::in_flight || chunk.state == chunk_state::acked) continue;
-        if (!pipe_->has_room()) return;
-        bool const can_grow = &chunk == &outgoing_.back() && !is_finishing_ && chunk.data.size() < max_chunk;
-        if (can_grow && now < pipe_->next_partial()) return node_.wake_at(pipe_->next_partial());
-        chunk.state = chunk_state::in_flight;
-        auto on_done = [weak = weak_from_this(), offset = chunk.offset](result<bytes> const& outcome) {
-            if (auto const self = weak.lock()) self->on_chunk_response(offset, outcome);
-        };
-        send(msg::stream_chunk_request{chunk.offset, incoming_.limit(), chunk.data.empty(), chunk.data},
-             pipe_->timeout(), pipe_->track(chunk.data.size(), std::move(on_done)));
-    }
+PEERKIT_DECL stream_end::outgoing_chunk* stream_end::next_chunk() {
+    auto const next = std::ranges::find_if(outgoing_, [](outgoing_chunk const& chunk) {
+        return chunk.state == chunk_state::filling || chunk.state == chunk_state::failed;
+    });
+    if (next == outgoing_.end() || node_.now() < retry_at_) return nullptr;
+    // Nagle's algorithm: behind chunks in flight, one that may still grow waits a little.
+    bool const can_grow =
+        next != outgoing_.begin() && &*next == &outgoing_.back() && !is_finishing_ && can_extend_last_chunk();
+    if (!can_grow || node_.now() >= scheduler_->pipe().next_partial()) return &*next;
+    node_.wake_at(scheduler_->pipe().next_partial());
+    return nullptr;
+}
+
+PEERKIT_DECL void stream_end::request_turn() {
+    outgoing_chunk* const next = is_awaiting_turn_ ? nullptr : next_chunk();
+    if (next == nullptr) return;
+    // An interactive stream does not wait for the bulk ones.
+    if (outgoing_.size() == 1 && next->data.size() <= limits::datagram_payload) return send_chunk(*next);
+    is_awaiting_turn_ = true;
+    scheduler_->enqueue(weak_from_this());
+}
+
+PEERKIT_DECL void stream_end::take_turn() {
+    is_awaiting_turn_ = false;
+    if (outgoing_chunk* const next = next_chunk()) send_chunk(*next);
+    request_turn();
+}
+
+PEERKIT_DECL void stream_end::send_chunk(outgoing_chunk& chunk) {
+    chunk.state = chunk_state::in_flight;
+    auto on_done = [weak = weak_from_this(), scheduler = scheduler_,
+                    offset = chunk.offset](result<bytes> const& outcome) {
+        if (outcome) scheduler->stalled_since = never;
+        if (auto const self = weak.lock()) self->on_chunk_response(offset, outcome);
+        scheduler->run();
+    };
+    send(msg::stream_chunk_request{chunk.offset, incoming_.limit(), chunk.data.empty(), chunk.data},
+         {options_.timeout, true}, scheduler_->pipe().track(chunk.data.size(), std::move(on_done)));
+}
+
+/// While other streams hear from the peer, a keepalive only has to reveal a lost reset, and is rare. Rounding lets
+/// those of many streams share datagrams.
+PEERKIT_DECL time_point stream_end::next_keepalive() const noexcept {
+    duration const period = options_.timeout / keepalives_per_timeout;
+    time_point const latest = std::min(saturating_add(scheduler_->last_heard, period + period / 2),
+                                       saturating_add(last_heard_, options_.timeout));
+    return latest - latest.time_since_epoch() % period;
 }
 
 PEERKIT_DECL void stream_end::send_keepalive() {
     is_keepalive_in_flight_ = true;
     std::uint64_t const limit = incoming_.limit();
-    send(msg::stream_chunk_request{.limit = limit}, pipe_->timeout(),
+    send(msg::stream_chunk_request{.limit = limit}, {options_.timeout, true},
          [weak = weak_from_this(), limit](result<bytes> const& outcome) {
              auto const self = weak.lock();
              if (!self) return;
@@ -221,10 +262,18 @@ PEERKIT_DECL void stream_end::send_keepalive() {
 PEERKIT_DECL void stream_end::on_chunk_response(std::uint64_t offset, result<bytes> const& outcome) {
     bool const is_acked = on_response(outcome);
     if (failure_) return;
+    if (!is_acked) {
+        bool const has_timed_out = !outcome && (outcome.error() == gossip::gossip_error::request_timed_out ||
+                                                outcome.error() == gossip::gossip_error::no_path);
+        duration const silence = std::min<duration>(options_.timeout, std::chrono::milliseconds{limits::patience});
+        scheduler_->stalled_since =
+            std::min(scheduler_->stalled_since, node_.now() - (has_timed_out ? silence : duration{}));
+        node_.wake_at(saturating_add(scheduler_->stalled_since, options_.timeout)); // for the streams behind this one
+    }
     std::ranges::lower_bound(outgoing_, offset, {}, &outgoing_chunk::offset)->state =
         is_acked ? chunk_state::acked : chunk_state::failed;
-    for (; !outgoing_.empty() && outgoing_.front().state == chunk_state::acked; outgoing_.pop_front())
-        last_ack_ = last_heard_;
+    while (!outgoing_.empty() && outgoing_.front().state == chunk_state::acked) outgoing_.pop_front();
+    if (outgoing_.empty()) busy_mark_.reset();
     is_delivered_ = is_finishing_ && outgoing_.empty();
     advance();
 }

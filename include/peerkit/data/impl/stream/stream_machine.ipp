@@ -128,12 +128,13 @@ PEERKIT_DECL stream_machine::listener* stream_machine::find_listener(std::string
 }
 
 PEERKIT_DECL result<stream_end*> stream_machine::add(stream_key const& key) {
-    auto const with_peer =
-        std::distance(streams_.lower_bound({key.peer}), streams_.upper_bound({key.peer, ~std::uint64_t{0}}));
+    auto const first = streams_.lower_bound({key.peer});
+    auto const with_peer = std::distance(first, streams_.upper_bound({key.peer, ~std::uint64_t{0}}));
     if (streams_.size() >= options_.max_streams) return fail(data_error::stream_limit, options_.max_streams);
     if (static_cast<std::size_t>(with_peer) >= options_.max_streams_per_member)
         return fail(data_error::stream_limit, options_.max_streams_per_member);
-    auto const [added, is_new] = streams_.emplace(key, std::make_shared<stream_end>(node_, key, options_));
+    auto const scheduler = with_peer == 0 ? std::make_shared<stream_scheduler>(node_) : first->second->scheduler();
+    auto const [added, is_new] = streams_.emplace(key, std::make_shared<stream_end>(node_, key, options_, scheduler));
     if (!is_new) return fail(data_error::malformed);
     return added->second.get();
 }

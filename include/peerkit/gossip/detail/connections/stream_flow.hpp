@@ -7,14 +7,16 @@
 #include <peerkit/core/clock.hpp>
 #include <peerkit/core/limits.hpp>
 #include <peerkit/detail/config.hpp>
+#include <peerkit/gossip/detail/connections/frame_scheduler.hpp>
 #include <peerkit/gossip/detail/messaging/send_window.hpp>
 #include <peerkit/wire/message.hpp>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <utility>
+#include <optional>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -31,27 +33,41 @@ namespace gossip::detail {
 /// sends *progress reports* of how much it has read, and writes only a delay-based window beyond the peer's last
 /// report. Everything else waits in the node, where it can still expire. A connection whose reports stop has stalled.
 ///
+/// Frames are sized to take a fraction of a second, so that reports keep coming on a slow link. A message that is
+/// larger, or that has to compete for the window, goes through the `frame_scheduler`.
+///
 /// Peers of earlier releases send no reports, so their connections are not *paced*: everything is written at once.
 class stream_flow {
 public:
-    /// Limits on the bytes in flight. The minimum lets one full frame follow another without a pause.
-    static constexpr std::size_t min_window = limits::stream_frame * 3 / 2;
+    /// About one TCP segment.
+    static constexpr std::size_t min_frame = 1'400;
+    /// Limits on the bytes in flight. The first is twice TCP's initial window, so it delays nothing.
+    /// @{
+    static constexpr std::size_t initial_window = std::size_t{32} << 10U;
+    static constexpr std::size_t min_window = 2 * min_frame;
     static constexpr std::size_t max_window = send_window::max_size;
+    /// @}
     /// The most that one `choose` releases, because encrypting a whole window would stall the event loop.
     static constexpr std::size_t max_burst = std::size_t{512} << 10U;
     static constexpr duration burst_gap = std::chrono::microseconds{100};
-    /// The window shrinks if the queueing delay exceeds twice the minimum RTT by this much.
-    static constexpr duration target_delay = std::chrono::milliseconds{50};
+    /// The window shrinks if the delay exceeds twice the minimum RTT by this much. With less, the connection would
+    /// yield to other TCP flows that fill a typical router's queue.
+    static constexpr duration target_delay = std::chrono::milliseconds{80};
 
     /// A queued request or response.
     struct item {
         std::size_t size = 0;
-        time_point deadline = never;
+        time_point deadline = never; ///< ignored for bulk data
+        lane kind = lane::requests;
     };
+    /// The index of the item that the caller must push into each lane of the `scheduler`, if any.
+    using lane_choice = std::array<std::optional<std::uint16_t>, lane_count>;
 
     /// Turns pacing on. `stalls_after` is the shortest silence that counts as a stall.
     void begin(duration stalls_after) noexcept { stalls_after_ = stalls_after; }
     [[nodiscard]] bool paced() const noexcept { return stalls_after_ != duration{}; }
+    /// Call if the peer reassembles fragments. Otherwise messages are written whole.
+    void allow_fragments() noexcept { may_fragment_ = true; }
 
     // Reading.
     void on_read(std::size_t bytes) noexcept { read_ += bytes; }
@@ -60,56 +76,79 @@ public:
     [[nodiscard]] std::uint64_t report() noexcept { return reported_ = read_; }
 
     // Writing.
-    void on_written(std::size_t bytes, time_point now) noexcept {
+    void on_written(std::size_t bytes, time_point now) {
         written_ += bytes;
         if (!paced() || bytes == 0) return;
         if (report_due_ == never) await_report(now);
-        if (in_flight() >= window_.size()) window_was_full_ = true;
-        if (sample_end_ != 0) return;
-        sample_end_ = written_;
-        sample_bytes_ = in_flight();
-        sample_start_ = now;
+        if (timed_.empty() || written_ - timed_.back().end >= window_.size() / samples_per_window)
+            timed_.push_back({written_, {now, static_cast<std::size_t>(in_flight()), window_.size()}});
     }
-    /// The peer has read `total` bytes. Ignores stale and impossible totals.
-    void on_report(std::uint64_t total, time_point now) noexcept {
-        if (total <= acked_ || total > written_) return;
+    /// The peer has read `total` bytes. Returns false for a stale or impossible total, which is ignored.
+    bool on_report(std::uint64_t total, time_point now) noexcept {
+        if (total <= acked_ || total > written_) return false;
         acked_ = total;
-        if (sample_end_ != 0 && total >= sample_end_) on_sample(std::max(now - sample_start_, duration{}));
+        auto frame = timed_.begin();
+        for (; frame != timed_.end() && frame->end <= total; ++frame) on_sample(frame->sent, now);
+        timed_.erase(timed_.begin(), frame);
         overdue_ = false;
         report_due_ = never;
         if (paced() && in_flight() != 0) await_report(now);
+        return true;
     }
     [[nodiscard]] std::uint64_t in_flight() const noexcept { return written_ - acked_; }
     [[nodiscard]] std::uint64_t written() const noexcept { return written_; }
     [[nodiscard]] std::uint64_t acked() const noexcept { return acked_; }
 
-    /// Moves the items to write now from `queue` to `chosen`, oldest first. `describe(index)` returns an `item`. Large
-    /// items stay queued if they would miss their deadline, unless the connection is otherwise idle.
+    [[nodiscard]] bool has_room() const noexcept { return in_flight() < window_.size(); }
+    /// The most payload that a frame should carry.
+    [[nodiscard]] std::size_t frame_size() const noexcept { return may_fragment_ ? frame_size_ : limits::stream_frame; }
+    [[nodiscard]] frame_scheduler& scheduler() noexcept { return scheduler_; }
+    [[nodiscard]] frame_scheduler const& scheduler() const noexcept { return scheduler_; }
+
+    /// Takes the items that may be sent now from `queue`, oldest first. Those to write at once are added to `direct`,
+    /// and those for the scheduler are returned. `describe(index)` returns an `item`. Large items stay queued if they
+    /// would miss their deadline, unless the connection is otherwise idle.
     template <typename Describe>
-    void choose(std::vector<std::uint16_t>& queue, std::vector<std::uint16_t>& chosen, time_point now,
-                Describe describe) {
+    [[nodiscard]] lane_choice choose(std::vector<std::uint16_t>& queue, std::vector<std::uint16_t>& direct,
+                                     time_point now, Describe describe) {
+        lane_choice scheduled;
+        bool is_scheduling = !scheduler_.empty();
         std::uint64_t bytes = in_flight();
-        std::size_t kept = 0;
-        for (std::uint16_t const index : queue) {
-            item const next = describe(index);
-            bool const fits = next.size <= limits::datagram_payload
-                                  ? bytes < window_.size() + limits::stream_frame
-                                  : bytes < window_.size() && next.deadline - now >= time_for(bytes + next.size);
-            bool const must_yield = fits && paced() && bytes - in_flight() >= max_burst;
-            if (must_yield) resume_at_ = now + burst_gap;
-            if ((fits && !must_yield) || !paced()) {
-                bytes += next.size + 1;
-                chosen.push_back(index);
-            } else {
-                queue[kept++] = index;
+        // Returns false if the item must keep waiting.
+        auto const take = [&](std::uint16_t index, item const& next) {
+            auto& in_lane = scheduled[static_cast<std::size_t>(next.kind)];
+            bool const overtakes = next.size <= (is_bulk(next.kind) ? limits::datagram_payload : max_overtaking);
+            if (overtakes ? bytes >= overtaking_limit() : in_lane || !scheduler_.is_free(next.kind)) return false;
+            if (bytes - in_flight() >= max_burst) {
+                resume_at_ = now + burst_gap;
+                return false;
             }
-        }
-        if (bytes == 0 && kept != 0) chosen.push_back(queue[--kept]);
-        queue.resize(kept);
+            if (overtakes || (!is_scheduling && bytes < window_.size() && next.size <= frame_size())) {
+                bytes += next.size + 1;
+                direct.push_back(index);
+            } else {
+                in_lane = index;
+                is_scheduling = true;
+            }
+            return true;
+        };
+        std::erase_if(queue, [&](std::uint16_t index) {
+            if (!paced()) {
+                direct.push_back(index);
+                return true;
+            }
+            item const next = describe(index);
+            bool const may_expire = next.size > limits::datagram_payload && !is_bulk(next.kind);
+            return !(may_expire && next.deadline - now < time_for(bytes + next.size)) && take(index, next);
+        });
+        if (bytes == 0 && !is_scheduling && !queue.empty() && take(queue.back(), describe(queue.back())))
+            queue.pop_back();
+        return scheduled;
     }
 
-    /// When to call `choose` again after it reached `max_burst`, or `never`.
+    /// When to call `choose` again, because it reached `max_burst` or a lane has become free; or `never`.
     [[nodiscard]] time_point resume_at() const noexcept { return resume_at_; }
+    void on_lane_freed(time_point now) noexcept { resume_at_ = std::min(resume_at_, now); }
     void on_resumed() noexcept { resume_at_ = never; }
 
     // Stalls.
@@ -129,26 +168,41 @@ public:
     /// Call after a pause of this process.
     void postpone(duration by) noexcept {
         report_due_ = saturating_add(report_due_, by);
-        sample_start_ = saturating_add(sample_start_, by);
+        for (timed_frame& frame : timed_) frame.sent.sent_at = saturating_add(frame.sent.sent_at, by);
     }
 
 private:
+    /// The application's messages up to this size are never fragmented, and do not wait for bulk data.
+    static constexpr std::size_t max_overtaking = std::size_t{4} << 10U;
+    static constexpr duration frame_time = std::chrono::milliseconds{100};
+    static constexpr std::size_t samples_per_window = 16;
+
+    struct timed_frame {
+        std::uint64_t end;
+        send_window::sample sent;
+    };
+
+    /// Small messages may exceed the window, by enough for a full table of requests to outlast a rise in the RTT.
+    [[nodiscard]] std::size_t overtaking_limit() const noexcept {
+        return std::max(window_.size(), std::size_t{96} << 10U) + limits::stream_frame;
+    }
     void await_report(time_point now) noexcept {
         awaited_since_ = now;
         report_due_ = now + std::max(stalls_after_, 4 * delay_);
     }
-    void on_sample(duration delay) noexcept {
-        sample_end_ = 0;
-        delay_ = delay;
-        delay_bytes_ = sample_bytes_;
-        window_.on_acked(window_.size(), delay, std::exchange(window_was_full_, false));
+    void on_sample(send_window::sample const& sent, time_point now) noexcept {
+        delay_ = std::max(now - sent.sent_at, duration{});
+        delay_bytes_ = std::max(sent.in_flight, sent.window);
+        window_.on_acked(sent, sent.sent_at + delay_);
+        // A prompt report gives only a lower bound on the rate, and a token bucket may have let a burst through.
+        std::size_t const measured = std::min(send_window::scale(sent.in_flight, frame_time, delay_), sent.in_flight);
+        if (delay_ > window_.target())
+            frame_size_ = std::min(frame_size_, send_window::scale(sent.window, frame_time, delay_));
+        frame_size_ = std::clamp(std::max(frame_size_, measured), min_frame, limits::stream_frame);
     }
     /// A conservative estimate of the time until `bytes` in flight have been read and answered.
     [[nodiscard]] duration time_for(std::uint64_t bytes) const noexcept {
-        auto const frames = [](std::uint64_t size) {
-            return static_cast<duration::rep>(size / limits::stream_frame + 1);
-        };
-        return std::max(delay_ * frames(bytes) / frames(delay_bytes_), delay_) * 2;
+        return 2 * delay_ * static_cast<duration::rep>(bytes / delay_bytes_ + 1);
     }
 
     duration stalls_after_{};
@@ -156,13 +210,13 @@ private:
     std::uint64_t reported_ = 0;
     std::uint64_t written_ = 0;
     std::uint64_t acked_ = 0;
-    send_window window_{min_window, target_delay};
-    bool window_was_full_ = false;   ///< since the last sample
-    std::uint64_t sample_end_ = 0;   ///< the end of the frame that is being timed, or 0
-    std::uint64_t sample_bytes_ = 0; ///< bytes in flight when it was written
-    time_point sample_start_{};
-    duration delay_{};              ///< the last sample: from writing a frame until its report
-    std::uint64_t delay_bytes_ = 0; ///< bytes in flight during that sample
+    send_window window_{min_window, initial_window, target_delay};
+    std::vector<timed_frame> timed_;             ///< a few of those in flight, oldest first
+    duration delay_{};                           ///< the last sample: from writing a frame until its report
+    std::uint64_t delay_bytes_ = initial_window; ///< the window during that sample
+    frame_scheduler scheduler_;
+    std::size_t frame_size_ = min_frame;
+    bool may_fragment_ = false;
     time_point awaited_since_{};
     time_point resume_at_ = never;
     time_point report_due_ = never;

@@ -60,6 +60,8 @@ public:
     static constexpr std::byte keep_alive_flag{1};
     /// Flag: the sender also sends progress reports; see `stream_flow`.
     static constexpr std::byte progress_flag{2};
+    /// Flag: the sender also reassembles fragments; see `frame_scheduler`.
+    static constexpr std::byte fragments_flag{4};
     static constexpr std::size_t max_message_size =
         wire::envelope::head + crypto::stream_keys::overhead + first_message_size;
 
@@ -69,6 +71,7 @@ public:
         std::uint64_t counter = 0; ///< of its latest frame
         bool lasting = false;      ///< see `keep_alive_flag`
         bool reports = false;      ///< see `progress_flag`
+        bool reassembles = false;  ///< see `fragments_flag`
     };
 
     /// Whether the first message has been written or read.

@@ -89,6 +89,8 @@ public:
         fill(frame.packet);
         finish_frame(node, s, frame, progress_report);
     }
+    /// Writes frames from the connection's `frame_scheduler` while its window has space.
+    PEERKIT_DECL void send_scheduled(context node, stream_state& s);
     /// Relays a frame that another member has sealed.
     PEERKIT_DECL static void forward(context node, stream_id to, byte_view frame);
     /// Sends the `size` bytes that follow the space for the length prefix in `buffer`.

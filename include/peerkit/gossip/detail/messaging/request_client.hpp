@@ -9,6 +9,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
+#include <peerkit/gossip/detail/connections/frame_scheduler.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/detail/messaging/request_table.hpp>
 #include <peerkit/gossip/tunables.hpp>
@@ -45,6 +46,7 @@ public:
     enum class kind : std::uint8_t {
         reliable_message, ///< the server confirms that its application has received it
         request,          ///< the server's application responds
+        bulk_request,     ///< the same; see `engine_core::bulk_request`
     };
 
     // The application's calls. For their errors, see `engine_core::send_message` and `engine_core::request`.
@@ -69,6 +71,10 @@ public:
     PEERKIT_DECL void on_stream_stalled(context node, stream_state const& conn);
     /// The connection to the member may have space for queued requests.
     PEERKIT_DECL void on_writable(context node, short_id key);
+    /// The member has read more from a connection.
+    PEERKIT_DECL void on_progress(context node, short_id key) noexcept;
+    /// A fragment of a bulk response has arrived.
+    PEERKIT_DECL void on_bulk_received(context node, short_id key) noexcept;
     /// `next`, a dial to another of the member's addresses, replaces `failed`.
     PEERKIT_DECL void on_redial(stream_id failed, stream_id next) noexcept;
     /// Whether any request awaits its response on the connection.
@@ -92,6 +98,9 @@ private:
     /// which is due at once, so that those from one event loop iteration share datagrams.
     static constexpr std::uint32_t max_unbatched = 4;
 
+    [[nodiscard]] static lane lane_of(pending_request const& req) noexcept {
+        return req.is_bulk ? lane::bulk_requests : lane::requests;
+    }
     [[nodiscard]] PEERKIT_DECL static result<slot> check_message(const_context node, node_id const& to,
                                                                  std::string_view topic, byte_view payload,
                                                                  std::size_t max_size) noexcept;
@@ -114,6 +123,7 @@ private:
 
     // request_retries.ipp
     [[nodiscard]] PEERKIT_DECL static bool needs_relay(context node, pending_request const& req) noexcept;
+    PEERKIT_DECL void extend_deadline(context node, pending_request& req) noexcept;
     PEERKIT_DECL void send_deferred_message(context node, pending_request& req);
     PEERKIT_DECL void retransmit(context node, pending_request& req);
     PEERKIT_DECL void probe_connection(context node, request_route& route, pending_request& req);

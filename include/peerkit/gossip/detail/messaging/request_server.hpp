@@ -10,6 +10,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/gossip/delivery.hpp>
+#include <peerkit/gossip/detail/connections/frame_scheduler.hpp>
 #include <peerkit/gossip/detail/engine_view.hpp>
 #include <peerkit/gossip/detail/messaging/request_table.hpp>
 #include <peerkit/gossip/detail/messaging/served_requests.hpp>
@@ -118,6 +119,9 @@ private:
 
     /// Maps, pub/sub, streams and `flush` need their own requests in order to hand over, so a drain ignores those.
     [[nodiscard]] static bool is_internal(std::string_view topic) noexcept { return topic.starts_with("peerkit/"); }
+    [[nodiscard]] static lane lane_of(served_request const& served) noexcept {
+        return served.is_bulk ? lane::bulk_responses : lane::responses;
+    }
     [[nodiscard]] bool is_draining() const noexcept { return drain_nonce_ != 0; }
     [[nodiscard]] std::uint64_t nonce_of(served_request const& served) const noexcept {
         return drain_nonce_ ^ static_cast<std::uint64_t>(served.handle);
@@ -139,7 +143,7 @@ private:
                                          wire::response_status status);
     PEERKIT_DECL static bool send_receipt(context node, served_request& served, stream_id stream);
     PEERKIT_DECL void schedule_send(context node, short_id key);
-    PEERKIT_DECL void apply_backpressure(context node, request_source& client);
+    [[nodiscard]] PEERKIT_DECL stream_id apply_backpressure(context node, request_source& client);
     PEERKIT_DECL void send_ready(context node, request_source& client);
     [[nodiscard]] PEERKIT_DECL static stream_id response_connection(context node, request_source const& client,
                                                                     served_request const& served) noexcept;

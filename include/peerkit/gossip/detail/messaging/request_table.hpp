@@ -45,6 +45,8 @@ struct pending_request {
     bounded_text<limits::topic> topic{};
     std::vector<std::byte> payload{};
     bool confirm_only = false;
+    bool is_bulk = false;               ///< see `engine_core::bulk_request`
+    bool is_read = false;               ///< a bulk request has left its connection at the other end
     bool unconfirmed = false;           ///< a message that is sent once, when the receiver's address is proven
     bool by_stream = false;             ///< too large for a datagram, or datagrams went unanswered
     bool running = false;               ///< the receiver said that it has the request
@@ -62,6 +64,8 @@ struct pending_request {
     duration wait{}; ///< until the next repetition
     time_point next{};
     time_point deadline{};
+    duration timeout{};
+    std::uint64_t stream_end = 0; ///< it has been read once the server has read this much of `stream`; zero: not set
 
     /// The receiver has not handled it, and no copy can still arrive there.
     [[nodiscard]] bool surely_unhandled() const noexcept { return refusals >= copies; }
@@ -99,10 +103,14 @@ struct request_route {
     std::uint32_t lost = 0;        ///< grows with each repetition, falls with each datagram
     std::uint32_t large = 0;       ///< requests under way whose payloads need a stream
     std::uint8_t dials = 0;
-    bool single = false;           ///< its streams carry one request each: an earlier release
-    time_point closed_until{};     ///< its machine reported that nothing listens for datagrams: none is sent before
-    std::uint8_t failed_dials = 0; ///< since its latest answer
-    time_point dial_again{};       ///< not before without need
+    bool single = false;               ///< its streams carry one request each: an earlier release
+    time_point closed_until{};         ///< its machine reported that nothing listens for datagrams: none is sent before
+    std::uint8_t failed_dials = 0;     ///< since its latest answer
+    time_point dial_again{};           ///< not before without need
+    std::uint8_t lost_connections = 0; ///< dials and connections that have failed since the last progress
+    time_point backoff_until{};        ///< no dial before then
+    time_point last_progress = time_point::min();      ///< the member last reported reading from a connection
+    time_point last_bulk_received = time_point::min(); ///< part of a large bulk response last arrived
 
     static constexpr std::size_t most_late = 1024;  ///< the receiver forgets the others in time
     static constexpr std::uint32_t many = 16;       ///< small requests in flight that make a pair of members busy
@@ -110,6 +118,12 @@ struct request_route {
     static constexpr std::uint32_t repetition = 32; ///< datagrams without a loss that make up for one
     static constexpr duration shortest_wait = std::chrono::milliseconds{10};
 
+    /// Exponential backoff, once `free_attempts` have failed.
+    PEERKIT_DECL void on_connection_failed(time_point now, std::size_t free_attempts) noexcept;
+    void reset_backoff() noexcept {
+        lost_connections = 0;
+        backoff_until = {};
+    }
     /// Whether the load is high and lasting enough to need TCP's congestion control.
     [[nodiscard]] bool prefers_stream() const noexcept { return crowded >= busy; }
     [[nodiscard]] bool is_lossy() const noexcept { return lost >= 4 * repetition; }
@@ -129,14 +143,18 @@ struct request_route {
     PEERKIT_DECL void on_duplicate_response(std::uint64_t number) noexcept;
 };
 
-/// At most `capacity` requests under way. They stay where they are until they are erased, and leave the memory of small
-/// payloads to the next.
+/// At most `capacity` requests under way, and `max_bulk` bulk requests. They stay where they are until they are erased,
+/// and leave the memory of small payloads to the next.
 class request_table {
 public:
-    explicit request_table(std::size_t capacity) noexcept : capacity_{std::min<std::size_t>(capacity, 0xfff0)} {}
+    static constexpr std::size_t max_bulk = 4'096;
+
+    explicit request_table(std::size_t capacity) noexcept : capacity_{capacity} {}
 
     [[nodiscard]] std::size_t size() const noexcept { return count_; }
-    [[nodiscard]] bool full() const noexcept { return count_ >= capacity_; }
+    [[nodiscard]] bool full(bool for_bulk = false) const noexcept {
+        return count_ >= max_places || (for_bulk ? bulk_count_ >= max_bulk : count_ - bulk_count_ >= capacity_);
+    }
     /// When the next repetition or deadline is due; `never` if there is none.
     [[nodiscard]] time_point next() const noexcept { return next_; }
 
@@ -150,7 +168,7 @@ public:
     /// Adds a request with the next id of its route. To be called only if the table is not `full`; `update_next` after
     /// its times were set.
     [[nodiscard]] PEERKIT_DECL pending_request& add(request_route& by, node_id const& to, std::string_view topic,
-                                                    byte_view payload);
+                                                    byte_view payload, bool is_bulk = false);
     [[nodiscard]] PEERKIT_DECL pending_request* find(request_route const& by, std::uint64_t id) noexcept;
     [[nodiscard]] PEERKIT_DECL pending_request* find(request_id id) noexcept;
     [[nodiscard]] pending_request& at(std::uint16_t place) noexcept { return entries_[place]; }
@@ -188,12 +206,14 @@ public:
 
 private:
     static constexpr std::size_t kept_bytes = 1024;
+    static constexpr std::size_t max_places = 0xfff0;
 
     [[nodiscard]] PEERKIT_DECL std::uint16_t place_of(pending_request const& r) const noexcept;
     PEERKIT_DECL void advance(request_route& by) noexcept;
 
     std::size_t capacity_;
     std::size_t count_ = 0;
+    std::size_t bulk_count_ = 0; ///< a part of `count_`
     membership::detail::plain_vector<pending_request> entries_;
     std::vector<std::uint16_t> free_;
     std::unordered_map<short_id, request_route> routes_;

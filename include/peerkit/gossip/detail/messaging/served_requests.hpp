@@ -33,6 +33,7 @@ struct served_request {
     bool waiting = false;  ///< for the host's answer
     bool held = false;     ///< it must be remembered
     bool confirms = false; ///< a reliable message: confirmed unless the host refuses it
+    bool is_bulk = false;  ///< the sender waits for as long as bytes keep arriving
     bool told = false;     ///< the sender knows that this node has it
     bool ready = false;    ///< the answer stands in `request_source::ready`
     bool queued = false;   ///< it stands in `request_source::queued`

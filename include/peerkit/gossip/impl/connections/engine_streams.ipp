@@ -102,6 +102,7 @@ PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_
     s.partner_session = peer.session;
     s.lasting = peer.lasting;
     s.reports = peer.reports;
+    if (peer.reassembles) s.flow.allow_fragments();
     if (s.use == purpose::serve) {
         unproven_budget_.give_back(contact_budget::handshake, s.where.address, now());
         if (s.partner != short_id{} && s.partner != key) return reject(gossip_error::other_node_answers); // via a relay
@@ -346,11 +347,30 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
         if (s.reports && !s.shared && sender_slot(from) != no_slot) share(s);
         request_server_.on_arrived(*this, m.record, from, id);
         return false;
+    case wire::message_type::fragment: return on_fragment(s, m.record, answer);
     case wire::message_type::request: return request_server_.on_request(*this, m.record, from, id, answer);
     case wire::message_type::fetch: broadcasts_.on_fetch(*this, m.record, from, found); return !s.shared;
     case wire::message_type::connect: return on_connect(s, m.subject);
     default: apply(m, from, answer); return false;
     }
+}
+
+/// Applies the request or response that a fragment completes. Returns true to skip the rest of the frame.
+PEERKIT_DECL bool engine_core::on_fragment(stream_state& s, byte_view body, reply& answer) {
+    stream_id const id = s.id;
+    if (table_.find(s.partner) == no_slot) answer.want(s.partner, 0);
+    auto const whole = s.fragments.add(body);
+    if (whole && detail::fragment_assembler::lane_of(body) == detail::lane::bulk_responses)
+        request_client_.on_bulk_received(*this, s.partner);
+    if (whole && whole->empty()) return false;
+    auto const packet = whole ? wire::packet_view::parse(*whole) : fail(whole.error());
+    wire::message m;
+    if (packet && packet->count() == 1 && packet->messages().next(m) &&
+        (m.type == wire::message_type::request || m.type == wire::message_type::response))
+        return apply_stream_message(id, m, false, answer);
+    refuse(gossip_error::stream_protocol);
+    connections_.drop(*this, id, error{gossip_error::stream_protocol, 0, "fragment"}, true);
+    return true;
 }
 
 PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<error> why, time_point now, outbox& out) {
@@ -369,11 +389,7 @@ PEERKIT_DECL void engine_core::on_stream_closed(stream_id id, std::optional<erro
 PEERKIT_DECL void engine_core::tick_streams() {
     for (std::size_t i = 0; (i = connections_.next_due(i, now())) != detail::deadline_tree::none;) {
         stream_state& s = connections_.all()[i];
-        if (s.flow.resume_at() <= now()) {
-            s.flow.on_resumed();
-            request_client_.on_writable(*this, s.partner);
-            request_server_.on_writable(*this, s.partner);
-        }
+        if (s.flow.resume_at() <= now()) resume_writing(s);
         if (s.outdated || (s.flow.overdue() && s.flow.report_due() <= now())) {
             if (!s.outdated) refuse(gossip_error::stream_timed_out);
             connections_.drop(*this, s.id, std::nullopt, true);
@@ -407,8 +423,14 @@ PEERKIT_DECL void engine_core::share(stream_state& s) {
 }
 
 PEERKIT_DECL void engine_core::on_progress(stream_state& s, std::uint64_t bytes_read) {
-    s.flow.on_report(bytes_read, now());
+    if (s.flow.on_report(bytes_read, now())) request_client_.on_progress(*this, s.partner);
     s.stalled = s.stalled && s.flow.overdue();
+    transport_.send_scheduled(*this, s);
+    resume_writing(s);
+}
+
+PEERKIT_DECL void engine_core::resume_writing(stream_state& s) {
+    s.flow.on_resumed();
     request_client_.on_writable(*this, s.partner);
     request_server_.on_writable(*this, s.partner);
 }

@@ -45,7 +45,7 @@ PEERKIT_DECL result<std::size_t> stream_session::write(stream_owner const& node,
     to.bytes(node.policies.sign(crypto::stream_key_to_sign(node.network, ours)));
     to.u64(node.session);
     to.u64(node.frames);
-    to.u8(std::to_integer<std::uint8_t>(keep_alive_flag | progress_flag));
+    to.u8(std::to_integer<std::uint8_t>(keep_alive_flag | progress_flag | fragments_flag));
     auto const size = seal_message(node, head, plain, buffer);
     if (!size) return fail(size.error());
     advance();
@@ -165,6 +165,7 @@ PEERKIT_DECL result<stream_session::peer> stream_session::authenticate(stream_ow
     byte_view const flags = plain.subspan(sizeof(crypto::signature) + 16);
     sender.lasting = !flags.empty() && (flags[0] & keep_alive_flag) != std::byte{0};
     sender.reports = sender.lasting && (flags[0] & progress_flag) != std::byte{0};
+    sender.reassembles = sender.reports && (flags[0] & fragments_flag) != std::byte{0};
     return sender;
 }
 

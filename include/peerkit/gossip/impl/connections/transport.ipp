@@ -142,6 +142,15 @@ PEERKIT_DECL void transport::finish_frame(context node, stream_state& s, draft c
     if (s.flow.paced()) node.connections().arm(s, node.now());
 }
 
+PEERKIT_DECL void transport::send_scheduled(context node, stream_state& s) {
+    while (!s.flow.scheduler().empty() && s.flow.has_room()) {
+        send_frame(node, s, [&](wire::packet_writer& packet) {
+            if (s.flow.scheduler().write_next(packet, s.flow.frame_size())) s.flow.on_lane_freed(node.now());
+        });
+    }
+    node.connections().arm(s, node.now());
+}
+
 PEERKIT_DECL void transport::forward(context node, stream_id to, byte_view frame) {
     byte_span const buffer = node.out().room(wire::stream_prefix + frame.size());
     copy_bytes(frame, buffer.subspan(wire::stream_prefix));

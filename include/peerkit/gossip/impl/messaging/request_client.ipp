@@ -69,15 +69,17 @@ PEERKIT_DECL result<request_id> request_client::start(context node, kind type, n
     time_point const now = node.now();
     auto const at = check_message(node, to, topic, payload, limits::payload);
     if (!at) return fail(at.error());
-    if (pending_.full()) return fail(gossip_error::too_many_requests, pending_.size(), "requests");
+    bool const is_bulk = type == kind::bulk_request;
+    if (pending_.full(is_bulk)) return fail(gossip_error::too_many_requests, pending_.size(), "requests");
     request_route& route = route_to(node, to.short_id());
-    pending_request& req = pending_.add(route, to, topic, payload);
+    pending_request& req = pending_.add(route, to, topic, payload, is_bulk);
     request_id const id = req.id;
     req.life = node.table()[*at].incarnation();
     req.confirm_only = type == kind::reliable_message;
     req.by_stream = payload.size() > limits::datagram_payload;
-    req.deadline =
-        now + std::clamp<duration>(timeout, std::chrono::milliseconds{1}, std::chrono::milliseconds{limits::patience});
+    req.timeout =
+        std::clamp<duration>(timeout, std::chrono::milliseconds{1}, std::chrono::milliseconds{limits::patience});
+    req.deadline = now + req.timeout;
     req.next = never;
     pending_.sooner(req);
     if (*at == node.self().own_slot()) return id; // the caller passes it to `request_server`
@@ -117,6 +119,17 @@ PEERKIT_DECL void request_client::schedule_send(context node, short_id key) {
 PEERKIT_DECL void request_client::on_writable(context node, short_id key) {
     request_route const* const route = pending_.route(key);
     if (route != nullptr && !route->queued.empty()) schedule_send(node, key);
+}
+
+PEERKIT_DECL void request_client::on_progress(context node, short_id key) noexcept {
+    request_route* const route = pending_.route(key);
+    if (route == nullptr) return;
+    route->last_progress = node.now();
+    route->reset_backoff();
+}
+
+PEERKIT_DECL void request_client::on_bulk_received(context node, short_id key) noexcept {
+    if (request_route* const route = pending_.route(key)) route->last_bulk_received = node.now();
 }
 
 PEERKIT_DECL void request_client::send_ready(context node) {
@@ -210,14 +223,15 @@ PEERKIT_DECL void request_client::send_frames(context node, request_route& route
         if (!std::exchange(req.queued, true)) route.queued.push_back(index);
     }
     route.ready.clear();
-    conn.flow.choose(route.queued, route.ready, node.now(), [&](std::uint16_t index) {
-        return stream_flow::item{pending_.at(index).payload.size(), pending_.at(index).deadline};
+    auto const scheduled = conn.flow.choose(route.queued, route.ready, node.now(), [&](std::uint16_t index) {
+        pending_request const& req = pending_.at(index);
+        return stream_flow::item{req.payload.size(), req.deadline, lane_of(req)};
     });
     for (std::size_t sent = 0; sent < route.ready.size();) {
         std::size_t const before = sent;
         node.transport().send_frame(node, conn, [&](wire::packet_writer& packet) {
             // No request is handled until its whole frame has arrived, which takes seconds on a slow link.
-            constexpr std::size_t max_batch = std::size_t{16} << 10U;
+            std::size_t const max_batch = std::min(std::size_t{16} << 10U, conn.flow.frame_size());
             write_completed_ids(route, packet);
             while (sent < route.ready.size() && packet.size() < max_batch &&
                    write_request(route, pending_.at(route.ready[sent]), node.now(), packet))
@@ -225,22 +239,35 @@ PEERKIT_DECL void request_client::send_frames(context node, request_route& route
         });
         if (sent == before) break;
     }
+    for (std::optional<std::uint16_t> const index : scheduled) {
+        if (!index) continue;
+        if (route.ready.empty())
+            node.transport().send_frame(node, conn,
+                                        [&](wire::packet_writer& packet) { write_completed_ids(route, packet); });
+        pending_request& req = pending_.at(*index);
+        conn.flow.scheduler().push(lane_of(req), req.number, req.payload.size(), [&](wire::packet_writer& packet) {
+            (void)write_request(route, req, node.now(), packet);
+        });
+        route.ready.push_back(*index);
+    }
     for (std::uint16_t const index : route.ready) {
         pending_.at(index).queued = false;
         pending_.at(index).stream = conn.id;
     }
     route.ready.clear();
+    if (conn.flow.paced()) node.transport().send_scheduled(node, conn);
 }
 
 /// Writes and counts one transmission. Returns false if it does not fit.
 PEERKIT_DECL bool request_client::write_request(request_route const& route, pending_request& req, time_point now,
                                                 wire::packet_writer& packet) {
-    auto const remaining_ms = std::chrono::duration_cast<std::chrono::milliseconds>(req.deadline - now).count();
+    auto const remaining_ms = (req.is_bulk ? req.timeout : req.deadline - now) / std::chrono::milliseconds{1};
     wire::request_view view;
     view.life = req.life;
     view.id = req.number;
     view.flags = wire::request_view::numbered;
     if (req.confirm_only) view.flags |= wire::request_view::confirm_only;
+    if (req.is_bulk) view.flags |= wire::request_view::bulk;
     view.patience = static_cast<std::uint32_t>(std::clamp<std::int64_t>(remaining_ms, 1, limits::patience));
     view.topic = req.topic.view();
     view.payload = req.payload;
@@ -279,6 +306,8 @@ PEERKIT_DECL void request_client::on_outcome(context node, short_id from, wire::
     bool const sent_over_udp = req->stream == stream_id{};
     if (sent_over_udp) route->closed_until = {};
     route->failed_dials = 0;
+    if (over_tcp) route->reset_backoff();
+    if (req->is_bulk && response.payload.size() > limits::datagram_payload) route->last_bulk_received = node.now();
     ++route->responses;
     bool const is_final =
         response.status == (req->confirm_only ? wire::response_status::confirmed : wire::response_status::answered);
@@ -372,6 +401,7 @@ PEERKIT_DECL void request_client::fail_all(context node, gossip_error why) {
 }
 
 PEERKIT_DECL void request_client::on_member_gone(context node, short_id key) {
+    if (request_route* const route = pending_.route(key)) route->reset_backoff();
     // A leaving member still responds for a moment, and its refusal tells the caller that a retry is safe.
     slot const at = node.table().find(key);
     bool const may_respond =
@@ -415,7 +445,7 @@ PEERKIT_DECL stream_id request_client::dial(context node, request_route& route, 
     auto const addresses = node.paths().dial_addresses(node, to);
     if (addresses.size == 0 || (node.paths().has_relay(node, to) && is_relayed(node.paths().current_path(node, to))))
         return stream_id{};
-    if (!node.connections().make_room(node)) return stream_id{};
+    if (node.now() < route.backoff_until || !node.connections().make_room(node)) return stream_id{};
     auto const dialled = node.connections().dial(node, addresses.where[route.dials++ % addresses.size],
                                                  purpose::request, exchange_reason::periodic);
     if (!dialled) return stream_id{};
@@ -467,6 +497,8 @@ PEERKIT_DECL void request_client::on_stream_lost(context node, stream_state cons
     slot const to = node.table().find(conn.partner);
     if (route == nullptr || to == no_slot) return;
     bool const was_open = conn.session.proven(), udp_refused = node.now() < route->closed_until;
+    // Even an established connection may be closed at once, as by a member that has banned this node.
+    if (failed) route->on_connection_failed(node.now(), node.paths().dial_addresses(node, to).size);
     if (!was_open && failed) {
         route->dial_again = node.now() + node.tunables().stream_timeout;
         if (route->failed_dials < 255) ++route->failed_dials;

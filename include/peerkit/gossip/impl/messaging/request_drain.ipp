@@ -61,6 +61,7 @@ PEERKIT_DECL bool request_server::pursue_response(context node, served_request& 
     if (served.unsent) return true;
     if (stream_state const* const conn = node.connections().find(served.stream);
         conn != nullptr && conn->flow.paced()) {
+        if (conn->flow.scheduler().holds(lane_of(served), served.id)) return true;
         if (served.stream_end == 0) served.stream_end = conn->flow.written();
         return conn->flow.acked() < served.stream_end;
     }

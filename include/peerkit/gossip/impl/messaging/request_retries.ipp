@@ -16,6 +16,7 @@ PEERKIT_DECL void request_client::tick(context node) {
     if (pending_.next() <= now) {
         pending_.for_each([&](pending_request& req) {
             if (std::min(req.next, req.deadline) > now) return;
+            if (req.is_bulk) extend_deadline(node, req);
             if (req.over)
                 fail_request(node, req, *req.over);
             else if (req.deadline <= now)
@@ -23,12 +24,24 @@ PEERKIT_DECL void request_client::tick(context node) {
                              needs_relay(node, req) ? gossip_error::no_path : gossip_error::request_timed_out);
             else if (req.unconfirmed)
                 send_deferred_message(node, req);
-            else
+            else if (req.next <= now)
                 retransmit(node, req);
         });
         pending_.update_next();
     }
     send_ready(node);
+}
+
+/// Restarts a bulk request's timeout from the last progress of whatever may still be ahead of it or of its response.
+PEERKIT_DECL void request_client::extend_deadline(context node, pending_request& req) noexcept {
+    request_route const& route = *pending_.route(req.to.short_id());
+    time_point const last = std::max(route.last_bulk_received, req.is_read ? time_point::min() : route.last_progress);
+    req.deadline = std::max(req.deadline, last + req.timeout);
+    stream_state const* const conn = node.connections().find(req.stream);
+    bool const is_written = conn != nullptr && conn->shared && !req.ready && !req.queued &&
+                            !conn->flow.scheduler().holds(lane::bulk_requests, req.number);
+    if (is_written && req.stream_end == 0) req.stream_end = conn->flow.written();
+    req.is_read = req.running || (is_written && conn->flow.acked() >= req.stream_end);
 }
 
 /// Whether a timeout is due to a missing relay: datagrams have no path, or neither side can accept a connection.

@@ -112,6 +112,7 @@ PEERKIT_DECL bool request_server::on_request(context node, byte_view body, origi
     }
     served->stream = stream;
     served->key_id = from.key_id;
+    served->is_bulk = (request->flags & wire::request_view::bulk) != 0;
     if (request->topic == wire::flush_topic) [[unlikely]]
         serve_flush(node, request->payload, *served, from, answer);
     else if ((is_draining() || node.self().leaving()) && !is_internal(request->topic)) [[unlikely]]
@@ -308,17 +309,17 @@ PEERKIT_DECL void request_server::tick(context node) {
 }
 
 /// Moves large responses from `ready` to `queued`, drops the expired ones, and moves back as many as the connection's
-/// window allows.
-PEERKIT_DECL void request_server::apply_backpressure(context node, request_source& client) {
+/// window allows, or passes them to its scheduler. Returns that connection, or zero.
+PEERKIT_DECL stream_id request_server::apply_backpressure(context node, request_source& client) {
     auto const is_large = [&](std::uint16_t index) {
         return served_.at(index).answer.size() > limits::datagram_payload;
     };
     auto const first_large = std::find_if(client.ready.begin(), client.ready.end(), is_large);
-    if (!client.numbered() || (client.queued.empty() && first_large == client.ready.end())) return;
+    if (!client.numbered() || (client.queued.empty() && first_large == client.ready.end())) return stream_id{};
     stream_state* conn = node.connections().shared_with(client.key);
     if (conn == nullptr)
         conn = node.connections().find(served_.at(client.queued.empty() ? *first_large : client.queued.back()).stream);
-    if (conn == nullptr || !conn->flow.paced()) return;
+    if (conn == nullptr || !conn->flow.paced()) return stream_id{};
 
     std::erase_if(client.ready, [&](std::uint16_t index) {
         if (!is_large(index)) return false;
@@ -329,12 +330,15 @@ PEERKIT_DECL void request_server::apply_backpressure(context node, request_sourc
     });
     auto const deadline = [&](std::uint16_t index) { return served_.at(index).until - served_requests::grace; };
     for (std::size_t i = client.queued.size(); i-- > 0;) {
-        if (deadline(client.queued[i]) <= node.now()) served_.let_go(client, served_.at(client.queued[i]));
+        served_request& waiting = served_.at(client.queued[i]);
+        // Only a connection that stops making progress lets a bulk response expire.
+        if (waiting.is_bulk) waiting.until = node.now() + std::chrono::milliseconds{limits::patience};
+        if (deadline(client.queued[i]) <= node.now()) served_.let_go(client, waiting);
     }
 
     std::size_t const small_count = client.ready.size();
-    conn->flow.choose(client.queued, client.ready, node.now(), [&](std::uint16_t index) {
-        return stream_flow::item{served_.at(index).answer.size(), deadline(index)};
+    auto const scheduled = conn->flow.choose(client.queued, client.ready, node.now(), [&](std::uint16_t index) {
+        return stream_flow::item{served_.at(index).answer.size(), deadline(index), lane_of(served_.at(index))};
     });
     for (std::size_t i = small_count; i < client.ready.size(); ++i) {
         served_request& chosen = served_.at(client.ready[i]);
@@ -342,24 +346,37 @@ PEERKIT_DECL void request_server::apply_backpressure(context node, request_sourc
         chosen.ready = true;
         chosen.stream = conn->id;
     }
+    for (std::optional<std::uint16_t> const index : scheduled) {
+        if (!index) continue;
+        served_request& chosen = served_.at(*index);
+        served_.set_queued(client, chosen, false);
+        chosen.sent_at = node.now();
+        chosen.stream_end = 0;
+        conn->flow.scheduler().push(lane_of(chosen), chosen.id, chosen.answer.size(), [&](wire::packet_writer& packet) {
+            (void)write_response(client, chosen, conn->id, packet);
+        });
+    }
+    return conn->id;
 }
 
 /// Sends a client's ready responses. Consecutive ones for the same transport share a packet.
 PEERKIT_DECL void request_server::send_ready(context node, request_source& client) {
     slot const at = node.table().find(client.key);
-    apply_backpressure(node, client);
+    stream_id const paced = apply_backpressure(node, client);
     for (std::size_t i = 0; i < client.ready.size() && at != no_slot;) {
         stream_id const stream = response_connection(node, client, served_.at(client.ready[i]));
         std::size_t const before = i;
+        stream_state* const conn = stream == stream_id{} ? nullptr : node.connections().find(stream);
+        std::size_t const max_batch = conn != nullptr ? conn->flow.frame_size() : limits::stream_frame;
         auto const write = [&](wire::packet_writer& packet) {
-            for (; i < client.ready.size(); ++i) {
+            for (; i < client.ready.size() && packet.size() < max_batch; ++i) {
                 served_request& served = served_.at(client.ready[i]);
                 if (response_connection(node, client, served) != stream ||
                     !write_response(client, served, stream, packet))
                     return;
             }
         };
-        if (stream_state* const conn = stream == stream_id{} ? nullptr : node.connections().find(stream)) {
+        if (conn != nullptr) {
             node.transport().send_frame(node, *conn, write);
             if (!conn->lasting) node.connections().drop(node, stream, std::nullopt, true);
         } else {
@@ -377,6 +394,8 @@ PEERKIT_DECL void request_server::send_ready(context node, request_source& clien
         if (is_large && client.numbered()) served_.set_unsent(client, served, served.queued || !served.sent);
     }
     client.ready.clear();
+    if (stream_state* const conn = paced == stream_id{} ? nullptr : node.connections().find(paced))
+        node.transport().send_scheduled(node, *conn);
     served_.trim(client);
 }
 

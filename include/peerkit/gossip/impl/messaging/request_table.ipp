@@ -32,6 +32,13 @@ PEERKIT_DECL void request_route::note_datagram(time_point now) noexcept {
     if (lost != 0) --lost;
 }
 
+PEERKIT_DECL void request_route::on_connection_failed(time_point now, std::size_t free_attempts) noexcept {
+    constexpr duration max_backoff = std::chrono::seconds{1};
+    if (lost_connections < 255) ++lost_connections;
+    if (lost_connections <= free_attempts) return;
+    backoff_until = now + max_backoff / (64U >> std::min<std::size_t>(lost_connections - free_attempts, 6));
+}
+
 PEERKIT_DECL duration request_route::patience(duration usual) const noexcept {
     if (trip == duration{}) return usual;
     // On a steady link the variation tends to zero, and the slightest jitter would cause a retransmission.
@@ -78,7 +85,7 @@ PEERKIT_DECL request_route& request_table::route(short_id to, std::uint64_t firs
 PEERKIT_DECL void request_table::drop_route(short_id to) noexcept { routes_.erase(to); }
 
 PEERKIT_DECL pending_request& request_table::add(request_route& by, node_id const& to, std::string_view topic,
-                                                 byte_view payload) {
+                                                 byte_view payload, bool is_bulk) {
     if (free_.empty()) {
         free_.push_back(static_cast<std::uint16_t>(entries_.size()));
         entries_.emplace_back();
@@ -95,6 +102,8 @@ PEERKIT_DECL pending_request& request_table::add(request_route& by, node_id cons
     made.number = by.next;
     made.responses_before = by.responses;
     made.to = to;
+    made.is_bulk = is_bulk;
+    if (is_bulk) ++bulk_count_;
     made.topic = bounded_text<limits::topic>::cut(topic);
     by.places.set(by.next++, static_cast<detail::number_window::value>(place + 1));
     ++by.under_way;
@@ -129,6 +138,7 @@ PEERKIT_DECL void request_table::erase(pending_request& gone) noexcept {
         advance(*by);
     }
     gone.id = request_id{};
+    if (gone.is_bulk) --bulk_count_;
     if (gone.payload.capacity() > kept_bytes) std::vector<std::byte>{}.swap(gone.payload);
     free_.push_back(place);
     if (--count_ == 0) next_ = never;
@@ -141,6 +151,8 @@ PEERKIT_DECL void request_table::make_ready(request_route& by, pending_request& 
 
 PEERKIT_DECL void request_table::take_off_stream(request_route& by, pending_request& r) noexcept {
     r.stream = stream_id{};
+    r.stream_end = 0;
+    r.is_read = false;
     if (std::exchange(r.queued, false)) std::erase(by.queued, place_of(r));
 }
 

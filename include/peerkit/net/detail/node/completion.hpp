@@ -67,6 +67,7 @@ public:
     void expect_cancel() noexcept { is_cancelling_ = true; }
 
     std::size_t reserved_slots = 0; ///< request slots that a nested request must leave free
+    bool is_bulk = false;           ///< see `gossip::engine_core::bulk_request`
 
 private:
     virtual void complete(completion outcome) = 0;

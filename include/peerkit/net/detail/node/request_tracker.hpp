@@ -35,7 +35,8 @@ namespace net::detail {
 
 /// Connects the application's operations to the engine's requests; retransmission and timeouts are the engine's job.
 /// Each request in flight takes one of `tunables::max_requests` slots. Without a free slot, a request either fails or
-/// waits in the `backpressure_queue`. Every operation completes exactly once, at the latest in `stop`.
+/// waits in the `backpressure_queue`. Bulk requests need no slot. Every operation completes exactly once, at the latest
+/// in `stop`.
 class request_tracker {
 public:
     using operation_ptr = std::shared_ptr<pending_operation>;
@@ -74,6 +75,7 @@ public:
 
     /// Counts the sends in flight, including those that have yet to reach the engine.
     [[nodiscard]] std::size_t in_flight() const noexcept { return responses_.size() + unstarted_; }
+    [[nodiscard]] std::size_t bulk_in_flight() const noexcept { return responses_.bulk_count() + unstarted_bulk_; }
     [[nodiscard]] bool has_queued() const noexcept { return !queue_.empty(); }
     /// Returns when the first queued request times out.
     [[nodiscard]] time_point next_deadline() const noexcept { return queue_.next_deadline(); }
@@ -101,7 +103,8 @@ public:
 
 private:
     PEERKIT_DECL void send_or_queue(outgoing_request request, operation_ptr operation, time_point now);
-    [[nodiscard]] PEERKIT_DECL result<gossip::request_id> send(outgoing_request const& request, time_point now);
+    [[nodiscard]] PEERKIT_DECL result<gossip::request_id> send(outgoing_request const& request, time_point now,
+                                                               bool is_bulk = false);
     void track(gossip::request_id id, operation_ptr operation) {
         operation->on_cancel([this, id] { cancel(id); }); // safe: `stop` finishes the operation first
         responses_.add(id, std::move(operation));
@@ -120,6 +123,7 @@ private:
     node_logger& logger_;
     response_dispatcher responses_;
     std::atomic<std::size_t> unstarted_{0}; ///< submitted, but not yet sent or queued
+    std::atomic<std::size_t> unstarted_bulk_{0};
     bool wait_for_room_;
     backpressure_queue queue_;
     std::uint64_t reported_failures_ = 0;

@@ -36,24 +36,28 @@ public:
         operation_ptr operation;
     };
 
-    void add(gossip::request_id id, operation_ptr operation) { in_flight_.emplace(id, std::move(operation)); }
-    [[nodiscard]] std::size_t size() const noexcept { return in_flight_.size(); }
+    void add(gossip::request_id id, operation_ptr operation) {
+        if (operation->is_bulk) ++bulk_count_;
+        in_flight_.emplace(id, std::move(operation));
+    }
+    /// The requests in flight that take a slot, which bulk requests do not.
+    [[nodiscard]] std::size_t size() const noexcept { return in_flight_.size() - bulk_count_; }
+    [[nodiscard]] std::size_t bulk_count() const noexcept { return bulk_count_; }
     void append_operations(std::vector<operation_ptr>& out) const {
         for (auto const& [id, operation] : in_flight_) out.push_back(operation);
     }
-    void erase(gossip::request_id id) { in_flight_.erase(id); }
+    void erase(gossip::request_id id) { (void)take(id); }
     /// Completes a request's operation, unless it was cancelled.
     void finish(gossip::request_id id, completion outcome) {
-        auto const found = in_flight_.find(id);
-        if (found == in_flight_.end()) return;
-        operation_ptr operation = std::move(found->second);
-        in_flight_.erase(found);
+        operation_ptr operation = take(id);
+        if (!operation) return;
         if (is_deferring_)
             deferred_.push_back({std::move(operation), std::move(outcome)});
         else
             operation->finish(std::move(outcome));
     }
     void stop() {
+        bulk_count_ = 0;
         for (auto const& [id, operation] : std::exchange(in_flight_, {})) operation->finish({fail(net_error::stopped)});
     }
 
@@ -89,6 +93,12 @@ private:
         completion outcome;
     };
 
+    [[nodiscard]] operation_ptr take(gossip::request_id id) {
+        auto const found = in_flight_.extract(id);
+        if (!found) return nullptr;
+        if (found.mapped()->is_bulk) --bulk_count_;
+        return std::move(found.mapped());
+    }
     [[nodiscard]] static response_dispatcher*& current() noexcept {
         thread_local response_dispatcher* on_this_thread = nullptr;
         return on_this_thread;
@@ -107,6 +117,7 @@ private:
     }
 
     std::unordered_map<gossip::request_id, operation_ptr> in_flight_;
+    std::size_t bulk_count_ = 0;
     std::vector<finished_request> deferred_;
     std::vector<follow_up> follow_ups_;
     bool is_deferring_ = false;

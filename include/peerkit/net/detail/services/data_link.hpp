@@ -117,9 +117,9 @@ public:
                                                           std::optional<node_id> owner) const override;
     [[nodiscard]] PEERKIT_DECL result<void> put(std::string_view key, byte_view value) override;
     PEERKIT_DECL void erase(std::string_view key) override;
-    PEERKIT_DECL void request(node_id const& to, data::detail::bytes payload, duration timeout,
+    PEERKIT_DECL void request(node_id const& to, data::detail::bytes payload, data::detail::time_limit limit,
                               response_handler on_response) override;
-    [[nodiscard]] std::size_t spare_requests() const override { return node_ ? node_->spare_requests() : 0; }
+    [[nodiscard]] PEERKIT_DECL std::size_t spare_requests(bool for_bulk) const override;
     PEERKIT_DECL void respond(gossip::request_id to, data::detail::bytes response) override;
     PEERKIT_DECL void wake_at(time_point when) override;
     PEERKIT_DECL void post(std::weak_ptr<continuation> resume) override;

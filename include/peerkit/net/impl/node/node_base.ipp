@@ -610,6 +610,21 @@ PEERKIT_NODE_DECL std::size_t node_base::spare_requests() const noexcept {
     return limit - std::min(limit, runtime_->requests().in_flight());
 }
 
+PEERKIT_NODE_DECL std::size_t node_base::spare_bulk_requests() const noexcept {
+    std::size_t const limit = runtime_->tunables().max_requests;
+    return limit - std::min(limit, runtime_->requests().bulk_in_flight());
+}
+
+PEERKIT_NODE_DECL void node_base::request_bulk(outgoing_request request,
+                                               std::function<void(result<std::vector<std::byte>>)> on_response) {
+    auto start = [runtime = runtime_, request = std::move(request)](auto operation) mutable {
+        operation->is_bulk = true;
+        start_request(runtime, std::move(request), std::move(operation));
+    };
+    start_operation<result<std::vector<std::byte>>>(executor(), std::move(start), std::move(on_response),
+                                                    asio::cancellation_type::terminal);
+}
+
 PEERKIT_NODE_DECL void node_base::request_nested(outgoing_request request,
                                                  std::function<void(result<std::vector<std::byte>>)> on_response) {
     request.waits = true;

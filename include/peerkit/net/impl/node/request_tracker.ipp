@@ -11,7 +11,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace net::detail {
 
 PEERKIT_DECL void request_tracker::submit(outgoing_request request, operation_ptr operation) {
-    ++unstarted_;
+    ++(operation->is_bulk ? unstarted_bulk_ : unstarted_);
     // Inside a response handler, join the batch that `complete_after` is about to send instead of posting.
     if (auto* const batch = responses_.follow_up_batch())
         return batch->push_back({std::move(request), std::move(operation)});
@@ -70,14 +70,14 @@ PEERKIT_DECL std::vector<request_tracker::operation_ptr> request_tracker::operat
 }
 
 PEERKIT_DECL void request_tracker::send_or_queue(outgoing_request request, operation_ptr operation, time_point now) {
-    --unstarted_;
+    --(operation->is_bulk ? unstarted_bulk_ : unstarted_);
     if (operation->finished()) return; // cancelled before it started
     auto const ready = request.while_leaving ? context_.check_running() : check_accepting();
     if (!ready) return operation->finish({fail(ready.error())});
-    bool const may_queue = request.waits || wait_for_room_;
+    bool const may_queue = !operation->is_bulk && (request.waits || wait_for_room_);
     if (may_queue && !queue_.may_send(request.to, operation, free_slots()))
         return queue_.push(std::move(request), std::move(operation), now);
-    auto const id = send(request, now);
+    auto const id = send(request, now, operation->is_bulk);
     if (!id && may_queue && id.error() == gossip::gossip_error::too_many_requests)
         return queue_.push(std::move(request), std::move(operation), now);
     if (!id) return operation->finish({fail(id.error())});
@@ -85,8 +85,11 @@ PEERKIT_DECL void request_tracker::send_or_queue(outgoing_request request, opera
     track(*id, std::move(operation));
 }
 
-PEERKIT_DECL result<gossip::request_id> request_tracker::send(outgoing_request const& request, time_point now) {
+PEERKIT_DECL result<gossip::request_id> request_tracker::send(outgoing_request const& request, time_point now,
+                                                              bool is_bulk) {
     auto& logic = context_.logic();
+    if (is_bulk)
+        return logic.bulk_request(request.to, request.topic, request.payload, request.timeout, now, context_.outbox());
     if (request.confirm_only)
         return logic.send_reliably(request.to, request.topic, request.payload, request.timeout, now, context_.outbox());
     return logic.request(request.to, request.topic, request.payload, request.timeout, now, context_.outbox());

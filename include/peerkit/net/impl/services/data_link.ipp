@@ -158,22 +158,28 @@ PEERKIT_DECL void data_link::erase(std::string_view key) {
     if (node_) static_cast<void>(node_->erase(key)); // fails only if the node leaves
 }
 
-PEERKIT_DECL void data_link::request(node_id const& to, data::detail::bytes payload, duration timeout,
+PEERKIT_DECL void data_link::request(node_id const& to, data::detail::bytes payload, data::detail::time_limit limit,
                                      response_handler on_response) {
     if (!node_) return;
     bool const is_nested = wire::detail::is_nested_request(payload);
     outgoing_request outgoing{.to = to,
                               .topic = topic_,
                               .payload = std::move(payload),
-                              .timeout = timeout,
+                              .timeout = limit.timeout,
                               .waits = true,
                               .while_leaving = true};
     auto deliver = [weak = weak_from_this(),
                     on_response = std::move(on_response)](result<data::detail::bytes> const& outcome) {
         if (auto const self = weak.lock()) self->input([&] { on_response(outcome); });
     };
+    if (limit.is_bulk) return node_->request_bulk(std::move(outgoing), std::move(deliver));
     if (is_nested) return node_->request_nested(std::move(outgoing), std::move(deliver));
     node_->request(std::move(outgoing), std::move(deliver));
+}
+
+PEERKIT_DECL std::size_t data_link::spare_requests(bool for_bulk) const {
+    if (!node_) return 0;
+    return for_bulk ? node_->spare_bulk_requests() : node_->spare_requests();
 }
 
 PEERKIT_DECL void data_link::respond(gossip::request_id to, data::detail::bytes response) {

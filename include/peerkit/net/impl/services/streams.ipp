@@ -108,8 +108,7 @@ PEERKIT_DECL result<stream_listener> streams::listen(std::string_view name) {
 PEERKIT_DECL void streams::start_connect(detail::stream_ref const& ref, node_id const& member, std::string_view name,
                                          completer<stream> const& done) {
     if (auto const self = ref.state.lock())
-        self->link->begin(
-            done, [&] { self->machine->connect(member, name, self->stream_waiter(ref, done)); });
+        self->link->begin(done, [&] { self->machine->connect(member, name, self->stream_waiter(ref, done)); });
 }
 
 } // namespace net

@@ -112,6 +112,7 @@ TEST_CASE("a rollout that kills each node once it is safe to stop loses nothing"
         c.crash(i);
         c.restart(i, peerkit::sim::memory::lost);
         REQUIRE(c.eventually([&] { return !c.map((i + 1) % 3).overview().stop_risk.empty(); }));
+        REQUIRE(c.eventually([&] { return c[i].ready(); })); // as the manual requires after a crash
     }
     CHECK(c.count_of(0, 1'000, "v") == 1'000);
 }

@@ -11,6 +11,7 @@
 
 using namespace peerkit;
 using namespace std::chrono_literals;
+using gossip::detail::lane;
 using gossip::detail::stream_flow;
 
 namespace {
@@ -22,15 +23,19 @@ struct connection {
     stream_flow flow;
     time_point now = time_point{} + 100s;
     std::uint64_t written = 0;
+    indices scheduled;
 
     connection() { flow.begin(2s); }
 
-    /// Returns the indices of the items that are written.
+    /// Returns the indices of the items that are written. Those that are left to the scheduler are in `scheduled`.
     indices write(std::vector<stream_flow::item> const& items) {
         indices queue(items.size()), chosen;
         std::iota(queue.begin(), queue.end(), std::uint16_t{0});
-        flow.choose(queue, chosen, now, [&](std::uint16_t index) { return items[index]; });
-        CHECK(queue.size() + chosen.size() == items.size());
+        scheduled.clear();
+        for (auto const in_lane : flow.choose(queue, chosen, now, [&](std::uint16_t index) { return items[index]; })) {
+            if (in_lane) scheduled.push_back(*in_lane);
+        }
+        CHECK(queue.size() + chosen.size() + scheduled.size() == items.size());
         for (std::uint16_t const index : chosen) {
             flow.on_written(items[index].size, now);
             written += items[index].size;
@@ -63,23 +68,45 @@ TEST_CASE("everything is written at once to a peer that sends no progress report
 
 TEST_CASE("the window grows to its maximum while reports are prompt, and shrinks with queueing delay") {
     connection c;
-    CHECK(c.write_all_that_fit() == 2);
+    CHECK(c.write_all_that_fit() == 1);
     CHECK(c.write_all_that_fit() == 0);
-    auto const after_rounds_of = [&](duration delay) {
+    auto const after_rounds_of = [&](duration delay, int rounds) {
         std::size_t count = 0;
-        for (int i = 0; i < 10; ++i) {
+        for (int i = 0; i < rounds; ++i) {
             c.report_after(delay);
             count = c.write_all_that_fit();
         }
         return count;
     };
-    CHECK(after_rounds_of(100ms) == stream_flow::max_window / large + 1);
-    CHECK(after_rounds_of(300ms) == 2);
+    CHECK(after_rounds_of(100ms, 10) == stream_flow::max_window / large + 1);
+    CHECK(after_rounds_of(1s, 2) < stream_flow::max_window / large / 3);
 }
 
 TEST_CASE("small items overtake queued large ones") {
     connection c;
-    CHECK(c.write({{large}, {large}, {large}, {100}}) == indices{0, 1, 3});
+    CHECK(c.write({{large}, {large}, {large}, {100}, {2'000}}) == indices{0, 3, 4});
+}
+
+TEST_CASE("each lane gets one item into the scheduler while the window is full") {
+    connection c;
+    stream_flow::item const bulk{2'000, never, lane::bulk_requests};
+    CHECK(c.write({{large}, bulk, bulk, {large}, {large}}) == indices{0});
+    CHECK(c.scheduled == indices{3, 1});
+}
+
+TEST_CASE("frames start small, and then take about 100 ms at the measured rate") {
+    connection c;
+    c.flow.allow_fragments();
+    CHECK(c.write({{large}}).empty());
+    CHECK(c.flow.frame_size() == stream_flow::min_frame);
+    auto const frame_size_after = [&](duration delay) {
+        c.flow.on_written(30'000, c.now);
+        c.written += 30'000;
+        c.report_after(delay);
+        return c.flow.frame_size();
+    };
+    CHECK(frame_size_after(200ms) == 15'000);
+    CHECK(frame_size_after(10s) == stream_flow::min_frame);
 }
 
 TEST_CASE("a large item that would miss its deadline is written only to an idle connection") {
@@ -93,7 +120,7 @@ TEST_CASE("a large item that would miss its deadline is written only to an idle 
 
 TEST_CASE("a report is expected while bytes are in flight, with a longer timeout on a slow link") {
     connection c;
-    c.write({{large}, {large}});
+    c.write({{large}, {100}});
     CHECK(c.flow.report_due() == c.now + 2s);
     c.flow.wait_until(c.now + 10s);
     CHECK(c.flow.overdue());
