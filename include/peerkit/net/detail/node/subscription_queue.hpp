@@ -8,6 +8,7 @@
 #include <peerkit/gossip/event.hpp>
 #include <peerkit/gossip/event_queue.hpp>
 #include <peerkit/net/cancellation.hpp>
+#include <peerkit/net/error.hpp>
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
@@ -47,11 +48,11 @@ public:
         std::scoped_lock const lock{mutex_};
         return !queue_.empty() || closed_;
     }
-    /// Waits until the channel is ready.
+    /// Waits until the channel is ready, or the wait is cancelled.
     [[nodiscard]] static asio::awaitable<result<void>> wait(std::shared_ptr<event_channel> self) {
         asio::error_code ignored;
-        while (!self->is_ready()) co_await self->timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
-        co_return result<void>{};
+        if (!self->is_ready()) co_await self->timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+        co_return self->is_ready() ? result<void>{} : fail(net_error::cancelled);
     }
     /// Takes the next event, if any. It is a coroutine so that Asio throws instead if the caller has been cancelled.
     [[nodiscard]] asio::awaitable<std::optional<gossip::event>> pop() {

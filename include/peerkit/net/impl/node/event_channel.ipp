@@ -9,6 +9,7 @@
 #include <peerkit/net/event_channel.hpp>
 
 #include <asio/system_error.hpp>
+#include <asio/this_coro.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
@@ -22,7 +23,11 @@ PEERKIT_DECL asio::awaitable<std::optional<gossip::event>> event_subscription::r
     std::shared_ptr<event_channel> channel) {
     if (!channel->is_ready()) {
         auto const wait = [channel] { return event_channel::wait(channel); };
-        auto const woken = co_await async_run(channel->executor(), wait, asio::use_awaitable);
+        auto const executor = co_await asio::this_coro::executor;
+        // Without a hop, a consumer sees a node's last events before the node's owner learns that it has left.
+        auto wake_up =
+            executor == channel->executor() ? wait() : async_run(channel->executor(), wait, asio::use_awaitable);
+        auto const woken = co_await std::move(wake_up);
         if (!woken) throw asio::system_error{asio::error::operation_aborted};
     }
     co_return co_await channel->pop();
