@@ -70,16 +70,18 @@ TEST_CASE("the window grows to its maximum while reports are prompt, and shrinks
     connection c;
     CHECK(c.write_all_that_fit() == 1);
     CHECK(c.write_all_that_fit() == 0);
-    auto const after_rounds_of = [&](duration delay, int rounds) {
+    auto const after_rounds_of = [&](duration delay) {
         std::size_t count = 0;
-        for (int i = 0; i < rounds; ++i) {
+        for (int i = 0; i < 10; ++i) {
             c.report_after(delay);
             count = c.write_all_that_fit();
         }
         return count;
     };
-    CHECK(after_rounds_of(100ms, 10) == stream_flow::max_window / large + 1);
-    CHECK(after_rounds_of(1s, 2) < stream_flow::max_window / large / 3);
+    CHECK(after_rounds_of(100ms) == stream_flow::max_window / large + 1);
+    for (std::uint64_t total = c.flow.acked() + large; total <= c.written; total += large)
+        c.flow.on_report(total, c.now += 100ms); // far slower than before
+    CHECK(c.write_all_that_fit() < stream_flow::max_window / large / 4);
 }
 
 TEST_CASE("small items overtake queued large ones") {
