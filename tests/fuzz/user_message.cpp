@@ -41,7 +41,8 @@ void try_body(unsigned kind, byte_view body) {
         if (auto const read = wire::request_view::parse(body)) {
             require(read->patience <= limits::patience && read->write(packet));
             std::vector<std::byte> known(body.begin(), body.end());
-            known[16] &= std::byte{wire::request_view::confirm_only | wire::request_view::numbered};
+            known[16] &=
+                std::byte{wire::request_view::confirm_only | wire::request_view::numbered | wire::request_view::bulk};
             store_big(known.data() + 17, read->patience);
             same(known);
         }
