@@ -40,6 +40,9 @@ public:
         return !is_free(kind) && slot_of(kind).id == id;
     }
 
+    /// From now on, writes the application's messages whole.
+    void split_only_bulk() noexcept { splits_only_bulk_ = true; }
+
     /// Puts the one message that `write(wire::packet_writer&)` produces into a free lane.
     template <typename Write>
     void push(lane kind, std::uint64_t id, std::size_t payload_size, Write const& write) {
@@ -58,7 +61,8 @@ public:
         while (lanes_[turn_].bytes.empty()) turn_ = (turn_ + 1) % lane_count;
         outgoing& message = lanes_[turn_];
         byte_view const rest = byte_view{message.bytes}.subspan(message.sent);
-        std::size_t const size = std::min(rest.size(), max_size);
+        bool const may_split = !splits_only_bulk_ || is_bulk(static_cast<lane>(turn_));
+        std::size_t const size = may_split ? std::min(rest.size(), max_size) : rest.size();
         bool const is_last = size == rest.size();
         if (is_last && message.sent == 0) {
             byte_view const body = rest.subspan(wire::message_head);
@@ -87,6 +91,7 @@ private:
     std::array<outgoing, lane_count> lanes_{};
     std::size_t turn_ = 0;
     std::size_t unsent_ = 0;
+    bool splits_only_bulk_ = false;
 };
 
 /// Stores at most one incomplete message per lane.

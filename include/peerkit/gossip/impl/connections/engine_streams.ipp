@@ -103,6 +103,7 @@ PEERKIT_DECL void engine_core::on_authenticated(stream_state& s, detail::stream_
     s.lasting = peer.lasting;
     s.reports = peer.reports;
     if (peer.reassembles) s.flow.allow_fragments();
+    if (traits_.compresses) s.flow.scheduler().split_only_bulk(); // the policy may depend on seeing a whole payload
     if (s.use == purpose::serve) {
         unproven_budget_.give_back(contact_budget::handshake, s.where.address, now());
         if (s.partner != short_id{} && s.partner != key) return reject(gossip_error::other_node_answers); // via a relay
