@@ -143,8 +143,8 @@ struct request_route {
     PEERKIT_DECL void on_duplicate_response(std::uint64_t number) noexcept;
 };
 
-/// At most `capacity` requests under way, and `max_bulk` bulk requests. They stay where they are until they are erased,
-/// and leave the memory of small payloads to the next.
+/// Holds up to `capacity` requests in flight, plus `max_bulk` bulk requests. A request keeps its index until it is
+/// erased, and small payload buffers are reused.
 class request_table {
 public:
     static constexpr std::size_t max_bulk = 4'096;
