@@ -156,6 +156,12 @@ public:
     [[nodiscard]] bool is_advancing(time_point now, duration slack) const noexcept {
         return report_due_ != never && !overdue_ && now - awaited_since_ < 2 * delay_ + slack;
     }
+    /// The peer's report may be queued behind its fragments. That excuse is limited, because a path can fail in one
+    /// direction only, as in an MTU black hole.
+    void on_fragment_read(time_point now) noexcept {
+        if (report_due_ == never || overdue_) return;
+        report_due_ = std::max(report_due_, std::min(now, awaited_since_ + 9 * stalls_after_) + stalls_after_);
+    }
     /// When the next report becomes overdue, or `never` if nothing is in flight.
     [[nodiscard]] time_point report_due() const noexcept { return report_due_; }
     /// Whether that deadline has passed once since the last report.

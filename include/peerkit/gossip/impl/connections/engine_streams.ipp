@@ -360,6 +360,7 @@ PEERKIT_DECL bool engine_core::apply_stream_message(stream_id id, wire::message 
 PEERKIT_DECL bool engine_core::on_fragment(stream_state& s, byte_view body, reply& answer) {
     stream_id const id = s.id;
     if (table_.find(s.partner) == no_slot) answer.want(s.partner, 0);
+    s.flow.on_fragment_read(now());
     auto const whole = s.fragments.add(body);
     if (whole && detail::fragment_assembler::lane_of(body) == detail::lane::bulk_responses)
         request_client_.on_bulk_received(*this, s.partner);
