@@ -62,7 +62,9 @@ public:
     }
     /// When a request that is not full may be sent. Spreading those over the RTT keeps them from using up the slots.
     [[nodiscard]] time_point next_partial() const noexcept {
-        return in_flight_ == 0 ? time_point::min() : last_sent_ + delay_ / partials_per_round_trip;
+        if (in_flight_ == 0) return time_point::min();
+        return last_sent_ +
+               std::max(delay_ / partials_per_round_trip, was_last_large_ ? linger_after_large : duration{});
     }
     /// The smoothed time until a response, or zero before the first.
     [[nodiscard]] duration delay() const noexcept { return delay_; }
@@ -84,6 +86,9 @@ private:
     static constexpr duration min_timeout = std::chrono::seconds{10};
     static constexpr std::size_t guaranteed_slots = 2;
     static constexpr int partials_per_round_trip = 48;
+    /// A large request is usually followed by more data, so its remainder is not worth a system call of its own.
+    static constexpr std::size_t large_request = std::size_t{32} << 10U;
+    static constexpr duration linger_after_large = std::chrono::milliseconds{1};
 
     struct sent_request {
         std::size_t size;
@@ -102,6 +107,7 @@ private:
     std::size_t in_flight_ = 0, request_bytes_ = 0;
     duration delay_{};
     time_point last_sent_{};
+    bool was_last_large_ = false;
 };
 
 } // namespace data::detail

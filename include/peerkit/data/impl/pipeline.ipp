@@ -23,6 +23,7 @@ PEERKIT_DECL pipeline::sent_request pipeline::on_sent(std::size_t size) {
     ++in_flight_;
     request_bytes_ += size;
     last_sent_ = node_.now();
+    was_last_large_ = size >= large_request;
     return {size, in_flight_, {last_sent_, request_bytes_, window()}};
 }
 
