@@ -36,10 +36,12 @@ struct path {
     [[nodiscard]] std::size_t bytes_in(duration time) const {
         return static_cast<std::size_t>(bytes_per_second() * seconds(time));
     }
-    /// The handshake, slow start from ten segments, and then the link's rate less TCP's headers.
+    /// The handshake, slow start from ten segments, and then the link's rate less TCP's headers. Linux's default buffer
+    /// limits a connection to 4 MiB per round trip.
     [[nodiscard]] double tcp_seconds(std::size_t size) const {
-        double const slow_start = std::log2(std::max(bytes_per_second() * seconds(rtt) / 14'600, 1.0));
-        return (2 + slow_start) * seconds(rtt) + static_cast<double>(size) * 1'500 / 1'460 / bytes_per_second();
+        double const rate = std::min(bytes_per_second(), (4 << 20) / seconds(rtt));
+        double const slow_start = std::log2(std::max(rate * seconds(rtt) / 14'600, 1.0));
+        return (2 + slow_start) * seconds(rtt) + static_cast<double>(size) * 1'500 / 1'460 / rate;
     }
     /// Limits the uplinks of the first `count` machines.
     void apply(peerkit::sim::cluster& cluster, node_index count) const {
@@ -170,7 +172,7 @@ void check_uploads(path const& link, node_index members, std::size_t streams) {
     std::size_t const count = members * streams;
     // A minute, or enough round trips to leave slow start behind.
     std::size_t const total =
-        std::min(link.bytes_in(1min), std::max<std::size_t>(link.bytes_in(40 * link.rtt), 8'000'000));
+        std::min(link.bytes_in(1min), std::clamp<std::size_t>(link.bytes_in(40 * link.rtt), 8'000'000, 160'000'000));
     std::size_t const size = std::max<std::size_t>(total / count, 20'000);
     transfer_cluster c{members + 1};
     c.upload(members, streams, size);
@@ -194,7 +196,6 @@ TEST_CASE("streams to one member complete nearly as soon as an ideal TCP") {
     }
     for (std::uint64_t const kbit : {32U, 256U, 1'000U, 20'000U, 1'000'000U}) {
         for (duration const rtt : {1ms, 40ms, 600ms}) {
-            if (path{kbit, rtt}.bytes_in(rtt) > 4'000'000) continue; // beyond the largest window
             for (duration const queue : {20ms, 2'000ms}) {
                 for (std::size_t const streams : {1U, 16U, 256U}) check_uploads({kbit, rtt, queue}, 1, streams);
             }
@@ -304,5 +305,20 @@ TEST_CASE("a new replica loads a map over a 32 kbit/s link") {
     link.apply(c, 1);
     c.spawn_many(1);
     auto const took = c.run_until([&] { return c.up(1) && c.map(1).status().keys == 200; }, 1h);
-    CHECK(link.tcp_seconds(400'000) / seconds(took.value_or(1h)) >= 0.5);
+    CHECK(link.tcp_seconds(400'000) / seconds(took.value_or(1h)) >= 0.7);
+}
+
+TEST_CASE("a partitioned map is handed off over a slow link") {
+    for (path const link : {path{32, 100ms, 1s}, path{128, 100ms, 500ms}}) {
+        INFO(link.name());
+        tests::partitioned_cluster c{1, {.copies = 1}};
+        for (int i = 0; i < 200; ++i) REQUIRE(c.run(0, c.map(0).set(std::to_string(i), std::string(2'000, 'v'))));
+        link.apply(c, 1);
+        c.spawn_many(1);
+        REQUIRE(c.eventually([&] { return c.up(1) && c.map(0).status().holders == 2; }));
+        auto const start = c[0].now();
+        REQUIRE(c.run(0, c.map(0).hand_over(1h), 1h));
+        CHECK(c.map(1).status().keys == 200);
+        CHECK(link.tcp_seconds(400'000) / seconds(c[0].now() - start) >= 0.65);
+    }
 }

@@ -57,9 +57,10 @@ private:
     [[nodiscard]] std::uint64_t fingerprint(std::size_t partition) const noexcept {
         return store_.find(partition) != nullptr ? store_.find(partition)->fingerprint() : 0;
     }
-    /// Applies the acknowledgements and lists the sender's partitions. Returns nullopt if it has rejected the request.
-    [[nodiscard]] PEERKIT_DECL std::optional<msg::survey_response> survey(
-        group::request const& request, std::uint64_t view, std::vector<msg::partition_fingerprint> const& merged);
+    /// Returns false if it has rejected the request.
+    [[nodiscard]] PEERKIT_DECL bool accept(group::request const& request, std::uint64_t view);
+    /// Lists the replicas that `owner` owns and has not acknowledged.
+    [[nodiscard]] PEERKIT_DECL msg::survey_response list_for(node_id const& owner) const;
     PEERKIT_DECL void on_ack(node_id const& from, std::size_t partition, std::uint64_t merged);
 
     group& group_;

@@ -60,6 +60,7 @@ private:
         std::uint64_t token = 0;
         bool is_release_0_2 = false, is_draining = false;
         bool has_request_in_flight = false;
+        bool is_slow = false; ///< a survey has timed out, so the others are bulk requests, which wait for a slow link
         std::uint64_t answered = 0; ///< the number of the latest request that succeeded, or 0
         std::uint64_t digest = 0;
         msg::node_report report{};

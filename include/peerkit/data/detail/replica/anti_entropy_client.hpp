@@ -70,14 +70,13 @@ public:
 
     [[nodiscard]] version_vector const& peer_versions() const noexcept { return peer_versions_; }
     [[nodiscard]] bool is_peer_ready() const noexcept { return is_peer_ready_; }
-    /// Whether the peer has far more records than the local replica.
-    [[nodiscard]] bool is_catching_up() const noexcept {
-        return peer_record_count_ > local_.records().summary().count + catch_up_threshold;
+    /// Whether the peer has more records than the local replica, by more than `margin`.
+    [[nodiscard]] bool is_behind(std::uint64_t margin) const noexcept {
+        return peer_record_count_ > local_.records().summary().count + margin;
     }
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
-    static constexpr std::uint64_t catch_up_threshold = 1'000;
     /// A range with more local records than this is split rather than listed.
     static constexpr std::size_t split_threshold = 32;
     static constexpr std::size_t writers_per_bucket = 16;

@@ -42,7 +42,9 @@ public:
 
     /// The replica becomes ready after syncing with one ready peer, or with every peer that is not dead. A node that
     /// finds no peers therefore becomes ready even if unreachable ones have data.
-    [[nodiscard]] msg::sync_status status() const noexcept { return {is_ready_, active_ && active_->is_catching_up()}; }
+    [[nodiscard]] msg::sync_status status() const noexcept {
+        return {is_ready_, active_ && active_->is_behind(is_ready_ ? catch_up_threshold : 0)};
+    }
     /// Whether the replica has merged every participant's, including those that are believed dead, since it was opened.
     [[nodiscard]] bool has_synced_with_all() const noexcept { return has_synced_with_all_; }
     /// Whether a sync has shown that a peer caught up with this replica, and that peer has stayed alive since.
@@ -56,6 +58,8 @@ public:
 
 private:
     static constexpr duration sync_interval = std::chrono::seconds{2};
+    /// A ready replica that lacks this many records tells its peers not to sync from it yet.
+    static constexpr std::uint64_t catch_up_threshold = 1'000;
 
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> live_peers() const;
     PEERKIT_DECL void update_readiness();

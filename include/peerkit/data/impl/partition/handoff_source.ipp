@@ -32,17 +32,22 @@ PEERKIT_DECL std::size_t handoff_source::sole_copies() const noexcept {
 }
 
 PEERKIT_DECL void handoff_source::handle(group::request const& request, msg::survey_request const& message) {
-    auto response = survey(request, message.view, message.merged);
-    if (!response) return;
-    if (response->digest == message.known_digest) response->replicas.clear();
-    group_.respond(request.id, *response);
+    if (!accept(request, message.view)) return;
+    msg::survey_response response = list_for(request.from);
+    // Acknowledgements only shorten the list, which is no news to their sender.
+    bool const is_known = response.digest == message.known_digest;
+    for (auto const& ack : message.merged) on_ack(request.from, ack.partition, ack.fingerprint);
+    if (!message.merged.empty()) response = list_for(request.from);
+    if (is_known) response.replicas.clear();
+    group_.respond(request.id, response);
 }
 
 PEERKIT_DECL void handoff_source::handle(group::request const& request, msg::list_partitions_request const& message) {
-    auto const full = survey(request, message.view, message.merged);
-    if (!full) return;
-    msg::list_partitions_response response{full->clock};
-    for (auto const& summary : full->replicas) response.partitions.push_back({summary.partition, summary.fingerprint});
+    if (!accept(request, message.view)) return;
+    for (auto const& ack : message.merged) on_ack(request.from, ack.partition, ack.fingerprint);
+    msg::survey_response const full = list_for(request.from);
+    msg::list_partitions_response response{full.clock};
+    for (auto const& summary : full.replicas) response.partitions.push_back({summary.partition, summary.fingerprint});
     group_.respond(request.id, response);
 }
 
@@ -54,20 +59,18 @@ PEERKIT_DECL std::string_view handoff_source::check_invariants() const {
     return {};
 }
 
-PEERKIT_DECL std::optional<msg::survey_response> handoff_source::survey(
-    group::request const& request, std::uint64_t view, std::vector<msg::partition_fingerprint> const& merged) {
+PEERKIT_DECL bool handoff_source::accept(group::request const& request, std::uint64_t view) {
     // The sender may take over this node's data, so a restart must find it on the stored roster.
-    if (handoff_.round() == 0 || view != placement_.view() || !roster_.is_stored()) {
-        group_.reject(request.id, data_error::owners_changing);
-        return std::nullopt;
-    }
-    for (auto const& ack : merged) on_ack(request.from, ack.partition, ack.fingerprint);
+    if (handoff_.round() != 0 && view == placement_.view() && roster_.is_stored()) return true;
+    group_.reject(request.id, data_error::owners_changing);
+    return false;
+}
 
+PEERKIT_DECL msg::survey_response handoff_source::list_for(node_id const& owner) const {
     msg::survey_response response{group_.node().wall_clock(), handoff_.report(), 1};
     for (std::size_t i = 0; i < partition_count; ++i) {
-        if (!holds(i) || !placement_.rank(i, request.from)) continue;
-        if (auto const acked = acked_by_.find(i); acked != acked_by_.end() && acked->second.contains(request.from))
-            continue;
+        if (!holds(i) || !placement_.rank(i, owner)) continue;
+        if (auto const acked = acked_by_.find(i); acked != acked_by_.end() && acked->second.contains(owner)) continue;
         auto const& summary = response.replicas.emplace_back(
             msg::survey_response::replica_summary{i, fingerprint(i), completeness_.of(i)});
         std::uint64_t const label = i << 8U | static_cast<std::size_t>(summary.basis);

@@ -84,12 +84,11 @@ PEERKIT_DECL void survey_client::send(node_id const& id, peer_state& peer) {
         // If these are lost, the peer lists the partitions again, which queues new acknowledgements.
         for (auto const& [partition, fingerprint] : std::exchange(peer.pending_acks, {}))
             request.merged.push_back({partition, fingerprint});
-        request.known_digest = 0;
     }
     auto on_body = [this, id, number = ++sent_](result<byte_view> const& body) {
         if (number > round_start_) on_response(id, number, body);
     };
-    if (!peer.is_release_0_2) return group_.send(id, peer.token, request, timeout, on_body);
+    if (!peer.is_release_0_2) return group_.send(id, peer.token, request, {timeout, peer.is_slow}, on_body);
     group_.send(id, peer.token, msg::list_partitions_request{request.view, std::move(request.merged)}, timeout,
                 on_body);
 }
@@ -103,6 +102,7 @@ PEERKIT_DECL void survey_client::on_response(node_id const& from, std::uint64_t 
     if (!response) { // usually the views differ until gossip catches up
         if (suggests_missed_gossip(response.error(), peer.failures)) group_.node().compare_with(from);
         peer.digest = 0;
+        peer.is_slow = peer.is_slow || response.error() == gossip::gossip_error::request_timed_out;
         peer.next_request = now + retry_backoff(peer.failures++, 2 * max_foreground_backoff);
         return;
     }
