@@ -6,8 +6,8 @@ if(NOT PEERKIT_BUILD_EXAMPLES)
 endif()
 
 # These have only a long form, because they build or fetch their servers, or take minutes.
-set(only_long compose_containers dns_clients dns_forwarders map_rollouts map_upgrade mixed_faults prometheus_alerts
-    registry_consul tailscale_real two_releases)
+set(only_long compose_containers dns_clients dns_forwarders map_rollouts map_upgrade mixed_faults mixed_streams
+    prometheus_alerts registry_consul tailscale_real two_releases)
 # These have a long form as well.
 set(also_long cluster_examples cold_start debian_package http_backpressure http_clients key_rotation kubernetes node_page)
 
@@ -42,7 +42,8 @@ foreach(script IN LISTS scripts)
     endif()
 endforeach()
 # These compile an earlier release.
-set_tests_properties(servers.map_upgrade servers.mixed_faults servers.two_releases PROPERTIES RUN_SERIAL ON)
+set_tests_properties(servers.map_upgrade servers.mixed_faults servers.mixed_streams servers.two_releases
+    PROPERTIES RUN_SERIAL ON)
 add_integration_test(porcupine map_histories "${python};${CMAKE_CURRENT_SOURCE_DIR}/porcupine/map_histories.py" LONG)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)

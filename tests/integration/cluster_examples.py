@@ -32,7 +32,7 @@ def free_ports(count: int) -> list[int]:
     return ports
 
 
-class ClusterExamples(unittest.TestCase):
+class ExamplesCase(unittest.TestCase):
     def setUp(self) -> None:
         key_file = self.enterContext(tempfile.NamedTemporaryFile("w"))
         print(secrets.token_hex(32), file=key_file, flush=True)
@@ -41,7 +41,7 @@ class ClusterExamples(unittest.TestCase):
         self.ports, self.web_ports = ports[:3], ports[3:]
         self.peers = ",".join(f"127.0.0.1:{port}" for port in self.ports)
 
-    def start(self, name: str, number: int, *more: str) -> "subprocess.Popen[str]":
+    def start(self, name: str | pathlib.Path, number: int, *more: str) -> "subprocess.Popen[str]":
         command = [EXAMPLES / name, self.key, str(self.ports[number]), self.peers, *more]
         process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
         self.addCleanup(process.wait)
@@ -60,6 +60,8 @@ class ClusterExamples(unittest.TestCase):
             self.assertLess(time.monotonic(), end, what)
             time.sleep(0.1)
 
+
+class ClusterExamples(ExamplesCase):
     def test_a_cache_keeps_its_values_when_one_process_is_killed(self) -> None:
         nodes = [self.start("cache", number) for number in range(3)]
 

@@ -22,8 +22,8 @@ BUILD = pathlib.Path(os.environ.get("PEERKIT_BUILD_DIR", "build/gcc-debug")).res
 FIRST = BUILD / "peerkit-node"
 
 
-def build_release(commit: str, folder: pathlib.Path) -> None:
-    """Builds peerkit-node as it was at a commit, and puts it in the folder."""
+def build_release(commit: str, folder: pathlib.Path, target: str = "peerkit_node", program: str = "peerkit-node") -> None:
+    """Builds a program as it was at a commit, and puts it in the folder."""
     folder.mkdir(parents=True, exist_ok=True)
     archive = folder / "source.tar"
     taken = subprocess.run(["git", "-C", SOURCE, "archive", "-o", archive, commit], capture_output=True, text=True)
@@ -33,8 +33,8 @@ def build_release(commit: str, folder: pathlib.Path) -> None:
         files.extractall(folder / "source")
     options = ["-DCMAKE_BUILD_TYPE=None", "-DPEERKIT_BUILD_TESTS=OFF", "-DPEERKIT_BUILD_EXAMPLES=ON"]
     subprocess.run(["cmake", "-S", folder / "source", "-B", folder / "build", *options], check=True)
-    subprocess.run(["cmake", "--build", folder / "build", "--target", "peerkit_node", "-j", "2"], check=True)
-    (folder / "build/examples/peerkit-node").rename(folder / "peerkit-node")
+    subprocess.run(["cmake", "--build", folder / "build", "--target", target, "-j", "2"], check=True)
+    (folder / "build/examples" / program).rename(folder / program)
 
 
 class TwoReleases(unittest.TestCase):

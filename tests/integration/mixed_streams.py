@@ -1,0 +1,40 @@
+#!/usr/bin/env python3
+# Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+# The current send_file example exchanges a file with that of release 0.3, in both directions.
+"""Needs PEERKIT_EXAMPLES_DIR. Builds the old program in release_0_3/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
+import filecmp
+import os
+import pathlib
+import secrets
+import tempfile
+
+from cluster_examples import EXAMPLES, ExamplesCase
+from harness import skipping
+from two_releases import BUILD, build_release
+
+OLD = BUILD.parent / "release_0_3/send_file"
+
+
+class MixedStreams(ExamplesCase):
+    def transfer(self, sender, receiver):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        original, copy = folder / "original", folder / "copy"
+        original.write_bytes(secrets.token_bytes(30_000_000))
+        processes = self.start(receiver, 0, "receive", str(copy)), self.start(sender, 1, "send", str(original))
+        self.assertEqual([process.wait(120) for process in processes], [0, 0])
+        self.assertTrue(filecmp.cmp(original, copy, shallow=False))
+
+    def test_an_old_node_sends(self):
+        self.transfer(OLD, "send_file")
+
+    def test_an_old_node_receives(self):
+        self.transfer("send_file", OLD)
+
+
+if __name__ == "__main__":
+    skipping.skip_unless_built(EXAMPLES / "send_file")
+    if not OLD.exists():
+        if os.environ.get("PEERKIT_FULL") != "1":
+            skipping.skip(f"{OLD} was not built: set PEERKIT_FULL=1")
+        build_release("a76a4e4a", OLD.parent, "example_send_file", OLD.name)
+    skipping.main()
