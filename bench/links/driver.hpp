@@ -125,7 +125,8 @@ private:
     std::string stamped_;
 };
 
-/// Verifies and times incoming messages or stream data. One thread at a time may call `receive`.
+/// Verifies and times incoming messages or stream data. One thread at a time may call `receive`, and any
+/// number `receive_at`.
 class receiver {
 public:
     /// - `expect BYTES IS_PACED` starts a transfer.
@@ -140,7 +141,6 @@ public:
     void receive(std::string_view data) {
         std::size_t const offset = received_.load(std::memory_order_acquire);
         std::size_t const total = offset + data.size();
-        check(total <= expected_, "received more than was sent");
         if (is_paced_) {
             steady_clock::rep sent = 0;
             check(data.size() > sizeof sent, "received a truncated message");
@@ -148,17 +148,29 @@ public:
             latencies_.emplace_back(steady_clock::now().time_since_epoch() - steady_clock::duration{sent});
             data.remove_prefix(sizeof sent);
         }
-        check(data == payload_at(total - data.size(), data.size()), "data was lost, reordered or corrupted");
-        if (offset < expected_ / 2 && total >= expected_ / 2) halfway_ = steady_clock::now();
-        received_.store(total, std::memory_order_release);
-        if (total < expected_) return;
-        second_half_ = steady_clock::now() - halfway_;
-        complete_.set_value();
+        verify(total - data.size(), data);
+        count(total - offset);
+    }
+    /// Takes the data at an offset of one of several streams.
+    void receive_at(std::size_t offset, std::string_view data) {
+        verify(offset, data);
+        count(data.size());
     }
 
 private:
     using microseconds = std::chrono::duration<double, std::micro>;
 
+    static void verify(std::size_t offset, std::string_view data) {
+        check(data == payload_at(offset, data.size()), "data was lost, reordered or corrupted");
+    }
+    void count(std::size_t size) {
+        std::size_t const before = received_.fetch_add(size), total = before + size;
+        check(total <= expected_, "received more than was sent");
+        if (before < expected_ / 2 && total >= expected_ / 2) halfway_ = steady_clock::now();
+        if (total < expected_) return;
+        second_half_ = steady_clock::now() - halfway_.load();
+        complete_.set_value();
+    }
     void expect(std::size_t bytes, bool is_paced) {
         expected_ = bytes;
         is_paced_ = is_paced;
@@ -176,7 +188,7 @@ private:
     std::atomic<std::size_t> received_ = 0;
     std::size_t expected_ = 0;
     bool is_paced_ = false;
-    steady_clock::time_point halfway_;
+    std::atomic<steady_clock::time_point> halfway_;
     microseconds second_half_{};
     std::vector<microseconds> latencies_;
     std::promise<void> complete_;

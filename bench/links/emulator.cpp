@@ -2,7 +2,7 @@
 // Emulates a link with a delay, a rate limit and a drop-tail queue, without needing netem.
 //
 // Creates the TUN device "near" in the caller's network namespace, and "far" in a new one.
-// Commands: `shape RTT_MS MBIT QUEUE_MS`, where 0 Mbit/s is unlimited.
+// Commands: `shape RTT_MS KBIT QUEUE_MS`, where 0 kbit/s is unlimited.
 #include <fcntl.h>
 #include <linux/if_tun.h>
 #include <net/if.h>
@@ -24,7 +24,7 @@ using std::chrono::nanoseconds;
 
 constexpr std::size_t max_mtu = 9000;
 constexpr int max_burst = 64;
-std::atomic<std::size_t> rtt_ms, mbit, queue_ms;
+std::atomic<std::size_t> rtt_ms, kbit, queue_ms;
 
 struct packet {
     steady_clock::time_point due;
@@ -60,8 +60,8 @@ void wait_readable(int device, nanoseconds timeout) {
             auto const now = steady_clock::now();
             if (idle_at - now > std::chrono::milliseconds{queue_ms.load()}) continue;
             std::string bytes{buffer.data(), buffer.data() + size};
-            std::size_t const rate = mbit;
-            idle_at = std::max(idle_at, now) + nanoseconds{rate == 0 ? 0 : bytes.size() * 8000 / rate};
+            std::size_t const rate = kbit;
+            idle_at = std::max(idle_at, now) + nanoseconds{rate == 0 ? 0 : bytes.size() * 8'000'000 / rate};
             in_flight.push_back({idle_at + std::chrono::microseconds{rtt_ms * 500}, std::move(bytes)});
         }
         for (auto const now = steady_clock::now(); !in_flight.empty() && in_flight.front().due <= now;
@@ -84,7 +84,7 @@ int main() {
     commands handlers;
     handlers["shape"] = [](arguments const& args) {
         rtt_ms = args.at(0);
-        mbit = args.at(1);
+        kbit = args.at(1);
         queue_ms = args.at(2);
     };
     serve(handlers);

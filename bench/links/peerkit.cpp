@@ -98,16 +98,31 @@ private:
         }
     }
 
-    /// The same commands as in tcp.cpp.
+    /// The same commands as in tcp.cpp, but `send` spreads its streams over all members.
     void add_stream_commands() {
-        on_loop("open_streams", [this](arguments const&) { streams_.emplace(or_throw(net::streams::open(node_))); });
+        on_loop("open_streams", [this](arguments const&) {
+            streams_.emplace(or_throw(net::streams::open(node_, {.max_streams = 1024, .max_streams_per_member = 512})));
+        });
         on_loop("listen", [this](arguments const&) { listener_.emplace(or_throw(streams_->listen("copy"))); });
-        on_loop("accept",
-                [this](arguments const&) { asio::co_spawn(node_.executor(), receive_stream(), exit_on_error); });
-        on_loop("send", [this](arguments const& args) { return send_stream(args.at(0)); });
+        on_loop("accept", [this](arguments const& args) {
+            for (std::size_t i = 0; i < args.at(1); ++i)
+                asio::co_spawn(node_.executor(), receive_stream(), exit_on_error);
+        });
+        on_loop("start_sending", [this](arguments const& args) {
+            auto const members = node_.members({.others = true});
+            for (std::size_t i = 0; i < args.at(1); ++i) {
+                senders_.push_back(asio::co_spawn(node_.executor(),
+                                                  send_stream(members.at(i % members.size()).id, args.at(0)),
+                                                  asio::use_future(&exit_on_error)));
+            }
+        });
+        handlers_["send"] = [this](arguments const& args) {
+            handlers_["start_sending"](args);
+            for (auto& finished : std::exchange(senders_, {})) finished.get();
+        };
     }
-    task send_stream(std::size_t total) {
-        net::stream stream = or_throw(co_await streams_->connect(peer(), "copy"));
+    task send_stream(node_id member, std::size_t total) {
+        net::stream stream = or_throw(co_await streams_->connect(member, "copy"));
         for (std::size_t offset = 0; offset < total; offset += chunk_size) {
             auto const chunk = payload_at(offset, std::min(chunk_size, total - offset));
             co_await asio::async_write(stream, asio::buffer(chunk), asio::use_awaitable);
@@ -117,8 +132,11 @@ private:
     task receive_stream() {
         net::stream stream = or_throw(co_await listener_->accept());
         std::vector<std::byte> buffer(chunk_size);
-        while (std::size_t const size = or_throw(co_await stream.receive_some(buffer)))
-            incoming_.receive(as_text(byte_view{buffer}.first(size)));
+        std::size_t offset = 0;
+        while (std::size_t const size = or_throw(co_await stream.receive_some(buffer))) {
+            incoming_.receive_at(offset, as_text(byte_view{buffer}.first(size)));
+            offset += size;
+        }
     }
 
     void add_request_commands() {
@@ -226,6 +244,7 @@ private:
     net::subscription subscription_;
     std::optional<net::streams> streams_;
     std::optional<net::stream_listener> listener_;
+    std::vector<std::future<void>> senders_;
     std::optional<net::thread_replicated_map> replicated_;
     std::optional<net::partitioned_map> partitioned_;
     std::unordered_map<std::string, std::string> locked_map_;

@@ -20,13 +20,13 @@ from functools import partial
 from pathlib import Path
 from typing import Callable
 
+import differential
 import testbed
 import workloads
 from testbed import LOOPBACK, EmulatedLink, Link, Sample, Unavailable, scope
-from workloads import RECORD_SIZE, nats_topic, peerkit_store, peerkit_stream, peerkit_topic, tcp_stream
+from workloads import ENDLESS, RECORD_SIZE, nats_topic, peerkit_store, peerkit_stream, peerkit_topic, tcp_stream
 
 CLONE_NEWNET = 0x40000000
-ENDLESS = 10**12
 
 
 @dataclass
@@ -97,12 +97,36 @@ def stream(bench: Bench) -> None:
     bulk_transfer(bench, "stream", lambda link, records: peerkit_stream(link).run(records * RECORD_SIZE))
 
 
+def parallel(bench: Bench) -> None:
+    """throughput of 1 to 256 streams / as many TCP connections, from 32 kbit/s to 1 Gbit/s"""
+    for name, case in differential.PARALLEL.items():
+        bench.report_ratio(f"parallel.{name}", "mbit", "tcp", [differential.parallel_streams(case, bench.scale)])
+
+
+def slow(bench: Bench) -> None:
+    """throughput of a topic, a sync, a handoff and large requests / TCP at 128 kbit/s"""
+    for name, ours, tcp in differential.slow_link(bench.scale):
+        bench.report_ratio(f"slow.{name}", "mbit", "tcp", [(ours, tcp)])
+
+
+def changes(bench: Bench) -> None:
+    """stream throughput / TCP, ten seconds after the RTT or the rate changes"""
+    for name, change in differential.CHANGES.items():
+        bench.report_ratio(f"change.{name}", "mbit", "tcp", [differential.changing_link(change)])
+
+
+def overtake(bench: Bench) -> None:
+    """median latency of a 2 kB request beside eight streams / beside eight TCP connections"""
+    for name, mbit in (("1mbit", 1), ("20mbit", 20)):
+        bench.report_ratio(f"overtake.{name}", "latency_ms", "tcp", [differential.request_beside_bulk(mbit)])
+
+
 def copy(bench: Bench) -> None:
     """a 1 GB stream on loopback / an encrypted TCP copy, and the peak RSS of the larger node"""
     sides = peerkit_stream(LOOPBACK), tcp_stream(LOOPBACK, "encrypted")
-    bench.report("copy.idle_mb", max(node.peak_mb() for node in sides[0]))
+    bench.report("copy.idle_mb", max(node.peak_mb() for node in sides[0].nodes))
     bench.compare("copy", "mbit", "encrypted_tcp", *(partial(side.run, bench.scaled(10**9)) for side in sides))
-    bench.report("copy.peak_mb", max(node.peak_mb() for node in sides[0]))
+    bench.report("copy.peak_mb", max(node.peak_mb() for node in sides[0].nodes))
 
 
 def nats(bench: Bench) -> None:
@@ -137,9 +161,9 @@ def report_tcp_share(bench: Bench, name: str, link: EmulatedLink, delivered: Cal
     flow = tcp_stream(link)
     flow.start(ENDLESS)
     time.sleep(6 * bench.scale)
-    start, our_bytes, tcp_bytes = time.monotonic(), delivered(), flow.receiver("progress")[0]
+    start, our_bytes, tcp_bytes = time.monotonic(), delivered(), flow.received()
     time.sleep(20 * bench.scale)
-    our_bytes, tcp_bytes = delivered() - our_bytes, flow.receiver("progress")[0] - tcp_bytes
+    our_bytes, tcp_bytes = delivered() - our_bytes, flow.received() - tcp_bytes
     to_mbit = 8e-6 / (time.monotonic() - start)
     testbed.check_running()
     if not our_bytes:
@@ -206,9 +230,9 @@ def threads(bench: Bench) -> None:
                   *(partial(side.run, bench.scaled(400_000), 100) for side in sides))
 
 
-PARTS = {part.__name__: part for part in (topic, sync, handoff, stream, copy, nats, latency, zenoh, fairness,
-                                          retransmits, gets, redis, threads)}
-LONG_PARTS = ("copy", "fairness", "retransmits")
+PARTS = {part.__name__: part for part in (topic, sync, handoff, stream, parallel, slow, changes, overtake, copy, nats,
+                                          latency, zenoh, fairness, retransmits, gets, redis, threads)}
+LONG_PARTS = ("parallel", "slow", "changes", "overtake", "copy", "fairness", "retransmits")
 
 
 def parse_options() -> argparse.Namespace:

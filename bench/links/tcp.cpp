@@ -1,7 +1,8 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // The baseline: a bare TCP copy, either plain or encrypted with libsodium's ChaCha20-Poly1305.
 //
-// Commands: `listen`, `accept BYTES`, `send BYTES` and those of `receiver`. Each transfer uses a new connection.
+// Commands: `listen`, `accept BYTES COUNT`, `send BYTES COUNT` and those of `receiver`. Each of the COUNT transfers
+// uses a new connection and a thread.
 #include <arpa/inet.h>
 #include <sodium.h>
 #include <sys/socket.h>
@@ -52,7 +53,7 @@ void receive_all(int connection, std::size_t total, bool encrypted, receiver& in
             check(status == 0, "cannot decrypt a frame");
             size -= tag_size;
         }
-        incoming.receive({reinterpret_cast<char const*>(frame.data()), size});
+        incoming.receive_at(offset, {reinterpret_cast<char const*>(frame.data()), size});
         offset += size;
     }
     close(connection);
@@ -70,19 +71,29 @@ int main(int argc, char** argv) {
     int const listener = socket(AF_INET, SOCK_STREAM, 0);
 
     receiver incoming;
-    std::jthread reader;
+    std::vector<std::jthread> readers;
     commands handlers = incoming.handlers();
     handlers["listen"] = [&](arguments const&) {
-        check(bind(listener, address, sizeof endpoint) == 0 && listen(listener, 1) == 0, "cannot listen for TCP");
+        check(bind(listener, address, sizeof endpoint) == 0 && listen(listener, SOMAXCONN) == 0,
+              "cannot listen for TCP");
     };
     handlers["accept"] = [&](arguments const& args) {
-        reader = std::jthread{
-            [&, total = args.at(0)] { receive_all(accept(listener, nullptr, nullptr), total, encrypted, incoming); }};
+        readers.clear();
+        for (std::size_t i = 0; i < args.at(1); ++i) {
+            readers.emplace_back([&, total = args.at(0)] {
+                receive_all(accept(listener, nullptr, nullptr), total, encrypted, incoming);
+            });
+        }
     };
     handlers["send"] = [&](arguments const& args) {
-        int const connection = socket(AF_INET, SOCK_STREAM, 0);
-        check(connect(connection, address, sizeof endpoint) == 0, "cannot connect over TCP");
-        send_all(connection, args.at(0), encrypted);
+        std::vector<std::jthread> writers(args.at(1));
+        for (std::jthread& writer : writers) {
+            writer = std::jthread{[&] {
+                int const connection = socket(AF_INET, SOCK_STREAM, 0);
+                check(connect(connection, address, sizeof endpoint) == 0, "cannot connect over TCP");
+                send_all(connection, args.at(0), encrypted);
+            }};
+        }
     };
     serve(handlers);
 }

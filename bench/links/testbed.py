@@ -135,13 +135,13 @@ LOOPBACK = Link()
 
 
 class EmulatedLink(Link):
-    """A link whose queue holds one RTT, but at least 100 ms. TCP uses CUBIC. Only one may exist at a time."""
+    """A link whose queue by default holds one RTT, but at least 100 ms. TCP uses CUBIC. Only one may exist at a time."""
     near, far = NEAR, FAR
 
-    def __init__(self, rtt_ms: int, mbit: int = 0) -> None:
+    def __init__(self, rtt_ms: int, mbit: float = 0, queue_ms: int = 0) -> None:
         if not os.path.exists("/dev/net/tun"):
             raise Unavailable("cannot find /dev/net/tun")
-        self.mbit = mbit
+        self.mbit, self.queue_ms = mbit, queue_ms
         self.emulator = Driver("emulator")
         self.far_prefix = ["nsenter", "--net", f"--target={self.emulator.child.pid}"]
         self.set_rtt(rtt_ms)
@@ -152,7 +152,7 @@ class EmulatedLink(Link):
                   f"ip route add {remote} dev {device} congctl cubic", prefix)
 
     def set_rtt(self, rtt_ms: int) -> None:
-        self.emulator("shape", rtt_ms, self.mbit, max(rtt_ms, 100))
+        self.emulator("shape", rtt_ms, round(self.mbit * 1000), self.queue_ms or max(rtt_ms, 100))
 
 
 class Stopwatch:

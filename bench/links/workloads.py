@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from testbed import LOCALHOST, Driver, Link, Process, Sample, Stopwatch, ports, start_server
 
+ENDLESS = 10**12
 KEY_SIZE = 20
 RECORD_SIZE = 1000  # of a message, or a key with its value, in a bulk transfer
 
@@ -79,35 +80,48 @@ def zenoh_topic() -> Topic:
 
 class Stream(NamedTuple):
     sender: Driver
-    receiver: Driver
+    receivers: Sequence[Driver]
 
-    def start(self, size: int) -> None:
-        self.receiver("expect", size, 0)
-        self.receiver("accept", size)
-        self.sender.start("send", size)
+    @property
+    def nodes(self) -> list[Driver]:
+        return [self.sender, *self.receivers]
 
-    def run(self, size: int) -> Sample:
-        stopwatch = Stopwatch(*self)
-        self.start(size)
-        steady_mbit, _ = self.receiver("wait")
-        sample = stopwatch.sample(1, size)
+    def expect(self, size: int, count: int) -> None:
+        for receiver in self.receivers:
+            receiver("expect", size * count // len(self.receivers), 0)
+            receiver("accept", size, count // len(self.receivers))
+
+    def start(self, size: int, count: int = 1) -> None:
+        """Starts `count` parallel transfers of `size` bytes, divided evenly among the receivers."""
+        self.expect(size, count)
+        self.sender.start("send", size, count)
+
+    def received(self) -> float:
+        return sum(receiver("progress")[0] for receiver in self.receivers)
+
+    def run(self, size: int, count: int = 1) -> Sample:
+        stopwatch = Stopwatch(*self.nodes)
+        self.start(size, count)
+        steady_mbit = sum(receiver("wait")[0] for receiver in self.receivers)
+        sample = stopwatch.sample(count, size)
         self.sender.response()
         return sample | {"steady_mbit": steady_mbit}
 
 
-def peerkit_stream(link: Link) -> Stream:
-    stream = Stream(*cluster(link))
-    for node in stream:
-        node("open_streams")
-    stream.receiver("listen")
-    return stream
+def peerkit_stream(link: Link, members: int = 1) -> Stream:
+    sender, *receivers = cluster(link, 1 + members)
+    sender("open_streams")
+    for receiver in receivers:
+        receiver("open_streams")
+        receiver("listen")
+    return Stream(sender, receivers)
 
 
 def tcp_stream(link: Link, mode: str = "plain") -> Stream:
     args = (mode, link.far, next(ports))
-    stream = Stream(Driver("tcp", *args), Driver("tcp", *args, prefix=link.far_prefix))
-    stream.receiver("listen")
-    return stream
+    receiver = Driver("tcp", *args, prefix=link.far_prefix)
+    receiver("listen")
+    return Stream(Driver("tcp", *args), [receiver])
 
 
 class Store(NamedTuple):
