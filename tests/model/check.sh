@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Verifies ownership.pml with Spin: today's rules must hold in every scenario, and those of release 0.2 must fail where
-# they are known to. Usage: check.sh [SCENARIO...]
+# Verifies ownership.pml with Spin: today's rules must hold in every scenario, and those of earlier releases must fail
+# where they are known to. Usage: check.sh [SCENARIO...]
 set -euo pipefail
 
 model=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/ownership.pml
@@ -34,10 +34,14 @@ expect() {
     [[ $outcome == "$1 "* ]] || { echo "    expected: $1"; status=1; }
 }
 
-[ $# -gt 0 ] || set -- ROLLOUT CRASHES SUSPICION SCALING STANDBY SHUTDOWN OVERLOAD
+[ $# -gt 0 ] || set -- ROLLOUT CRASHES SUSPICION SCALING STANDBY SHUTDOWN OVERLOAD CREATION OLD_FILES
 for scenario in "$@"; do
     expect holds "$scenario"
-    # Release 0.2 scales safely as long as every drain runs to completion, and has no standby nodes.
-    [[ $scenario =~ SCALING|STANDBY ]] || expect fails "$scenario" RULES_0_2
+    case $scenario in
+        SCALING | STANDBY) ;; # release 0.2 scales safely if every drain runs to completion, and has no standby nodes
+        CREATION) expect holds "$scenario" BLANK_EVIDENCE=BEHIND && expect fails "$scenario" RULES_0_3 ;;
+        OLD_FILES) expect fails "$scenario" RULES_0_3 ;;
+        *) expect fails "$scenario" RULES_0_2 ;;
+    esac
 done
 exit $status

@@ -3,7 +3,7 @@
  * Ownership, handoff and readiness for one partition of a partitioned map, with four nodes, two replicas and a write
  * quorum of two. docs/internals/topics_and_maps.md explains the rules; check.sh runs every scenario.
  *
- * Define one scenario, and RULES_0_2 to check the rules of release 0.2 instead:
+ * Define one scenario, and RULES_0_2 or RULES_0_3 to check the rules of that release instead:
  *   ROLLOUT    in memory; each node may stop, with or without a handoff, once its predecessor is ready again
  *   CRASHES    in memory; a node may crash whenever the survivors have stopped transferring data
  *   SUSPICION  in memory; any two nodes may be suspected falsely at the same time
@@ -11,6 +11,8 @@
  *   STANDBY    as SCALING, and nodes may also step down for a failing disk and return, so that an earlier view recurs
  *   SHUTDOWN   on disk; three nodes stop and restart in any order, all within `wait_for_return`
  *   OVERLOAD   in memory; nodes crash at any time, so data may be lost, but not silently
+ *   CREATION   on disk; nodes 0 and 1 crash, and node 3 starts blank and alone, so it creates the map again and then joins
+ *   OLD_FILES  as SHUTDOWN, but every node starts from the files of release 0.2, which have neither roster nor evidence
  *
  * Abstractions: a node's index is its rendezvous rank. There is one write, which can happen at any time. A survey, the sync
  * that follows and its acknowledgement are one step. Failure detection is `members`, which each node adopts at its own
@@ -20,8 +22,14 @@
 #ifdef STANDBY
 #define SCALING
 #endif
+#ifdef OLD_FILES
+#define SHUTDOWN
+#endif
 #ifdef SHUTDOWN
 #define EVENTS 3 /* the number of stops, drains or suspicions */
+#define HAS_DISKS true
+#elif defined(CREATION)
+#define EVENTS 2
 #define HAS_DISKS true
 #else
 #define EVENTS 2
@@ -42,6 +50,9 @@
 #define STORED 1
 #define BEHIND 2
 #define CURRENT 3
+#ifndef BLANK_EVIDENCE
+#define BLANK_EVIDENCE NONE /* BEHIND if the node had shared its creation with another blank one */
+#endif
 
 byte running = 7, members = 7, suspected, ready = 7, complete = 3, events;
 byte gets_writes = 3; /* the nodes that have been complete owners without interruption */
@@ -51,6 +62,7 @@ byte surveyed[NODES];    /* the peers merged in this view */
 byte acked_by[NODES];    /* the owners that have merged this node's replica */
 byte roster[NODES];      /* the nodes that may have data which this one lacks; stored with the data */
 bool data[NODES], acknowledged, loss_reported;
+byte rivals;      /* the nodes whose evidence stems from a second creation of the map */
 byte drained;     /* nodes without a disk that have left after draining */
 bool is_replacing; /* a rollout has stopped a node and not yet started its successor */
 
@@ -104,6 +116,17 @@ inline adopt_view(n) {
     :: OWNERS(view[n]) != OWNERS(members) -> complete = complete & ~BIT(n)
     :: else
     fi;
+#ifndef RULES_0_3
+    if /* The histories are part of the view. */
+    :: HAS(rivals, n) && LIVE(members & ~rivals) != 0 ->
+        evidence[n] = BLANK_EVIDENCE;
+        complete = complete & ~BIT(n);
+        gets_writes = gets_writes & ~BIT(n);
+        established = established & ~BIT(n);
+        rivals = rivals & ~BIT(n)
+    :: else
+    fi;
+#endif
     roster[n] = roster[n] | LIVE(members);
     view[n] = members;
     surveyed[n] = 0;
@@ -149,6 +172,8 @@ inline write(n, backup) {
 #define MAY_STOP (IS_SETTLED && !ANY(IS_TRANSFERRING) && SEVERAL(running))
 #elif defined(SHUTDOWN)
 #define MAY_STOP true
+#elif defined(CREATION)
+#define MAY_STOP (n < 2)
 #elif defined(OVERLOAD)
 #define MAY_STOP (SEVERAL(running) && AGREES(2) && n != 2) /* a witness has to survive */
 #else
@@ -193,6 +218,18 @@ end:
     /* The environment. */
     :: d_step {
            !HAS(running | members, n) ->
+#ifdef CREATION
+           if
+           :: n == 3 ->
+               rivals = BIT(n);
+               view[n] = BIT(n);
+               evidence[n] = CURRENT;
+               complete = complete | BIT(n);
+               gets_writes = gets_writes | BIT(n);
+               established = established | BIT(n)
+           :: else
+           fi;
+#endif
            running = running | BIT(n);
            members = members | BIT(n);
            drained = drained & ~BIT(n);
@@ -250,6 +287,19 @@ init {
         view[0] = 7; view[1] = 7; view[2] = 7;
         roster[0] = 7; roster[1] = 7; roster[2] = 7;
         evidence[0] = CURRENT; evidence[1] = CURRENT;
+#ifdef OLD_FILES
+        if /* The write may precede the shutdown. */
+        :: acknowledged = true; data[0] = true; data[1] = true
+        :: skip
+        fi;
+        running = 0; members = 0; ready = 0; complete = 0; gets_writes = 0; established = 0;
+        view[0] = 0; view[1] = 0; view[2] = 0;
+        evidence[0] = STORED; evidence[1] = STORED; evidence[2] = STORED;
+        events = EVENTS - 1;
+#ifdef RULES_0_3
+        roster[0] = 0; roster[1] = 0; roster[2] = 0; /* today, the configured peers stand in for the roster */
+#endif
+#endif
         run node(0); run node(1); run node(2);
 #ifndef SHUTDOWN
         run node(3)

@@ -80,7 +80,7 @@ job_porcupine() { # Porcupine checks the map histories of real processes; needs 
     run_tests porcupine
 }
 
-job_model() { # Spin checks the ownership rules of partitioned maps, and finds the losses under those of release 0.2
+job_model() { # Spin checks the ownership rules of partitioned maps, and finds the losses under those of 0.2 and 0.3
     install_packages spin gcc libc6-dev
     check "the ownership model" bash tests/model/check.sh
 }
