@@ -50,6 +50,8 @@ enum class data_error : std::uint16_t {
     stream_stalled,         ///< The peer acknowledged nothing within `stream_options::timeout`.
     stream_closed,          ///< This node closed the stream or listener, or wrote after `finish`.
     operation_pending,      ///< A stream allows one read and one write at a time.
+    backup_is_empty,        ///< The map is empty, and its backup would replace one that is not.
+    was_reverted,           ///< This node was reverted to a snapshot, and has recovered.
 };
 
 } // namespace data
@@ -97,6 +99,8 @@ struct domain_of<data::data_error> {
         {stream_stalled, "the stream timed out"},
         {stream_closed, "the stream or listener is closed, or the stream was written to after finish()"},
         {operation_pending, "another read or write is in progress on this stream"},
+        {backup_is_empty, "the map is empty but the existing backup is not; move that file away to continue"},
+        {was_reverted, "this node was reverted to a snapshot"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
     static constexpr error_domain const& get() noexcept { return domain; }

@@ -45,7 +45,7 @@ struct map_options {
     /// The members that may participate, and therefore read, write and erase every key. Empty allows all. Give every
     /// participant the same list.
     std::vector<node_id> holders{};
-    /// How long tombstones are kept, unless the map needs the memory; must be positive. Some erased keys can come back
+    /// How long tombstones are kept, unless the map needs the memory and all replicas are in sync; must be positive. Some erased keys can come back
     /// if a replica is disconnected for longer.
     duration keep_erasures = std::chrono::hours{1};
     /// Makes room in a full map by evicting values that were written long ago, chosen by sampling. An eviction spreads
@@ -101,6 +101,7 @@ struct backup_summary {
     std::uint64_t keys = 0;     ///< values, including any that have expired since the backup
     std::uint64_t counters = 0; ///< distinct counter names
     std::uint64_t bytes = 0;    ///< the size of the file
+    std::uint64_t missing = 0;  ///< after a restore, the keys that the map lacks because they expired or were evicted
 };
 
 /// The state of a map on one node.
@@ -115,6 +116,7 @@ struct map_status {
     /// Partitioned map: this node knows which participants store each partition. Transfers may still be running.
     bool is_ready = false;
     std::optional<error> disk{}; ///< set if the latest disk write failed
+    std::uint64_t evictions = 0; ///< values that this node has evicted since it opened the map
 };
 
 /// What an operator needs to know about a map before stopping a node, as that node sees it.
@@ -124,6 +126,10 @@ struct map_overview {
     /// Why stopping this node now could lose data or make calls fail. Empty if it is safe, provided that no other node
     /// stops.
     std::string stop_risk{};
+    /// Whether this node has keys or counters that no other is known to have. After `leave`, that means they were not
+    /// handed off. False after `prepare_restart`.
+    bool has_sole_copy = false;
+    std::size_t successors = 0; ///< other nodes that can take over its data
 };
 
 /// The redundancy of a partitioned map, as one node sees it. A map has 1,024 partitions.

@@ -230,6 +230,7 @@ private:
                                                 asio::cancellation_type::terminal);
     }
     [[nodiscard]] PEERKIT_DECL detail::map_backup backup_access() const;
+    [[nodiscard]] PEERKIT_DECL result<void> start_drain();
     PEERKIT_DECL static void start_backup(state& self, std::string const& path,
                                           completer<data::backup_summary> const& done);
     PEERKIT_DECL static void start_restore(state& self, std::string const& path,

@@ -25,9 +25,10 @@ namespace {
 constexpr std::chrono::seconds operation_timeout{15};
 constexpr std::chrono::milliseconds poll_interval{500};
 constexpr std::chrono::seconds stall_time{5};
+/// Longer than the largest response takes on the slowest supported link.
+constexpr std::chrono::seconds sync_stall_time{30};
 
 struct replication_report {
-    std::uint64_t replicas = 0, outgoing = 0;
     std::vector<std::string> absent{};
 };
 
@@ -40,50 +41,77 @@ std::map<std::string, replication_report> partitioned_maps(std::string const& ap
         simdjson::dom::element state;
         if (map["replication"].get(state) != simdjson::SUCCESS)
             throw refusal{exit_failed, api + " runs a release without this command; upgrade it first"};
-        maps[text_of(map, "name")] = {number_of(state, "replicas"), number_of(state, "outgoing"),
-                                      texts_in(state, "absent")};
+        maps[text_of(map, "name")] = {texts_in(state, "absent")};
     }
     return maps;
 }
 
-/// Replicated maps are not handed off, so another node must already have them.
-void check_replicated_maps(node_answer const& health) {
+struct drain_progress {
+    std::string partitions, replicas; ///< what is left of each kind of map; empty once the node is safe to stop
+};
+
+/// @throws refusal if there is no node to drain to
+drain_progress progress_of(node_answer const& health) {
+    drain_progress left;
     for (simdjson::dom::element const& map : health.list("maps")) {
-        if (text_of(map, "kind") == "replicated" && number_of(map, "holders") == 1 && number_of(map, "keys") != 0)
-            throw refusal{exit_failed, "this node has the only replica of the map " + text_of(map, "name") +
-                                           "; open the map on another node, and wait until that node is ready"};
+        std::string const name = text_of(map, "name"), risk = text_of(map, "stop_risk");
+        if (risk.empty()) continue;
+        simdjson::dom::element state;
+        if (map["replication"].get(state) != simdjson::SUCCESS) {
+            if (number_of(map, "holders") == 1)
+                throw refusal{exit_failed, "this node has the only replica of the map " + name +
+                                               "; open the map on another node, and wait until that node is ready"};
+            left.replicas.append(left.replicas.empty() ? "" : " ").append("Map " + name).append(": " + risk + '.');
+        } else if (number_of(state, "replicas") == 0) {
+            throw refusal{exit_failed, "no node is left to take over the map " + name + "; start one"};
+        } else {
+            left.partitions.append(left.partitions.empty() ? "Partitions left: " : ", ");
+            left.partitions.append(std::to_string(number_of(state, "outgoing"))).append(" of ").append(name);
+        }
+    }
+    return left;
+}
+
+void start_drain(api_target const& node) {
+    node_answer const health{node.where, "/health"};
+    for (simdjson::dom::element const& map : health.list("maps")) {
+        if (map["max_bytes"].error() != simdjson::SUCCESS) // release 0.2
+            throw refusal{exit_failed, node.where + " runs a release without this command; upgrade it first"};
+    }
+    static_cast<void>(progress_of(health)); // before anything changes
+    for (simdjson::dom::element const& map : health.list("maps")) {
+        // Release 0.3, which counts no evictions, drains only partitioned maps.
+        if (text_of(map, "kind") == "partitioned" || map["evictions"].error() == simdjson::SUCCESS)
+            change(node, "POST", "/drain/" + escaped(text_of(map, "name")), {}, operation_timeout);
     }
 }
 
 } // namespace
 
 int drain(api_target const& node) {
-    check_replicated_maps(node_answer{node.where, "/health"});
-    for (auto const& [name, map] : partitioned_maps(node.where))
-        change(node, "POST", "/drain/" + escaped(name), {}, operation_timeout);
-    std::string printed;
+    start_drain(node);
+    drain_progress printed;
     for (unsigned idle_polls = 0;; std::this_thread::sleep_for(poll_interval)) {
-        std::string progress;
-        for (auto const& [name, map] : partitioned_maps(node.where)) {
-            if (map.outgoing == 0) continue;
-            if (map.replicas == 0)
-                throw refusal{exit_failed, "no node is left to take over the map " + name + "; start one"};
-            progress.append(progress.empty() ? "Partitions left: " : ", ");
-            progress.append(std::to_string(map.outgoing)).append(" of ").append(name);
+        node_answer const health{node.where, "/health"};
+        drain_progress const left = progress_of(health);
+        if (left.partitions.empty() && left.replicas.empty()) {
+            for (simdjson::dom::element const& map : health.list("maps")) {
+                for (std::string const& problem : texts_in(map, "problems")) put_line("Warning: " + problem);
+            }
+            put_line("The node at " + node.where + " is drained and can be stopped.");
+            return exit_ok;
         }
-        if (progress.empty()) break;
-        idle_polls = progress == printed ? idle_polls + 1 : 0;
-        if (std::exchange(printed, progress) != progress) put_line(progress);
+        ++idle_polls;
+        for (auto const part : {&drain_progress::partitions, &drain_progress::replicas}) {
+            if (std::exchange(printed.*part, left.*part) == left.*part) continue;
+            idle_polls = 0;
+            if (!(left.*part).empty()) put_line(left.*part);
+        }
         if (idle_polls == stall_time / poll_interval)
             put_line("The handoff has stalled. Run `peerkit-node status` on the other nodes, whose maps may be full.");
+        if (left.partitions.empty() && idle_polls == sync_stall_time / poll_interval)
+            throw refusal{exit_failed, "this node cannot be stopped, because no other replica is catching up with it"};
     }
-    node_answer const health{node.where, "/health"};
-    check_replicated_maps(health); // the other replicas may have stopped in the meantime
-    for (simdjson::dom::element const& map : health.list("maps")) {
-        for (std::string const& problem : texts_in(map, "problems")) put_line("Warning: " + problem);
-    }
-    put_line("The node at " + node.where + " is drained and can be stopped.");
-    return exit_ok;
 }
 
 int forget_replica(member_choice const& which) {

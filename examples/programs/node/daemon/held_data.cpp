@@ -57,29 +57,28 @@ void held_data::before_leaving(reporter& log) {
 }
 
 bool held_data::report_sole_copies(reporter& log) const {
-    auto const warn_if_last = [&](std::string const& name, data::map_status const& status) {
-        if (has_directory_ || status.keys == 0) return;
-        log.log(log_level::warning, "no node is left to take over the map " + name +
-                                        ", so this node's keys are discarded (" + std::to_string(status.keys) +
-                                        " in all); use --state-dir to keep them");
-    };
-    for (auto const& [name, map] : replicated_) {
-        if (map.status().holders == 1) warn_if_last(name, map.status());
-    }
     bool has_sole_copies = false;
+    auto const report = [&](std::string const& name, auto const& map, std::string const& left_behind) {
+        data::map_overview const now = map.overview();
+        if (!now.has_sole_copy) return;
+        if (now.successors != 0) {
+            has_sole_copies = true;
+            log.log(log_level::error, "stopped before handing off " + left_behind + "the map " + name +
+                                          ", which may have no other copy" +
+                                          (has_directory_ ? "; start this node again and drain it" : ""));
+        } else if (!has_directory_) { // the whole cluster is shutting down
+            log.log(log_level::warning, "no node is left to take over the map " + name +
+                                            ", so this node's keys are discarded (" +
+                                            std::to_string(map.status().keys) +
+                                            " in all) along with its counters; use --state-dir to keep them");
+        }
+    };
+    for (auto const& [name, map] : replicated_) report(name, map, "");
     for (auto const& [name, map] : partitioned_) {
         data::replication_status const now = map.replication();
-        // With no node left to take over, the whole cluster is shutting down.
-        if (now.replicas == 0) warn_if_last(name, map.status());
-        if (now.replicas == 0 || !now.is_draining || now.outgoing == 0) continue;
-        if (now.sole_copies == 0) {
+        report(name, map, now.sole_copies != 0 ? std::to_string(now.sole_copies) + " partitions of " : "");
+        if (now.replicas != 0 && now.is_draining && now.outgoing != 0 && now.sole_copies == 0)
             log.log(log_level::warning, "stopped before the map " + name + " was fully re-replicated");
-            continue;
-        }
-        has_sole_copies = true;
-        log.log(log_level::error, "stopped before handing off " + std::to_string(now.sole_copies) +
-                                      " partitions of the map " + name + ", which may have no other copy" +
-                                      (has_directory_ ? "; start this node again and drain it" : ""));
     }
     return has_sole_copies;
 }

@@ -79,8 +79,14 @@ public:
         auto const found = members_.find(id);
         return found == members_.end() ? nullptr : &found->second;
     }
-    /// Whether the node joined long enough ago that the other participants' entries have probably arrived.
+    /// Whether the node joined long enough ago that the other participants' entries have probably arrived. A node
+    /// that has settled alone becomes unsettled when it joins after all, or learns that it cannot.
     [[nodiscard]] bool is_settled() const { return settled_at_ <= node_.now(); }
+    [[nodiscard]] time_point settled_at() const noexcept { return settled_at_; }
+    /// Lets the node settle alone even if discovery fails, because its files say whom to wait for.
+    void settle_without_discovery() noexcept { needs_discovery_ = false; }
+    /// Draws a new token, so that the peers treat this participant as reopened.
+    PEERKIT_DECL void renew_token();
 
     /// Sets one part of this node's announcement. It takes effect locally at once and is gossiped on a later tick.
     PEERKIT_DECL void announce(std::size_t index, bytes part);
@@ -162,6 +168,7 @@ private:
     /// Returns true if the participant changed.
     PEERKIT_DECL bool refresh(node_id const& member);
     PEERKIT_DECL void erase_stale_entries();
+    PEERKIT_DECL void update_settled();
 
     host& node_;
     std::vector<node_id> allowed_; ///< sorted
@@ -171,7 +178,7 @@ private:
     std::set<std::size_t> dirty_parts_; ///< announced but not yet gossiped
     time_point next_put_ = time_point::min();
     time_point settled_at_ = never;
-    bool has_logged_put_failure_ = false;
+    bool has_joined_ = false, needs_discovery_ = true, has_logged_put_failure_ = false;
 };
 
 } // namespace data::detail

@@ -76,6 +76,14 @@ public:
 
     /// The number of live members including this node, or 0 until it has joined or concluded that it is alone.
     [[nodiscard]] virtual std::size_t cluster_size() const = 0;
+    /// Whether the node is alone and has waited long enough for peers, even if it has reason to think that they exist.
+    [[nodiscard]] virtual bool has_failed_to_join() const { return false; }
+    /// How many of the configured or stored peers are not members.
+    [[nodiscard]] virtual std::size_t missing_peers() const { return 0; }
+    /// How often the node has started a new session because it may have been reverted to a snapshot.
+    [[nodiscard]] virtual std::uint64_t renewals() const { return 0; }
+    /// The version of this node's member record.
+    [[nodiscard]] virtual std::uint64_t incarnation() const { return 0; }
     [[nodiscard]] virtual std::optional<member> find(node_id const& id) const = 0;
     /// A member in log messages: "n3 (be953a8f23974c00)", or the short id if the name is unknown.
     [[nodiscard]] virtual std::string display_name(node_id const& id) const { return to_string(id.short_id()); }

@@ -3,6 +3,7 @@
 #ifndef PEERKIT_DATA_IMPL_GROUP_IPP
 #define PEERKIT_DATA_IMPL_GROUP_IPP
 
+#include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/gossip/error.hpp>
 
@@ -58,6 +59,7 @@ PEERKIT_DECL void group::announce(std::size_t index, bytes part) {
 
 PEERKIT_DECL bool group::on_event(gossip::event const& event) {
     using enum gossip::event_kind;
+    if (event.kind == member_up) update_settled();
     bool const is_group_entry =
         (event.kind == entry_changed || event.kind == entry_erased) && event.key.view().starts_with(entry_prefix());
     if (event.subject == node_.id()) {
@@ -73,16 +75,27 @@ PEERKIT_DECL bool group::on_event(gossip::event const& event) {
 PEERKIT_DECL void group::on_tick() {
     time_point const now = node_.now();
     if (router_) router_->on_tick();
-    if (settled_at_ == never) {
-        if (std::size_t const size = node_.cluster_size(); size != 0)
-            settled_at_ = size == 1 ? now : now + settle_time;
-        else
-            node_.wake_at(now + put_interval);
-    }
-    if (now < settled_at_) node_.wake_at(settled_at_);
+    update_settled();
     if (dirty_parts_.empty()) return;
     if (now >= next_put_) put_entries();
     if (!dirty_parts_.empty()) node_.wake_at(next_put_);
+}
+
+PEERKIT_DECL void group::update_settled() {
+    time_point const now = node_.now();
+    if (!has_joined_) {
+        std::size_t const size = !needs_discovery_ && node_.has_failed_to_join() ? 1 : node_.cluster_size();
+        has_joined_ = size > 1;
+        settled_at_ = size == 0 ? never : has_joined_ ? now + settle_time : std::min(settled_at_, now);
+    }
+    if (now < settled_at_) node_.wake_at(settled_at_ == never ? now + put_interval : settled_at_);
+}
+
+PEERKIT_DECL void group::renew_token() {
+    participant& self = members_.at(node_.id());
+    self.token = token_ = new_token(node_);
+    for (std::size_t i = 0; i < self.parts.size(); ++i) dirty_parts_.insert(i);
+    put_entries();
 }
 
 PEERKIT_DECL void group::put_entries() {
@@ -203,7 +216,9 @@ PEERKIT_DECL result<byte_view> group::read_response(byte_view payload) noexcept 
 PEERKIT_DECL std::uint64_t group::new_token(host& node) {
     constexpr std::uint64_t microseconds_per_hour = 3'600'000'000;
     std::uint64_t const hour = node.wall_clock() / microseconds_per_hour;
-    return std::max<std::uint64_t>(hour << 44U | node.random() >> 20U, 1);
+    // A snapshot revert rewinds the random number generator too.
+    std::uint64_t const random = node.random() ^ word_hash::mixed(node.wall_clock());
+    return std::max<std::uint64_t>(hour << 44U | random >> 20U, 1);
 }
 
 PEERKIT_DECL bool group::allows(node_id const& member) const {

@@ -27,6 +27,9 @@ using msg::evidence;
 /// A replica gains evidence by merging one that has it, by being part of a new map, or by being declared lost. Evidence
 /// decays whenever the replica may have missed writes. Every acknowledged write is on a write quorum of nodes, so a
 /// replica that is `behind` can still be caught up as long as fewer nodes than that are absent.
+///
+/// Evidence holds only for the creation of the map that it stems from, its *history*. Nodes without files may create
+/// the map again while they cannot reach the others, so all evidence decays when two histories meet.
 class completeness {
 public:
     enum class verdict : std::uint8_t {
@@ -36,7 +39,7 @@ public:
         lost,        ///< writes may exist only on nodes that are no longer awaited
     };
 
-    completeness(group const& participants, map_store& store, roster const& known, placement const& layout) noexcept
+    completeness(group const& participants, map_store& store, roster& known, placement const& layout) noexcept
         : group_{participants}, store_{store}, roster_{known}, placement_{layout} {}
 
     /// Reads the marks that were stored with the replicas.
@@ -48,6 +51,14 @@ public:
     /// The local replica is complete, and receives every write while this node owns the partition.
     PEERKIT_DECL void on_complete(std::size_t partition);
     PEERKIT_DECL void on_released(std::size_t partition);
+    /// No node in the view has ever had data.
+    PEERKIT_DECL void on_created();
+    /// This node has offered its evidence to a peer, or taken some.
+    void on_shared() noexcept { is_unshared_ = false; }
+    /// Compares this node's history with those on the updated roster. Returns true if its evidence has decayed.
+    PEERKIT_DECL bool compare_histories();
+    /// Every peer has seen the histories in this view, so they can become one. Gives a new one its id.
+    PEERKIT_DECL void unite_histories();
     void on_peer_history() noexcept { has_history_ = true; }
     /// Every partition is complete in this view.
     void on_synced() noexcept { is_established_ = true; }
@@ -70,13 +81,19 @@ private:
         bool receives_writes = false; ///< it has been a complete owner without interruption
     };
 
+    /// The lowest history of a live peer that differs from this node's, or 0.
+    [[nodiscard]] PEERKIT_DECL std::uint64_t rival_history() const noexcept;
+    /// Whether every node had every key before this one restarted, and most of them are back.
+    [[nodiscard]] PEERKIT_DECL bool has_majority(std::size_t absent) const noexcept;
+
     group const& group_;
     map_store& store_;
-    roster const& roster_;
+    roster& roster_;
     placement const& placement_;
     std::vector<replica_state> replicas_{partition_count};
     time_point rejoining_until_ = time_point::min();
     bool has_history_ = false, is_established_ = false;
+    bool is_unshared_ = false; ///< all its evidence is from creating the map alone
 };
 
 } // namespace data::detail

@@ -49,6 +49,9 @@ public:
     PEERKIT_DECL void reload_everywhere(msg::reload_totals_request const& counters, map_machine::completion done);
     PEERKIT_DECL void handle(group::request const& request, msg::reload_totals_request const& counters);
 
+    /// Makes the next increments reload their totals, which are stale after a snapshot revert.
+    PEERKIT_DECL void forget_idle();
+
     /// @see pending_calls::backlog
     [[nodiscard]] std::function<std::size_t()> backlog() const { return pending_.backlog(); }
     /// Times out increments and frees expired totals.

@@ -48,6 +48,9 @@ public:
     /// Starts a new round.
     /// @param may_be_stale others may have written without this node, even to partitions whose owners are unchanged
     PEERKIT_DECL void restart(bool may_be_stale);
+    /// Judges no partition while this node may not have seen all participants. Call `restart` after a change.
+    void set_suspended(bool is_suspended) noexcept { is_suspended_ = is_suspended; }
+    [[nodiscard]] bool is_suspended() const noexcept { return is_suspended_; }
     /// Counts the calls to `restart`.
     [[nodiscard]] std::uint64_t round() const noexcept { return round_; }
 
@@ -62,7 +65,9 @@ public:
     /// Syncs a partition ahead of its turn, because a call needs all of it.
     PEERKIT_DECL void prioritise(std::size_t partition);
     /// Whether every peer has responded to a survey in this round.
-    [[nodiscard]] bool knows_sources() const noexcept { return round_ != 0 && surveys_.has_all_responses(); }
+    [[nodiscard]] bool knows_sources() const noexcept {
+        return round_ != 0 && !is_suspended_ && surveys_.has_all_responses();
+    }
     /// The nodes that an incomplete partition has yet to sync from. Requires `knows_sources`.
     [[nodiscard]] std::set<node_id> const& sources(std::size_t partition) const noexcept {
         return partitions_[partition].sources;
@@ -129,7 +134,7 @@ private:
     std::map<std::size_t, std::shared_ptr<anti_entropy_client>> syncs_;
     std::set<std::size_t> prioritised_;                      ///< a subset of `syncs_`
     std::map<node_id, std::shared_ptr<pipeline>> pipelines_; ///< one per source, while there is something to sync
-    bool is_confirming_loss_ = false;
+    bool is_confirming_loss_ = false, is_suspended_ = false;
 };
 
 } // namespace data::detail

@@ -70,6 +70,8 @@ public:
     /// Writes the entries of a backup frame.
     PEERKIT_DECL void restore_frame(std::string const& frame, completion done);
 
+    /// Counts the keys of a backup frame that the map does not have.
+    PEERKIT_DECL void count_missing(std::string const& frame, count_handler done);
     /// Drains this node, and waits until the new owners have acknowledged all its partitions.
     PEERKIT_DECL void hand_over(duration timeout, completion done);
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> owners(std::string_view key);
@@ -101,10 +103,19 @@ private:
     /// The minimum time without partitions after a disk error, which limits how fast a nearly full disk can flap.
     static constexpr duration disk_hold_time = std::chrono::seconds{10};
 
+    /// How long after a member appears its entry may still be on the way.
+    static constexpr duration entry_delay = std::chrono::seconds{1};
+
     PEERKIT_DECL void on_durable() override;
     void on_disk_error() override { follow_disk_state(); }
     /// Applies pending membership changes and detects pauses. Call it before using the placement.
     PEERKIT_DECL void refresh_placement();
+    /// Returns true if this node turns out to have been reverted to a snapshot, or may have been.
+    [[nodiscard]] PEERKIT_DECL bool recover_from_revert(duration idle);
+    /// Announces this node for the first time.
+    PEERKIT_DECL void join();
+    /// Copies the history and the recent loss into `announcement_`. Returns true if that changed it.
+    PEERKIT_DECL bool update_announcement();
     /// Publishes `announcement_` at once, and applies it locally.
     PEERKIT_DECL void announce();
     /// Sets this node's weight to 0, so that the others take over its partitions.
@@ -129,7 +140,10 @@ private:
     watch_server watch_server_{group_, store_, presence_, placement_, handoff_};
     watch_client watch_client_;
     bool has_announced_ = false, members_changed_ = false, was_refuted_ = false, is_draining_ = false;
+    bool is_leaving_ = false; ///< the node no longer accepts entries
+    std::uint64_t incarnation_ = 0;
     time_point last_input_ = never, stepped_down_until_ = time_point::min();
+    time_point entries_complete_at_ = time_point::min();
     std::uint64_t reported_acks_ = 0;
     std::multimap<time_point, completion> handoff_waiters_; ///< by deadline
 };

@@ -26,37 +26,43 @@ namespace data::detail {
 /// stays ready, or one crash would take every node out of its load balancer.
 class replication_monitor {
 public:
-    replication_monitor(group const& participants, map_problems const& common, roster const& known,
-                        placement const& layout, handoff const& transfers) noexcept
+    replication_monitor(group const& participants, map_problems const& common, roster& known, placement const& layout,
+                        handoff const& transfers) noexcept
         : group_{participants}, common_{common}, roster_{known}, placement_{layout}, handoff_{transfers} {}
 
     /// Fills in all but the fields about outgoing partitions.
     [[nodiscard]] PEERKIT_DECL replication_status status() const;
     [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const;
     /// The number of lost partitions that are still listed as a problem.
-    [[nodiscard]] std::uint64_t recently_lost() const noexcept { return recently_lost_; }
+    [[nodiscard]] std::uint64_t recently_lost() const noexcept { return roster_.loss().partitions; }
     /// Stops listing past losses as a problem, as well as the one that the acceptance is about to cause.
     void acknowledge_loss() {
-        recently_lost_ = 0;
+        roster_.set_loss({});
         is_loss_expected_ = status().unavailable != 0;
     }
+    /// Continues the stored report of a loss. A node without data takes over that of a peer, so that a rollout does
+    /// not forget it. Requires an updated roster.
+    PEERKIT_DECL void resume_loss_report(bool has_data);
     PEERKIT_DECL void on_tick();
 
 private:
     static constexpr duration loss_report_time = std::chrono::minutes{15};
 
     [[nodiscard]] PEERKIT_DECL map_problem loss(std::uint64_t partitions) const;
+    PEERKIT_DECL void record_loss(std::uint64_t partitions);
+    /// Whether all the nodes whose absence caused the loss are back with their data, as after a network partition.
+    [[nodiscard]] PEERKIT_DECL bool is_loss_undone() const;
     /// "node A" or "nodes A, B"
     [[nodiscard]] PEERKIT_DECL std::string names_of(std::vector<node_id> const& nodes) const;
     PEERKIT_DECL void add_option_mismatch(std::vector<map_problem>& problems) const;
 
     group const& group_;
     map_problems const& common_;
-    roster const& roster_;
+    roster& roster_;
     placement const& placement_;
     handoff const& handoff_;
-    std::uint64_t logged_lost_ = 0, recently_lost_ = 0;
-    time_point last_loss_ = time_point::min();
+    std::uint64_t logged_lost_ = 0;
+    time_point loss_expires_at_ = never;
     bool is_ready_ = false, is_loss_expected_ = false;
 };
 

@@ -65,11 +65,15 @@ public:
     /// If set, it is called instead of dropping an ephemeral value that the local replica wrote.
     std::function<void(record const&)> on_ephemeral_dropped;
 
+    /// If set, it is called once the peer's version vector has arrived.
+    std::function<void()> on_peer_known;
+
     /// The peer must be in the group.
     PEERKIT_DECL void begin();
 
     [[nodiscard]] version_vector const& peer_versions() const noexcept { return peer_versions_; }
     [[nodiscard]] bool is_peer_ready() const noexcept { return is_peer_ready_; }
+    [[nodiscard]] std::uint64_t peer_record_count() const noexcept { return peer_record_count_; }
     /// Whether the peer has more records than the local replica, by more than `margin`.
     [[nodiscard]] bool is_behind(std::uint64_t margin) const noexcept {
         return peer_record_count_ > local_.records().summary().count + margin;

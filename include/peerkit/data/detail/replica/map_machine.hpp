@@ -16,7 +16,9 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -31,6 +33,7 @@ public:
     using interest = std::function<bool()>;
     using page_handler = std::function<void(result<backup_page>)>;
 
+    using count_handler = std::function<void(result<std::uint64_t>)>;
     /// How long each step of a backup or restore may take, which is enough to ride out a rebalancing or failover.
     static constexpr duration backup_step_timeout = std::chrono::minutes{1};
 
@@ -65,12 +68,48 @@ protected:
     virtual void on_durable() = 0;
     virtual void on_disk_error() {}
 
+    /// Call it when a member's record in the group has changed.
+    void on_participant_changed(node_id const& member) {
+        group::participant const* const participant = group_.find(member);
+        if (participant == nullptr) store_.clock().forget(member);
+        if (participant != nullptr && !participant->is_alive())
+            failed_at_.try_emplace(member, node_.now());
+        else
+            failed_at_.erase(member);
+        presence_.on_member_changed(member);
+    }
+    /// Tells the store whether a replica may have missed a recent deletion. Call it on every tick.
+    /// @param is_syncing this node has yet to merge the replica of a live peer
+    void protect_erasures(bool is_syncing) {
+        std::erase_if(failed_at_,
+                      [&](auto const& peer) { return node_.now() - peer.second > store_.tombstone_retention(); });
+        using enum map_store::peer_state;
+        store_.set_peer_state(is_syncing || !failed_at_.empty() ? out_of_sync
+                              : group_.members().size() > 1     ? in_sync
+                                                                : none);
+    }
+    /// Whether this node may have been reverted to a memory snapshot since the previous call. Where the steady clock
+    /// keeps running, that looks like a long pause. Otherwise the node learns it from its peers, and renews its session.
+    /// @param idle the time since the previous call
+    [[nodiscard]] bool may_be_reverted(duration idle) {
+        bool const is_renewed = std::exchange(renewals_, node_.renewals()) != node_.renewals();
+        if (idle <= long_pause) return is_renewed && node_.now() >= pause_handled_until_;
+        pause_handled_until_ = node_.now() + long_pause / 2; // the pause causes a renewal too
+        return true;
+    }
+    static constexpr duration long_pause = std::chrono::seconds{10};
+
     host& node_;
     group group_;
     map_store store_;
     map_problems problems_{group_, store_};
     presence presence_{group_, store_};
     anti_entropy_server sync_server_{group_, store_};
+
+private:
+    std::map<node_id, time_point> failed_at_; ///< the participants that are suspected or dead
+    std::uint64_t renewals_ = node_.renewals();
+    time_point pause_handled_until_ = time_point::min();
 };
 
 } // namespace data::detail

@@ -24,7 +24,9 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -34,6 +36,14 @@ namespace data::detail {
 /// passes through here, which keeps the memory accounting, the expiry timers and the log in step with the records.
 class map_store final : private replica::owner, private map_journal::snapshot_source {
 public:
+    /// Decides which tombstones a full map may collect early. A deletion is undone if its tombstone goes before every
+    /// replica has seen it.
+    enum class peer_state : std::uint8_t {
+        none,        ///< any
+        in_sync,     ///< all but the latest, which may use `max_erasure_share`
+        out_of_sync, ///< only those from before that began
+    };
+
     PEERKIT_DECL map_store(host& node, map_options const& options, std::size_t partitions);
     map_store(map_store const&) = delete;
     map_store& operator=(map_store const&) = delete;
@@ -57,6 +67,12 @@ public:
     PEERKIT_DECL void release(std::size_t partition);
     /// Frees the released replicas at once, instead of over the next ticks.
     void free_released() noexcept { retired_ = {}; }
+    /// A peer has writes under this writer id that the local replica did not make. Ignored if the id has changed.
+    PEERKIT_DECL void report_reused_writer(std::size_t partition, std::uint64_t writer);
+    /// Whether there has been such a report since the last call, for a replicated map.
+    [[nodiscard]] bool take_reused_writer() { return !std::exchange(reused_writers_, {}).empty(); }
+    /// Gives the reported replicas new writer ids, and drops what the old ones wrote. Returns true if there were any.
+    [[nodiscard]] PEERKIT_DECL bool drop_reused_writers();
     /// Gives up all replicas, for the caller to free. The store may then only be destroyed.
     [[nodiscard]] PEERKIT_DECL retired_replicas retire_all();
 
@@ -91,6 +107,12 @@ public:
     /// Whether the latest write that was refused for lack of space would still not fit.
     [[nodiscard]] bool is_full() const noexcept { return refused_size_ != 0; }
 
+    /// Whether there is anything but tombstones.
+    [[nodiscard]] bool has_values() const override { return usage_.values + usage_.counter_totals != 0; }
+    [[nodiscard]] bool evicts_values() const noexcept { return evicts_values_; }
+    [[nodiscard]] std::uint64_t evictions() const noexcept { return evictions_; }
+    PEERKIT_DECL void set_peer_state(peer_state state);
+
     /// Expires values and collects tombstones.
     PEERKIT_DECL void on_tick();
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
@@ -124,9 +146,15 @@ private:
     static constexpr std::size_t snapshot_bytes_per_write = std::size_t{512} << 10U;
     static constexpr std::size_t max_expiries_per_tick = 1'000;
     static constexpr std::size_t eviction_samples = 8;
+    /// The tombstones that have to be kept may exceed `max_bytes` by a quarter.
+    static constexpr std::size_t max_erasure_share = 4;
+    /// A deletion this recent may have been missed by a replica whose failure has yet to be detected.
+    static constexpr duration detection_time = std::chrono::seconds{10};
+    static constexpr duration erasure_scan_interval = std::chrono::milliseconds{100};
+    static constexpr std::size_t max_logged_version_size = 21;
 
     struct usage {
-        std::size_t memory = 0, values = 0, counter_totals = 0, tombstones = 0;
+        std::size_t memory = 0, values = 0, counter_totals = 0, expiries = 0, erasure_bytes = 0;
 
         [[nodiscard]] PEERKIT_DECL static usage of(record const& version) noexcept;
         PEERKIT_DECL void add(usage const& part) noexcept;
@@ -144,10 +172,11 @@ private:
     }
     PEERKIT_DECL void on_changed(replica const& source, record const* before, record const* after) override;
     PEERKIT_DECL void on_version_raised(replica const& source, std::uint64_t writer, std::uint64_t sequence) override;
+    PEERKIT_DECL void on_version_lowered(replica const& source) override;
     PEERKIT_DECL void on_floor_raised(replica const& source) override;
 
-    [[nodiscard]] std::size_t live_size() const override { return size(); }
-    [[nodiscard]] bool has_values() const override { return usage_.values + usage_.counter_totals != 0; }
+    [[nodiscard]] std::size_t live_size() const override { return size() + writers_ * max_logged_version_size; }
+    PEERKIT_DECL void count_writers(std::size_t partition);
     PEERKIT_DECL bool write_snapshot(bool restart, map_journal::change_sink const& emit) override;
     void log(log_change const& change) {
         if (journal_) journal_->append(change);
@@ -166,7 +195,9 @@ private:
     PEERKIT_DECL void report_unfreed(std::uint64_t now);
     /// Each frees some memory, or returns false.
     /// @{
-    PEERKIT_DECL bool evict_tombstone();
+    PEERKIT_DECL bool evict_erasure();
+    /// Tries each partition in turn.
+    PEERKIT_DECL bool evict_with(std::function<bool(replica&)> const& evict);
     PEERKIT_DECL bool expire_early();
     PEERKIT_DECL bool evict_value();
     /// @}
@@ -182,7 +213,13 @@ private:
     map_clock clock_;
     usage usage_;
     std::vector<usage> partition_usage_;
+    std::size_t writers_ = 0; ///< the entries of all version vectors
+    std::vector<std::size_t> partition_writers_;
+    std::set<std::size_t> reused_writers_; ///< partitions
     retired_replicas retired_;
+    peer_state peers_ = peer_state::none;
+    std::uint64_t out_of_sync_since_ = 0, evictions_ = 0;
+    time_point next_erasure_scan_ = time_point::min();
     std::size_t refused_size_ = 0;
     std::uint64_t reported_until_ = 0; ///< the map's clock at the latest tick
     std::size_t eviction_cursor_ = 0;  ///< the next partition to evict tombstones from

@@ -9,6 +9,7 @@
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/replica/anti_entropy_client.hpp>
 #include <peerkit/data/detail/replica/map_store.hpp>
+#include <peerkit/data/detail/replica/successor_watch.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <chrono>
@@ -31,12 +32,14 @@ public:
     repair_schedule(group& participants, map_store& store) noexcept : group_{participants}, store_{store} {}
 
     /// Called when a sync succeeds or fails.
-    std::function<void()> on_synced;
+    std::function<void(bool has_succeeded)> on_synced;
     /// @see anti_entropy_client::on_ephemeral_dropped
     std::function<void(record const&)> on_ephemeral_dropped;
 
     /// Queues a sync with a live peer, ahead of the next periodic one.
     PEERKIT_DECL void request_sync(node_id const& peer);
+    /// Syncs with every peer again, because the replica may have missed anything.
+    PEERKIT_DECL void restart();
     PEERKIT_DECL void on_member_changed(node_id const& member);
     PEERKIT_DECL void on_tick();
 
@@ -47,8 +50,11 @@ public:
     }
     /// Whether the replica has merged every participant's, including those that are believed dead, since it was opened.
     [[nodiscard]] bool has_synced_with_all() const noexcept { return has_synced_with_all_; }
-    /// Whether a sync has shown that a peer caught up with this replica, and that peer has stayed alive since.
-    [[nodiscard]] bool has_caught_up_peer() const noexcept { return caught_up_peer_.has_value(); }
+    /// Whether a live peer has appeared or returned, and the replica has not merged it since.
+    [[nodiscard]] bool has_unmerged_peers() const noexcept { return !is_ready_ || !unmerged_peers_.empty(); }
+    [[nodiscard]] successor_watch const& successors() const noexcept { return successors_; }
+    /// Checks right away, and often, whether a peer has everything that the replica has now.
+    PEERKIT_DECL void find_successor();
     /// @see map_status::lag
     [[nodiscard]] std::uint64_t lag() const noexcept {
         return store_.find(0)->versions().lag_behind(active_ ? active_->peer_versions() : unmerged_);
@@ -63,15 +69,17 @@ private:
 
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> live_peers() const;
     PEERKIT_DECL void update_readiness();
-    PEERKIT_DECL void check_caught_up(anti_entropy_client const& finished);
+    /// The time until the next sync, which is shorter than `usual` just after `find_successor`.
+    [[nodiscard]] PEERKIT_DECL duration interval(duration usual) const;
     PEERKIT_DECL void on_finished(result<void> const& outcome);
 
     group& group_;
     map_store& store_;
     std::shared_ptr<anti_entropy_client> active_;
     node_id peer_;
-    std::optional<node_id> caught_up_peer_;
-    std::optional<version_vector> previous_versions_; ///< ours at the previous sync, while no peer has caught up
+    successor_watch successors_{group_.node(), *store_.find(0)};
+    time_point search_began_{};
+    std::set<node_id> unmerged_peers_;
     std::deque<node_id> queue_;
     std::set<node_id> synced_peers_; ///< recorded only until it has synced with all
     version_vector unmerged_;        ///< the peer's vector, if a sync has run out of room since the last success

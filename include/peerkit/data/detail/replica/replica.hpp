@@ -24,6 +24,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
@@ -56,6 +57,8 @@ public:
         /// `before` is null for an insertion, and `after` for a removal.
         virtual void on_changed(replica const& source, record const* before, record const* after) = 0;
         virtual void on_version_raised(replica const& source, std::uint64_t writer, std::uint64_t sequence) = 0;
+        /// The version vector covers less than before, which a log of raised entries cannot express.
+        virtual void on_version_lowered(replica const& source) = 0;
         virtual void on_floor_raised(replica const& source) = 0;
 
     protected:
@@ -121,6 +124,13 @@ public:
     [[nodiscard]] PEERKIT_DECL result<void> merge(record const& remote, version_vector const* peer_versions = nullptr);
     /// Merges a record from its writer's ordered stream, and advances the version vector unless there is a gap.
     [[nodiscard]] PEERKIT_DECL result<void> merge_in_order(record const& remote);
+    /// Whether a record is covered although it cannot have been superseded. Its writer must have been reverted to a
+    /// snapshot.
+    [[nodiscard]] PEERKIT_DECL bool reuses_sequence(record const& remote) const noexcept;
+    /// Continues under a new writer id, and ceases to cover the old one's writes after `trusted`. Returns copies of
+    /// those, which the caller must drop or write again.
+    [[nodiscard]] PEERKIT_DECL std::vector<stored_record::pointer> change_writer(std::uint64_t id,
+                                                                                 std::uint64_t trusted);
     /// Removes a record without leaving a tombstone.
     PEERKIT_DECL void drop(record_key key);
     /// Stores `after`, or removes the key if it is null, bypassing the merge rules and the memory limit.
@@ -136,23 +146,26 @@ public:
 
     /// The earliest deadline of that kind, or 0 if there is none.
     [[nodiscard]] std::uint64_t next_deadline(deadline_kind kind) const noexcept {
-        deadline_queue const& queue = kind == deadline_kind::tombstone ? tombstone_deadlines_ : value_deadlines_;
+        deadline_queue const& queue = earliest_queue(kind);
         return queue.empty() ? 0 : queue.front().first;
     }
     /// Calls `visit(record)` for each value whose deadline is after `from` and no later than `until`.
     template <typename Visit>
     void for_each_expiring(std::uint64_t from, std::uint64_t until, Visit const& visit) const {
         value_deadlines_.for_each({from + 1, 0}, [&](deadline_queue::entry const& entry) {
-            if (entry.first <= until) visit(record_at(deadline_kind::value, entry));
+            if (entry.first <= until) visit(record_at(value_deadlines_, entry));
             return entry.first <= until;
         });
     }
     /// Handles `next_deadline`: a value becomes a tombstone, and a tombstone is collected or gets a new deadline.
     PEERKIT_DECL void expire_next(deadline_kind kind);
-    /// Collects one of the oldest tombstones early. Returns false if none of them is covered.
-    PEERKIT_DECL bool evict_tombstone();
-    /// Garbage-collects a tombstone, or evicts a value. Returns false if the record is not covered, since
-    /// anti-entropy would then bring it back.
+    /// Evicts the oldest tombstone of an expired value, if there is one.
+    PEERKIT_DECL bool evict_expiry();
+    /// Evicts one of the oldest other tombstones, if its timestamp is below `before`.
+    PEERKIT_DECL bool evict_erasure(std::uint64_t before);
+    /// Removes a record to make room. If it is not covered, the next sync may fetch it once more.
+    PEERKIT_DECL void evict(record const& version);
+    /// Garbage-collects a record. Returns false if it is not covered, since anti-entropy would then bring it back.
     PEERKIT_DECL bool collect(record const& version);
 
     /// Frees about `budget` records, and reduces it by as many. Returns true once the destructor has little left to do.
@@ -162,6 +175,9 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
+    /// Each restart adds a writer to each of a thousand partitions, so these forget the older ones without records.
+    static constexpr std::size_t max_idle_writers = 32;
+
     struct sequence_range {
         std::uint64_t first = 0, last = 0;
     };
@@ -172,7 +188,15 @@ private:
     PEERKIT_DECL void track(std::uint64_t hash, record const& version);
     PEERKIT_DECL void untrack(std::uint64_t hash, record const& version);
     [[nodiscard]] PEERKIT_DECL std::string_view check_indexes() const;
-    [[nodiscard]] PEERKIT_DECL record record_at(deadline_kind kind, deadline_queue::entry entry) const;
+    [[nodiscard]] PEERKIT_DECL record record_at(deadline_queue const& queue, deadline_queue::entry entry) const;
+    /// The queue for a record's deadline.
+    [[nodiscard]] static deadline_queue replica::* queue_of(record const& version) noexcept {
+        if (!version.is_tombstone) return &replica::value_deadlines_;
+        return version.is_expiry ? &replica::expiry_deadlines_ : &replica::erasure_deadlines_;
+    }
+    [[nodiscard]] PEERKIT_DECL deadline_queue const& earliest_queue(deadline_kind kind) const noexcept;
+    /// Keeps the version vector within its limits.
+    PEERKIT_DECL void forget_old_writers();
 
     owner& owner_;
     options options_;
@@ -181,7 +205,8 @@ private:
     key_index index_;
     bool is_loading_ = false;
     version_vector versions_;
-    deadline_queue value_deadlines_, tombstone_deadlines_;
+    std::map<std::uint64_t, std::size_t> record_counts_; ///< by writer; only for a partition
+    deadline_queue value_deadlines_, expiry_deadlines_, erasure_deadlines_;
     std::map<std::uint64_t, std::set<std::string>> ephemeral_keys_;
     /// Per writer, the latest consecutive writes that were merged beyond a gap in its sequence.
     std::map<std::uint64_t, sequence_range> out_of_order_;

@@ -69,6 +69,11 @@ public:
     /// Writes the entries of a backup frame once the replica is ready, and waits as a flush does.
     PEERKIT_DECL void restore_frame(std::string frame, completion done);
 
+    /// Counts the keys of a backup frame that the replica does not have.
+    PEERKIT_DECL void count_missing(std::string const& frame, count_handler const& done) const;
+    /// Reports a `stop_risk` until another replica has everything that this one has now.
+    void drain() { repair_.find_successor(); }
+
     PEERKIT_DECL void begin() override;
     [[nodiscard]] PEERKIT_DECL map_status status() const override;
     [[nodiscard]] PEERKIT_DECL map_overview overview() const;
@@ -81,10 +86,18 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const override;
 
 private:
+    static constexpr duration max_tick_interval = std::chrono::seconds{2};
+    /// A node that reaches its peers notices a revert within this time.
+    static constexpr duration revert_detection_time = std::chrono::seconds{5};
+
     void on_durable() override { acks_.poll(); }
 
     [[nodiscard]] result<void> write(record const& proposal) { return write(proposal, store_.clock().now()); }
     [[nodiscard]] PEERKIT_DECL result<void> write(record const& proposal, std::uint64_t clock);
+    /// After a snapshot revert, the writer id has been used for writes that this replica lacks. Continues under a new
+    /// one, and repeats the writes that may have reused a sequence number. Call it before each write.
+    PEERKIT_DECL void recover_from_revert();
+    PEERKIT_DECL void on_synced(bool has_succeeded);
     /// The slot in which this node keeps its total of a counter.
     [[nodiscard]] PEERKIT_DECL std::uint64_t slot_for(std::string_view counter, bool has_ttl) const;
     PEERKIT_DECL void on_batch(received_batch const& batch);
@@ -99,6 +112,10 @@ private:
     write_acks acks_;
     byte_sink encoded_; ///< reused to avoid an allocation per write
     std::multimap<time_point, completion> ready_waiters_;
+    /// The local writes up to this sequence number precede any undetected revert. `next_trusted_` is the successor.
+    std::uint64_t trusted_ = 0, next_trusted_ = 0;
+    time_point advance_trusted_at_ = time_point::min(), last_input_ = never;
+    bool is_leaving_ = false, has_handed_off_ = false;
     bool has_stored_totals_ = false; ///< the files had every total that this node confirmed before its restart
 };
 

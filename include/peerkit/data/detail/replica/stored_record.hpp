@@ -38,9 +38,11 @@ public:
     }
     /// The key and value remain valid as long as this object does.
     [[nodiscard]] record view() const noexcept {
-        return {
-            key(),        {text() + key_size_, value_size_}, timestamp_, writer_, sequence_, deadline_, is_tombstone_,
-            is_ephemeral_};
+        return {key(),         {text() + key_size_, value_size_},
+                timestamp_,    writer_,
+                sequence_,     deadline_,
+                is_tombstone_, is_ephemeral_,
+                is_expiry_};
     }
 
 private:
@@ -48,13 +50,13 @@ private:
         : timestamp_{source.timestamp}, writer_{source.writer}, sequence_{source.sequence}, deadline_{source.deadline},
           key_size_{static_cast<std::uint16_t>(source.key.text.size())},
           value_size_{static_cast<std::uint16_t>(source.value.size())}, is_counter_{source.key.is_counter},
-          is_tombstone_{source.is_tombstone}, is_ephemeral_{source.is_ephemeral} {}
+          is_tombstone_{source.is_tombstone}, is_ephemeral_{source.is_ephemeral}, is_expiry_{source.is_expiry} {}
 
     [[nodiscard]] char const* text() const noexcept { return reinterpret_cast<char const*>(this + 1); }
 
     std::uint64_t timestamp_, writer_, sequence_, deadline_;
     std::uint16_t key_size_, value_size_;
-    bool is_counter_, is_tombstone_, is_ephemeral_;
+    bool is_counter_, is_tombstone_, is_ephemeral_, is_expiry_;
 };
 
 } // namespace data::detail

@@ -46,6 +46,8 @@ public:
 
     /// Waits until all local writes so far are durable here and acknowledged by enough peers.
     PEERKIT_DECL void wait(wait_options options);
+    /// The local replica has replaced this writer, whose writes up to `sequence` still need acknowledgements.
+    PEERKIT_DECL void on_writer_changed(msg::ack_writes_request const& previous);
     /// The number of local writes that no peer has acknowledged.
     [[nodiscard]] PEERKIT_DECL std::uint64_t unacknowledged() const;
     PEERKIT_DECL void handle(group::request const& incoming, msg::ack_writes_request request);
@@ -58,6 +60,7 @@ public:
 private:
     static constexpr duration poll_interval = std::chrono::milliseconds{50};
     static constexpr duration max_hold_time = std::chrono::seconds{2};
+    static constexpr std::size_t max_previous_writers = 16;
 
     struct waiter {
         wait_options options;
@@ -67,6 +70,7 @@ private:
     struct peer_state {
         std::uint64_t token = 0;
         std::uint64_t acked = 0;
+        std::size_t previous_acked = 0;              ///< how many of `previous_writers_`
         time_point next_request = time_point::min(); ///< `never` while a request is in flight
     };
     /// A peer's request that cannot be acknowledged yet.
@@ -82,6 +86,10 @@ private:
     PEERKIT_DECL void poll_waiters();
     PEERKIT_DECL void request_ack(node_id const& peer);
     PEERKIT_DECL void poll_pending_acks();
+    [[nodiscard]] bool has_acked(peer_state const& peer, std::uint64_t sequence) const noexcept {
+        return peer.previous_acked == previous_writers_.size() && peer.acked >= sequence;
+    }
+    PEERKIT_DECL void void_acks();
     [[nodiscard]] replica const& local() const noexcept { return *store_.find(0); }
 
     group& group_;
@@ -89,7 +97,8 @@ private:
     std::function<void(node_id const&)> request_sync_;
     std::deque<waiter> waiters_;
     std::map<node_id, peer_state> peers_;
-    std::uint64_t epoch_ = 0; ///< counts new peers, each of which voids the earlier acknowledgements
+    std::deque<msg::ack_writes_request> previous_writers_;
+    std::uint64_t epoch_ = 0; ///< counts the calls to `void_acks`
     std::map<node_id, pending_ack> pending_acks_;
 };
 

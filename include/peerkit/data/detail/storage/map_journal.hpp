@@ -34,7 +34,7 @@ public:
     /// The map's current state.
     class snapshot_source {
     public:
-        /// The map's size in memory, which is an upper bound on that of a snapshot.
+        /// An upper bound on the size of a snapshot, apart from a few bytes per partition.
         [[nodiscard]] virtual std::size_t live_size() const = 0;
         /// Whether it has anything but tombstones.
         [[nodiscard]] virtual bool has_values() const = 0;
@@ -55,6 +55,8 @@ public:
     PEERKIT_DECL map_journal(host& node, snapshot_source& map, file_state const& file);
 
     PEERKIT_DECL void append(log_change const& change);
+    /// Replaces the log with a snapshot, before anything else becomes durable.
+    void rewrite() noexcept { must_rewrite_ = true; }
     /// The number of changes so far.
     [[nodiscard]] std::uint64_t log_position() const noexcept { return log_position_; }
     /// The number of those that are synced to disk.
@@ -98,7 +100,7 @@ private:
     std::shared_ptr<disk_write const> failed_write_; ///< to the log, awaiting a retry
     std::optional<error> disk_error_;
     time_point retry_log_at_ = time_point::min(), retry_snapshot_at_ = time_point::min(), snapshot_began_{};
-    bool has_snapshot_failed_ = false, is_snapshot_turn_ = false;
+    bool has_snapshot_failed_ = false, is_snapshot_turn_ = false, must_rewrite_ = false;
 };
 
 } // namespace data::detail

@@ -34,6 +34,53 @@ PEERKIT_DECL void completeness::on_released(std::size_t partition) {
     store_.mark_complete(partition, false);
 }
 
+PEERKIT_DECL void completeness::on_created() {
+    // Vouch for every partition: a peer that sees this node's history can no longer conclude that the map is new.
+    for (std::size_t i = 0; i < partition_count; ++i) inherit(i, evidence::current);
+    is_unshared_ = placement_.storage_nodes().size() == 1;
+}
+
+PEERKIT_DECL bool completeness::compare_histories() {
+    std::uint64_t const rival = rival_history();
+    // Release 0.3 does not announce its history, which only matters to a node that knows it shares none.
+    bool const may_have_rival = is_unshared_ && std::ranges::any_of(roster_.holders(), [](auto const& peer) {
+                                    return !peer.second.entry.history;
+                                });
+    if (rival == 0 && !may_have_rival) return false;
+    for (std::size_t i = 0; i < partition_count; ++i) {
+        if (is_unshared_ && rival != 0)
+            on_released(i);
+        else
+            replicas_[i] = {std::min(of(i), evidence::behind)};
+    }
+    is_unshared_ = is_established_ = false;
+    if (roster_.history() == 0) roster_.set_history(rival);
+    return true;
+}
+
+PEERKIT_DECL void completeness::unite_histories() {
+    std::uint64_t const rival = rival_history();
+    // Nodes that create a map together have the same view, and so choose the same id.
+    if (roster_.history() == 0 && has_history_) roster_.set_history(placement_.view() | 1U);
+    if (rival != 0 && rival < roster_.history()) roster_.set_history(rival);
+    is_unshared_ = false;
+}
+
+PEERKIT_DECL std::uint64_t completeness::rival_history() const noexcept {
+    std::uint64_t lowest = 0;
+    for (auto const& [id, peer] : roster_.holders()) {
+        std::uint64_t const history = peer.absent_since == never ? peer.entry.history.value_or(0) : 0;
+        if (history != 0 && history != roster_.history() && (lowest == 0 || history < lowest)) lowest = history;
+    }
+    return lowest;
+}
+
+PEERKIT_DECL bool completeness::has_majority(std::size_t absent) const noexcept {
+    std::size_t const nodes = roster_.holders().size() + 1;
+    return roster_.was_shared() && !roster_.is_guessed() && nodes <= placement_.replication_factor() &&
+           2 * absent < nodes;
+}
+
 PEERKIT_DECL void completeness::on_view_changed(bool has_lost_node) {
     for (std::size_t i = 0; i < partition_count; ++i) {
         replica_state& local = replicas_[i];
@@ -48,7 +95,7 @@ PEERKIT_DECL void completeness::on_refuted() {
 }
 
 PEERKIT_DECL msg::node_report completeness::report() const {
-    std::size_t absent = roster_.absent().size();
+    std::size_t absent = roster_.absent_count();
     bool is_waiting = roster_.is_waiting();
     if (group_.node().now() < rejoining_until_) {
         // While it was cut off, this node may have given up on peers that never failed.
@@ -59,7 +106,7 @@ PEERKIT_DECL msg::node_report completeness::report() const {
     }
     return {.has_history = has_history_,
             .is_waiting = is_waiting,
-            .is_established = is_established_,
+            .is_established = is_established_ || has_majority(absent),
             .absent = static_cast<std::uint8_t>(std::min(absent, msg::placement_entry::max_replication_factor))};
 }
 

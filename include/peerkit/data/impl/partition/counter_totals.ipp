@@ -80,6 +80,15 @@ PEERKIT_DECL void counter_totals::handle(group::request const& request, msg::rel
     group_.respond(request.id, msg::empty_response{});
 }
 
+PEERKIT_DECL void counter_totals::forget_idle() {
+    session_ = group::new_token(group_.node());
+    std::erase_if(totals_, [this](auto const& counter) {
+        if (writing_.contains(counter.first)) return false;
+        used_bytes_ -= cost_of(counter.first);
+        return true;
+    });
+}
+
 PEERKIT_DECL void counter_totals::on_tick() {
     time_point const now = group_.node().now();
     if (now < next_sweep_) return;

@@ -112,6 +112,7 @@ PEERKIT_DECL std::string_view handoff::check_partition(std::size_t partition) co
 }
 
 PEERKIT_DECL void handoff::on_survey(node_id const& from, msg::survey_response const& response, bool is_first) {
+    completeness_.on_shared();
     if (response.report.has_history) completeness_.on_peer_history();
     for (auto const& [partition, fingerprint, basis] : response.replicas) {
         partition_state& state = partitions_[partition];
@@ -160,8 +161,7 @@ PEERKIT_DECL void handoff::judge_partitions() {
         if (!is_unavailable(i)) continue;
         auto const verdict = completeness_.judge(std::max(completeness_.of(i), partitions_[i].best_offer), view);
         if (verdict == new_map) {
-            // Vouch for every partition: a peer that sees this node's history can no longer conclude that it is new.
-            for (std::size_t any = 0; any < partition_count; ++any) completeness_.inherit(any, evidence::current);
+            completeness_.on_created();
             return judge_partitions();
         }
         if (verdict == available) make_available(i);

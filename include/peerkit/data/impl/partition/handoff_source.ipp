@@ -61,9 +61,12 @@ PEERKIT_DECL std::string_view handoff_source::check_invariants() const {
 
 PEERKIT_DECL bool handoff_source::accept(group::request const& request, std::uint64_t view) {
     // The sender may take over this node's data, so a restart must find it on the stored roster.
-    if (handoff_.round() != 0 && view == placement_.view() && roster_.is_stored()) return true;
-    group_.reject(request.id, data_error::owners_changing);
-    return false;
+    if (handoff_.round() == 0 || view != placement_.view() || !roster_.is_stored()) {
+        group_.reject(request.id, data_error::owners_changing);
+        return false;
+    }
+    completeness_.on_shared();
+    return true;
 }
 
 PEERKIT_DECL msg::survey_response handoff_source::list_for(node_id const& owner) const {

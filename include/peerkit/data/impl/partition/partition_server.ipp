@@ -145,6 +145,7 @@ PEERKIT_DECL void partition_server::on_replicate(ticket const& call, node_id con
 
     replica& local = store_.get_or_create(partition);
     if (presence_.is_hidden(local, version)) return batcher_.reject(call, data_error::owners_changing);
+    if (local.reuses_sequence(version)) return batcher_.reject(call, {data_error::other_run, version.writer});
     if (auto const merged = local.merge_in_order(version); !merged) return batcher_.reject(call, merged.error());
     when_durable([this, call](result<byte_view> const& stored) {
         if (!stored) return batcher_.reject(call, stored.error());
@@ -277,6 +278,7 @@ PEERKIT_DECL void partition_server::replicate(record const& written, std::size_t
     std::vector<storage_node> const& owners = placement_.owners(partition);
     wait.missing_acks = std::min(placement_.write_quorum(), owners.size());
     wait.tolerated_failures = owners.size() - wait.missing_acks;
+    wait.partition = partition;
     auto const quorum = std::make_shared<quorum_wait>(std::move(wait));
     scratch_.clear();
     msg::replicate_record_request{written}.write(scratch_);
@@ -290,6 +292,8 @@ PEERKIT_DECL void partition_server::replicate(record const& written, std::size_t
 }
 
 PEERKIT_DECL void partition_server::on_ack(quorum_wait& quorum, result<byte_view> const& outcome) {
+    if (!outcome && outcome.error() == data_error::other_run)
+        store_.report_reused_writer(quorum.partition, outcome.error().position());
     if (quorum.missing_acks == 0) return;
     if (outcome) {
         if (--quorum.missing_acks == 0)

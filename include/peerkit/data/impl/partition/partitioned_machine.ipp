@@ -11,6 +11,7 @@
 #include <limits>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -31,6 +32,7 @@ PEERKIT_DECL void partitioned_machine::begin() {
     roster_.load();
     completeness_.load();
     announcement_.storage_id = roster_.storage_id();
+    if (completeness_.report().has_history && !roster_.is_guessed()) group_.settle_without_discovery();
     // Even with weight 0, what was loaded from disk has to reach its owners.
     announcement_.may_have_data = announcement_.may_have_data || source_.outgoing() != 0;
     store_.on_change = [this](record const* before, record const* after) {
@@ -160,6 +162,23 @@ PEERKIT_DECL void partitioned_machine::restore_frame(std::string const& frame, c
     }
 }
 
+PEERKIT_DECL void partitioned_machine::count_missing(std::string const& frame, count_handler done) {
+    auto entries = parse_backup_frame(as_bytes(frame));
+    if (!entries) return done(fail(data_error::bad_backup));
+    std::erase_if(*entries, [](backup_entry const& entry) { return entry.key.is_counter; });
+    if (entries->empty()) return done(0);
+    auto const missing = std::make_shared<std::uint64_t>();
+    auto const on_read = when_all(entries->size(), [missing, done = std::move(done)](result<void> const& outcome) {
+        done(outcome.map([&] { return *missing; }));
+    });
+    for (backup_entry const& entry : *entries) {
+        ttl(entry.key.text, backup_step_timeout, [missing, on_read](result<std::optional<duration>> const& left) {
+            if (left && !*left) ++*missing;
+            on_read(left);
+        });
+    }
+}
+
 PEERKIT_DECL void partitioned_machine::hand_over(duration timeout, completion done) {
     start_draining();
     handoff_waiters_.emplace(saturating_add(node_.now(), timeout), std::move(done));
@@ -219,6 +238,10 @@ PEERKIT_DECL map_overview partitioned_machine::overview() const {
     map_overview now{store_.max_size()};
     for (storage_node const& holder : placement_.storage_nodes()) now.nodes.push_back(holder.id);
     replication_status const state = replication();
+    now.successors = state.successors;
+    bool const has_only_replica = state.replicas == 0 || (state.replicas == 1 && announcement_.weight != 0);
+    now.has_sole_copy =
+        !announcement_.is_restarting && (state.sole_copies != 0 || (has_only_replica && store_.has_values()));
     if (state.outgoing != 0)
         now.stop_risk = "this node still has partitions to hand off";
     else if (announcement_.weight == 0) // drained, or only a client
@@ -238,12 +261,14 @@ PEERKIT_DECL map_status partitioned_machine::status() const {
             .holders = placement_.storage_nodes().size(),
             .lag = handoff_.incoming() + source_.outgoing(),
             .is_ready = handoff_.knows_sources(),
-            .disk = store_.disk_error()};
+            .disk = store_.disk_error(),
+            .evictions = store_.evictions()};
 }
 
 PEERKIT_DECL std::function<std::size_t()> partitioned_machine::backlog(bool is_leaving) {
     if (is_leaving && store_.has_log()) source_.keep_replicas();
     if (is_leaving && !announcement_.is_restarting) start_draining();
+    is_leaving_ = is_leaving_ || is_leaving;
     return [this, is_leaving, writes = client_.backlog(), increments = totals_.backlog()] {
         // Without a successor, this node stops with its data.
         bool const hands_off =
@@ -256,6 +281,9 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
     auto request = group_.accept(from, id, payload);
     if (!request) return;
     refresh_placement();
+    // The sender's entry may reveal another history, whose keys this node cannot vouch for.
+    if (group_.find(request->from) == nullptr && node_.now() < entries_complete_at_)
+        return group_.reject(id, data_error::owners_changing);
     switch (request->kind) {
     case request_kind::read_key:
     case request_kind::read_ttl:
@@ -283,10 +311,10 @@ PEERKIT_DECL void partitioned_machine::on_request(node_id const& from, gossip::r
 
 PEERKIT_DECL void partitioned_machine::on_event(gossip::event const& event) {
     problems_.on_event(event);
+    if (event.kind == gossip::event_kind::member_up) entries_complete_at_ = node_.now() + entry_delay;
     if (group_.on_event(event)) {
         members_changed_ = true;
-        presence_.on_member_changed(event.subject);
-        if (group_.find(event.subject) == nullptr) store_.clock().forget(event.subject);
+        on_participant_changed(event.subject);
     }
     // A refutation means that others suspected this node, and dropped it from their views in the meantime.
     was_refuted_ = was_refuted_ || event.kind == gossip::event_kind::self_refuted;
@@ -298,10 +326,7 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
     time_point const now = node_.now();
     group_.on_tick();
     // Before the others' entries arrive, this node would consider itself the sole owner of an empty map.
-    if (!has_announced_ && group_.is_settled()) {
-        has_announced_ = true;
-        announce();
-    }
+    if (!has_announced_ && group_.is_settled()) join();
     members_changed_ = members_changed_ || now >= roster_.next_deadline();
     refresh_placement();
     follow_disk_state();
@@ -310,7 +335,12 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
     handoff_.on_tick();
     monitor_.on_tick();
     if (problems_.is_log_due()) problems_.log(problems());
+    // A node that owns nothing surveys nobody.
+    if (handoff_.knows_sources() && announcement_.weight != 0 && placement_.storage_nodes().size() > 1)
+        completeness_.unite_histories();
+    if (update_announcement()) announce();
     msg::node_report const view = handoff_.view_report();
+    protect_erasures(view.is_receiving || view.has_unavailable || !roster_.absent().empty());
     if (!view.is_receiving && !view.has_unavailable && placement_.owner_count() != 0) {
         // A node that owns nothing surveys nobody, so the others' rosters decide.
         if (announcement_.weight != 0) completeness_.on_synced();
@@ -362,9 +392,18 @@ PEERKIT_DECL void partitioned_machine::refresh_placement() {
     time_point const now = node_.now();
     time_point const previous_input = std::exchange(last_input_, now);
     if (!has_announced_) return;
-    bool const was_paused = previous_input != never && now - previous_input > pause_threshold;
-    bool const was_refuted = std::exchange(was_refuted_, false);
+    duration const idle = previous_input != never ? now - previous_input : duration{};
+    bool const was_reverted = recover_from_revert(idle);
+    // Any new member record ends a suspicion, even one that this node never heard of.
+    std::uint64_t const incarnation = node_.incarnation();
+    bool const has_new_record = std::exchange(incarnation_, incarnation) != incarnation && !is_leaving_;
+    bool const was_refuted = std::exchange(was_refuted_, false) || has_new_record;
     if (was_refuted) completeness_.on_refuted();
+    // A node that was alone has joined, and has yet to learn who else has the map.
+    bool const is_unsettled = now < group_.settled_at();
+    bool may_be_stale =
+        idle > pause_threshold || was_reverted || was_refuted || is_unsettled != handoff_.is_suspended();
+    handoff_.set_suspended(is_unsettled);
     bool view_changed = false;
     if (std::exchange(members_changed_, false)) {
         std::vector<storage_node> const before = placement_.storage_nodes();
@@ -374,12 +413,44 @@ PEERKIT_DECL void partitioned_machine::refresh_placement() {
             return std::ranges::find(nodes, node) == nodes.end();
         };
         if (view_changed) completeness_.on_view_changed(std::ranges::any_of(before, is_gone));
+        if (view_changed && completeness_.compare_histories()) may_be_stale = true;
     }
-    if (!was_refuted && !was_paused && !view_changed) return;
+    if (!may_be_stale && !view_changed) return;
     source_.restart();
-    handoff_.restart(was_refuted || was_paused);
+    handoff_.restart(may_be_stale);
     watch_server_.restart();
     watch_client_.restart();
+}
+
+PEERKIT_DECL bool partitioned_machine::recover_from_revert(duration idle) {
+    bool const is_suspected = may_be_reverted(idle);
+    // The peers have later writes under this node's writer ids, so its own are in doubt.
+    bool const is_proven = store_.drop_reused_writers();
+    if (is_proven) was_refuted_ = true;
+    if (is_suspected || is_proven) totals_.forget_idle();
+    return is_suspected || is_proven;
+}
+
+PEERKIT_DECL void partitioned_machine::join() {
+    roster_.update();
+    monitor_.resume_loss_report(/*has_data=*/completeness_.report().has_history);
+    completeness_.compare_histories();
+    update_announcement();
+    incarnation_ = node_.incarnation();
+    has_announced_ = true;
+    announce();
+}
+
+PEERKIT_DECL bool partitioned_machine::update_announcement() {
+    auto announced = std::tie(announcement_.history, announcement_.lost_partitions, announcement_.lost_until);
+    std::tuple current{std::optional{roster_.history()}, roster_.loss().partitions, roster_.loss().until};
+    // A new view restarts the syncs that follow a loss, which would then be declared again.
+    if (has_announced_ && handoff_.report().is_receiving)
+        current = {roster_.history(), announcement_.lost_partitions, announcement_.lost_until};
+    // The view includes this node's entry, so it must not change unless the peers see that.
+    if (is_leaving_ || !announcement_.may_have_data || announced == current) return false;
+    announced = current;
+    return true;
 }
 
 PEERKIT_DECL void partitioned_machine::announce() {

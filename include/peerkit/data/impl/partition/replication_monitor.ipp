@@ -42,7 +42,7 @@ PEERKIT_DECL std::vector<map_problem> replication_monitor::problems() const {
                            (now.absent.empty() ? "start the nodes that had them" : "start " + names_of(now.absent)) +
                            ", or accept the loss"});
     }
-    if (recently_lost_ != 0) all.push_back(loss(recently_lost_));
+    if (recently_lost() != 0) all.push_back(loss(recently_lost()));
     if (handoff_.round() != 0 && placement_.owner_count() < placement_.write_quorum()) {
         all.push_back({{data_error::too_few_owners, placement_.owner_count()},
                        map + " has too few nodes for its write quorum: it needs " +
@@ -63,13 +63,49 @@ PEERKIT_DECL void replication_monitor::on_tick() {
     time_point const now = group_.node().now();
     is_ready_ = is_ready_ || !handoff_.view_report().is_receiving;
     if (std::uint64_t const lost = handoff_.lost() - std::exchange(logged_lost_, handoff_.lost()); lost != 0) {
-        if (!is_loss_expected_) recently_lost_ += lost;
-        last_loss_ = now;
+        if (!is_loss_expected_) record_loss(lost);
         auto [code, text] = loss(lost);
         group_.node().notify(code, std::move(text));
     }
-    if (recently_lost_ != 0 && now - last_loss_ >= loss_report_time) recently_lost_ = 0;
+    if (recently_lost() != 0 && (now >= loss_expires_at_ || is_loss_undone())) roster_.set_loss({});
     is_loss_expected_ = is_loss_expected_ && handoff_.report().has_unavailable;
+}
+
+PEERKIT_DECL void replication_monitor::resume_loss_report(bool has_data) {
+    roster::recent_loss loss = roster_.loss();
+    for (auto const& [id, peer] : roster_.holders()) {
+        if (!has_data && peer.absent_since == never && peer.entry.lost_until > loss.until)
+            loss = {peer.entry.lost_partitions, peer.entry.lost_until};
+    }
+    // The deadline may come from a clock that runs ahead.
+    std::uint64_t const clock = group_.node().wall_clock();
+    std::uint64_t const left = std::min(loss.until - std::min(loss.until, clock), to_microseconds(loss_report_time));
+    loss.until = clock + left;
+    loss_expires_at_ = group_.node().now() + std::chrono::microseconds{left};
+    roster_.set_loss(left != 0 ? std::move(loss) : roster::recent_loss{});
+}
+
+PEERKIT_DECL void replication_monitor::record_loss(std::uint64_t partitions) {
+    roster::recent_loss loss = roster_.loss();
+    std::vector<node_id> const absent = roster_.absent();
+    if (absent.size() < placement_.write_quorum() || (loss.partitions != 0 && loss.holders.empty())) {
+        loss.holders.clear();
+    } else {
+        for (node_id const& id : absent) loss.holders.push_back(roster_.holders().at(id).data_id());
+    }
+    loss.partitions += partitions;
+    loss.until = group_.node().wall_clock() + to_microseconds(loss_report_time);
+    loss_expires_at_ = group_.node().now() + loss_report_time;
+    roster_.set_loss(std::move(loss));
+}
+
+PEERKIT_DECL bool replication_monitor::is_loss_undone() const {
+    auto const is_back = [this](std::uint64_t data_id) {
+        return std::ranges::any_of(roster_.holders(), [&](auto const& peer) {
+            return peer.second.absent_since == never && peer.second.data_id() == data_id;
+        });
+    };
+    return !roster_.loss().holders.empty() && std::ranges::all_of(roster_.loss().holders, is_back);
 }
 
 PEERKIT_DECL map_problem replication_monitor::loss(std::uint64_t partitions) const {

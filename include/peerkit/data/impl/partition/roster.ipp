@@ -19,17 +19,47 @@ PEERKIT_DECL void roster::load() {
     storage_id_ = in.u64();
     while (in && in.remaining() != 0) {
         node_id const id = msg::read_node_id(in);
-        auto entry = msg::placement_entry::parse(read_block(in));
+        byte_view const block = read_block(in);
+        auto entry = msg::placement_entry::parse(block);
         if (entry && id != group_.node().id()) holders_[id] = {std::move(*entry)};
+        if (byte_reader own{block}; own.u8() == own_block_mark) load_own_block(own);
     }
+    is_guessed_ = is_guessed_ || (store_.roster().empty() && store_.is_marked_complete(0));
     was_shared_ = !holders_.empty();
     if (storage_id_ == 0) storage_id_ = group_.node().random() | 1U;
     store();
 }
 
+PEERKIT_DECL void roster::load_own_block(byte_reader in) {
+    is_guessed_ = in.u8() != 0;
+    history_ = in.u64();
+    loss_ = {read_varint(in), read_varint(in)};
+    for (std::uint64_t count = read_varint(in); in && count != 0; --count) loss_.holders.push_back(in.u64());
+}
+
+PEERKIT_DECL void roster::set_history(std::uint64_t id) {
+    history_ = id;
+    store();
+}
+
+PEERKIT_DECL void roster::set_loss(recent_loss loss) {
+    loss_ = std::move(loss);
+    store();
+}
+
+PEERKIT_DECL void roster::update_guess() {
+    bool const is_first = guess_deadline_ == never;
+    if (is_first) guess_deadline_ = saturating_add(updated_at_, wait_for_return_);
+    missing_peers_ = group_.node().missing_peers();
+    if (missing_peers_ != 0 || (is_first && group_.node().cluster_size() > 1))
+        peers_missing_until_ = updated_at_ + announce_time;
+    is_guessed_ = updated_at_ < peers_missing_until_;
+}
+
 PEERKIT_DECL void roster::update() {
     add_participants();
     updated_at_ = group_.node().now();
+    if (is_guessed_) update_guess();
     std::set<std::uint64_t> present_storage{storage_id_};
     for (auto& [id, node] : holders_) {
         group::participant const* const participant = group_.find(id);
@@ -53,7 +83,7 @@ PEERKIT_DECL void roster::update() {
 }
 
 PEERKIT_DECL time_point roster::next_deadline() const noexcept {
-    time_point earliest = never;
+    time_point earliest = is_guessed_ ? saturating_add(updated_at_, guess_interval) : never;
     for (auto const& [id, node] : holders_) {
         if (is_awaited(node) && !node.is_suspect)
             earliest = std::min(earliest, saturating_add(node.absent_since, wait_for_return_));
@@ -66,13 +96,14 @@ PEERKIT_DECL void roster::retire_absent(bool has_enough_nodes) {
         holder const& gone = known.second;
         return gone.absent_since != never && (has_enough_nodes || gone.entry.weight == 0 || !is_awaited(gone));
     });
-    if (retired != 0) store();
+    if (std::exchange(is_guessed_, false) || retired != 0) store();
 }
 
 PEERKIT_DECL void roster::forget(std::optional<node_id> const& node) {
     std::erase_if(holders_, [&](auto const& known) {
         return known.second.absent_since != never && known.first == node.value_or(known.first);
     });
+    is_guessed_ = is_guessed_ && node;
     store();
 }
 
@@ -92,6 +123,7 @@ PEERKIT_DECL bool roster::is_awaited(holder const& node) const noexcept {
 }
 
 PEERKIT_DECL bool roster::is_waiting() const noexcept {
+    if (is_guessed_ && updated_at_ < guess_deadline_) return true;
     return std::ranges::any_of(holders_, [this](auto const& known) { return is_awaited(known.second); });
 }
 
@@ -108,7 +140,7 @@ PEERKIT_DECL void roster::add_participants() {
         auto entry = id != group_.node().id() ? entry_of(participant) : std::nullopt;
         if (!entry) continue;
         has_live_peer = has_live_peer || participant.is_alive();
-        (participant.is_alive() ? holders_ : unreachable)[id] = {std::move(*entry)};
+        (participant.is_alive() ? holders_ : unreachable)[id] = {std::move(*entry), participant.token};
     }
     // The dead may have been retired long ago, so a new node counts them only if no other node can tell.
     if (updated_at_ == never && !has_live_peer) holders_.merge(unreachable);
@@ -131,6 +163,14 @@ PEERKIT_DECL void roster::store() {
     if (!store_.has_log()) return;
     byte_sink out, entry;
     out.u64(storage_id_);
+    entry.u8(own_block_mark);
+    entry.u8(is_guessed_ ? 1 : 0);
+    entry.u64(history_);
+    for (std::uint64_t const field : {loss_.partitions, loss_.until, std::uint64_t{loss_.holders.size()}})
+        entry.varint(field);
+    for (std::uint64_t const id : loss_.holders) entry.u64(id);
+    out.raw(node_id{}.bytes);
+    out.block(entry.bytes());
     for (auto const& [id, node] : holders_) {
         if (node.entry.storage_id == std::uint64_t{0}) continue;
         entry.clear();

@@ -51,13 +51,16 @@ PEERKIT_DECL void anti_entropy_client::on_opened(result<byte_view> const& body, 
     is_peer_ready_ = response->status.is_ready;
 
     apply_version_page(*response, first_writer);
-    // No honest peer has seen writes that this replica has yet to make.
-    if (peer_versions_.sequence_of(local_.writer()) > local_.last_sequence())
-        return finish(fail(data_error::malformed));
+    // A peer can have seen writes that this replica has yet to make only if this node was reverted to a snapshot.
+    if (peer_versions_.sequence_of(local_.writer()) > local_.last_sequence()) {
+        store_.report_reused_writer(local_.partition(), local_.writer());
+        return finish(fail(data_error::other_run));
+    }
     store_.clock().add_sample(peer_, response->wall_clock);
     local_.raise_floor(response->floor);
     if (response->next_writer != 0) return open(response->next_writer);
 
+    if (on_peer_known) on_peer_known();
     // A peer that is still loading the map differs almost everywhere and has little to offer.
     range_summary const total = local_.records().summary();
     if (response->status.is_catching_up && peer_record_count_ < total.count) return finish(fail(data_error::busy));

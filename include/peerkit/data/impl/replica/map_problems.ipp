@@ -20,7 +20,9 @@ PEERKIT_DECL std::vector<map_problem> map_problems::current() const {
     if (store_.is_full()) {
         problems.push_back({{data_error::map_full, store_.max_size()},
                             subject() + " is full on this node, at its limit of " + std::to_string(store_.max_size()) +
-                                " bytes; erase keys, raise the limit or enable eviction"});
+                                " bytes; " +
+                                (store_.evicts_values() ? "raise the limit, since nothing can be evicted"
+                                                        : "erase keys, raise the limit or enable eviction")});
     }
     if (store_.disk_error()) {
         problems.push_back(

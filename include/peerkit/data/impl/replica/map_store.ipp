@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -15,7 +16,7 @@ namespace data::detail {
 PEERKIT_DECL map_store::map_store(host& node, map_options const& options, std::size_t partitions)
     : node_{node}, max_bytes_{options.max_bytes}, tombstone_retention_{options.keep_erasures},
       evicts_values_{options.evict_when_full}, replicas_(partitions), complete_marks_(partitions), clock_{node},
-      partition_usage_(partitions) {}
+      partition_usage_(partitions), partition_writers_(partitions) {}
 
 PEERKIT_DECL result<void> map_store::check(map_options const& options) {
     if (options.max_bytes == 0) return fail(data_error::bad_option, 0, "max_bytes");
@@ -45,9 +46,32 @@ PEERKIT_DECL void map_store::release(std::size_t partition) {
     if (!replicas_[partition]) return;
     retired_.add(std::move(replicas_[partition]));
     usage_.remove(std::exchange(partition_usage_[partition], {}));
+    count_writers(partition);
+    reused_writers_.erase(partition);
     if (usage_.memory + refused_size_ <= max_bytes_) refused_size_ = 0;
     log({change_kind::release_partition, static_cast<std::uint16_t>(partition)});
     node_.wake_at(node_.now());
+}
+
+PEERKIT_DECL void map_store::report_reused_writer(std::size_t partition, std::uint64_t writer) {
+    if (find(partition) == nullptr || find(partition)->writer() != writer) return;
+    reused_writers_.insert(partition);
+    node_.wake_at(node_.now());
+}
+
+PEERKIT_DECL bool map_store::drop_reused_writers() {
+    if (reused_writers_.empty()) return false;
+    for (std::size_t const partition : std::exchange(reused_writers_, {})) {
+        replica& local = *find(partition);
+        for (auto const& doubtful : local.change_writer(group::new_token(node_), 0)) local.drop(doubtful->key());
+    }
+    return true;
+}
+
+PEERKIT_DECL void map_store::set_peer_state(peer_state state) {
+    if (std::exchange(peers_, state) == state) return;
+    out_of_sync_since_ = clock_.now();
+    next_erasure_scan_ = time_point::min();
 }
 
 PEERKIT_DECL retired_replicas map_store::retire_all() {
@@ -150,17 +174,33 @@ PEERKIT_DECL result<void> map_store::make_room(std::size_t size, bool is_deletio
     // A write that needs no extra memory is allowed even when the map is over its limit.
     if (size == 0) return {};
     while (usage_.memory + size > max_bytes_) {
+        if ((usage_.expiries != 0 && evict_with(&replica::evict_expiry)) || evict_erasure() || expire_early()) continue;
         // A value that can never fit must not empty the map first.
-        if (evict_tombstone() || expire_early() || (evicts_values_ && size <= max_bytes_ && evict_value())) continue;
+        if (evicts_values_ && size <= max_bytes_ && evict_value()) continue;
+        if (usage_.memory + size - std::min(usage_.erasure_bytes, max_bytes_ / max_erasure_share) <= max_bytes_) break;
         if (size <= max_bytes_) refused_size_ = size;
         return fail(data_error::map_full, max_bytes_);
     }
     return {};
 }
 
-PEERKIT_DECL bool map_store::evict_tombstone() {
-    for (std::size_t tried = 0; usage_.tombstones != 0 && tried < partitions(); ++tried) {
-        if (replicas_[eviction_cursor_] && replicas_[eviction_cursor_]->evict_tombstone()) return true;
+PEERKIT_DECL bool map_store::evict_erasure() {
+    if (usage_.erasure_bytes == 0) return false;
+    bool const is_over_share = usage_.erasure_bytes > max_bytes_ / max_erasure_share;
+    std::uint64_t before = std::numeric_limits<std::uint64_t>::max();
+    if (peers_ == peer_state::out_of_sync || (peers_ == peer_state::in_sync && !is_over_share)) {
+        if (node_.now() < next_erasure_scan_) return false;
+        before = peers_ == peer_state::out_of_sync ? out_of_sync_since_ : clock_.now();
+        before -= std::min(before, to_microseconds(detection_time));
+    }
+    if (evict_with([before](replica& local) { return local.evict_erasure(before); })) return true;
+    next_erasure_scan_ = node_.now() + erasure_scan_interval;
+    return false;
+}
+
+PEERKIT_DECL bool map_store::evict_with(std::function<bool(replica&)> const& evict) {
+    for (std::size_t tried = 0; tried < partitions(); ++tried) {
+        if (replicas_[eviction_cursor_] && evict(*replicas_[eviction_cursor_])) return true;
         eviction_cursor_ = (eviction_cursor_ + 1) % partitions();
     }
     return false;
@@ -187,7 +227,7 @@ PEERKIT_DECL bool map_store::evict_value() {
     for (std::size_t i = 0; i < partitions() && samples < eviction_samples; ++i) {
         replica* const local = find(static_cast<std::size_t>((start + i) % partitions()));
         auto const sample = [&](std::uint64_t, record const& version) {
-            if (version.is_ephemeral || version.key.is_counter || !local->versions().covers(version)) return true;
+            if (version.is_tombstone || version.is_ephemeral || version.key.is_counter) return true;
             if (source == nullptr || version.timestamp < oldest.timestamp) {
                 source = local;
                 oldest = version;
@@ -197,12 +237,20 @@ PEERKIT_DECL bool map_store::evict_value() {
         if (local != nullptr && local->records().for_each({start}, sample) && start != 0)
             local->records().for_each({0, start - 1}, sample);
     }
-    return source != nullptr && source->collect(oldest);
+    if (source == nullptr) return false;
+    source->evict(oldest);
+    ++evictions_;
+    return true;
 }
 
 PEERKIT_DECL map_store::usage map_store::usage::of(record const& version) noexcept {
     usage single{memory_cost(version)};
-    (version.is_tombstone ? single.tombstones : version.key.is_counter ? single.counter_totals : single.values) = 1;
+    if (!version.is_tombstone)
+        (version.key.is_counter ? single.counter_totals : single.values) = 1;
+    else if (version.is_expiry)
+        single.expiries = 1;
+    else
+        single.erasure_bytes = single.memory;
     return single;
 }
 
@@ -210,14 +258,16 @@ PEERKIT_DECL void map_store::usage::add(usage const& part) noexcept {
     memory += part.memory;
     values += part.values;
     counter_totals += part.counter_totals;
-    tombstones += part.tombstones;
+    expiries += part.expiries;
+    erasure_bytes += part.erasure_bytes;
 }
 
 PEERKIT_DECL void map_store::usage::remove(usage const& part) noexcept {
     memory -= part.memory;
     values -= part.values;
     counter_totals -= part.counter_totals;
-    tombstones -= part.tombstones;
+    expiries -= part.expiries;
+    erasure_bytes -= part.erasure_bytes;
 }
 
 PEERKIT_DECL void map_store::on_changed(replica const& source, record const* before, record const* after) {
@@ -238,6 +288,17 @@ PEERKIT_DECL void map_store::on_changed(replica const& source, record const* bef
 
 PEERKIT_DECL void map_store::on_version_raised(replica const& source, std::uint64_t writer, std::uint64_t sequence) {
     log({change_kind::raise_version, source.partition(), {.writer = writer, .sequence = sequence}});
+    count_writers(source.partition());
+}
+
+PEERKIT_DECL void map_store::on_version_lowered(replica const& source) {
+    if (journal_) journal_->rewrite();
+    count_writers(source.partition());
+}
+
+PEERKIT_DECL void map_store::count_writers(std::size_t partition) {
+    std::size_t const count = find(partition) != nullptr ? find(partition)->versions().entries().size() : 0;
+    writers_ += count - std::exchange(partition_writers_[partition], count);
 }
 
 PEERKIT_DECL void map_store::on_floor_raised(replica const& source) {

@@ -19,11 +19,24 @@ PEERKIT_DECL void repair_schedule::request_sync(node_id const& peer) {
     group_.node().wake_at(not_before_);
 }
 
+PEERKIT_DECL void repair_schedule::restart() {
+    active_.reset();
+    has_synced_with_all_ = false;
+    synced_peers_.clear();
+    successors_.restart();
+    for (node_id const& peer : live_peers()) on_member_changed(peer);
+}
+
 PEERKIT_DECL void repair_schedule::on_member_changed(node_id const& member) {
     // The peer may have failed or reopened the map, so do not wait for the requests to time out.
     if (active_ && member == peer_) active_.reset();
-    if (member == caught_up_peer_) caught_up_peer_.reset();
-    if (group_.find(member) == nullptr) synced_peers_.erase(member);
+    successors_.on_member_changed(member);
+    group::participant const* const participant = group_.find(member);
+    if (participant == nullptr) synced_peers_.erase(member);
+    if (participant != nullptr && participant->is_alive())
+        unmerged_peers_.insert(member);
+    else
+        unmerged_peers_.erase(member);
     request_sync(member);
     group_.node().wake_at(not_before_);
 }
@@ -42,7 +55,7 @@ PEERKIT_DECL void repair_schedule::on_tick() {
     if (!is_ready_ && !std::exchange(has_failed_, false)) std::erase_if(peers, is_synced);
     if (queue_.empty() && !peers.empty())
         queue_.push_back(peers[static_cast<std::size_t>(group_.node().random() % peers.size())]);
-    next_periodic_ = now + sync_interval;
+    next_periodic_ = now + interval(sync_interval);
     if (queue_.empty()) return group_.node().wake_at(next_periodic_);
 
     peer_ = queue_.front();
@@ -51,6 +64,9 @@ PEERKIT_DECL void repair_schedule::on_tick() {
                                                     anti_entropy_client::make_pipeline(group_.node()),
                                                     [this](result<void> outcome) { on_finished(outcome); });
     active_->on_ephemeral_dropped = on_ephemeral_dropped;
+    active_->on_peer_known = [this] {
+        if (auto const doubtful = successors_.on_peer_known(peer_, *active_)) request_sync(*doubtful);
+    };
     active_->begin();
 }
 
@@ -76,13 +92,18 @@ PEERKIT_DECL void repair_schedule::update_readiness() {
     if (has_synced_with_all_) synced_peers_.clear();
 }
 
-PEERKIT_DECL void repair_schedule::check_caught_up(anti_entropy_client const& finished) {
-    // Under a steady write load a peer always lags a little, so compare it with an earlier state.
-    version_vector const& current = store_.find(0)->versions();
-    auto const target = std::exchange(previous_versions_, current).value_or(current);
-    if (!finished.is_peer_ready() || finished.peer_versions().lag_behind(target) != 0) return;
-    caught_up_peer_ = peer_;
-    previous_versions_.reset();
+PEERKIT_DECL void repair_schedule::find_successor() {
+    successors_.require_everything();
+    if (successors_.has_successor()) return;
+    active_.reset(); // it has already seen its peer's version vector
+    search_began_ = not_before_ = next_periodic_ = group_.node().now();
+    group_.node().wake_at(not_before_);
+}
+
+PEERKIT_DECL duration repair_schedule::interval(duration usual) const {
+    if (!successors_.is_required()) return usual;
+    duration const backoff = std::max<duration>(group_.node().now() - search_began_, std::chrono::milliseconds{10});
+    return std::min(backoff, usual);
 }
 
 PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
@@ -94,13 +115,14 @@ PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
         is_ready_ = is_ready_ || finished->is_peer_ready();
         if (!has_synced_with_all_) synced_peers_.insert(peer_);
         update_readiness();
-        if (!caught_up_peer_) check_caught_up(*finished);
+        unmerged_peers_.erase(peer_);
     }
     has_failed_ = !outcome;
     if (is_full) unmerged_ = finished->peer_versions();
-    not_before_ = group_.node().now() + (outcome ? duration{} : anti_entropy_client::backoff_after(outcome.error()));
+    not_before_ = group_.node().now();
+    if (!outcome) not_before_ += interval(anti_entropy_client::backoff_after(outcome.error()));
     group_.node().wake_at(not_before_);
-    on_synced();
+    on_synced(outcome.has_value());
 }
 
 PEERKIT_DECL std::string_view repair_schedule::check_invariants() const {

@@ -52,6 +52,27 @@ PEERKIT_DECL result<void> replica::merge_in_order(record const& remote) {
     return {};
 }
 
+PEERKIT_DECL bool replica::reuses_sequence(record const& remote) const noexcept {
+    if (!versions_.covers(remote)) return false;
+    auto const current = find(remote.key);
+    return remote.timestamp > (current ? current->timestamp : floor_);
+}
+
+PEERKIT_DECL std::vector<stored_record::pointer> replica::change_writer(std::uint64_t id, std::uint64_t trusted) {
+    std::uint64_t const previous = std::exchange(options_.writer, id);
+    std::vector<stored_record::pointer> doubtful;
+    if (std::exchange(last_sequence_, 0) <= trusted) return doubtful;
+    records_.for_each({}, [&](std::uint64_t, record const& version) {
+        if (version.writer == previous && version.sequence > trusted)
+            doubtful.push_back(stored_record::copy_of(version));
+        return true;
+    });
+    versions_.erase(previous);
+    versions_.raise(previous, trusted);
+    owner_.on_version_lowered(*this);
+    return doubtful;
+}
+
 PEERKIT_DECL void replica::drop(record_key key) { restore(key, nullptr); }
 
 PEERKIT_DECL void replica::restore(record_key key, record const* after) {
@@ -76,12 +97,25 @@ PEERKIT_DECL void replica::raise_version(std::uint64_t writer_id, std::uint64_t 
         sequence = std::max(sequence, range->second.last);
         out_of_order_.erase(range);
     }
+    std::size_t const writers = versions_.entries().size();
     if (!versions_.raise(writer_id, sequence)) return;
+    if (versions_.entries().size() != writers) {
+        forget_old_writers();
+        // Logging a writer that is forgotten at once would make every sync write to the disk.
+        if (versions_.sequence_of(writer_id) == 0) return;
+    }
     owner_.on_version_raised(*this, writer_id, sequence);
-    if (versions_.entries().size() <= options_.max_writers) return;
-    // Writer ids start with the hour of their creation, so the lowest is the oldest. Its records cease to be covered.
-    auto oldest = versions_.entries().begin();
-    versions_.erase((oldest->first == writer() ? std::next(oldest) : oldest)->first);
+}
+
+PEERKIT_DECL void replica::forget_old_writers() {
+    // Writer ids start with the hour of their creation, so the lowest is the oldest.
+    auto const& entries = versions_.entries();
+    auto const is_other = [this](auto const& entry) { return entry.first != writer(); };
+    auto const is_idle = [&](auto const& entry) { return is_other(entry) && !record_counts_.contains(entry.first); };
+    while (!options_.is_whole_map && entries.size() > record_counts_.size() + max_idle_writers)
+        versions_.erase(std::ranges::find_if(entries, is_idle)->first);
+    // This writer's records cease to be covered.
+    if (entries.size() > options_.max_writers) versions_.erase(std::ranges::find_if(entries, is_other)->first);
 }
 
 PEERKIT_DECL void replica::raise_floor(std::uint64_t timestamp) {
@@ -91,21 +125,36 @@ PEERKIT_DECL void replica::raise_floor(std::uint64_t timestamp) {
 }
 
 PEERKIT_DECL void replica::expire_next(deadline_kind kind) {
-    record expired =
-        record_at(kind, (kind == deadline_kind::tombstone ? tombstone_deadlines_ : value_deadlines_).front());
+    record expired = record_at(earliest_queue(kind), earliest_queue(kind).front());
     if (expired.is_tombstone && collect(expired)) return;
     // The tombstone keeps the record's id, so digests still match replicas where it has not expired yet.
     expired.value = {};
+    expired.is_expiry = expired.is_expiry || !expired.is_tombstone;
     expired.is_tombstone = true;
     expired.is_ephemeral = false;
     restore(expired.key, &expired);
 }
 
-PEERKIT_DECL bool replica::evict_tombstone() {
+PEERKIT_DECL deadline_queue const& replica::earliest_queue(deadline_kind kind) const noexcept {
+    if (kind == deadline_kind::value) return value_deadlines_;
+    bool const is_expiry_first = erasure_deadlines_.empty() ||
+                                 (!expiry_deadlines_.empty() && expiry_deadlines_.front() < erasure_deadlines_.front());
+    return is_expiry_first ? expiry_deadlines_ : erasure_deadlines_;
+}
+
+PEERKIT_DECL bool replica::evict_expiry() {
+    if (expiry_deadlines_.empty()) return false;
+    evict(record_at(expiry_deadlines_, expiry_deadlines_.front()));
+    return true;
+}
+
+PEERKIT_DECL bool replica::evict_erasure(std::uint64_t before) {
     int attempts_left = 16;
     bool has_evicted = false;
-    tombstone_deadlines_.for_each({}, [&](deadline_queue::entry const& entry) {
-        has_evicted = collect(record_at(deadline_kind::tombstone, entry));
+    erasure_deadlines_.for_each({}, [&](deadline_queue::entry const& entry) {
+        record const tombstone = record_at(erasure_deadlines_, entry);
+        has_evicted = tombstone.timestamp < before;
+        if (has_evicted) evict(tombstone);
         return !has_evicted && --attempts_left != 0;
     });
     return has_evicted;
@@ -113,9 +162,13 @@ PEERKIT_DECL bool replica::evict_tombstone() {
 
 PEERKIT_DECL bool replica::collect(record const& version) {
     if (!versions_.covers(version)) return false;
+    evict(version);
+    return true;
+}
+
+PEERKIT_DECL void replica::evict(record const& version) {
     raise_floor(version.timestamp);
     drop(version.key);
-    return true;
 }
 
 PEERKIT_DECL bool replica::dismantle(std::size_t& budget) noexcept {
@@ -157,31 +210,33 @@ PEERKIT_DECL void replica::store(std::uint64_t hash, stored_record const* before
     record const old = replaced ? replaced->view() : record{};
     if (replaced) untrack(hash, old);
     if (after != nullptr) track(hash, *after);
+    if (!options_.is_whole_map && !(replaced && after != nullptr && old.writer == after->writer)) {
+        if (after != nullptr) ++record_counts_[after->writer];
+        if (replaced && --record_counts_[old.writer] == 0) record_counts_.erase(old.writer);
+    }
     owner_.on_changed(*this, replaced ? &old : nullptr, after);
 }
 
 PEERKIT_DECL void replica::track(std::uint64_t hash, record const& version) {
-    if (version.deadline != 0)
-        (version.is_tombstone ? tombstone_deadlines_ : value_deadlines_).insert({version.deadline, hash});
+    if (version.deadline != 0) (this->*queue_of(version)).insert({version.deadline, hash});
     if (version.is_ephemeral && !version.key.is_counter)
         ephemeral_keys_[owner_token_of(version)].emplace(version.key.text);
 }
 
 PEERKIT_DECL void replica::untrack(std::uint64_t hash, record const& version) {
-    deadline_queue& queue = version.is_tombstone ? tombstone_deadlines_ : value_deadlines_;
-    if (version.deadline != 0) queue.erase({version.deadline, hash});
+    if (version.deadline != 0) (this->*queue_of(version)).erase({version.deadline, hash});
     if (!version.is_ephemeral || version.key.is_counter) return;
     std::set<std::string>& keys = ephemeral_keys_[owner_token_of(version)];
     keys.erase(std::string{version.key.text});
     if (keys.empty()) ephemeral_keys_.erase(owner_token_of(version));
 }
 
-PEERKIT_DECL record replica::record_at(deadline_kind kind, deadline_queue::entry entry) const {
+PEERKIT_DECL record replica::record_at(deadline_queue const& queue, deadline_queue::entry entry) const {
     record found;
     // Several keys may share a hash.
     records_.for_each({entry.second, entry.second}, [&](std::uint64_t, record const& version) {
         found = version;
-        return version.deadline != entry.first || version.is_tombstone != (kind == deadline_kind::tombstone);
+        return version.deadline != entry.first || &(this->*queue_of(version)) != &queue;
     });
     return found;
 }
@@ -206,8 +261,7 @@ PEERKIT_DECL std::string_view replica::check_indexes() const {
         if (!version.is_tombstone) value_sum += version.id();
         if (version.is_tombstone || version.deadline != 0) {
             ++deadline_count;
-            if (!(version.is_tombstone ? tombstone_deadlines_ : value_deadlines_).contains({version.deadline, hash}))
-                return false;
+            if (!(this->*queue_of(version)).contains({version.deadline, hash})) return false;
         }
         if (!version.is_ephemeral || version.key.is_counter) return true;
         ++ephemeral_count;
@@ -215,7 +269,7 @@ PEERKIT_DECL std::string_view replica::check_indexes() const {
         return keys != ephemeral_keys_.end() && keys->second.contains(std::string{version.key.text});
     });
     if (!are_tracked) return "a record is missing from the deadline queues or the ephemeral keys";
-    if (deadline_count != tombstone_deadlines_.size() + value_deadlines_.size())
+    if (deadline_count != expiry_deadlines_.size() + erasure_deadlines_.size() + value_deadlines_.size())
         return "a deadline has outlived its record";
     for (auto const& [token, keys] : ephemeral_keys_) ephemeral_count -= keys.size();
     if (ephemeral_count != 0) return "an ephemeral key has outlived its record";

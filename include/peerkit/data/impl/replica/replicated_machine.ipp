@@ -29,7 +29,7 @@ PEERKIT_DECL void replicated_machine::begin() {
         if (on_change) on_change(key, false);
     };
     sync_server_.status = [this] { return repair_.status(); };
-    repair_.on_synced = [this] { acks_.poll(); };
+    repair_.on_synced = [this](bool has_succeeded) { on_synced(has_succeeded); };
     repair_.on_ephemeral_dropped = [this](record const& version) {
         // Peers collected this value while we were unreachable. They cover it, so only a new write can restore it. That
         // write frees the record which `version` points into, hence the copy.
@@ -42,17 +42,20 @@ PEERKIT_DECL void replicated_machine::begin() {
 
 PEERKIT_DECL result<void> replicated_machine::set(std::string_view key, byte_view value, value_options const& options) {
     if (auto const checked = map_store::check(key, value, options); !checked) return checked;
+    recover_from_revert();
     return write(store_.make_record({key}, as_text(value), options));
 }
 
 PEERKIT_DECL result<void> replicated_machine::erase(std::string_view key) {
     if (auto const checked = map_store::check(key, {}, {}); !checked) return checked;
+    recover_from_revert();
     return write(store_.make_record({key}, std::nullopt, {}));
 }
 
 PEERKIT_DECL result<void> replicated_machine::add(std::string_view counter, std::int64_t amount,
                                                   duration time_to_live) {
     if (auto const checked = map_store::check(counter, {}, {time_to_live}); !checked) return checked;
+    recover_from_revert();
     std::string const key = counter_key(counter, slot_for(counter, time_to_live != duration::zero()));
     // Unsigned arithmetic wraps, which handles both negative amounts and overflow.
     std::uint64_t const before = decode_u64(presence_.read(&local_, {key, true}).value_or(""));
@@ -62,6 +65,7 @@ PEERKIT_DECL result<void> replicated_machine::add(std::string_view counter, std:
 
 PEERKIT_DECL result<void> replicated_machine::erase_counter(std::string_view counter) {
     if (auto const checked = map_store::check(counter, {}, {}); !checked) return checked;
+    recover_from_revert();
     std::vector<std::string> keys;
     local_.for_each_total(counter, 0, [&](record const& total) {
         keys.emplace_back(total.key.text);
@@ -75,6 +79,7 @@ PEERKIT_DECL result<void> replicated_machine::erase_counter(std::string_view cou
 
 PEERKIT_DECL result<bool> replicated_machine::expire(std::string_view key, duration time_to_live) {
     if (auto const checked = map_store::check(key, {}, {time_to_live}); !checked) return fail(checked.error());
+    recover_from_revert();
     auto const current = presence_.find(&local_, {key});
     if (!current) return false;
     // An ephemeral value belongs to whoever wrote its record.
@@ -146,20 +151,37 @@ PEERKIT_DECL void replicated_machine::restore_frame(std::string frame, completio
     });
 }
 
+PEERKIT_DECL void replicated_machine::count_missing(std::string const& frame, count_handler const& done) const {
+    auto const entries = parse_backup_frame(as_bytes(frame));
+    if (!entries) return done(fail(data_error::bad_backup));
+    done(static_cast<std::uint64_t>(std::ranges::count_if(
+        *entries, [this](backup_entry const& entry) { return !entry.key.is_counter && !get(entry.key.text); })));
+}
+
 PEERKIT_DECL map_status replicated_machine::status() const {
     return {.keys = store_.values() - presence_.hidden_values(),
             .bytes = store_.size(),
             .holders = presence_.live_participants(),
             .lag = repair_.lag(),
             .is_ready = repair_.status().is_ready,
-            .disk = store_.disk_error()};
+            .disk = store_.disk_error(),
+            .evictions = store_.evictions()};
 }
 
 PEERKIT_DECL map_overview replicated_machine::overview() const {
     map_overview now{store_.max_size()};
     for (auto const& [id, token] : presence_.participant_tokens()) now.nodes.push_back(id);
-    if (store_.size() != 0 && !repair_.has_caught_up_peer())
-        now.stop_risk = now.nodes.size() > 1 ? "no other replica has caught up yet" : "this node has the only replica";
+    now.successors = now.nodes.size() - 1;
+    // A successor that stops while this node leaves has to find one of its own.
+    now.has_sole_copy =
+        store_.has_values() && (now.successors == 0 || !(has_handed_off_ || repair_.successors().has_successor()));
+    if (now.has_sole_copy && now.successors == 0) {
+        now.stop_risk = "this node has the only replica";
+    } else if (now.has_sole_copy) {
+        now.stop_risk = "no other replica has caught up yet; the best has " +
+                        std::to_string(repair_.successors().best_record_count()) + " of " +
+                        std::to_string(local_.records().summary().count) + " records";
+    }
     return now;
 }
 
@@ -176,14 +198,21 @@ PEERKIT_DECL std::vector<map_problem> replicated_machine::problems() const {
 PEERKIT_DECL std::function<std::size_t()> replicated_machine::backlog(bool leaves) {
     auto const is_done = std::make_shared<bool>(false);
     std::weak_ptr<bool> const weak = is_done;
-    // This waits only for local writes, not for records received from peers. Without a log at least one peer must have
-    // them, unless the node is leaving and no peer is left.
+    if (leaves) {
+        is_leaving_ = true;
+        drain();
+        has_handed_off_ = repair_.successors().has_successor();
+    }
+    // Without a log at least one peer must have the local writes, unless the node is leaving and no peer is left.
     acks_.wait({.acks = 2,
                 .min_acks = leaves || store_.has_log() ? 0U : 1U,
                 .done = [weak](result<void> const&) { *weak.lock() = true; },
                 .is_wanted = [weak] { return !weak.expired(); }});
-    return [this, is_done] {
-        return *is_done ? 0 : std::max<std::size_t>(static_cast<std::size_t>(acks_.unacknowledged()), 1);
+    return [this, is_done, leaves]() -> std::size_t {
+        if (!*is_done) return std::max<std::size_t>(static_cast<std::size_t>(acks_.unacknowledged()), 1);
+        if (!leaves) return 0;
+        map_overview const now = overview();
+        return now.has_sole_copy && now.successors != 0 ? 1 : 0;
     };
 }
 
@@ -206,7 +235,10 @@ PEERKIT_DECL void replicated_machine::on_event(gossip::event const& event) {
 }
 
 PEERKIT_DECL void replicated_machine::on_tick() {
+    recover_from_revert();
+    node_.wake_at(last_input_ + max_tick_interval);
     group_.on_tick();
+    protect_erasures(repair_.has_unmerged_peers());
     store_.on_tick();
     sync_server_.on_tick();
     subscriber_.on_tick();
@@ -249,6 +281,47 @@ PEERKIT_DECL result<void> replicated_machine::write(record const& proposal, std:
     return {};
 }
 
+PEERKIT_DECL void replicated_machine::recover_from_revert() {
+    time_point const now = node_.now();
+    duration const idle = last_input_ != never ? now - last_input_ : duration{};
+    last_input_ = now;
+    bool const is_suspected = may_be_reverted(idle);
+    bool const is_proven = store_.take_reused_writer();
+    // A node that is leaving cannot announce a new token.
+    if (!(is_proven || (is_suspected && group_.members().size() > 1)) || is_leaving_) return;
+    if (idle > long_pause) trusted_ = local_.last_sequence();
+    if (is_proven) {
+        node_.notify(data_error::was_reverted,
+                     "this node was reverted to a snapshot, and is syncing " + problems_.subject() + " again");
+    }
+
+    msg::ack_writes_request const previous{local_.writer(), trusted_};
+    group_.renew_token();
+    presence_.on_member_changed(node_.id());
+    std::vector<stored_record::pointer> repeats = local_.change_writer(group_.token(), previous.sequence);
+    // An ephemeral value is visible only while its writer is.
+    if (auto const owned = local_.ephemeral_keys().find(previous.writer); owned != local_.ephemeral_keys().end()) {
+        for (std::string const& key : owned->second) repeats.push_back(stored_record::copy_of(*local_.find({key})));
+    }
+    for (stored_record::pointer const& repeat : repeats) {
+        if (auto const written = write(repeat->view(), /*clock=*/0); !written)
+            store_.report_rejected_write(written.error());
+    }
+    trusted_ = next_trusted_ = 0;
+    has_stored_totals_ = false;
+    acks_.on_writer_changed(previous);
+    repair_.restart();
+}
+
+PEERKIT_DECL void replicated_machine::on_synced(bool has_succeeded) {
+    if (has_succeeded && node_.now() >= advance_trusted_at_) {
+        trusted_ = std::exchange(next_trusted_, local_.last_sequence());
+        advance_trusted_at_ = node_.now() + revert_detection_time;
+    }
+    has_handed_off_ = has_handed_off_ || (is_leaving_ && repair_.successors().has_successor());
+    acks_.poll();
+}
+
 PEERKIT_DECL std::uint64_t replicated_machine::slot_for(std::string_view counter, bool has_ttl) const {
     // Continuing a stale total would lose the increments that it lacks. A total with a TTL frees itself.
     bool const can_continue =
@@ -287,14 +360,12 @@ PEERKIT_DECL void replicated_machine::on_record_changed(record const* before, re
 }
 
 PEERKIT_DECL void replicated_machine::on_member_changed(node_id const& member) {
-    group::participant const* const participant = group_.find(member);
-    if (participant == nullptr) store_.clock().forget(member);
     if (member != node_.id()) {
         publisher_.on_member_changed(member);
         repair_.on_member_changed(member);
     }
 
-    presence_.on_member_changed(member);
+    on_participant_changed(member);
 }
 
 } // namespace data::detail

@@ -15,6 +15,21 @@ PEERKIT_DECL void write_acks::wait(wait_options options) {
     group_.node().wake_at(group_.node().now());
 }
 
+PEERKIT_DECL void write_acks::on_writer_changed(msg::ack_writes_request const& previous) {
+    if (previous.sequence != 0) previous_writers_.push_back(previous);
+    if (previous_writers_.size() > max_previous_writers) previous_writers_.pop_front();
+    void_acks();
+    for (waiter& pending : waiters_) {
+        pending.sequence = local().last_sequence();
+        pending.log_position = store_.log_position();
+    }
+}
+
+PEERKIT_DECL void write_acks::void_acks() {
+    for (auto& [id, state] : peers_) state = {.token = state.token, .next_request = state.next_request};
+    ++epoch_;
+}
+
 PEERKIT_DECL std::uint64_t write_acks::unacknowledged() const {
     std::uint64_t highest = 0;
     for (auto const& [peer, state] : peers_) highest = std::max(highest, state.acked);
@@ -45,8 +60,7 @@ PEERKIT_DECL std::vector<node_id> write_acks::refresh_peers() {
         // A peer that has reopened the map may have lost what it acknowledged. Under a new identity, it may also have
         // the files of a crashed peer that still looks alive, so every peer has to acknowledge again.
         peers_[peer] = {participant.token};
-        for (auto& [id, state] : peers_) state.acked = 0;
-        ++epoch_;
+        void_acks();
     }
     // Each writer starts with its successor by id, which spreads the requests over the group.
     std::rotate(peers.begin(), std::ranges::upper_bound(peers, group_.node().id()), peers.end());
@@ -62,10 +76,10 @@ PEERKIT_DECL void write_acks::poll_waiters() {
     for (waiter& pending : std::exchange(waiters_, {})) {
         if (pending.options.is_wanted && !pending.options.is_wanted()) continue;
         auto const ack_count = static_cast<std::size_t>(
-            std::ranges::count_if(peers, [&](node_id const& id) { return peers_[id].acked >= pending.sequence; }));
+            std::ranges::count_if(peers, [&](node_id const& id) { return has_acked(peers_[id], pending.sequence); }));
         std::size_t const needed = std::clamp(peers.size(), pending.options.min_acks, pending.options.acks);
         bool const is_durable = store_.is_durable(pending.log_position);
-        if (pending.sequence == 0 || (ack_count >= needed && is_durable)) {
+        if ((pending.sequence == 0 && previous_writers_.empty()) || (ack_count >= needed && is_durable)) {
             pending.options.done({});
         } else if (now >= pending.options.deadline) {
             error const disk_error = store_.disk_error().value_or(data_error::disk_behind);
@@ -81,7 +95,7 @@ PEERKIT_DECL void write_acks::poll_waiters() {
         }
     }
     for (std::size_t i = 0; i < std::min(fanout, peers.size()); ++i) {
-        if (peers_[peers[i]].acked < sequence && peers_[peers[i]].next_request <= now) request_ack(peers[i]);
+        if (!has_acked(peers_[peers[i]], sequence) && peers_[peers[i]].next_request <= now) request_ack(peers[i]);
     }
     if (!waiters_.empty()) group_.node().wake_at(now + poll_interval);
 }
@@ -89,14 +103,19 @@ PEERKIT_DECL void write_acks::poll_waiters() {
 PEERKIT_DECL void write_acks::request_ack(node_id const& peer) {
     peer_state& state = peers_[peer];
     state.next_request = never;
-    std::uint64_t const sequence = local().last_sequence();
-    group_.send(peer, state.token, msg::ack_writes_request{local().writer(), sequence}, 2 * max_hold_time,
-                [this, peer, token = state.token, sequence, epoch = epoch_](result<byte_view> const& body) {
+    bool const is_previous = state.previous_acked < previous_writers_.size();
+    msg::ack_writes_request const request = is_previous
+                                                ? previous_writers_[state.previous_acked]
+                                                : msg::ack_writes_request{local().writer(), local().last_sequence()};
+    group_.send(peer, state.token, request, 2 * max_hold_time,
+                [this, peer, token = state.token, sequence = request.sequence, is_previous,
+                 epoch = epoch_](result<byte_view> const& body) {
                     auto const found = peers_.find(peer);
                     if (found == peers_.end() || found->second.token != token) return;
                     auto const response = group::parse<msg::ack_writes_response>(body);
                     bool const is_acked = response && response->sequence == sequence;
-                    if (is_acked && epoch == epoch_) found->second.acked = sequence;
+                    if (is_acked && epoch == epoch_ && is_previous) ++found->second.previous_acked;
+                    if (is_acked && epoch == epoch_ && !is_previous) found->second.acked = sequence;
                     found->second.next_request = group_.node().now() + (is_acked ? duration{} : poll_interval);
                     poll();
                 });

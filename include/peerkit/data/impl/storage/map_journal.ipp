@@ -26,6 +26,10 @@ PEERKIT_DECL void map_journal::append(log_change const& change) {
 
 PEERKIT_DECL std::shared_ptr<disk_write const> map_journal::next_write(bool is_closing) {
     if (in_flight_) return nullptr;
+    if (std::exchange(must_rewrite_, false)) {
+        abandon_log();
+        snapshot_.reset();
+    }
     auto const is_due = [&](time_point retry_at) { return is_closing || !disk_error_ || node_.now() >= retry_at; };
     if (is_closing && is_logging())
         snapshot_.reset();

@@ -109,7 +109,10 @@ public:
     [[nodiscard]] bool running() const noexcept { return check_running() && (logic().running() || left_); }
     [[nodiscard]] bool knows_members() const noexcept { return knows_members_at_ <= now(); }
     [[nodiscard]] bool may_have_unseen_peers() const noexcept {
-        return knows_members_at_ != time_point::min() && (!has_search_result_ || logic().alive_count() > 1);
+        if (knows_members_at_ == time_point::min()) return false;
+        bool is_shut_out = false;
+        logic().for_each_trouble(now(), [&](auto const& problem) { is_shut_out = is_shut_out || problem.lasting; });
+        return is_shut_out || !has_search_result_ || logic().alive_count() > 1;
     }
     void on_backlog_progress() noexcept { last_backlog_progress_ = now(); }
     [[nodiscard]] time_point last_backlog_progress() const noexcept { return last_backlog_progress_; }

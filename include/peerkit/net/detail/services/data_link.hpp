@@ -111,6 +111,10 @@ public:
     [[nodiscard]] std::uint64_t random() override { return simulation_ != nullptr ? simulation_->random() : random_(); }
     [[nodiscard]] PEERKIT_DECL data::detail::digest hash(byte_view content) const override;
     [[nodiscard]] PEERKIT_DECL std::size_t cluster_size() const override;
+    [[nodiscard]] PEERKIT_DECL bool has_failed_to_join() const override;
+    [[nodiscard]] PEERKIT_DECL std::size_t missing_peers() const override;
+    [[nodiscard]] PEERKIT_DECL std::uint64_t renewals() const override;
+    [[nodiscard]] PEERKIT_DECL std::uint64_t incarnation() const override;
     [[nodiscard]] PEERKIT_DECL std::optional<member> find(node_id const& id) const override;
     [[nodiscard]] PEERKIT_DECL std::string display_name(node_id const& id) const override;
     [[nodiscard]] PEERKIT_DECL std::vector<entry> entries(std::string_view prefix,

@@ -735,6 +735,8 @@ PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_troubles(trouble_source s
 
 PEERKIT_NODE_DECL bool node_base::may_have_unseen_peers() const noexcept { return runtime_->may_have_unseen_peers(); }
 
+PEERKIT_NODE_DECL std::uint64_t node_base::own_incarnation() const noexcept { return logic_core().incarnation(); }
+
 PEERKIT_NODE_DECL std::shared_ptr<stop_state> const& node_base::stopping() const noexcept {
     return runtime_->stopping();
 }

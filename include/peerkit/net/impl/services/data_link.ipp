@@ -12,6 +12,7 @@
 
 #include <asio/post.hpp>
 
+#include <algorithm>
 #include <chrono>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -127,6 +128,27 @@ PEERKIT_DECL data::detail::digest data_link::hash(byte_view content) const { ret
 PEERKIT_DECL std::size_t data_link::cluster_size() const {
     return node_ && node_->knows_members() && !node_->may_have_unseen_peers() ? node_->alive_count() : 0;
 }
+
+PEERKIT_DECL bool data_link::has_failed_to_join() const {
+    return node_ && node_->knows_members() && node_->alive_count() == 1;
+}
+
+PEERKIT_DECL std::size_t data_link::missing_peers() const {
+    if (!node_) return 0;
+    std::vector<ip_endpoint> accounted_for;
+    for (peerkit::node::candidate_report const& row : node_->explain_discovery().candidates) {
+        if (row.dropped || row.last == peerkit::node::call_result::answered) accounted_for.push_back(row.address);
+    }
+    return static_cast<std::size_t>(std::ranges::count_if(node_->candidates(), [&](candidate_info const& peer) {
+        bool const is_expected =
+            peerkit::node::names_members(peer.sources) || peer.sources.contains(discovery::provenance::stored);
+        return is_expected && std::ranges::find_first_of(peer.addresses, accounted_for) == peer.addresses.end();
+    }));
+}
+
+PEERKIT_DECL std::uint64_t data_link::renewals() const { return node_ ? node_->counters().sessions_renewed : 0; }
+
+PEERKIT_DECL std::uint64_t data_link::incarnation() const { return node_ ? node_->own_incarnation() : 0; }
 
 PEERKIT_DECL std::optional<data_link::member> data_link::find(node_id const& id) const {
     auto const found = node_ && node_->check_running() ? node_->find(id) : std::nullopt;

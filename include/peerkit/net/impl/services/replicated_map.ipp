@@ -160,6 +160,13 @@ PEERKIT_DECL detail::reader_lock& replicated_map::allow_readers() { return state
 
 PEERKIT_DECL detail::map_backup replicated_map::backup_access() const { return {state_->link, state_->machine}; }
 
+PEERKIT_DECL result<void> replicated_map::start_drain() {
+    return state_->link->change([this] {
+        state_->machine->drain();
+        return result<void>{};
+    });
+}
+
 PEERKIT_DECL void replicated_map::start_backup(state& self, std::string const& path,
                                                completer<data::backup_summary> const& done) {
     detail::map_backup{self.link, self.machine}.to_file(path, done);

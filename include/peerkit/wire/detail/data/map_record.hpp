@@ -57,6 +57,7 @@ struct map_record {
     std::uint64_t deadline = 0;
     bool is_tombstone = false;
     bool is_ephemeral = false;
+    bool is_expiry = false; ///< a tombstone that this replica made of an expired value; not encoded
 
     /// A hash of the dot. Expiry does not change it, so replicas agree on it whatever their clocks say.
     [[nodiscard]] std::uint64_t id() const noexcept { return word_hash::mixed(word_hash::mixed(writer) + sequence); }

@@ -36,6 +36,11 @@ struct placement_entry {
     bool fails_on_loss = false;
     bool is_restarting = false; ///< the node is about to stop, and will return with its files
     bool is_standby = false;    ///< its weight is 0 only while its disk fails and the others can do without it
+    /// Identifies the creation of the map that the node's evidence stems from; 0 until it has shared that with a peer.
+    /// Release 0.3 sends neither this field nor the following ones.
+    std::optional<std::uint64_t> history{};
+    std::uint64_t lost_partitions = 0; ///< in a loss that nobody has accepted
+    std::uint64_t lost_until = 0;      ///< when that loss ceases to block backups, as Unix time in microseconds
 
     PEERKIT_DECL void write(byte_sink& out) const;
     [[nodiscard]] PEERKIT_DECL static std::optional<placement_entry> parse(byte_view bytes);

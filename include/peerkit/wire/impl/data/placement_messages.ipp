@@ -50,6 +50,10 @@ PEERKIT_DECL void placement_entry::write(byte_sink& out) const {
     if (!storage_id) return;
     out.u64(*storage_id);
     out.u8(pack_flags({fails_on_loss, is_restarting, is_standby}));
+    if (!history) return;
+    out.u64(*history);
+    out.varint(lost_partitions);
+    out.varint(lost_until);
 }
 
 PEERKIT_DECL std::optional<placement_entry> placement_entry::parse(byte_view bytes) {
@@ -58,6 +62,11 @@ PEERKIT_DECL std::optional<placement_entry> placement_entry::parse(byte_view byt
     if (in && in.remaining() != 0) {
         entry.storage_id = in.u64();
         unpack_flags(in.u8(), {&entry.fails_on_loss, &entry.is_restarting, &entry.is_standby});
+    }
+    if (in && in.remaining() != 0) {
+        entry.history = in.u64();
+        entry.lost_partitions = read_varint(in);
+        entry.lost_until = read_varint(in);
     }
     if (!in || entry.replication_factor > max_replication_factor || entry.weight > max_weight) return std::nullopt;
     if (entry.write_quorum == 0 || entry.write_quorum > entry.replication_factor) return std::nullopt;

@@ -38,7 +38,7 @@ TEST_CASE("a replica that was suspected cannot vouch for its partition while a w
     tests::lone_host host;
     detail::group const members{host, {}};
     detail::map_store store{host, {}, detail::partition_count};
-    detail::roster const known{members, store, 1min};
+    detail::roster known{members, store, 1min};
     detail::placement const layout{members, known};
     detail::completeness replicas{members, store, known, layout};
     detail::msg::node_report const waiting{.has_history = true, .is_waiting = true, .absent = 1};

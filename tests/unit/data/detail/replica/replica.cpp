@@ -50,7 +50,7 @@ TEST_CASE("a local write is newer than any collected tombstone") {
     lone_replica s;
     record const tombstone{{"k"}, "", 1'000'000, 9, 1, 1, true};
     REQUIRE(s.local.merge_in_order(tombstone));
-    REQUIRE(s.local.evict_tombstone());
+    REQUIRE(s.local.evict_erasure(2'000'000));
     CHECK(s.local.write({{"k"}, "again"}, 5).value().is_newer_than(tombstone));
 }
 

@@ -1,0 +1,84 @@
+// Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
+// Decides whether another replica has everything that this one has.
+#ifndef PEERKIT_DATA_DETAIL_REPLICA_SUCCESSOR_WATCH_HPP
+#define PEERKIT_DATA_DETAIL_REPLICA_SUCCESSOR_WATCH_HPP
+
+#include <peerkit/core/clock.hpp>
+#include <peerkit/core/node_id.hpp>
+#include <peerkit/data/detail/host.hpp>
+#include <peerkit/data/detail/replica/anti_entropy_client.hpp>
+#include <peerkit/data/detail/replica/replica.hpp>
+#include <peerkit/data/detail/replica/version_vector.hpp>
+#include <peerkit/detail/config.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+PEERKIT_BEGIN_NAMESPACE
+namespace data::detail {
+
+/// A *successor* is a live, ready peer whose version vector covered the local one at the latest sync. Under a steady
+/// write load every peer lags a little, so it is compared with a checkpoint that is a few seconds old, except when this
+/// node is about to stop.
+class successor_watch {
+public:
+    successor_watch(host& node, replica const& local) noexcept : node_{node}, local_{local} {}
+
+    [[nodiscard]] bool has_successor() const noexcept { return successor_ && !required_; }
+    [[nodiscard]] bool is_required() const noexcept { return required_.has_value(); }
+    /// The most records that a peer has had since the participants last changed.
+    [[nodiscard]] std::uint64_t best_record_count() const noexcept { return best_record_count_; }
+
+    /// There is no successor until a peer covers all that the local replica has now.
+    void require_everything() {
+        if (!successor_ || successor_versions_.lag_behind(local_.versions()) != 0) required_ = local_.versions();
+    }
+    /// The local version vector may have been lowered.
+    void restart() {
+        checkpoint_ = next_checkpoint_ = local_.versions();
+        if (required_) required_ = local_.versions();
+    }
+    void on_member_changed(node_id const& member) {
+        if (member == successor_) successor_.reset();
+        if (successor_) return;
+        checkpoint_ = next_checkpoint_ = local_.versions();
+        best_record_count_ = 0;
+    }
+    /// Returns the current successor if it should be checked too, because this peer has fallen behind.
+    [[nodiscard]] std::optional<node_id> on_peer_known(node_id const& peer, anti_entropy_client const& sync) {
+        if (node_.now() >= advance_at_) {
+            checkpoint_ = std::exchange(next_checkpoint_, local_.versions());
+            advance_at_ = node_.now() + checkpoint_interval;
+        }
+        if (sync.peer_record_count() > best_record_count_) {
+            best_record_count_ = sync.peer_record_count();
+            if (required_) node_.postpone_leave();
+        }
+        if (sync.is_peer_ready() && sync.peer_versions().lag_behind(required_ ? *required_ : checkpoint_) == 0) {
+            successor_ = peer;
+            successor_versions_ = sync.peer_versions();
+            required_.reset();
+            return std::nullopt;
+        }
+        if (peer == successor_) successor_.reset();
+        return successor_;
+    }
+
+private:
+    static constexpr duration checkpoint_interval = std::chrono::seconds{1};
+
+    host& node_;
+    replica const& local_;
+    std::optional<node_id> successor_;
+    version_vector successor_versions_, checkpoint_, next_checkpoint_;
+    std::optional<version_vector> required_;
+    time_point advance_at_ = time_point::min();
+    std::uint64_t best_record_count_ = 0;
+};
+
+} // namespace data::detail
+PEERKIT_END_NAMESPACE
+
+#endif
