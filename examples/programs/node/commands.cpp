@@ -323,10 +323,26 @@ void add_whole_map(reader& all, data_request& to) {
     add_api_and_token(all, to.api);
 }
 
-void add_backup_file(reader& all, backup_request& to) {
+void add_backup_file(reader& all, backup_request& to, std::string const& pipe_flag, std::string pipe_help) {
     all.text("map", to.map, "MAP", "Map name, as given to the node's --map").is_needed = true;
-    all.path("file", to.file, "FILE", "Backup file on this machine").is_needed = true;
+    all.path("file", to.file, "FILE", "Backup file on this machine");
+    all.yes_no(pipe_flag, to.uses_pipe, std::move(pipe_help));
     add_api_and_token(all, to.api);
+    all.cross_check = [&to, pipe_flag](reader& given) {
+        auto const& files = given.find("file")->values;
+        if (program_settings::setting const& pipe = *given.find(pipe_flag); !pipe.values.empty()) pipe.assign(pipe);
+        if (files.empty() != to.uses_pipe) program_settings::refuse("give either FILE or " + pipe_flag);
+        if (!files.empty() && files.back().text == "-")
+            given.warnings.push_back("FILE is a file named '-'; for a pipe, use " + pipe_flag);
+    };
+}
+
+void add_backup_target(reader& all, backup_request& to) {
+    add_backup_file(all, to, "--stdout", "Write the backup to standard output instead of FILE");
+}
+
+void add_backup_source(reader& all, backup_request& to) {
+    add_backup_file(all, to, "--stdin", "Read the backup from standard input instead of FILE");
 }
 
 void add_key_range(reader& all, data_request& to) {
@@ -448,9 +464,9 @@ command_line all_commands() {
     add(all, {"accept-loss", "Maps", "Let a map's unavailable partitions continue without their keys"}, add_whole_map,
         accept_loss);
     add(all, {"backup", "Maps", "Write a map's keys, TTLs and counters to a file while it stays in use"},
-        add_backup_file, back_up_map);
+        add_backup_target, back_up_map);
     add(all, {"restore", "Maps", "Write the contents of a backup into a map, overwriting keys of the same name"},
-        add_backup_file, restore_map);
+        add_backup_source, restore_map);
     return all;
 }
 

@@ -2,26 +2,37 @@
 // Implementation of backup.hpp.
 #include "backup.hpp"
 
+#include "answers.hpp"
 #include "printing.hpp"
 
 #include <node/common/exit_codes.hpp>
 
 #include <peerkit/core/error.hpp>
+#include <peerkit/data/detail/storage/backup_format.hpp>
 #include <peerkit/data/error.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/store/detail/backup_file.hpp>
 #include <peerkit/store/error.hpp>
+#include <peerkit/sys/directory.hpp>
+#include <peerkit/sys/file.hpp>
 
 #include <process/system.hpp>
 
 #include <array>
+#include <cerrno>
 #include <chrono>
+#include <cstdint>
+#include <cstdio>
+#include <filesystem>
 #include <fstream>
+#include <functional>
+#include <random>
 #include <string>
 #include <string_view>
 #include <system_error>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace node_program {
 namespace {
@@ -50,7 +61,10 @@ std::string backup_failure(peerkit::error const& reason, std::string const& path
 
 template <typename T>
 T checked(peerkit::result<T> outcome, backup_request const& request) {
-    if (!outcome) throw refusal{exit_failed, request.file + ": " + backup_failure(outcome.error(), request.file)};
+    if (!outcome) {
+        std::string const name = request.uses_pipe ? "standard input" : request.file;
+        throw refusal{exit_failed, name + ": " + backup_failure(outcome.error(), request.file)};
+    }
     if constexpr (!std::is_void_v<T>) return std::move(*outcome);
 }
 
@@ -58,34 +72,100 @@ std::string describe(peerkit::data::backup_summary const& contents) {
     return count_text(contents.keys, "key") + " and " + count_text(contents.counters, "counter");
 }
 
-} // namespace
-
-int back_up_map(backup_request const& request) {
-    peerkit::store::backup_writer file;
-    checked(file.open(request.file), request);
+void for_each_page(backup_request const& request, std::function<void(std::string const&)> const& take) {
     std::string cursor;
     do {
         api_parameters parameters;
         if (!cursor.empty()) parameters.emplace_back("cursor", cursor);
         api_page page =
             fetch_page(request.api, with_parameters("/backup/" + escaped(request.map), parameters), step_timeout);
-        checked(file.append(page.body), request);
+        take(page.body);
         cursor = std::move(page.cursor);
     } while (!cursor.empty());
+}
+
+/// A copy of standard input in a private temporary file, because a backup is verified before it is restored.
+class spooled_input {
+public:
+    spooled_input() = default;
+    spooled_input(spooled_input const&) = delete;
+    spooled_input& operator=(spooled_input const&) = delete;
+    ~spooled_input() {
+        if (!path_.empty()) static_cast<void>(peerkit::sys::remove_file(path_));
+    }
+
+    std::string const& read() {
+        std::error_code no_directory;
+        std::filesystem::path const directory = std::filesystem::temp_directory_path(no_directory);
+        std::string const path = (directory / ("peerkit-restore-" + std::to_string(std::random_device{}()))).string();
+        peerkit::sys::file copy;
+        int failed = no_directory ? ENOENT : copy.open(path, peerkit::sys::open_for::creating);
+        if (failed == 0) path_ = path;
+        std::vector<char> block(std::size_t{64} << 10U);
+        while (failed == 0) {
+            std::size_t const size = std::fread(block.data(), 1, block.size(), stdin);
+            if (size == 0) return path_;
+            failed = copy.write(peerkit::as_bytes(std::string_view{block.data(), size}));
+        }
+        throw refusal{exit_failed,
+                      "cannot copy standard input to " + path + ": " + std::generic_category().message(failed)};
+    }
+
+private:
+    std::string path_;
+};
+
+/// Returns how many of the file's keys the map lacks; 0 on release 0.3, which cannot tell.
+std::uint64_t count_missing(backup_request const& request, peerkit::store::backup_reader& file) {
+    node_answer const health{request.api.where, "/health"};
+    auto const maps = health.list("maps");
+    if (maps.empty() || maps.front()["evictions"].error() != simdjson::SUCCESS) return 0;
+    checked(file.rewind(), request);
+    std::uint64_t missing = 0;
+    while (auto const frame = checked(file.next_frame(), request)) {
+        std::string document =
+            change(request.api, "POST", "/restore/" + escaped(request.map) + "?verify=yes", *frame, step_timeout);
+        missing += number_of(node_answer{request.api.where, api_reply{200, std::move(document)}}.root(), "missing");
+    }
+    return missing;
+}
+
+} // namespace
+
+int back_up_map(backup_request const& request) {
+    if (request.uses_pipe) {
+        peerkit::data::detail::backup_tally tally;
+        for_each_page(request, [&](std::string const& page) {
+            auto const converted = tally.convert(page);
+            if (!converted) throw refusal{exit_failed, request.api.where + " sent a damaged page of the backup"};
+            put_data(*converted, "");
+        });
+        return exit_ok;
+    }
+    peerkit::store::backup_writer file;
+    checked(file.open(request.file), request);
+    for_each_page(request, [&](std::string const& page) { checked(file.append(page), request); });
     put_line("Backed up " + describe(checked(file.commit(), request)) + " of " + request.map + " to " + request.file +
              ".");
     return exit_ok;
 }
 
-int restore_map(backup_request const& request) {
+int restore_map(backup_request const& given) {
+    backup_request request = given;
+    spooled_input input;
+    if (request.uses_pipe) request.file = input.read();
     peerkit::store::backup_reader file;
-    auto const contents = checked(file.open(request.file), request);
+    auto contents = checked(file.open(request.file), request);
     auto const send = [&](std::string const& frame) {
         change(request.api, "POST", "/restore/" + escaped(request.map), frame, step_timeout);
     };
     send({}); // checks the map's name, even if the backup is empty
     while (auto const frame = checked(file.next_frame(), request)) send(*frame);
+    std::uint64_t const missing = count_missing(request, file);
+    contents.keys -= missing;
     put_line("Restored " + describe(contents) + " into " + request.map + ".");
+    if (missing != 0)
+        put_line("Not kept: " + count_text(missing, "key") + " that expired or did not fit and got evicted.");
     return exit_ok;
 }
 

@@ -13,10 +13,11 @@ struct backup_request {
     api_target api{};
     std::string map{};
     std::string file{};
+    bool uses_pipe = false; ///< standard output or input, instead of `file`
 };
 
 int back_up_map(backup_request const& request);
-int restore_map(backup_request const& request);
+int restore_map(backup_request const& given);
 
 } // namespace node_program
 

@@ -4,11 +4,13 @@
 #define PEERKIT_STORE_DETAIL_BACKUP_FILE_HPP
 
 #include <peerkit/core/error.hpp>
+#include <peerkit/data/detail/storage/backup_format.hpp>
 #include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 #include <peerkit/sys/file.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,14 +27,17 @@ public:
     [[nodiscard]] PEERKIT_DECL result<data::backup_summary> open(std::string const& path);
     /// Returns nullopt after the last frame that has entries.
     [[nodiscard]] PEERKIT_DECL result<std::optional<std::string>> next_frame();
+    /// Goes back to the first frame.
+    [[nodiscard]] PEERKIT_DECL result<void> rewind();
 
 private:
-    [[nodiscard]] PEERKIT_DECL result<void> rewind(std::string const& path);
+    [[nodiscard]] PEERKIT_DECL result<std::string> read_frame();
     /// Appends `size` bytes to `buffer`. Fails at the end of the file.
     [[nodiscard]] PEERKIT_DECL result<void> read(std::string& buffer, std::size_t size);
 
     sys::file file_;
-    data::backup_summary summary_{};
+    std::string path_;
+    std::uint16_t format_ = 0;
 };
 
 /// Writes a backup next to its destination, which it replaces only once the backup is complete. All calls block.
@@ -47,13 +52,17 @@ public:
     /// @par Errors
     /// `store_error::not_regular`, `in_use` if another backup is writing this file, `read_only`, `full`, `unusable`
     [[nodiscard]] PEERKIT_DECL result<void> open(std::string path);
+    /// @param page as a map returns it
     [[nodiscard]] PEERKIT_DECL result<void> append(std::string_view page);
     /// Syncs the file, reads it back and renames it.
+    /// @par Errors
+    /// `data_error::backup_is_empty` if that would replace a backup that has entries; those of `open`
     [[nodiscard]] PEERKIT_DECL result<data::backup_summary> commit();
 
 private:
     sys::file file_;
     std::string path_, draft_path_;
+    data::detail::backup_tally tally_;
 };
 
 } // namespace store

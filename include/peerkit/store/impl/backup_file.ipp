@@ -3,7 +3,6 @@
 #ifndef PEERKIT_STORE_IMPL_BACKUP_FILE_IPP
 #define PEERKIT_STORE_IMPL_BACKUP_FILE_IPP
 
-#include <peerkit/data/detail/replica/counter.hpp>
 #include <peerkit/data/detail/storage/backup_format.hpp>
 #include <peerkit/data/detail/storage/map_file.hpp>
 #include <peerkit/data/error.hpp>
@@ -20,60 +19,62 @@ PEERKIT_BEGIN_NAMESPACE
 namespace store {
 
 PEERKIT_DECL result<data::backup_summary> backup_reader::open(std::string const& path) {
-    if (auto const opened = rewind(path); !opened) return fail(opened.error());
-    std::optional<std::string> last_counter;
-    for (;;) {
-        auto const frame = next_frame();
+    using data::detail::backup_tally;
+    path_ = path;
+    if (auto const opened = rewind(); !opened) return fail(opened.error());
+    backup_tally tally;
+    while (!tally.is_complete()) {
+        auto const frame = read_frame();
         if (!frame) return fail(frame.error());
-        if (!*frame) break;
-        auto const entries = data::detail::parse_backup_frame(as_bytes(**frame));
-        if (!entries) return fail(data::data_error::bad_backup);
-        for (data::detail::backup_entry const& entry : *entries) {
-            std::string_view const name = data::detail::name_of(entry.key);
-            if (!entry.key.is_counter)
-                ++summary_.keys;
-            else if (std::exchange(last_counter, name) != name) // a counter's totals are adjacent
-                ++summary_.counters;
-        }
+        if (!tally.add(as_bytes(*frame))) return fail(data::data_error::bad_backup);
+    }
+    data::backup_summary verified = tally.summary();
+    if (format_ == backup_tally::format) {
+        std::string trailer;
+        if (auto const outcome = read(trailer, backup_tally::trailer_size); !outcome) return fail(outcome.error());
+        if (trailer != tally.trailer()) return fail(data::data_error::bad_backup);
+        verified.bytes += trailer.size();
     }
     sys::file_state state;
     if (int const failed = file_.state(state)) return detail::fail_reading("stat", failed);
-    if (state.size() != summary_.bytes) return fail(data::data_error::bad_backup);
-    data::backup_summary const verified = summary_;
-    return rewind(path).map([&] { return verified; });
+    if (state.size() != verified.bytes) return fail(data::data_error::bad_backup);
+    return rewind().map([&] { return verified; });
 }
 
 PEERKIT_DECL result<std::optional<std::string>> backup_reader::next_frame() {
+    return read_frame().map([](std::string frame) {
+        return frame.size() == data::detail::frame_header_size ? std::nullopt : std::optional{std::move(frame)};
+    });
+}
+
+PEERKIT_DECL result<std::string> backup_reader::read_frame() {
     using data::detail::frame_header_size;
     std::string frame;
     if (auto const header = read(frame, frame_header_size); !header) return fail(header.error());
     auto const size = data::detail::frame_size_at(as_bytes(frame), 0, 0);
     if (!size || *size > data::detail::backup_page::max_frame_size) return fail(data::data_error::bad_backup);
-    if (*size == frame_header_size && data::detail::parse_backup_frame(as_bytes(frame))) return std::nullopt;
     if (auto const rest = read(frame, static_cast<std::size_t>(*size) - frame_header_size); !rest)
         return fail(rest.error());
     return frame;
 }
 
-PEERKIT_DECL result<void> backup_reader::rewind(std::string const& path) {
+PEERKIT_DECL result<void> backup_reader::rewind() {
     using data::detail::backup_page;
     sys::file_state state;
-    int failed = file_.open(path, sys::open_for::reading);
+    int failed = file_.open(path_, sys::open_for::reading);
     if (failed == 0) failed = file_.state(state);
     if (failed != 0) return detail::fail_reading("open", failed);
     if (!state.is_regular()) return fail(store_error::not_regular, 0, "backup");
-    summary_ = {};
     std::string header;
     if (auto const outcome = read(header, backup_page::header_size); !outcome) return outcome;
     if (!header.starts_with(backup_page::magic)) return fail(data::data_error::bad_backup);
-    std::uint16_t const format = byte_reader{as_bytes(header).last(sizeof backup_page::format)}.u16();
-    if (format > backup_page::format) return fail(store_error::newer_format, format, "backup");
-    if (format == 0) return fail(data::data_error::bad_backup);
+    format_ = byte_reader{as_bytes(header).last(sizeof backup_page::format)}.u16();
+    if (format_ > data::detail::backup_tally::format) return fail(store_error::newer_format, format_, "backup");
+    if (format_ == 0) return fail(data::data_error::bad_backup);
     return {};
 }
 
 PEERKIT_DECL result<void> backup_reader::read(std::string& buffer, std::size_t size) {
-    summary_.bytes += size;
     buffer.resize(buffer.size() + size);
     for (std::size_t got = 0; size != 0; size -= got) {
         if (int const failed = file_.read(std::as_writable_bytes(std::span{buffer}).last(size), got))
@@ -95,23 +96,34 @@ PEERKIT_DECL result<void> backup_writer::open(std::string path) {
     }
     if (path.empty()) return detail::fail_reading("create", ENOENT);
     std::string draft = path + ".partial";
-    int failed = file_.open(draft, sys::open_for::keeping);
+    // An abandoned draft may belong to another user, so it is replaced and never reused.
+    if (sys::file earlier; earlier.open(draft, sys::open_for::reading_in_place) == 0 && earlier.lock() == EWOULDBLOCK)
+        return fail(store_error::in_use, 0, "backup");
+    static_cast<void>(sys::remove_file(draft));
+    int failed = file_.open(draft, sys::open_for::creating);
     if (failed == 0) failed = file_.lock();
     if (failed == EWOULDBLOCK) return fail(store_error::in_use, 0, "backup");
     if (failed != 0) return detail::fail_writing("create", failed);
     path_ = std::move(path);
     draft_path_ = std::move(draft);
-    return detail::written("create", file_.clear());
+    return {};
 }
 
 PEERKIT_DECL result<void> backup_writer::append(std::string_view page) {
-    return detail::written("write", file_.write(as_bytes(page)));
+    auto const converted = tally_.convert(page);
+    if (!converted) return fail(data::data_error::bad_backup);
+    return detail::written("write", file_.write(as_bytes(*converted)));
 }
 
 PEERKIT_DECL result<data::backup_summary> backup_writer::commit() {
     if (int const failed = file_.sync()) return detail::fail_writing("sync", failed);
     auto const summary = backup_reader{}.open(draft_path_);
     if (!summary) return summary;
+    // An in-memory map starts empty after a full shutdown, which is when its backup is needed.
+    if (summary->keys + summary->counters == 0) {
+        auto const existing = backup_reader{}.open(path_);
+        if (existing && existing->keys + existing->counters != 0) return fail(data::data_error::backup_is_empty);
+    }
     if (int const failed = sys::rename_file(draft_path_, path_)) return detail::fail_writing("rename", failed);
     draft_path_.clear();
     std::size_t const separator = path_.find_last_of(sys::path_separators);

@@ -5,7 +5,9 @@
 
 #include <peerkit/core/byte_sink.hpp>
 #include <peerkit/core/bytes.hpp>
+#include <peerkit/data/detail/replica/counter.hpp>
 #include <peerkit/data/detail/replica/record.hpp>
+#include <peerkit/data/map.hpp>
 #include <peerkit/detail/config.hpp>
 
 #include <cstddef>
@@ -40,7 +42,7 @@ struct backup_entry {
     }
 };
 
-/// Consecutive bytes of a backup file: the header if it is the first page, frames of entries, and an empty frame if it
+/// Consecutive bytes of a backup in format 1: the header if it is the first page, frames of entries, and an empty frame if it
 /// is the last. docs/reference/storage.md specifies the layout.
 struct backup_page {
     static constexpr std::string_view magic = "peerkitB";
@@ -59,6 +61,30 @@ struct backup_page {
 
 /// Returns the entries of at most one frame, or nullopt if it is corrupt.
 [[nodiscard]] PEERKIT_DECL std::optional<std::vector<backup_entry>> parse_backup_frame(byte_view frame);
+
+/// Validates and counts the frames of a backup, and computes the checksum with which format 2 ends. That checksum
+/// reveals a frame that is missing, repeated or out of order.
+class backup_tally {
+public:
+    static constexpr std::uint16_t format = 2;
+    static constexpr std::size_t trailer_size = sizeof(std::uint64_t);
+
+    /// Returns false if the frame is corrupt.
+    [[nodiscard]] PEERKIT_DECL bool add(byte_view frame);
+    /// Whether the empty frame has been added.
+    [[nodiscard]] bool is_complete() const noexcept { return is_complete_; }
+    [[nodiscard]] std::string trailer() const { return encode_u64(checksum_); }
+    /// `bytes` is the size of a file in format 1.
+    [[nodiscard]] backup_summary const& summary() const noexcept { return summary_; }
+    /// Adds the next page, and returns it in format 2, or nullopt if it is corrupt.
+    [[nodiscard]] PEERKIT_DECL std::optional<std::string> convert(std::string_view page);
+
+private:
+    backup_summary summary_{.bytes = backup_page::header_size};
+    std::optional<std::string> last_counter_;
+    std::uint64_t checksum_ = 0;
+    bool has_header_ = false, is_complete_ = false;
+};
 
 } // namespace data::detail
 PEERKIT_END_NAMESPACE

@@ -3,10 +3,12 @@
 #ifndef PEERKIT_DATA_IMPL_STORAGE_BACKUP_FORMAT_IPP
 #define PEERKIT_DATA_IMPL_STORAGE_BACKUP_FORMAT_IPP
 
+#include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/data/detail/replica/counter.hpp>
 #include <peerkit/data/detail/storage/backup_format.hpp>
 #include <peerkit/data/detail/storage/map_file.hpp>
 #include <peerkit/wire/detail/data/scan_messages.hpp>
+#include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
@@ -54,6 +56,40 @@ PEERKIT_DECL std::optional<std::vector<backup_entry>> parse_backup_frame(byte_vi
         entries.push_back(entry);
     }
     return entries;
+}
+
+PEERKIT_DECL bool backup_tally::add(byte_view frame) {
+    auto const entries = parse_backup_frame(frame);
+    if (!entries || frame.empty() || is_complete_) return false;
+    for (backup_entry const& entry : *entries) {
+        std::string_view const name = name_of(entry.key);
+        if (!entry.key.is_counter)
+            ++summary_.keys;
+        else if (std::exchange(last_counter_, name) != name) // a counter's totals are adjacent
+            ++summary_.counters;
+    }
+    word_hash chain{checksum_};
+    chain.part(frame.first(frame_header_size)); // it has a checksum of the entries
+    checksum_ = chain.value();
+    summary_.bytes += frame.size();
+    is_complete_ = entries->empty();
+    return true;
+}
+
+PEERKIT_DECL std::optional<std::string> backup_tally::convert(std::string_view page) {
+    std::string converted{page};
+    if (!std::exchange(has_header_, true)) {
+        if (page.size() < backup_page::header_size || !page.starts_with(backup_page::magic)) return std::nullopt;
+        converted[backup_page::header_size - 1] = static_cast<char>(format);
+        page.remove_prefix(backup_page::header_size);
+    }
+    for (byte_view rest = as_bytes(page); !rest.empty();) {
+        auto const size = frame_size_at(rest, 0, 0);
+        if (!size || *size > rest.size() || !add(rest.first(static_cast<std::size_t>(*size)))) return std::nullopt;
+        rest = rest.subspan(static_cast<std::size_t>(*size));
+        if (is_complete_) converted += trailer();
+    }
+    return converted;
 }
 
 } // namespace data::detail

@@ -24,6 +24,7 @@ class map_backup {
 public:
     using page_handler = data::detail::map_machine::page_handler;
     using completion = data::detail::map_machine::completion;
+    using count_handler = data::detail::map_machine::count_handler;
 
     template <typename Machine>
     map_backup(std::shared_ptr<data_link> link, std::shared_ptr<Machine> const& map)
@@ -31,11 +32,15 @@ public:
               map->read_backup_page(std::move(cursor), std::move(done));
           }},
           restore_frame_{
-              [map](std::string frame, completion done) { map->restore_frame(std::move(frame), std::move(done)); }} {}
+              [map](std::string frame, completion done) { map->restore_frame(std::move(frame), std::move(done)); }},
+          count_missing_{
+              [map](std::string const& frame, count_handler done) { map->count_missing(frame, std::move(done)); }} {}
 
     /// The first page has an empty cursor.
     PEERKIT_DECL void read_page(std::string cursor, page_handler done) const;
     PEERKIT_DECL void restore_frame(std::string frame, completion done) const;
+    /// Counts the keys of a frame that the map does not have.
+    PEERKIT_DECL void count_missing(std::string const& frame, count_handler done) const;
 
     /// Each holds one page or frame in memory, and does its file I/O on another thread.
     /// @{
@@ -49,6 +54,7 @@ private:
     std::shared_ptr<data_link> link_;
     std::function<void(std::string, page_handler)> read_page_;
     std::function<void(std::string, completion)> restore_frame_;
+    std::function<void(std::string const&, count_handler)> count_missing_;
 };
 
 } // namespace net::detail

@@ -23,6 +23,13 @@ PEERKIT_DECL map_backup attached_map::backup() const {
     return replicated ? replicated->backup_access() : partitioned->backup_access();
 }
 
+PEERKIT_DECL void attached_map::start_drain(std::function<void(result<void> const&)> const& done) const {
+    if (replicated) return done(replicated->start_drain());
+    partitioned->hand_over(duration::zero(), [done](result<void> const& outcome) {
+        done(!outcome && outcome.error() == data::data_error::not_handed_over ? result<void>{} : outcome);
+    });
+}
+
 PEERKIT_DECL void attached_map::list(std::string_view prefix, data::list_options page, std::size_t max_bytes,
                                      list_handler const& done) const {
     if (partitioned) return partitioned->list_up_to(max_bytes, prefix, std::move(page), list_handler{done});

@@ -83,16 +83,8 @@ PEERKIT_DECL void data_routes::attach(std::string_view name, attached_map map, b
         return [this, handle](api_call const& call, http_responder to) { (this->*handle)(call, std::move(to)); };
     };
     routes_.add("GET", "/backup/", member(&data_routes::read_backup_page), api_parameters::own);
-    routes_.add("POST", "/restore/", member(&data_routes::restore_frame));
-    add_operation("POST", "/drain/", [](partitioned_map& shards, std::string const&, http_responder to) {
-        data::replication_status const now = shards.replication();
-        if (!now.is_draining && now.successors == 0)
-            return to(api_error(409, "no other node stores this map, so there is nowhere to drain to"));
-        // The drain continues after this call times out, and clients follow it in GET /health.
-        shards.hand_over(duration::zero(), [answer = answer_when_done(std::move(to))](result<void> const& done) {
-            answer(!done && done.error() == data::data_error::not_handed_over ? result<void>{} : done);
-        });
-    });
+    routes_.add("POST", "/restore/", member(&data_routes::restore_frame), api_parameters::own);
+    routes_.add("POST", "/drain/", member(&data_routes::drain));
     add_operation("POST", "/forget/", [](partitioned_map& shards, std::string const& node, http_responder to) {
         auto const id = node_id::parse(node);
         if (!id) return to(api_error(400, "expected a full node id, as in /forget/MAP/ID: " + id.error().message()));
@@ -125,6 +117,8 @@ PEERKIT_DECL void data_routes::write_metrics(metrics_writer& out) const {
     of_each_map([](data::map_status const& of) { return of.holders; });
     out.gauge("map_lag", "Writes this replica may be missing (replicated map), or partitions being rebalanced.");
     of_each_map([](data::map_status const& of) { return of.lag; });
+    out.counter("map_evictions", "Values that this node has evicted, by map.");
+    of_each_map([](data::map_status const& of) { return of.evictions; });
     out.gauge("map_disk_failing", "1 while a map cannot be written to disk.");
     of_each_map([](data::map_status const& of) { return of.disk ? 1U : 0U; });
     out.gauge("map_full", "1 while a map is refusing writes for lack of memory.");
@@ -244,7 +238,26 @@ PEERKIT_DECL void data_routes::restore_frame(api_call const& call, http_responde
     auto const found = find(call, to);
     if (!found) return;
     if (found->key) return to(api_error(400, "a map's name cannot contain '/'"));
-    found->map.backup().restore_frame(call.request.body, answer_when_done(std::move(to)));
+    parameter_reader from{call.target};
+    bool const only_verifies = from.flag("verify");
+    if (auto const fault = from.finish()) return to(api_error(400, fault->why));
+    if (!only_verifies) return found->map.backup().restore_frame(call.request.body, answer_when_done(std::move(to)));
+    auto on_counted = [answer = std::make_shared<http_responder>(std::move(to))](result<std::uint64_t> const& missing) {
+        if (!missing) return (*answer)(data_refusal(missing.error()));
+        json_writer out;
+        (*answer)(api_document(
+            200, std::move(out.open('{').field("status", "ok").field("missing", *missing).close('}')).text()));
+    };
+    found->map.backup().count_missing(call.request.body, std::move(on_counted));
+}
+
+PEERKIT_DECL void data_routes::drain(api_call const& call, http_responder to) const {
+    auto const found = find(call, to);
+    if (!found) return;
+    if (auto const& shards = found->map.partitioned;
+        shards && !shards->replication().is_draining && shards->overview().successors == 0)
+        return to(api_error(409, "no other node stores this map, so there is nowhere to drain to"));
+    found->map.start_drain(answer_when_done(std::move(to)));
 }
 
 } // namespace net::detail

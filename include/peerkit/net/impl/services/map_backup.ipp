@@ -79,8 +79,24 @@ private:
     void restore_next_frame() {
         on_thread([](open_files& files) { return files.reader.next_frame(); },
                   [this](result<std::optional<std::string>> frame) {
-                      if (!*frame) return done_(summary_);
+                      if (!*frame) return verify();
                       map_.restore_frame(std::move(**frame), step([this](auto const&) { restore_next_frame(); }));
+                  });
+    }
+
+    /// Later frames may have evicted earlier ones, so this is a second pass.
+    void verify() {
+        on_thread([](open_files& files) { return files.reader.rewind(); },
+                  [this](auto const&) { verify_next_frame(); });
+    }
+    void verify_next_frame() {
+        on_thread([](open_files& files) { return files.reader.next_frame(); },
+                  [this](result<std::optional<std::string>> frame) {
+                      if (!*frame) return done_(summary_);
+                      map_.count_missing(**frame, step([this](result<std::uint64_t> const& missing) {
+                          summary_.missing += *missing;
+                          verify_next_frame();
+                      }));
                   });
     }
 
@@ -103,6 +119,14 @@ PEERKIT_DECL void map_backup::read_page(std::string cursor, page_handler done) c
 PEERKIT_DECL void map_backup::restore_frame(std::string frame, completion done) const {
     link_->begin(done, [&] {
         restore_frame_(std::move(frame), [&link = *link_, done](result<void> const& outcome) {
+            link.later([done, outcome] { done(outcome); });
+        });
+    });
+}
+
+PEERKIT_DECL void map_backup::count_missing(std::string const& frame, count_handler done) const {
+    link_->begin(done, [&] {
+        count_missing_(frame, [&link = *link_, done](result<std::uint64_t> const& outcome) {
             link.later([done, outcome] { done(outcome); });
         });
     });
