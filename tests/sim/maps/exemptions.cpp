@@ -11,6 +11,14 @@ namespace {
 /// Covers the sampling of drifting clocks, and timestamps that were incremented to exceed their predecessor.
 constexpr duration clock_resolution = 2ms;
 
+/// How long a TCP connection may stay in backoff after heavy packet loss.
+constexpr duration tcp_backoff = 20s;
+
+bool has_partial_failure(history const& run, interval time) {
+    return std::ranges::any_of(
+        run.faults, [&](fault const& injected) { return injected.is_partial && injected.time.overlaps(time); });
+}
+
 } // namespace
 
 bool exemptions::may_read_stale(process_id reader, interval time) const {
@@ -126,6 +134,7 @@ bool exemptions::may_fail(call const& made) const {
     bool const is_confirm = made.kind == method::confirm;
     if (run_.settings.is_replicated() && !is_confirm && made.kind != method::ready) return false;
     if (is_disconnected(made.caller, made.time) || overlaps(timeline_.shutdowns, made.time)) return true;
+    if (!run_.settings.is_replicated() && has_partial_failure(run_, made.time)) return true;
     if (!is_confirm && !made.is_write() && made.kind != method::add) return may_wait_for_transfer(made);
 
     std::vector<std::string> const full = full_disks(made.time);
@@ -142,7 +151,8 @@ bool exemptions::may_fail(call const& made) const {
 
 bool exemptions::may_retry(call const& made) const {
     return overlaps(timeline_.unhealthy, made.time) || overlaps(timeline_.rebalancing, made.time) ||
-           !full_disks(made.time).empty() || may_fail(made);
+           !full_disks(made.time).empty() ||
+           has_partial_failure(run_, {made.time.start - tcp_backoff, made.time.end}) || may_fail(made);
 }
 
 bool exemptions::is_disconnected(process_id id, interval time) const {

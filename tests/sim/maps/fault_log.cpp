@@ -20,8 +20,8 @@ void log_faults(peerkit::sim::plan const& plan, std::vector<fault>& log) {
         interval const moment{time.start, time.start};
         std::string const machine = machine_name(incident.node), peer = machine_name(incident.other);
         switch (incident.what) {
-        case kind::pause:
-        case kind::stutter: log.push_back({fault_kind::pause, time, machine}); break;
+        case kind::pause: log.push_back({fault_kind::pause, time, machine}); break;
+        case kind::stutter: log.push_back({fault_kind::pause, time, machine, {}, true}); break;
         case kind::leap: log.push_back({fault_kind::pause, moment, machine}); break; // as if it had been suspended
         case kind::cut:
             if (machine != peer) log.push_back({fault_kind::cut, time, machine, peer});
@@ -29,9 +29,13 @@ void log_faults(peerkit::sim::plan const& plan, std::vector<fault>& log) {
         case kind::isolate:
         case kind::flap:
         case kind::bursts:
-        case kind::deafen:
-        case kind::silence:
         case kind::block: log.push_back({fault_kind::isolation, time, machine}); break;
+        case kind::deafen:
+        case kind::silence: {
+            bool const loses_most = incident.amount > 500'000 && incident.amount < 1'000'000; // parts per million
+            log.push_back({fault_kind::isolation, time, machine, {}, loses_most});
+            break;
+        }
         case kind::split:
             if (incident.node != 0) log.push_back({fault_kind::split, time});
             break;

@@ -119,6 +119,7 @@ struct fault {
     fault_kind kind{};
     interval time{};
     std::string machine{}, peer{};
+    bool is_partial = false; ///< the machine may answer probes although it cannot serve calls
 };
 
 /// A change in how far a wall clock is off.

@@ -145,7 +145,11 @@ void timeline::add_to_episode(failure const& next) {
     bool const is_awaited = next.is_graceful && next.wipes_data && current.outage_start != never &&
                             !run_.settings.is_replicated() && run_.settings.is_persistent();
     if (is_awaited) outages_.push_back({now, next.time.end + run_.settings.partitioning.wait_for_return});
-    if (has_lost_data(current)) current.loss_start = std::min(current.loss_start, now);
+    if (!has_lost_data(current)) return;
+    current.loss_start = std::min(current.loss_start, now);
+    // No replacement can end the wait for a partition whose replicas are all gone.
+    if (!run_.settings.is_replicated() && run_.settings.is_persistent())
+        outages_.push_back({now, recovered(now + run_.settings.partitioning.wait_for_return)});
 }
 
 void timeline::add_shutdown(instant start) {
