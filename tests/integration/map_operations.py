@@ -4,11 +4,15 @@
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
 import concurrent.futures
 import json
+import pathlib
+import re
+import subprocess
 import urllib.error
 
 from node_data import DataCase
-from replaced_nodes import PATIENCE, main
+from replaced_nodes import PATIENCE, PROGRAM, main
 
+MANUAL = pathlib.Path(__file__).resolve().parents[2] / "docs/operate.md"
 KEYS = [f"k{number}" for number in range(60)]
 
 
@@ -43,12 +47,37 @@ class OperationsCase(DataCase):
         self.nodes[node].start()
         self.until(lambda: self.is_ready(node), "the restarted node is ready")
 
+    def roll_out(self):
+        """Follows the manual to restart each node with the current program, and reads back what was written meanwhile."""
+        function = re.search(r"^wait_for_maps\(\) \{.*?^\}", MANUAL.read_text(), re.M | re.S)[0]
+        addresses = [f"127.0.0.1:{node.api}" for node in self.nodes]
+        written = set()
+        for number, node in enumerate(self.nodes):
+            keys = [f"{number}{key}" for key in KEYS]
+            self.fill("flags", keys=keys)
+            self.fill("sessions", keys=keys)
+            written.update(keys)
+            self.assertEqual(self.stop(number), 0, node.log.read_text())
+            node.command[0] = PROGRAM
+            node.start()
+            subprocess.run(["sh", "-c", f'{function}\nwait_for_maps "$@"', "sh", *addresses], check=True, timeout=PATIENCE)
+        for number in range(len(self.nodes)):
+            self.assertEqual([self.keys("flags", number), self.keys("sessions", number)], [written] * 2)
+            self.assertEqual(self.maps(number)["sessions"]["replication"]["lost"], 0)
+
     def metric(self, name, node=0):
         lines = self.request("GET", "/metrics", node=node)[1].decode().splitlines()
         return next(float(line.split()[-1]) for line in lines if line.startswith(f"peerkit_node_{name}{{"))
 
 
 class Operations(OperationsCase):
+    def test_the_rollout_procedure_works_with_two_nodes_and_with_five(self):
+        for count in 2, 5:
+            self.form(count, "--map", "flags,sessions=2")
+            self.roll_out()
+            while self.nodes:
+                self.nodes.pop().kill()
+
     def test_a_rollout_gated_on_readiness_keeps_in_memory_maps(self):
         self.form(2, "--map", "flags,sessions=2")
         self.fill("flags")
@@ -72,6 +101,35 @@ class Operations(OperationsCase):
         self.start(1, "--map", "flags")
         self.settle(0, 1)
         self.assertIn("is drained", self.call("drain"))
+
+    def test_a_replicated_map_that_does_not_fit_its_successor_cannot_be_drained(self):
+        self.start(0, "--map", "flags")
+        self.start(1, "--map", "flags", "--map-size", "1")
+        self.settle(0, 1)
+        self.fill("flags", b"v" * 30_000)
+        self.assertEqual(self.request("POST", "/drain/flags")[0], 200)
+        self.assertIn("no other replica has caught up", self.maps(0)["flags"]["stop_risk"])
+        self.assertEqual(self.stop(0), 5)
+        self.assertIn("stopped before handing off the map flags", self.nodes[0].log.read_text())
+
+    def test_a_backup_goes_through_a_pipe_and_the_restore_reports_evictions(self):
+        self.start(0, "--map", "flags")
+        self.start(1, "--map", "cache=1", "--map-size", "1", "--map-evict")
+        self.until(lambda: self.is_ready(0) and self.is_ready(1), "both are ready")
+        self.fill("flags", b"v" * 30_000)
+
+        def run(node, *words, given=b""):
+            return subprocess.run([PROGRAM, *words, "--api", f"127.0.0.1:{self.nodes[node].api}"], input=given,
+                                  capture_output=True, cwd=self.scratch, timeout=PATIENCE)
+
+        backup = run(0, "backup", "flags", "--stdout").stdout
+        self.assertIn(b"standard input: damaged", run(1, "restore", "cache", "--stdin", given=backup[:-1]).stderr)
+        report = run(1, "restore", "cache", "--stdin", given=backup).stdout.decode()
+        kept = self.maps(1)["cache"]["keys"]
+        self.assertRegex(report, f"Restored {kept} keys .*\nNot kept: {len(KEYS) - kept} keys")
+        self.assertEqual(self.metric("map_evictions_total", node=1), len(KEYS) - kept)
+        self.assertIn(b"for a pipe, use --stdout", run(0, "backup", "flags", "-").stderr)
+        self.assertEqual([run(0, "backup", "flags", *words).returncode for words in ([], ["x", "--stdout"])], [2, 2])
 
     def test_a_replica_that_only_another_node_awaits_can_be_forgotten(self):
         def absent():

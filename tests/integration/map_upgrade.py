@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A cluster with data is upgraded from the real peerkit-node of release 0.2, one node at a time.
-"""Needs PEERKIT_EXAMPLES_DIR, and builds the old daemon in release_0_2/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
+# A cluster with data is upgraded from the real peerkit-node of releases 0.2 and 0.3, live and after a full stop.
+"""Needs PEERKIT_EXAMPLES_DIR, and builds the old daemons in release_0_*/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
 import concurrent.futures
 import functools
 import itertools
@@ -14,42 +14,40 @@ from map_operations import KEYS, OperationsCase
 from replaced_nodes import INSIDE, PATIENCE, PROGRAM, Node, main
 from two_releases import BUILD, build_release
 
-OLD = BUILD.parent / "release_0_2/peerkit-node"
+RELEASES = {"202b56ec": BUILD.parent / "release_0_2/peerkit-node", "a76a4e4a": BUILD.parent / "release_0_3/peerkit-node"}
 
 
 class Upgrade(OperationsCase):
-    def start_old(self, stored):
-        for number in range(4):
+    commit = "202b56ec"
+
+    def start_old(self, stored, count=4):
+        for number in range(count):
             node = Node(self.scratch, number)
-            node.command[0] = OLD
+            node.command[0] = RELEASES[self.commit]
             node.command += ["--map", "flags,sessions=2"]
-            node.command += ["--state-dir", self.scratch / f"state{number}"] if stored else []
+            node.command += ["--state-dir", self.scratch / f"state{number}of{count}"] if stored else []
             self.nodes.append(node)
             node.start()
             self.addCleanup(node.kill)
             self.until(node.alive, "it runs")
-        self.settle(*range(4))
+        self.settle(*range(count))
 
     def upgrade_in_turn(self, stored):
-        self.start_old(stored)
-        written = set()
-        for number in range(4):
-            keys = [f"{number}{key}" for key in KEYS]
-            self.fill("flags", keys=keys)
-            self.fill("sessions", keys=keys)
-            written.update(keys)
-            self.nodes[number].command[0] = PROGRAM
-            self.restart(number)
-            self.settle(*range(4))  # the old nodes do not report their rebalancing to the new ones
-            for node in range(4):
-                self.assertEqual([self.keys("flags", node), self.keys("sessions", node)], [written] * 2)
-        self.assertEqual([self.maps(node)["sessions"]["replication"]["lost"] for node in range(4)], [0] * 4)
+        for count in 2, 5:
+            self.start_old(stored, count)
+            self.roll_out()
+            while self.nodes:
+                self.nodes.pop().kill()
 
-    def test_a_backup_asks_for_the_upgrade_to_finish(self):
+    def test_a_backup_works_or_asks_for_the_upgrade_to_finish(self):
         self.start_old(stored=False)
         self.nodes[0].command[0] = PROGRAM
         self.restart(0)
-        self.assertIn("upgrade it first", self.call("backup", "sessions", self.scratch / "backup", status=1))
+        self.settle(*range(4))
+        if self.commit == "202b56ec":
+            self.assertIn("upgrade it first", self.call("backup", "sessions", self.scratch / "backup", status=1))
+        else:
+            self.assertIn("0 keys", self.call("backup", "sessions", self.scratch / "backup"))
         self.assertIn("0 keys", self.call("backup", "flags", self.scratch / "backup"))
 
     def test_old_and_new_nodes_exchange_topics_in_order(self):
@@ -94,9 +92,14 @@ class Upgrade(OperationsCase):
         self.assertEqual(self.keys("sessions"), set(KEYS))
 
 
+class UpgradeFrom03(Upgrade):
+    commit = "a76a4e4a"
+
+
 if __name__ == "__main__":
-    if INSIDE not in os.environ and PROGRAM.exists() and not OLD.exists():
-        if os.environ.get("PEERKIT_FULL") != "1":
-            skipping.skip(f"{OLD} was not built: set PEERKIT_FULL=1")
-        build_release("202b56ec", OLD.parent)
+    for commit, old in RELEASES.items():
+        if INSIDE not in os.environ and PROGRAM.exists() and not old.exists():
+            if os.environ.get("PEERKIT_FULL") != "1":
+                skipping.skip(f"{old} was not built: set PEERKIT_FULL=1")
+            build_release(commit, old.parent)
     main()

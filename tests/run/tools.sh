@@ -14,7 +14,7 @@ install_for_integration() {
     if [ "${CI:-}" = true ]; then
         set -- dnsmasq-base knot avahi-daemon avahi-utils dbus etcd-server prometheus chromium-driver systemd "$@"
     fi
-    install_basics git pkg-config make iproute2 util-linux nftables procps curl openssl bind9-dnsutils dpkg-dev file man-db \
+    install_basics git pkg-config make iproute2 util-linux nftables procps curl jq openssl bind9-dnsutils dpkg-dev file man-db \
         python3-jsonschema python3-requests python3-yaml "$@"
 }
 
