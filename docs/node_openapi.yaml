@@ -441,16 +441,30 @@ paths:
     post:
       operationId: restoreFrame
       summary: Restore one frame of a backup
+      parameters:
+        - name: verify
+          in: query
+          description: Only count the frame's keys that the map lacks
+          schema: { type: boolean }
       requestBody: { $ref: "#/components/requestBodies/Bytes" }
       responses:
-        "200": { $ref: "#/components/responses/Done" }
+        "200":
+          description: Success
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [status]
+                properties:
+                  status: { type: string }
+                  missing: { type: integer }
         default: { $ref: "#/components/responses/Error" }
   /drain/{map}:
     parameters:
       - $ref: "#/components/parameters/mapInPath"
     post:
       operationId: drain
-      summary: Start draining a partitioned map
+      summary: Start draining a map
       responses:
         "200": { $ref: "#/components/responses/Done" }
         default: { $ref: "#/components/responses/Error" }
@@ -919,6 +933,7 @@ components:
         ready: { type: boolean }
         trouble: { type: string }
         problems: { type: array, items: { type: string } }
+        evictions: { type: integer }
         stop_risk: { type: string }
         replication: { $ref: "#/components/schemas/Replication" }
     Replication:
