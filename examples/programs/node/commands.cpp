@@ -329,7 +329,7 @@ void add_backup_file(reader& all, backup_request& to, std::string const& pipe_fl
     all.yes_no(pipe_flag, to.uses_pipe, std::move(pipe_help));
     add_api_and_token(all, to.api);
     all.cross_check = [&to, pipe_flag](reader& given) {
-        auto const& files = given.find("file")->values;
+        auto const& files = given.find("FILE")->values;
         if (program_settings::setting const& pipe = *given.find(pipe_flag); !pipe.values.empty()) pipe.assign(pipe);
         if (files.empty() != to.uses_pipe) program_settings::refuse("give either FILE or " + pipe_flag);
         if (!files.empty() && files.back().text == "-")
@@ -457,8 +457,8 @@ command_line all_commands() {
     add(all, {"add", "Data", "Add to a counter in a map"}, add_increment, add_to_counter);
     add(all, {"count", "Data", "Print a counter's value, or 0 if it does not exist"}, add_count, print_count);
     add(all, {"watch", "Data", "Stream changes to a map"}, add_watch, watch_map);
-    add(all, {"drain", "Maps", "Hand off a node's share of its partitioned maps, and wait until it is safe to remove"},
-        add_api_and_token, drain);
+    add(all, {"drain", "Maps", "Hand off a node's maps, and wait until it is safe to remove"}, add_api_and_token,
+        drain);
     add(all, {"forget", "Maps", "Stop waiting for a replica that will not return, and re-replicate its keys"},
         add_removal, forget_replica);
     add(all, {"accept-loss", "Maps", "Let a map's unavailable partitions continue without their keys"}, add_whole_map,
