@@ -93,6 +93,8 @@ private:
     [[nodiscard]] static std::size_t cost_of(std::string_view name) noexcept { return name.size() + 208; }
     PEERKIT_DECL void write(total_map::value_type& counter);
     PEERKIT_DECL void find_slot(total_map::value_type& counter);
+    /// Whether an unreachable node could have a later total than the one that a lookup finds.
+    [[nodiscard]] PEERKIT_DECL bool may_be_split() const;
     /// Frees some idle totals that can be looked up again.
     PEERKIT_DECL void evict();
     PEERKIT_DECL void on_written(total_map::value_type& counter, duration ttl,

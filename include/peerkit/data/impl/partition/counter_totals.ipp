@@ -159,7 +159,7 @@ PEERKIT_DECL void counter_totals::find_slot(total_map::value_type& counter) {
         total.expires = never;
         auto const page = body ? msg::list_totals_response::parse(as_bytes(**body)) : std::nullopt;
         for (auto const& stored : page.value_or(msg::list_totals_response{}).totals) {
-            if (!is_slot_of(self, stored.slot) || stored.expires) continue;
+            if (!is_slot_of(self, stored.slot) || stored.expires || may_be_split()) continue;
             total.slot = stored.slot;
             total.sum = stored.sum;
             total.base = stored.version;
@@ -171,6 +171,14 @@ PEERKIT_DECL void counter_totals::find_slot(total_map::value_type& counter) {
     duration const time_left = counter.second.queued.back().deadline - group_.node().now();
     client_.list_totals({counter.first, make_slot(group_.node().id(), 0), slots_examined},
                         std::min(time_left / 4, max_lookup_time), std::move(on_listed), {});
+}
+
+PEERKIT_DECL bool counter_totals::may_be_split() const {
+    auto const has_failed = [](auto const& member) {
+        return !member.second.is_alive() && member.second.state != membership::member_state::left;
+    };
+    return std::ranges::any_of(group_.members(), has_failed) ||
+           (group_.node().cluster_size() <= 1 && group_.node().missing_peers() != 0);
 }
 
 PEERKIT_DECL void counter_totals::evict() {
