@@ -102,6 +102,14 @@ class Operations(OperationsCase):
         self.settle(0, 1)
         self.assertIn("is drained", self.call("drain"))
 
+    def test_two_replicas_cannot_both_be_drained(self):
+        self.form(2, "--map", "flags")
+        self.fill("flags")
+        self.assertIn("is drained", self.call("drain"))
+        self.assertEqual(self.request("POST", "/drain/flags", node=1)[0], 200)
+        self.until(lambda: self.maps(0)["flags"].get("stop_risk"), "the first node has lost its successor")
+        self.assertIn("draining", self.maps(1)["flags"]["stop_risk"])
+
     def test_a_replicated_map_that_does_not_fit_its_successor_cannot_be_drained(self):
         self.start(0, "--map", "flags")
         self.start(1, "--map", "flags", "--map-size", "1")

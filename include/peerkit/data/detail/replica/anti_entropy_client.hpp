@@ -72,7 +72,8 @@ public:
     PEERKIT_DECL void begin();
 
     [[nodiscard]] version_vector const& peer_versions() const noexcept { return peer_versions_; }
-    [[nodiscard]] bool is_peer_ready() const noexcept { return is_peer_ready_; }
+    [[nodiscard]] bool is_peer_ready() const noexcept { return peer_status_.is_ready; }
+    [[nodiscard]] bool is_peer_draining() const noexcept { return peer_status_.is_draining; }
     [[nodiscard]] std::uint64_t peer_record_count() const noexcept { return peer_record_count_; }
     /// Whether the peer has more records than the local replica, by more than `margin`.
     [[nodiscard]] bool is_behind(std::uint64_t margin) const noexcept {
@@ -127,7 +128,7 @@ private:
     std::shared_ptr<pipeline> pipe_;
     completion done_; ///< empty once finished
     std::uint64_t peer_token_ = 0, peer_writer_ = 0, peer_record_count_ = 0;
-    bool is_peer_ready_ = false;
+    msg::sync_status peer_status_;
     version_vector peer_versions_;
     std::vector<std::uint64_t> bucket_sums_; ///< of the local version vector at `begin`
     std::deque<pending_range> pending_;

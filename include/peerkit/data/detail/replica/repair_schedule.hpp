@@ -20,6 +20,7 @@
 #include <optional>
 #include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -46,7 +47,7 @@ public:
     /// The replica becomes ready after syncing with one ready peer, or with every peer that is not dead. A node that
     /// finds no peers therefore becomes ready even if unreachable ones have data.
     [[nodiscard]] msg::sync_status status() const noexcept {
-        return {is_ready_, active_ && active_->is_behind(is_ready_ ? catch_up_threshold : 0)};
+        return {is_ready_, active_ && active_->is_behind(is_ready_ ? catch_up_threshold : 0), is_draining_};
     }
     /// Whether the replica has merged every participant's, including those that are believed dead, since it was opened.
     [[nodiscard]] bool has_synced_with_all() const noexcept { return has_synced_with_all_; }
@@ -55,6 +56,11 @@ public:
     [[nodiscard]] successor_watch const& successors() const noexcept { return successors_; }
     /// Checks right away, and often, whether a peer has everything that the replica has now.
     PEERKIT_DECL void find_successor();
+    /// Also stops being a successor, so that two replicas cannot rely on each other.
+    void drain() {
+        if (!std::exchange(is_draining_, true)) successors_.forget_successor();
+        find_successor();
+    }
     /// @see map_status::lag
     [[nodiscard]] std::uint64_t lag() const noexcept {
         return store_.find(0)->versions().lag_behind(active_ ? active_->peer_versions() : unmerged_);
@@ -84,7 +90,7 @@ private:
     std::set<node_id> synced_peers_; ///< recorded only until it has synced with all
     version_vector unmerged_;        ///< the peer's vector, if a sync has run out of room since the last success
     time_point next_periodic_ = time_point::min(), not_before_ = time_point::min();
-    bool is_ready_ = false, has_synced_with_all_ = false;
+    bool is_ready_ = false, has_synced_with_all_ = false, is_draining_ = false;
     bool has_failed_ = false; ///< the latest sync
 };
 

@@ -72,7 +72,7 @@ public:
     /// Counts the keys of a backup frame that the replica does not have.
     PEERKIT_DECL void count_missing(std::string const& frame, count_handler const& done) const;
     /// Reports a `stop_risk` until another replica has everything that this one has now.
-    void drain() { repair_.find_successor(); }
+    void drain() { repair_.drain(); }
 
     PEERKIT_DECL void begin() override;
     [[nodiscard]] PEERKIT_DECL map_status status() const override;

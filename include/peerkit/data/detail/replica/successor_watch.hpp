@@ -19,9 +19,9 @@
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
-/// A *successor* is a live, ready peer whose version vector covered the local one at the latest sync. Under a steady
-/// write load every peer lags a little, so it is compared with a checkpoint that is a few seconds old, except when this
-/// node is about to stop.
+/// A *successor* is a live, ready peer that is not draining and covered the local version vector at the latest sync.
+/// Under a steady write load every peer lags a little, so it is compared with a checkpoint that is a few seconds old,
+/// except when this node is about to stop.
 class successor_watch {
 public:
     successor_watch(host& node, replica const& local) noexcept : node_{node}, local_{local} {}
@@ -35,6 +35,8 @@ public:
     void require_everything() {
         if (!successor_ || successor_versions_.lag_behind(local_.versions()) != 0) required_ = local_.versions();
     }
+    /// The successor may have started to drain since the latest sync.
+    void forget_successor() noexcept { successor_.reset(); }
     /// The local version vector may have been lowered.
     void restart() {
         checkpoint_ = next_checkpoint_ = local_.versions();
@@ -56,7 +58,8 @@ public:
             best_record_count_ = sync.peer_record_count();
             if (required_) node_.postpone_leave();
         }
-        if (sync.is_peer_ready() && sync.peer_versions().lag_behind(required_ ? *required_ : checkpoint_) == 0) {
+        if (sync.is_peer_ready() && !sync.is_peer_draining() &&
+            sync.peer_versions().lag_behind(required_ ? *required_ : checkpoint_) == 0) {
             successor_ = peer;
             successor_versions_ = sync.peer_versions();
             required_.reset();

@@ -48,7 +48,7 @@ PEERKIT_DECL void anti_entropy_client::on_opened(result<byte_view> const& body, 
     if (first_writer != 0 && response->writer != peer_writer_) return finish(fail(data_error::other_run));
     peer_writer_ = response->writer;
     peer_record_count_ = response->record_count;
-    is_peer_ready_ = response->status.is_ready;
+    peer_status_ = response->status;
 
     apply_version_page(*response, first_writer);
     // A peer can have seen writes that this replica has yet to make only if this node was reverted to a snapshot.

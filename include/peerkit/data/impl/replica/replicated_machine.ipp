@@ -178,9 +178,11 @@ PEERKIT_DECL map_overview replicated_machine::overview() const {
     if (now.has_sole_copy && now.successors == 0) {
         now.stop_risk = "this node has the only replica";
     } else if (now.has_sole_copy) {
-        now.stop_risk = "no other replica has caught up yet; the best has " +
-                        std::to_string(repair_.successors().best_record_count()) + " of " +
-                        std::to_string(local_.records().summary().count) + " records";
+        std::uint64_t const best = repair_.successors().best_record_count(), own = local_.records().summary().count;
+        now.stop_risk = "no other replica has caught up yet";
+        now.stop_risk += best < own
+                             ? "; the best has " + std::to_string(best) + " of " + std::to_string(own) + " records"
+                             : ", or the others are draining";
     }
     return now;
 }
@@ -200,7 +202,7 @@ PEERKIT_DECL std::function<std::size_t()> replicated_machine::backlog(bool leave
     std::weak_ptr<bool> const weak = is_done;
     if (leaves) {
         is_leaving_ = true;
-        drain();
+        repair_.find_successor();
         has_handed_off_ = repair_.successors().has_successor();
     }
     // Without a log at least one peer must have the local writes, unless the node is leaving and no peer is left.

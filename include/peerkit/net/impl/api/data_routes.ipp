@@ -256,7 +256,8 @@ PEERKIT_DECL void data_routes::drain(api_call const& call, http_responder to) co
     if (!found) return;
     if (auto const& shards = found->map.partitioned;
         shards && !shards->replication().is_draining && shards->overview().successors == 0)
-        return to(api_error(409, "no other node stores this map, so there is nowhere to drain to"));
+        return to(api_error(409, "no other node stores the map " + in_quotes(call.below) +
+                                     ", so there is nowhere to drain to"));
     found->map.start_drain(answer_when_done(std::move(to)));
 }
 

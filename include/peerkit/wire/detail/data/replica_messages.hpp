@@ -43,6 +43,7 @@ using subrange_sums = std::array<std::uint64_t, hash_range::fanout>;
 struct sync_status {
     bool is_ready = false;
     bool is_catching_up = false; ///< it is syncing from a replica with far more records
+    bool is_draining = false;    ///< an operator is about to remove it
 };
 
 /// Starts anti-entropy, or requests the next page of the server's version vector.
@@ -62,7 +63,7 @@ struct open_sync_request {
 };
 
 struct open_sync_response {
-    static constexpr unsigned ready_flag = 1, catching_up_flag = 2;
+    static constexpr unsigned ready_flag = 1, catching_up_flag = 2, draining_flag = 4;
 
     sync_status status{};
     std::uint64_t wall_clock = 0;
