@@ -154,7 +154,8 @@ private:
             node_id const server = peer();
             while (next < load.count) {
                 std::string_view const payload = load.value(next++);
-                auto const response = or_throw(co_await node_.request(server, "echo", payload));
+                auto const response =
+                    or_throw(co_await node_.request(server, "echo", payload, std::chrono::seconds{30}));
                 check(as_text(response) == payload.substr(0, response_size), "wrong response to a request");
             }
         });
