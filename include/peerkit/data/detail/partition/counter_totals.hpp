@@ -7,6 +7,7 @@
 #include <peerkit/core/error.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/partition/partition_client.hpp>
+#include <peerkit/data/detail/partition/roster.hpp>
 #include <peerkit/data/detail/replica/map_machine.hpp>
 #include <peerkit/detail/config.hpp>
 
@@ -36,8 +37,8 @@ class counter_totals {
 public:
     using value_handler = partition_client::value_handler;
 
-    counter_totals(group& participants, partition_client& client, std::size_t max_bytes) noexcept
-        : group_{participants}, client_{client}, max_bytes_{max_bytes} {}
+    counter_totals(group& participants, roster const& holders, partition_client& client, std::size_t max_bytes) noexcept
+        : group_{participants}, roster_{holders}, client_{client}, max_bytes_{max_bytes} {}
 
     /// On success, `done` receives nullopt.
     PEERKIT_DECL void add(std::string_view name, std::int64_t amount, duration ttl, duration timeout,
@@ -107,6 +108,7 @@ private:
     PEERKIT_DECL void sweep(std::function<bool(running_total const&)> const& is_disposable);
 
     group& group_;
+    roster const& roster_;
     partition_client& client_;
     std::size_t max_bytes_, used_bytes_ = 0;
     total_map totals_;

@@ -25,8 +25,8 @@ PEERKIT_DECL partitioned_machine::partitioned_machine(host& node, map_options co
                     partitioning.fail_on_loss},
       weight_{partitioning.weight}, roster_{group_, store_, partitioning.wait_for_return},
       server_{group_, batcher_, store_, presence_, placement_, handoff_},
-      client_{group_, batcher_, placement_, partitioning.allow_fewer}, totals_{group_, client_, options.max_bytes},
-      watch_client_{group_, placement_, options.max_bytes} {}
+      client_{group_, batcher_, placement_, partitioning.allow_fewer},
+      totals_{group_, roster_, client_, options.max_bytes}, watch_client_{group_, placement_, options.max_bytes} {}
 
 PEERKIT_DECL void partitioned_machine::begin() {
     roster_.load();
