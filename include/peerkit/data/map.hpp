@@ -45,8 +45,8 @@ struct map_options {
     /// The members that may participate, and therefore read, write and erase every key. Empty allows all. Give every
     /// participant the same list.
     std::vector<node_id> holders{};
-    /// How long tombstones are kept, unless the map needs the memory and all replicas are in sync; must be positive. Some erased keys can come back
-    /// if a replica is disconnected for longer.
+    /// How long tombstones are kept, unless the map needs the memory and all replicas are in sync; must be positive.
+    /// Some erased keys can come back if a replica is disconnected for longer.
     duration keep_erasures = std::chrono::hours{1};
     /// Makes room in a full map by evicting values that were written long ago, chosen by sampling. An eviction spreads
     /// to the other replicas like a deletion. Counters and ephemeral keys are never evicted.

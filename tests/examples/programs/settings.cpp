@@ -158,6 +158,8 @@ std::vector<row> const of_node{
     {"--counter", kind::yes_no, "yes", "maybe"},
     {"--null", kind::yes_no, "yes", "maybe"},
     {"--snapshot", kind::yes_no, "yes", "maybe"},
+    {"--stdin", kind::yes_no, "no", "maybe"},
+    {"--stdout", kind::yes_no, "no", "maybe"},
     {"TOPIC", kind::text, "orders/eu", unseen},
     {"subscribe PREFIX", kind::text, "orders/", unseen},
     {"--mode", kind::choice, "production", "prod"},

@@ -89,7 +89,8 @@ protected:
                                                                 : none);
     }
     /// Whether this node may have been reverted to a memory snapshot since the previous call. Where the steady clock
-    /// keeps running, that looks like a long pause. Otherwise the node learns it from its peers, and renews its session.
+    /// keeps running, that looks like a long pause. Otherwise the node learns it from its peers, and renews its
+    /// session.
     /// @param idle the time since the previous call
     [[nodiscard]] bool may_be_reverted(duration idle) {
         bool const is_renewed = std::exchange(renewals_, node_.renewals()) != node_.renewals();

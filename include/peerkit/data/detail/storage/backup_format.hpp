@@ -42,8 +42,8 @@ struct backup_entry {
     }
 };
 
-/// Consecutive bytes of a backup in format 1: the header if it is the first page, frames of entries, and an empty frame if it
-/// is the last. docs/reference/storage.md specifies the layout.
+/// Consecutive bytes of a backup in format 1: the header if it is the first page, frames of entries, and an empty frame
+/// if it is the last. docs/reference/storage.md specifies the layout.
 struct backup_page {
     static constexpr std::string_view magic = "peerkitB";
     static constexpr std::uint16_t format = 1;
