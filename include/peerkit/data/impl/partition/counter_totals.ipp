@@ -177,8 +177,9 @@ PEERKIT_DECL bool counter_totals::may_be_split() const {
     auto const has_failed = [](auto const& member) {
         return !member.second.is_alive() && member.second.state != membership::member_state::left;
     };
+    auto const reports_loss = [](auto const& holder) { return holder.second.entry.lost_partitions != 0; };
     return roster_.absent_count() != 0 || roster_.loss().partitions != 0 ||
-           std::ranges::any_of(group_.members(), has_failed) ||
+           std::ranges::any_of(roster_.holders(), reports_loss) || std::ranges::any_of(group_.members(), has_failed) ||
            (group_.node().cluster_size() <= 1 && group_.node().missing_peers() != 0);
 }
 
