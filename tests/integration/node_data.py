@@ -148,7 +148,7 @@ class OneHolder(DataCase):
         (self.scratch / "state0").chmod(0o700)
         for file in (self.scratch / "state0").iterdir():
             file.chmod(0o600)
-        self.hold(0)
+        self.hold(0, "--map-wait-for-return", "1")  # its seeds, which never start, might have other partitions
         self.settle(0)
         for name in ("flags", "sessions"):
             self.assertEqual(self.call("get", name, "kept"), "second")
