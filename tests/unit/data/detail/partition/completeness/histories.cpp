@@ -1,5 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of maps that were created twice, or whose nodes return only in part.
+#include <peerkit/data/detail/partition/completeness.hpp>
+
 #include <doctest/doctest.h>
 
 #include <chrono>

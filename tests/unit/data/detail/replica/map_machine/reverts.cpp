@@ -1,5 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of a node whose peers have writes from the future that a snapshot revert has taken from it.
+#include <peerkit/data/detail/replica/map_machine.hpp>
+
 #include <doctest/doctest.h>
 
 #include <chrono>

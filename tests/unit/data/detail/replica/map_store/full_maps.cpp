@@ -1,5 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of deletions and joins in a map that is full.
+#include <peerkit/data/detail/replica/map_store.hpp>
+
 #include <doctest/doctest.h>
 
 #include <chrono>

@@ -1,5 +1,7 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 // Tests of replicas that have had many writers.
+#include <peerkit/data/detail/replica/replica.hpp>
+
 #include <peerkit/data/detail/replica/map_store.hpp>
 
 #include <doctest/doctest.h>
