@@ -6,4 +6,4 @@ cd "$(dirname "${BASH_SOURCE[0]}")"
 . ./programs.sh
 find_compose
 peerkit_node compose network.json --mode production --out . --strict
-if is_rootless; then echo PEERKIT_USER=0:0 >.env; fi # see docs/operate.md
+if is_rootless; then echo PEERKIT_USER=0:0 >.env; fi # see docs/start.md

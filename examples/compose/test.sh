@@ -74,7 +74,7 @@ if grep -q TS_AUTHKEY compose.yaml; then
         refuse "TS_AUTHKEY is an OAuth secret, which works only with a tag; set TS_EXTRA_ARGS=--advertise-tags=tag:NAME"
 fi
 read_nodes
-if is_rootless; then export PEERKIT_USER=0:0; fi # see docs/operate.md
+if is_rootless; then export PEERKIT_USER=0:0; fi # see docs/start.md
 if ! "${compose[@]}" up --detach >up.log 2>&1; then
     cat up.log >&2
     exit 1

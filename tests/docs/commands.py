@@ -61,7 +61,6 @@ ELSEWHERE = (
     ("docker compose --profile monitoring up", CONTAINERS, '"--profile", "monitoring", "up", "--detach"'),
     ("./setup.sh", CONTAINERS, '"setup.sh"'),
     ("./health.sh", CONTAINERS, '"health.sh"'),
-    ("examples/compose/test.sh", CONTAINERS, "examples/compose/test.sh"),
     ("kubectl create secret generic peerkit", PODS, 'made["/keys"] / "network.key"'),
     ("kubectl apply --filename examples/kubernetes/peerkit.yaml", PODS, "examples/kubernetes/peerkit.yaml"),
     ("kubectl exec peerkit-0 -- peerkit-node members", PODS, '"alive":{len(pods)},'),

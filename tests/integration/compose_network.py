@@ -127,7 +127,7 @@ class Nodes(Case):
 
 class Documentation(Case):
     def test_the_network_of_the_documentation_is_accepted(self):
-        page = (pathlib.Path(__file__).resolve().parents[2] / "docs/operate.md").read_text()
+        page = (pathlib.Path(__file__).resolve().parents[2] / "docs/start.md").read_text()
         ended = self.compose(re.search(r"```json\n(.*?)```", page, re.S)[1])
         self.assertEqual(ended.returncode, 0, ended.stderr)
         self.assertEqual(len(json.loads((self.out / "compose.yaml").read_text())["services"]), 3)

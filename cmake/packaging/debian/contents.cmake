@@ -34,7 +34,7 @@ file(READ "${CPACK_PEERKIT_SOURCE_DIR}/examples/systemd/peerkit-node.service" un
 string(REPLACE "/usr/local/bin/" "/usr/bin/" unit "${unit}")
 # node.conf has this setting instead, so that an upgrade does not stop a node whose existing settings cause a warning.
 string(REPLACE " --strict" "" unit "${unit}")
-string(REPLACE "docs/operate.md says how to install it" "/etc/peerkit/node.conf says how to start it" unit "${unit}")
+string(REPLACE "docs/start.md says how to install it" "/etc/peerkit/node.conf says how to start it" unit "${unit}")
 string(REPLACE "[Unit]\n" "[Unit]\nDocumentation=man:peerkit-node(1)\n" unit "${unit}")
 file(WRITE "${root}/usr/lib/systemd/system/peerkit-node.service" "${unit}")
 
