@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# The manual has every flag, event, error, tunable, strategy, metric and route of the code, and no other.
+# The manual has every command, flag, event, error, tunable, strategy, metric and route of the code, and no other.
 """usage: complete.py [--fix]
 
 Tables between `<!-- table: NAME -->` and `<!-- end of table -->` are generated from the code, and --fix regenerates them. In the
 tables listed in DESCRIBED, the last column is edited in the page: --fix preserves it, and an empty cell fails the check. The table
 `routes` is edited entirely in the page, and only compared with the code.
+
+A new error gets a row that needs advice, unless facts.py lists it in INTERNAL_ERRORS or SELF_EXPLANATORY_ERRORS.
 
 Needs PEERKIT_EXAMPLES_DIR with the programs; exits with 77 if they were not built."""
 import functools
@@ -39,6 +41,7 @@ TABLES: "dict[str, tuple[str, tuple[str, ...], Callable[[], list[str]]]]" = {
     },
 }
 DESCRIBED = {"events", "errors", "tunables", "node_config"}
+COMMON_FLAGS = {"--api", "--token-file", "--strict", "--help"}  # commands.md describes these above its table
 
 
 def page_text(name: str) -> str:
@@ -80,7 +83,7 @@ def check_tables() -> "Iterator[str]":
             yield f"docs/reference/{page}.md: the table '{name}' is not what the code says; run tests/docs/complete.py --fix"
         elif name in DESCRIBED:
             for key, description in descriptions(found[0]).items():
-                if not description:
+                if description in ("", "-"):
                     yield f"docs/reference/{page}.md: fill in the last column for {key}"
 
 
@@ -105,6 +108,25 @@ def check_routes(page: str) -> "Iterator[str]":
         yield f"docs/reference/http.md: {route} " + ("is not answered by a node" if route in written else "is missing")
 
 
+def check_commands(page: str) -> "Iterator[str]":
+    """The table of commands has every command in `peerkit-node --help`, with its arguments and flags."""
+    rows = [cells(line) for line in page.partition("\n## Exit statuses")[0].splitlines() if line.startswith("| `")]
+    written = {row[0].strip("`").split()[0]: row for row in rows}
+    helps = facts.help_pages(FOLDER / "peerkit-node")
+    flags = {name: set(re.findall(r"^  (--[\w-]+)", text, re.M)) - COMMON_FLAGS for name, text in helps.items()}
+    for name in sorted(written.keys() ^ helps.keys()):
+        yield f"docs/reference/commands.md: the command {name} " + ("does not exist" if name in written else "is missing")
+    for name in sorted((written.keys() & helps.keys()) - {"run"}):
+        syntax, flag_cell = written[name][:2]
+        usage = helps[name].partition("peerkit-node ")[2].partition(" [FLAG...]")[0].replace(" [HOST[:PORT]]", "")
+        if syntax.strip("`").replace("\\|", "|") != usage:
+            yield f"docs/reference/commands.md: write `{usage}` instead of {syntax}"
+        listed = set(re.findall(r"--[\w-]+", flag_cell))
+        implied = flags["run"] & flags[name] if "the node's" in flag_cell else set()
+        for flag in sorted((listed | implied) ^ flags[name]):
+            yield f"docs/reference/commands.md: {name} " + ("does not accept" if flag in listed else "also accepts") + f" {flag}"
+
+
 def check_names() -> "Iterator[str]":
     """Flags and metrics that the text names exist, and the text on the registry names all its metrics."""
     known = facts.flag_names(PROGRAMS)
@@ -123,7 +145,7 @@ def main() -> int:
     skipping.skip_unless_built(*PROGRAMS)
     if sys.argv[1:] == ["--fix"]:
         fix_tables()
-    problems = [*check_tables(), *check_routes(page_text("http")), *check_names()]
+    problems = [*check_tables(), *check_routes(page_text("http")), *check_commands(page_text("commands")), *check_names()]
     print(*problems, sep="\n", end="\n" if problems else "")
     return 1 if problems else 0
 

@@ -4,11 +4,12 @@
 import pathlib
 import re
 import subprocess
+import textwrap
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 INCLUDE = ROOT / "include/peerkit"
-# Error enums, the most useful first, and their headers.
+# The error enums that applications receive, the most useful first, and their headers.
 ERRORS = {
     "net": "net/error.hpp",
     "gossip": "gossip/error.hpp",
@@ -19,8 +20,38 @@ ERRORS = {
     "store": "store/error.hpp",
     "registry": "registry/error.hpp",
     "core": "core/error.hpp",
-    "wire": "wire/error.hpp",
-    "sim": "sim/error.hpp",
+}
+# Errors that the library handles itself or only counts. The manual leaves them to the headers.
+INTERNAL_ERRORS = {
+    "gossip": """source_over_budget replayed from_self verify_over_budget unproven unexpected_ack too_many_relays
+        too_many_suspicions message_out_of_place implausible_address comparison_over_budget never_agrees
+        exchange_over_budget contact_over_budget address_unproven not_relayed""",
+    "data": "batch_missing",
+    "registry": "challenge snapshot_needed unknown_node",
+}
+# Errors whose message says all there is to say. The manual only names them. Every other error needs a row with advice.
+SELF_EXPLANATORY_ERRORS = {
+    "net": """listen_failed interfaces_unknown socket_failed already_started not_started no_thread connection_closed
+        connection_failed connection_idle write_queue_full http_bad_status http_bad_header http_bad_length http_bad_chunk
+        http_unknown_encoding http_head_too_large http_body_too_large http_truncated http_bad_request keys_changed
+        bad_check_url bad_check_options handler_failed send_failed""",
+    "gossip": """bad_signature refused_by_handler short_id_taken stale too_many_streams stream_protocol stream_timed_out
+        stream_refused stream_too_large stream_unproven other_node_answers not_running no_such_request member_revoked""",
+    "contact": "not_connected is_this_node older_version newer_version",
+    "data": "name_in_use key_too_long too_many_subscriptions other_run malformed busy write_is_late too_many_watchers stream_closed",
+    "crypto": """unavailable bad_key_length bad_key_text key_id_collision no_key forged bad_signature key_file_missing
+        key_file_exists key_file_not_regular key_file_malformed key_file_io""",
+    "discovery": """unavailable timed_out command_failed bad_reply server_failed empty_document utf16_document invalid_utf8
+        not_json not_an_object wrong_type trailing_bytes too_large too_deep left_out bad_entry bad_option bad_pattern
+        bad_range missing_option unexpected_answer stalled nobody_found fewer_found filtered_out all_failed stale_answer
+        other_document coroutine_threw certificate_missing certificate_refused not_tls tls_failed""",
+    "store": """unusable not_directory not_regular not_json bad_field too_large too_many too_long bad_text bad_record
+        incarnation_back damaged busy database_failed threw""",
+    "registry": """malformed bad_query not_found method_not_allowed too_large timed_out bad_record bad_proof mismatch
+        stale_record conflicting_record queue_full not_root busy not_durable shutting_down wrong_content root_unavailable
+        unexpected_answer needs_promotion bad_option""",
+    "core": """empty too_long bad_character bad_address bad_port bad_host_name unclosed_bracket bad_hex duplicate_key
+        not_sorted out_of_range not_found unclosed_quote bad_base64""",
 }
 DECLARATION = re.compile(r"(?:[\w:<>*]+ )?(\w+(?:, \w+)*)(?:\s*=\s*([^;]*?)|\{\})?\s*[;,]?$")
 
@@ -91,11 +122,18 @@ def errors() -> "list[str]":
     for domain, header in ERRORS.items():
         text = read(header)
         meaning = error_sentences(text)
-        lines += ["", f"## {domain}_error", "", "| Error | Message | What to do |", "|---|---|---|"]
-        for name, _ in members(body(text, f"enum class {domain}_error")):
-            if name not in meaning:
-                raise NoFact(f"{header} has no sentence for {name}")
-            lines.append(row(code(name), meaning[name]))
+        names = [name for name, _ in members(body(text, f"enum class {domain}_error"))]
+        if missing := set(names) - set(meaning):
+            raise NoFact(f"{header} has no sentence for {', '.join(sorted(missing))}")
+        internal, plain = (set(group.get(domain, "").split()) for group in (INTERNAL_ERRORS, SELF_EXPLANATORY_ERRORS))
+        if unknown := (internal | plain) - set(names):
+            raise NoFact(f"facts.py classifies errors that are not in {header}: {', '.join(sorted(unknown))}")
+        lines += ["", f"## {domain}_error"]
+        rows = [row(code(name), meaning[name]) for name in names if name not in internal | plain]
+        if rows:
+            lines += ["", "| Error | Message | What to do |", "|---|---|---|", *rows]
+        if plain:
+            lines += ["", *textwrap.wrap(f"Self-explanatory: {code(*(name for name in names if name in plain))}.", 120)]
     return lines[1:]
 
 
@@ -147,11 +185,18 @@ def run(program: pathlib.Path, *words: str) -> str:
     return subprocess.run([program, *words], check=True, capture_output=True, text=True, timeout=60).stdout
 
 
+def commands(help_text: str) -> "list[str]":
+    """The commands that `peerkit-node --help` lists, and `run`, which is the default."""
+    groups = re.findall(r"^  [A-Z][a-z]+ +([a-z][a-z, -]*)$", help_text, re.M)
+    if not groups:
+        raise NoFact("--help lists no commands")
+    return ["run", *(name for group in groups for name in group.split(", "))]
+
+
 def help_pages(program: pathlib.Path) -> "dict[str, str]":
     """What --help prints for each command; a program without commands has one page."""
     first = run(program, "--help")
-    names = [name for names in re.findall(r"^  [A-Z][a-z]+ +([a-z][a-z, -]*)$", first, re.M) for name in names.split(", ")]
-    return {name: run(program, name, "--help") for name in ["run", *names]} if "COMMAND" in first else {"": first}
+    return {name: run(program, name, "--help") for name in commands(first)} if "COMMAND" in first else {"": first}
 
 
 def flags(program: pathlib.Path) -> "list[str]":
