@@ -36,8 +36,9 @@ def compiler() -> str:
 
 def describe(run: str) -> dict[str, str]:
     virtual = field("/proc/cpuinfo", r"^flags.* (hypervisor)\b")
+    redis = re.search(r"v=([0-9.]+)", output("redis-server", "--version"))
     texts = {
-        "run": run,
+        "run": f"one {run} run",
         "machine": "a virtual machine" if virtual else "a machine",
         "processor": field("/proc/cpuinfo", r"^model name\s*:(.*)$") or platform.machine(),
         "cores": output("nproc") or str(os.cpu_count()),
@@ -45,6 +46,7 @@ def describe(run: str) -> dict[str, str]:
         "compiler": compiler(),
         "libsodium": output("pkg-config", "--modversion", "libsodium"),
         "grpc": output("pkg-config", "--modversion", "grpc++"),
+        "redis": redis[1] if redis else "",
     }
     return {f"about.{name}": text for name, text in texts.items() if text}
 

@@ -1,27 +1,26 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Generates the performance page, its charts and the README's figures from the stored results.
-"""usage: bench/figures.py [--check]
+"""Generates the performance page, its charts and the README's figures from bench/results.json.
 
-Reads bench/results.json (from bench/run.sh), bench/membership.json (from bench/compare/run.py --membership) and
-bench/mass_start.json (from bench/compare/mass_start.py).
-With --check it changes nothing, and exits with 1 if a generated file is out of date.
-
-In bench/performance.md.in, {KEY} is a result, {KEY/1000} a thousandth of it, and {membership.KEY} and
-{mass_start.KEY} results of the other two runs. {table.NAME} and {derived.NAME} are computed here, and no figure combines
-runs."""
+In bench/performance.md.in, {KEY} is a result and {KEY/1000} a thousandth of it. {table.NAME} and {derived.NAME} are
+computed here."""
+import argparse
 import json
+import math
 import pathlib
 import re
 import sys
+import textwrap
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple, Union
 
 from chart import Bar, bar_chart
-from table import judged, unmeasured
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+RESULTS = "bench/results.json"
 PLACEHOLDER = re.compile(r"\{([\w.-]+)(?:/(\d+))?\}")
+UNBREAKABLE = re.compile(r"\[.*?\]|`.*?`")  # link texts and inline code
 README_FIGURES = re.compile(r"(?<=<!-- figures -->\n).*?(?=<!-- end of figures -->)", re.DOTALL)
 HEADLINES = {  # the README's rows; "*" stands for the library
     "Time until all 128 nodes know of a silent failure, median": "{compare.*.silent128.median} s",
@@ -90,11 +89,9 @@ COMPARISONS = {
     "flaky-outages": Comparison("Outages after which the member was declared dead", outages, {
         "All outages": "flaky.all",
         "Without each member's first outage of 3 s or more": "flaky.without_first_long"}, has_chart=False),
-    "flaky-side-effects": Comparison("Side effects", total, {
-        "Healthy members reported dead by healthy members": "flaky.healthy_dead_at_healthy",
-        "Healthy members reported dead by flaky members": "flaky.healthy_dead_at_flaky",
-        "Outages followed only by a later death": "flaky.late_deaths",
-        "Outages that began before the member had rejoined": "flaky.not_rejoined"}, has_chart=False),
+    "flaky-side-effects": Comparison("Healthy members reported dead", total, {
+        "By healthy members": "flaky.healthy_dead_at_healthy",
+        "By flaky members": "flaky.healthy_dead_at_flaky"}, has_chart=False),
     "flaky-detection": Comparison("Seconds to detect a silent failure", timing, {
         "Stable member": "flaky.detect_stable", "Flaky member": "flaky.detect_flaky"}, has_chart=False),
     "join": Comparison("Seconds until every member list is complete", timing, {
@@ -122,68 +119,83 @@ def markdown_table(headings: Sequence[str], rows: Sequence[Sequence[str]]) -> st
     return "\n".join(f"| {' | '.join(row)} |" for row in [headings, ["---"] * len(headings), *rows])
 
 
-def missed_thresholds(runs: Mapping[str, Figures]) -> str:
-    rows = [(f"`{key}`", value, f"`{threshold}`", run, verdict)
-            for run, results in runs.items() for key, value, threshold, verdict in judged(results)]
-    measured = {key for results in runs.values() for key in results}
-    rows += [(f"`{key}`", "-", f"`{threshold}`", "-", "no result") for key, threshold in unmeasured(measured)]
-    verdicts = [row[-1] for row in rows]
-    return (f"Of {len(rows)} thresholds, {verdicts.count('met')} are met. The table lists the others.\n\n"
-            + markdown_table(("Key", "Result", "Threshold", "Run", "Verdict"),
-                             [row for row in rows if row[-1] != "met"]))
+def derived(results: Figures) -> Figures:
+    verify_ms, stall_ms = 1000 / results["machine.verifies_per_s"], results["map.join.stall_ms"]
+    return {
+        "verify_us": 1000 * verify_ms,
+        "join_stall_ms": results["node.longest_stall.vs_verify"] * verify_ms,
+        "map_stall_ms": results["map.stall.vs_verify"] * verify_ms,
+        "handoff_stall_ms": results["map.handoff.stall_vs_join"] * stall_ms,
+        "close_stall_ms": results["map.close.stall_vs_join"] * stall_ms,
+        "first_build_s": results["compile.first_build"] * results["compile.echo_s.O0"],
+        "faults_cpu_percent": math.ceil(max(results[f"compare.{phase}.cpu_percent"]
+                                            for phase in ("silent", "killed", "loss", "flaky"))),
+        **{f"loss50_packets.{name}": sum(results[f"compare.{name}.loss50.{kind}_seen"] for kind in ("udp", "tcp"))
+           for name in ("peerkit", "memberlist")},
+    }
+
+
+def wrapped(page: str) -> str:
+    """Wraps the paragraphs again, because the figures differ in length from their placeholders."""
+    def wrap(block: str) -> str:
+        if block.startswith(("#", "|", "```", "- ")):
+            return block
+        protected = UNBREAKABLE.sub(lambda found: found[0].replace(" ", "\0"), block)
+        return textwrap.fill(protected, 120, break_long_words=False, break_on_hyphens=False).replace("\0", " ")
+
+    return "\n\n".join(map(wrap, page.rstrip("\n").split("\n\n"))) + "\n"
 
 
 def fill(template: str, results: Mapping[str, Union[str, float]]) -> str:
     def figure(found: re.Match[str]) -> str:
-        if found[1] not in results:
-            sys.exit(f"the results lack {found[1]}; they need a full run as root, with Go and cargo")
         value = results[found[1]]
         return value if isinstance(value, str) else rounded(value / int(found[2]) if found[2] else value)
 
     return PLACEHOLDER.sub(figure, template)
 
 
-def generated_files(suite: Figures, membership: Figures, mass_start: Figures) -> dict[str, str]:
+def generated_files(results: Figures) -> dict[str, str]:
     """Returns the text that each file should have."""
     rows = [[heading, *(cell.replace("*", library) for library in ("peerkit", "memberlist", "memberlist_tuned"))]
             for heading, cell in HEADLINES.items()]
     table = markdown_table(("On loopback", "peerkit", "memberlist", "memberlist, `SuspicionMult=1`"), rows)
-    headline = f"\n{fill(table, membership)}\n\n"
+    headline = f"\n{fill(table, results)}\n\n"
     readme, count = README_FIGURES.subn(headline, (ROOT / "README.md").read_text())
     if count != 1:
         sys.exit("README.md needs the lines <!-- figures --> and <!-- end of figures -->, once each")
     files = {"README.md": readme}
-    suite_only = {key: value for key, value in suite.items() if key not in membership}
-    values: dict[str, Union[str, float]] = {
-        **suite,
-        **{f"membership.{key}": value for key, value in membership.items()},
-        **{f"mass_start.{key}": value for key, value in mass_start.items()},
-        "derived.verify_us": 1e6 / suite["machine.verifies_per_s"],
-        "derived.first_build_s": suite["compile.first_build"] * suite["compile.echo_s.O0"],
-        "table.thresholds": missed_thresholds({"suite": suite_only, "membership": membership}),
-    }
+    values: dict[str, Union[str, float]] = {**results}
+    values.update({f"derived.{name}": value for name, value in derived(results).items()})
     for name, comparison in COMPARISONS.items():
-        groups = bars(comparison, membership)
+        groups = bars(comparison, results)
         values[f"table.{name}"] = markdown_table(
             [comparison.title, *(bar.name for bar in next(iter(groups.values())))],
             [[heading, *(bar.label for bar in group)] for heading, group in groups.items()])
         if comparison.has_chart:
             files[f"docs/images/{name}.svg"] = bar_chart(f"{comparison.title} (lower is better)", groups)
-    files["docs/internals/performance.md"] = fill((ROOT / "bench/performance.md.in").read_text(), values)
+    files["docs/internals/performance.md"] = wrapped(fill((ROOT / "bench/performance.md.in").read_text(), values))
     return files
 
 
-def main(only_check: bool) -> None:
-    runs = (json.loads((ROOT / f"bench/{name}.json").read_text()) for name in ("results", "membership", "mass_start"))
-    for name, text in generated_files(*runs).items():
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--check", action="store_true", help="change nothing, and exit with 1 if a file is out of date")
+    parser.add_argument("--results", type=pathlib.Path, default=ROOT / RESULTS, metavar="FILE",
+                        help=f"use these results, and copy them to {RESULTS}; nothing is written if one is missing")
+    options = parser.parse_args()
+    results = options.results.read_text()
+    try:
+        files = {RESULTS: results, **generated_files(json.loads(results))}
+    except KeyError as key:
+        sys.exit(f"{options.results} lacks {key}; the page needs a complete run of bench/run.sh --publish")
+    for name, text in files.items():
         path = ROOT / name
-        if not only_check:
-            path.write_text(text)
-        elif not path.exists() or path.read_text() != text:
+        if path.exists() and path.read_text() == text:
+            continue
+        if options.check:
             sys.exit(f"{name} is not what bench/figures.py writes; change the template, and run that script")
+        path.write_text(text)
 
 
 if __name__ == "__main__":
-    if sys.argv[1:] not in ([], ["--check"]):
-        sys.exit(__doc__)
-    main(only_check=bool(sys.argv[1:]))
+    main()

@@ -1,22 +1,28 @@
 #!/usr/bin/env bash
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Builds and runs every benchmark, from an empty machine to one table of measures and bars.
+# Builds and runs every benchmark, and compares the measurements with their thresholds.
 set -uo pipefail
 
 usage() {
     cat <<'USAGE'
-usage: bench/run.sh [--quick] [--json FILE [--describe]]
+usage: bench/run.sh [--quick | --publish] [--check] [--resume] [--json FILE [--describe]]
 
-  --quick      every key in about five minutes on two cores (after the build); without it the long scenarios run too
-  --json FILE  write the measures as one flat JSON object, key to number
-  --describe   add texts about the machine and the run to FILE, with keys that begin with "about."
+  --quick      run shorter versions of the benchmarks, and skip the long ones; a full run can take three hours
+  --publish    after a full run, update bench/results.json, the performance page and the README's figures;
+               needs root, Go, cargo and micromamba
+  --check      exit with 1 if a threshold in bench/bars.txt is missed; "too noisy" does not count as a miss
+  --resume     continue a failed or interrupted run, keeping the results of the benchmarks that succeeded
+  --json FILE  write the measurements to FILE, as one flat JSON object
+  --describe   add a description of the machine and the run to FILE, under keys that begin with "about."
 
-What is missing is installed by apt when this runs as root or sudo asks for no password. A bar that is not met is no
-failure; a program that fails or a measure that is missing is one. The bars are in bench/bars.txt.
-Zenoh is installed from conda-forge into the build tree if micromamba is available.
+The output ends with the missed thresholds. With or without --check, the exit status is 1 if a benchmark fails or an
+expected measurement is missing.
 
-Environment: JOBS is the number of compilers at a time (all cores). PEERKIT_BUILD_ROOT is where the build tree goes
-(build/). CXX is the compiler (g++).
+Missing packages are installed with apt, given root or sudo without a password. Zenoh is installed from conda-forge
+into the build tree if micromamba is available.
+
+Environment: JOBS is the number of parallel compilers (default: all cores), PEERKIT_BUILD_ROOT the location of the
+build tree (build/), and CXX the compiler (g++).
 USAGE
 }
 
@@ -25,9 +31,15 @@ jobs=${JOBS:-$(nproc)}
 mode=full
 json=
 describe=
+publish=
+resume=
+check=()
 while [ $# -gt 0 ]; do
     case $1 in
         --quick) mode=quick ;;
+        --publish) publish=yes ;;
+        --check) check=(--check) ;;
+        --resume) resume=yes ;;
         --describe) describe=yes ;;
         --json)
             [ $# -ge 2 ] || { usage >&2; exit 2; }
@@ -43,11 +55,19 @@ if [ -n "$describe" ] && [ -z "$json" ]; then
     echo "bench/run.sh: --describe needs --json FILE" >&2
     exit 2
 fi
+if [ -n "$publish" ] && [ "$mode" = quick ]; then
+    echo "bench/run.sh: --publish needs a full run; remove --quick" >&2
+    exit 2
+fi
+if [ -n "$publish" ] && [ "$(id -u)" -ne 0 ]; then
+    echo "bench/run.sh: --publish needs root, to create network namespaces" >&2
+    exit 2
+fi
 cd "$root" || exit 1
 export CXX=${CXX:-g++}
 build=${PEERKIT_BUILD_ROOT:-$root/build}/bench
 
-# Debian only: elsewhere what is missing is named by CMake.
+# Debian only: elsewhere, CMake reports what is missing.
 install_missing() {
     command -v dpkg-query >/dev/null || return 0
     local package missing=()
@@ -61,7 +81,7 @@ install_missing() {
     local as_root=()
     if [ "$(id -u)" -ne 0 ]; then
         if ! sudo -n true 2>/dev/null; then
-            echo "missing, and neither root nor sudo to install it. Run: sudo apt-get install ${missing[*]}" >&2
+            echo "cannot install the missing packages without root. Run: sudo apt-get install ${missing[*]}" >&2
             return 1
         fi
         as_root=(sudo -n)
@@ -78,13 +98,16 @@ install_zenoh() {
 }
 
 configure_and_build() {
+    local targets=(peerkit_bench)
+    [ "$mode" = quick ] || targets+=(peerkit_node) # for the mass start
     cmake -S "$root" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DPEERKIT_BUILD_BENCH=ON \
-        -DPEERKIT_BUILD_TESTS=OFF -DPEERKIT_BUILD_EXAMPLES=OFF "-Dzenohc_DIR=$zenoh_config" &&
-        cmake --build "$build" --target peerkit_bench -j "$jobs" &&
+        -DPEERKIT_BUILD_TESTS=OFF -DPEERKIT_BUILD_EXAMPLES=OFF -DPEERKIT_BUILD_PROGRAMS=ON \
+        "-Dzenohc_DIR=$zenoh_config" &&
+        cmake --build "$build" --target "${targets[@]}" -j "$jobs" &&
         compare --only-build
 }
 
-# memberlist, foca and chitchat, where there is Go or cargo; without them it only says so.
+# memberlist, foca and chitchat, each of which is skipped if Go or cargo is missing.
 compare() {
     local depth=()
     [ "$mode" = quick ] && depth=(--quick)
@@ -100,17 +123,33 @@ if ! { install_missing && install_zenoh && configure_and_build; } >"$log" 2>&1; 
     exit 1
 fi
 
+# Other runs skip a competitor that is missing, but the page needs them all. Say so now, not hours later.
+if [ -n "$publish" ]; then
+    for program in bench/link_{nats,zenoh} compare/{compare-memberlist,foca/release/compare-foca} \
+        compare/chitchat/release/compare-chitchat; do
+        [ -x "$build/$program" ] && continue
+        echo "FAILED: --publish needs ${program##*/}, which was not built; see $log" >&2
+        exit 1
+    done
+fi
+
 started=$SECONDS
 failures=0
 results=$build/measures
-rm -rf "$results"
+[ -n "$resume" ] && [ -e "$results/$mode.run" ] || rm -rf "$results"
 mkdir -p "$results"
+touch "$results/$mode.run"
 
-# run <name> <command...>: its measures go to <name>.json.
+# run <name> <command...>: its measurements go to <name>.json.
 run() {
     local name=$1 before=$SECONDS failed=0
     shift
     printf '\n==== %s\n' "$name"
+    if [ -e "$results/$name.done" ]; then
+        echo "keeping the earlier results"
+        return 0
+    fi
+    rm -f "$results/$name.json"
     if ! PEERKIT_MEASURES=$results/$name.json "$@" 2>"$results/$name.err"; then
         tail -n 40 "$results/$name.err" >&2
         echo "FAILED: $name" >&2
@@ -119,10 +158,11 @@ run() {
     fi
     grep '^measure:' "$results/$name.err" >&2
     printf -- '---- %s took %d s\n' "$name" $((SECONDS - before))
+    [ "$failed" -eq 0 ] && touch "$results/$name.done"
     return "$failed"
 }
 
-# The same for programs whose figures are of virtual time: they do not mind that the other core is busy.
+# Runs simulations concurrently. Their results are in virtual time, so sharing the CPU does not affect them.
 run_together() {
     local name job started=()
     for name; do
@@ -142,18 +182,16 @@ if [ "$mode" = quick ]; then
     links=(--quick)
     table=(--quick)
 fi
-if [ -n "$describe" ]; then
-    bench/describe.py "$mode" >"$build/about.json" || exit 1
-    table+=(--about "$build/about.json")
-fi
-run_together accuracy detection
+bench/describe.py "$mode" >"$build/about.json" || exit 1
+[ -n "$describe" ] && table+=(--about "$build/about.json")
+run_together accuracy detection stress
 for source in bench/micro/*.cpp bench/scenario/*.cpp; do
     [ -f "$source" ] || continue
     name=$(basename "$source" .cpp)
     [ -e "$results/$name.out" ] && continue # ran above
     case $source in
         bench/micro/*) run "$name" "$build/bench/bench_$name" "${micro[@]}" ;;
-        # Worlds larger than the caches: large pages, where the C library is asked for them.
+        # These simulations outgrow the CPU caches, so they use huge pages.
         */sim_speed.cpp | */full_view.cpp)
             GLIBC_TUNABLES=glibc.malloc.hugetlb=1 run "$name" "$build/bench/bench_$name"
             ;;
@@ -162,9 +200,28 @@ for source in bench/micro/*.cpp bench/scenario/*.cpp; do
 done
 run links bench/links/run.py --programs "$build/bench" "${links[@]}"
 run compare compare --dispatch "$results/dispatch.json"
-[ "$mode" = quick ] || run compile_cost bench/compile_cost.py --json "$results/compile_cost.json"
-
-printf '\n==== measures (%s, %d s)\n' "$mode" $((SECONDS - started))
+if [ "$mode" = full ]; then
+    run failures compare --faults failures
+    run flaky compare --faults flaky
+    run mass_start bench/compare/mass_start.py --node "$build/examples/peerkit-node" \
+        --stress "$build/bench/bench_stress"
+    run compile_cost bench/compile_cost.py --json "$results/compile_cost.json"
+fi
 shopt -s nullglob
-bench/table.py "${table[@]}" ${json:+--json "$json"} "$results"/*.json || failures=$((failures + 1))
+
+# A missed threshold is published like any other result, but an incomplete run is not.
+if [ -n "$publish" ]; then
+    printf '\n==== publishing\n'
+    if [ "$failures" -eq 0 ] &&
+        bench/table.py --about "$build/about.json" --json "$build/results.json" "$results"/*.json >/dev/null &&
+        bench/figures.py --results "$build/results.json"; then
+        echo "updated bench/results.json and the files generated from it"
+    else
+        echo "FAILED: nothing was published; add --resume to repeat only the benchmarks that failed" >&2
+        failures=$((failures + 1))
+    fi
+fi
+
+printf '\n==== measurements (%s, %d s)\n' "$mode" $((SECONDS - started))
+bench/table.py "${table[@]}" "${check[@]}" ${json:+--json "$json"} "$results"/*.json || failures=$((failures + 1))
 [ "$failures" -eq 0 ]

@@ -1,16 +1,21 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Puts the measures of several benchmark programs beside their bars.
-"""Prints one table of measures and bars.
+# Compares the measurements of several benchmark programs with their thresholds.
+"""Prints a table of measurements and thresholds, followed by the missed thresholds.
 
-usage: bench/table.py [--quick] [--json FILE [--about TEXTS]] MEASURES...
+usage: bench/table.py [--quick] [--check] [--json FILE [--about TEXTS]] MEASUREMENTS...
 
-MEASURES are flat JSON objects, key to number. Prints key, measured, the middle half of the rounds, bar and whether it is
-met; with --json writes all measures as one flat object. If the rounds differ so much that their median may be on either side
-of the bar, the table says "too noisy". TEXTS is a JSON object of texts, which --json writes in front of the measures.
+Each MEASUREMENTS file is a flat JSON object of numbers. The table shows each key's value, the interquartile range of
+its rounds, its threshold from bench/bars.txt and a verdict. The verdict is "too noisy" if the rounds vary so much that
+their true median could lie on either side of the threshold.
 
-Exit status 1 if a key that bench/bars.txt expects is missing or measured twice; what is marked "long" there is not expected
-with --quick, and what is marked "optional" never is.
+  --quick        do not expect the keys that bench/bars.txt marks "long"
+  --check        also exit with 1 if a threshold is missed; "too noisy" does not count as a miss
+  --json FILE    write all measurements to FILE, as one flat object
+  --about TEXTS  start FILE with the strings in the JSON object TEXTS
+
+The exit status is 1 if a key is measured twice or is not a number, or if an expected key is missing. Keys marked
+"optional" are never expected.
 """
 
 import argparse
@@ -21,11 +26,11 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 BARS = ROOT / "bench/bars.txt"
-REFERENCE_VERIFIES = 30_000  # per second, on the machine for which the bars marked "scaled" are written
+REFERENCE_VERIFIES = 30_000  # per second, on the machine for which the "scaled" thresholds are written
 
 
-def read_bars(quick, slowness):
-    """Yields key, direction, bar on a machine that is so many times slower, and whether the key is expected."""
+def read_thresholds(quick, slowness):
+    """Yields each key, its direction, its threshold (scaled by `slowness` if so marked) and whether it is expected."""
     for number, line in enumerate(BARS.read_text().splitlines(), 1):
         words = line.split("#", 1)[0].split()
         if not words:
@@ -36,11 +41,11 @@ def read_bars(quick, slowness):
         if len(words) not in (3, 4) or words[1] not in ("<=", ">="):
             sys.exit(f"{BARS}:{number}: not 'key <= number [long] [optional] [scaled] [file]'")
         try:
-            bar = float(words[2]) * (slowness if "scaled" in marks else 1)
+            threshold = float(words[2]) * (slowness if "scaled" in marks else 1)
         except ValueError:
             sys.exit(f"{BARS}:{number}: {words[2]} is not a number")
         exists = len(words) == 3 or (ROOT / words[3]).exists()
-        yield words[0], words[1], bar, exists and "optional" not in marks and not ("long" in marks and quick)
+        yield words[0], words[1], threshold, exists and "optional" not in marks and not ("long" in marks and quick)
 
 
 def shown(value):
@@ -49,45 +54,36 @@ def shown(value):
     return f"{value:.4g}" if abs(value) < 1e4 else f"{value:.0f}"
 
 
-def middle_half(measured, key):
+def interquartile_range(measured, key):
     return f"{measured[key + '.q1']:.3g} to {measured[key + '.q3']:.3g}" if key + ".rounds" in measured else ""
 
 
-def verdict(measured, key, direction, bar):
+def verdict(measured, key, direction, threshold):
     value = measured[key]
     if key + ".rounds" in measured:
         # The median is this close to the true one in 95 of 100 runs (McGill, Tukey and Larsen 1978).
         doubt = 1.58 * (measured[key + ".q3"] - measured[key + ".q1"]) / math.sqrt(measured[key + ".rounds"])
-        if abs(value - bar) < doubt and measured[key + ".q1"] <= bar <= measured[key + ".q3"]:
+        if abs(value - threshold) < doubt and measured[key + ".q1"] <= threshold <= measured[key + ".q3"]:
             return "too noisy"
-    return "met" if (value <= bar if direction == "<=" else value >= bar) else "not met"
+    return "met" if (value <= threshold if direction == "<=" else value >= threshold) else "not met"
 
 
 def slowness_of(measured):
     return REFERENCE_VERIFIES / measured.get("machine.verifies_per_s", REFERENCE_VERIFIES)
 
 
-def judged(measured: dict[str, float]) -> list[tuple[str, str, str, str]]:
-    """Returns the key, value, threshold and verdict of each result that has a threshold."""
-    return [(key, shown(measured[key]), f"{direction} {shown(bar)}", verdict(measured, key, direction, bar))
-            for key, direction, bar, _ in read_bars(False, slowness_of(measured)) if key in measured]
-
-
-def unmeasured(keys: set[str]) -> list[tuple[str, str]]:
-    """Returns the key and unscaled threshold of each result that is absent, for example after a timeout."""
-    return [(key, f"{direction} {shown(bar)}") for key, direction, bar, _ in read_bars(False, 1) if key not in keys]
-
-
 def main():
-    options = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    options.add_argument("--quick", action="store_true")
-    options.add_argument("--json", metavar="FILE")
-    options.add_argument("--about", metavar="TEXTS", type=pathlib.Path)
-    options.add_argument("measures", nargs="*", type=pathlib.Path)
+    options = argparse.ArgumentParser(usage=argparse.SUPPRESS, description=__doc__,
+                                      formatter_class=argparse.RawDescriptionHelpFormatter)
+    options.add_argument("--quick", action="store_true", help=argparse.SUPPRESS)
+    options.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
+    options.add_argument("--json", help=argparse.SUPPRESS)
+    options.add_argument("--about", type=pathlib.Path, help=argparse.SUPPRESS)
+    options.add_argument("measurements", nargs="*", type=pathlib.Path, help=argparse.SUPPRESS)
     chosen = options.parse_args()
 
     measured, faults = {}, []
-    for path in chosen.measures:
+    for path in chosen.measurements:
         for key, value in json.loads(path.read_text()).items():
             if key in measured:
                 faults.append(f"{key} is measured twice, the second time in {path.name}")
@@ -98,34 +94,40 @@ def main():
 
     rows = []
     slowness = slowness_of(measured)
-    bars = list(read_bars(chosen.quick, slowness))
-    for key, direction, bar, expected in bars:
+    thresholds = list(read_thresholds(chosen.quick, slowness))
+    for key, direction, threshold, expected in thresholds:
+        limit = f"{direction} {shown(threshold)}"
         if key in measured:
-            said = verdict(measured, key, direction, bar)
-            rows.append((key, shown(measured[key]), middle_half(measured, key), f"{direction} {shown(bar)}", said))
+            rows.append((key, shown(measured[key]), interquartile_range(measured, key), limit,
+                         verdict(measured, key, direction, threshold)))
         elif expected:
             faults.append(f"{key} was not measured")
-            rows.append((key, "-", "", f"{direction} {shown(bar)}", "MISSING"))
-    barred = {key for key, *_ in bars}
-    rows += [(key, shown(value), middle_half(measured, key), "-", "") for key, value in sorted(measured.items())
-             if key not in barred and not key.endswith((".q1", ".q3", ".rounds"))]
+            rows.append((key, "-", "", limit, "MISSING"))
+    judged = {key for key, *_ in thresholds}
+    rows += [(key, shown(value), interquartile_range(measured, key), "-", "") for key, value in sorted(measured.items())
+             if key not in judged and not key.endswith((".q1", ".q3", ".rounds"))]
 
-    heading = ("key", "measured", "middle half", "bar", "")
+    heading = ("key", "measurement", "interquartile range", "threshold", "")
     widths = [max(len(row[i]) for row in [heading, *rows]) for i in range(4)]
     for row in [heading, *rows]:
         print(f"{row[0]:{widths[0]}}  {row[1]:>{widths[1]}}  {row[2]:>{widths[2]}}  {row[3]:>{widths[3]}}  {row[4]}".rstrip())
     verdicts = [row[-1] for row in rows]
-    print(f"\n{verdicts.count('met')} of {sum(key in measured for key in barred)} bars met")
+    print(f"\nCPU time thresholds are scaled by {slowness:.2f} for this machine; see {BARS.relative_to(ROOT)}")
+    print(f"{verdicts.count('met')} of {len(judged & measured.keys())} thresholds met", flush=True)
     if "too noisy" in verdicts:
-        print(f"the machine was too noisy to judge {verdicts.count('too noisy')} of them; run again when it is idle")
-    print(f"bars that are processor times are multiplied by {slowness:.2f} for this machine; see {BARS.relative_to(ROOT)}")
+        print(f"{verdicts.count('too noisy')} too noisy to judge; run again on an idle machine", flush=True)
 
     if chosen.json:
         about = json.loads(chosen.about.read_text()) if chosen.about else {}
         pathlib.Path(chosen.json).write_text(json.dumps({**about, **dict(sorted(measured.items()))}, indent=2) + "\n")
     for fault in faults:
         print(f"FAILED: {fault}", file=sys.stderr)
-    return 1 if faults else 0
+    missed = [row for row in rows if row[-1] == "not met"]
+    if missed:
+        print("\nMissed thresholds:")
+    for key, value, _, limit, _ in missed:
+        print(f"  {key}: {value} (threshold {limit})")
+    return 1 if faults or (chosen.check and missed) else 0
 
 
 if __name__ == "__main__":

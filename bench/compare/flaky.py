@@ -81,14 +81,6 @@ def ratios(figures: Figures) -> Figures:
     return {key: ours / theirs for key, (ours, theirs) in pairs.items() if ours is not None and theirs}
 
 
-def merged(stored: Mapping[str, object], figures: Figures, about: Mapping[str, str]) -> dict[str, object]:
-    """Replaces this phase's part of a results file. It may run alone, so it has its own description of the machine."""
-    results = {key: value for key, value in stored.items() if "flaky" not in key.split(".")}
-    results.update({key.replace("about.", "about.flaky."): text for key, text in about.items()})
-    results.update(figures)
-    return dict(sorted(results.items(), key=lambda item: "" if item[0].startswith("about.") else item[0]))
-
-
 def compare(programs: Mapping[str, pathlib.Path], effort: Effort) -> Figures:
     """Returns no figures if this system cannot inject faults."""
     if not can_inject_faults():

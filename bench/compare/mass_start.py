@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
 # Starts many daemons at once, and compares the result with the simulator's CPU model.
-"""Needs root and an idle machine. The daemons run in a private network namespace and join through one seed."""
+"""Needs root and an idle machine. The daemons run in a private network namespace and join through one seed.
+The results are written as flat JSON to $PEERKIT_MEASURES."""
 import argparse
 import http.client
 import json
@@ -96,9 +97,12 @@ def main() -> None:
     parser.add_argument("--stress", required=True, type=pathlib.Path, help="bench_stress")
     parser.add_argument("--sizes", type=int, nargs="+", default=[50, 100, 200, 500])
     parser.add_argument("--runs", type=int, default=3, help="runs per size; the median is reported")
-    parser.add_argument("--json", type=pathlib.Path, metavar="FILE")
     options = parser.parse_args()
-    Network()
+    try:
+        Network()
+    except (OSError, subprocess.CalledProcessError) as error:
+        print(f"skipping the mass start, which needs root, ip and nft: {error}")
+        return
     cores = len(os.sched_getaffinity(0))
     figures: dict[str, float] = {"cores": cores, "runs": options.runs}
     with tempfile.TemporaryDirectory() as folder:
@@ -113,8 +117,8 @@ def main() -> None:
                     name = f"{kind}{count}.{field}"
                     figures[name] = round(statistics.median(values), 2)
                     print(f"{name:24}{figures[name]:<10}from {min(values):.4g} to {max(values):.4g}", flush=True)
-    if options.json:
-        options.json.write_text(json.dumps(figures, indent=2) + "\n")
+    if path := os.environ.get("PEERKIT_MEASURES"):
+        pathlib.Path(path).write_text(json.dumps({f"mass_start.{key}": value for key, value in figures.items()}) + "\n")
 
 
 if __name__ == "__main__":

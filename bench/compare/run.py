@@ -3,17 +3,16 @@
 # Puts peerkit beside memberlist and foca: the same scenarios on this machine, in turns.
 """Builds what can be built of bench/compare/ and prints figures side by side.
 
-usage: bench/compare/run.py --live BENCH_LIVE [--dispatch MEASURES] [--build DIR] [--quick] [--only-build]
-       bench/compare/run.py --live BENCH_LIVE --membership FILE [--build DIR] [--quick] [--only-flaky]
+usage: bench/compare/run.py --live BENCH_LIVE [--dispatch MEASUREMENTS] [--build DIR] [--quick] [--only-build]
+       bench/compare/run.py --live BENCH_LIVE --faults failures|flaky [--build DIR] [--quick]
 
-BENCH_LIVE is peerkit's program. MEASURES is what bench_dispatch wrote, for the nanoseconds of messages. Without Go or
+BENCH_LIVE is peerkit's program. MEASUREMENTS is the output of bench_dispatch, with its time per message. Without Go or
 cargo, or without their modules, that side is left out and said so. Ratios are theirs divided by ours: above 1 peerkit is
-better. The measures go to the file that PEERKIT_MEASURES names, as those of the other benchmarks: the ratios,
+better. The measurements go to the file that PEERKIT_MEASURES names, as those of the other benchmarks: the ratios,
 and each library's own figures, such as compare.memberlist.join128.all_see_all_s.
 
---membership measures joins, broadcasts and the scenarios of failures.py and flaky.py, which need root and nft. It writes
-them to FILE with a description of the machine. The programs report a timeout as null, and no figure is derived from one.
---only-flaky runs just flaky.py, and keeps the other figures in FILE.
+--faults runs the scenarios of failures.py or flaky.py instead. They need root and nft, and are skipped otherwise. The
+programs report a timeout as null, and no figure is derived from one.
 
 Each library has its own defaults for a local network. peerkit and memberlist encrypt every packet; peerkit also checks a
 signature for each member, and carries records of 150 bytes, memberlist 107 bytes a member. foca leaves encryption to its
@@ -129,17 +128,9 @@ MICRO = {"ping_ns": ("dispatch.sealed_ping.ns", "ping"), "stale_update_ns": ("di
          "new_member_ns": ("dispatch.new_member.ns", "new_member")}
 
 
-def description(quick):
-    return json.loads(subprocess.check_output([HERE.parent / "describe.py", "quick" if quick else "full"]))
-
-
-def add_flaky_phase(path, libraries, quick):
-    """Measures the flaky phase and merges it into a results file. Returns its figures, or none if it cannot run."""
-    measured = flaky.compare(libraries, flaky.QUICK if quick else flaky.FULL)
-    if measured:
-        stored = json.loads(path.read_text()) if path.exists() else {}
-        path.write_text(json.dumps(flaky.merged(stored, measured, description(quick)), indent=2) + "\n")
-    return measured
+def write_measurements(measured):
+    if path := os.environ.get("PEERKIT_MEASURES"):
+        pathlib.Path(path).write_text(json.dumps(measured) + "\n")
 
 
 def main():
@@ -147,21 +138,22 @@ def main():
     options.add_argument("--live", required=True, type=pathlib.Path)
     options.add_argument("--dispatch", type=pathlib.Path)
     options.add_argument("--build", type=pathlib.Path, default=HERE.parent.parent / "build/compare")
-    options.add_argument("--membership", type=pathlib.Path, metavar="FILE")
+    options.add_argument("--faults", choices=("failures", "flaky"))
     options.add_argument("--quick", action="store_true")
     options.add_argument("--only-build", action="store_true")
-    options.add_argument("--only-flaky", action="store_true")
     chosen = options.parse_args()
-    if chosen.only_flaky and not chosen.membership:
-        options.error("--only-flaky needs --membership FILE")
     chosen.build.mkdir(parents=True, exist_ok=True)
-    crates = [] if chosen.only_flaky else ["foca"] if chosen.membership else ["foca", "chitchat"]
+    crates = {"failures": ["foca"], "flaky": [], None: ["foca", "chitchat"]}[chosen.faults]
     others = dict(programs(chosen.build.resolve(), crates))
     if chosen.only_build:
         return 0
-    if chosen.only_flaky:
+    if chosen.faults:
         libraries = {"peerkit": chosen.live.resolve(), **others}
-        return 0 if others and add_flaky_phase(chosen.membership, libraries, chosen.quick) else 1
+        if chosen.faults == "flaky":
+            write_measurements(flaky.compare(libraries, flaky.QUICK if chosen.quick else flaky.FULL))
+        else:
+            write_measurements(failures.compare(libraries, FAILURE_PHASE_S[not chosen.quick]))
+        return 0
     chitchat = others.pop("chitchat", None)  # only maps are compared with it
 
     print("peerkit and memberlist encrypted, foca not; defaults of each for a local network\n")
@@ -179,7 +171,7 @@ def main():
 
     for title, words, runs, wanted in SCENARIOS:
         count = runs[0] if chosen.quick else runs[1]
-        if count == 0 or not others or (chosen.membership and words[0] == "idle"):
+        if count == 0 or not others:
             continue
         if chosen.quick and words[0] == "join":
             words = (*words[:2], 15)  # timeout in seconds
@@ -211,14 +203,7 @@ def main():
     for key, ratio in AGAINST_MEMBERLIST.items():
         if theirs_by_ours := measured.get(f"compare.memberlist.{ratio}.ratio"):
             measured[key] = 1 / theirs_by_ours
-    if chosen.membership:
-        libraries = {"peerkit": chosen.live.resolve(), **others}
-        measured.update(failures.compare(libraries, FAILURE_PHASE_S[not chosen.quick]))
-        about = description(chosen.quick)
-        chosen.membership.write_text(json.dumps({**about, **dict(sorted(measured.items()))}, indent=2) + "\n")
-        measured.update(add_flaky_phase(chosen.membership, libraries, chosen.quick))
-    if path := os.environ.get("PEERKIT_MEASURES"):
-        pathlib.Path(path).write_text(json.dumps(measured) + "\n")
+    write_measurements(measured)
     return 0
 
 

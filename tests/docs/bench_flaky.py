@@ -81,18 +81,12 @@ class Results(unittest.TestCase):
         results = {f"compare.peerkit.flaky.{key}": value for key, value in pooled.items()}
         labels = [group[0].label for name in ("outages", "side-effects", "detection")
                   for group in figures.bars(figures.COMPARISONS[f"flaky-{name}"], results).values()]
-        self.assertEqual(labels, ["2 of 8", "0 of 4", "0", "0", "0", "2", "4 (3 to 5; n=3)", "9 (9 to 9; n=2)"])
+        self.assertEqual(labels, ["2 of 8", "0 of 4", "0", "0", "4 (3 to 5; n=3)", "9 (9 to 9; n=2)"])
 
     def test_a_ratio_is_ours_by_theirs_and_needs_a_divisor(self) -> None:
         ours, theirs = (f"compare.{name}.flaky.all.declared_dead" for name in ("peerkit", "memberlist"))
         self.assertEqual(flaky.ratios({ours: 0, theirs: 4}), {"flaky.deaths.vs_memberlist": 0})
         self.assertEqual(flaky.ratios({ours: 1, theirs: 0}), {})
-
-    def test_merging_replaces_only_this_phase(self) -> None:
-        others = {"about.run": "full", "compare.loss.cpu_percent": 30}
-        stored = {**others, "flaky.deaths.vs_memberlist": 1}
-        self.assertEqual(flaky.merged(stored, {"compare.flaky.clusters": 1}, {"about.run": "quick"}),
-                         {**others, "about.flaky.run": "quick", "compare.flaky.clusters": 1})
 
 
 if __name__ == "__main__":
