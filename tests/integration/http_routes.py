@@ -5,10 +5,11 @@
 import base64
 import re
 import sys
+import urllib.request
 from urllib.parse import quote
 
 from harness.api_case import DOCUMENT, OPERATIONS, ROOT, ApiCase
-from replaced_nodes import BASE, main
+from replaced_nodes import BASE, PATIENCE, main
 
 sys.path.append(str(ROOT / "tests/docs"))
 import facts  # noqa: E402
@@ -91,6 +92,29 @@ class Routes(ApiCase):
                 listed.append(entry["key"].encode() if "key" in entry else base64.b64decode(entry["key_base64"]))
             self.assertEqual(listed, keys)
         self.api("PUT", "/labels/a%0Ab", status=400)
+
+    def test_a_conditional_write_is_refused_and_changes_nothing(self):
+        for name, _ in MAPS:
+            self.api("PUT", f"/maps/{name}/lock", "first")
+            for header in ({"If-None-Match": "*"}, {"If-Match": '"a"'}, {"Content-Range": "bytes 2-4/5"}):
+                for method, route in (("PUT", "maps"), ("DELETE", "maps"), ("POST", "counters")):
+                    self.assertEqual(self.request(method, f"/{route}/{name}/lock", b"2", headers=header)[0], 400)
+            self.assertEqual(self.api("GET", f"/maps/{name}/lock"), b"first")
+            self.assertEqual(self.api("GET", f"/counters/{name}/lock"), {"count": 0})
+
+    def test_head_states_the_length_of_get_or_none(self):
+        def length(target):
+            head = urllib.request.Request(f"http://127.0.0.1:{self.nodes[0].api}{target}", method="HEAD")
+            with urllib.request.urlopen(head, timeout=PATIENCE) as response:
+                return response.headers["Content-Length"]
+
+        for name, _ in MAPS:
+            for key in range(100):
+                self.api("PUT", f"/maps/{name}/{key}", "v" * 5000)
+            for target in (f"/maps/{name}/0", f"/maps/{name}?limit=2", "/"):
+                self.assertEqual(length(target), str(len(self.request("GET", target)[1])))
+            for target in (f"/maps/{name}", f"/maps/{name}?watch=yes", "/topics", "/events"):
+                self.assertIsNone(length(target), target)
 
     def test_entries_span_several_pages(self):
         for node in range(3):

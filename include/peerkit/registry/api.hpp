@@ -113,6 +113,13 @@ public:
         if (!request.waited) {
             if (auto const ok = logic_->admit(*from, at.now); !ok) return refused(ok.error(), at);
         }
+        if (char const* const name = peerkit::detail::conditional_header(request.headers, reads)) {
+            bool const is_honoured =
+                api_routes[*route].path == "/api/nodes" && name == std::string_view{"If-None-Match"};
+            if (!is_honoured)
+                return refuse_here({registry_error::malformed, 0, name}, at,
+                                   peerkit::detail::conditional_header_refusal(name));
+        }
         if (*route < 4 || *route > 6) { // the others read their parameters
             if (auto const fault = parameter_reader{*target}.finish()) return refuse_query(*fault, at);
         }

@@ -392,6 +392,18 @@ TEST_CASE("who has the list already is told so without it, and hears when it is 
     CHECK(d.get("/api/nodes", {{"if-none-match", "*"}}).status == 304);
 }
 
+TEST_CASE("a condition that the registry cannot evaluate is refused, and changes nothing") {
+    desk d;
+    std::string const body = desk::lease_body(1, d.register_node(1));
+    auto const before = d.logic.state();
+    for (std::string const name : {"if-match", "if-none-match", "if-unmodified-since", "content-range"})
+        CHECK(d.code(d.post("/api/deregister", body, {{name, "*"}}), 400) == "malformed");
+    CHECK(d.logic.state() == before);
+    CHECK(d.code(d.get("/api/nodes", {{"if-none-match", "*"}, {"if-match", "\"x\""}}), 400) == "malformed");
+    CHECK(d.code(d.get("/health", {{"if-none-match", "*"}}), 400) == "malformed");
+    CHECK(d.post("/api/deregister", body).status == 200);
+}
+
 TEST_CASE("a version that was seen is waited for, one that is not of now is answered at once") {
     desk d;
     d.register_node(1);

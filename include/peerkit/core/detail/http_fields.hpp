@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <string_view>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -67,6 +68,30 @@ namespace detail {
         closest = close;
     }
     return found;
+}
+
+/// Returns the name of a header that makes the request conditional or partial (RFC 9110, 13.1 and 14.5), or null.
+/// Ignoring one would turn a guarded write into a blind one. A read may carry cache validators, because a complete
+/// response is always correct for those.
+/// @param headers pairs of a lower-case name and a value
+template <typename Headers>
+[[nodiscard]] char const* conditional_header(Headers const& headers, bool is_read) noexcept {
+    char const* found = nullptr;
+    for (auto const& [name, value] : headers) {
+        if (name == "if-match") return "If-Match";
+        if (name == "if-unmodified-since") return "If-Unmodified-Since";
+        if (name == "content-range") return "Content-Range";
+        if (name == "if-modified-since" && !is_read) return "If-Modified-Since";
+        if (name == "if-none-match" && (!is_read || value == "*")) found = "If-None-Match";
+    }
+    return found;
+}
+
+/// Explains why a request with a `conditional_header` is refused. The status is 400, because a client would take 412
+/// to mean that the condition was evaluated, for example that another client holds the lock.
+[[nodiscard]] inline std::string conditional_header_refusal(char const* name) {
+    return std::string{name} + " is not supported, so the request was not carried out; there is no compare-and-set "
+                               "or partial write";
 }
 
 } // namespace detail

@@ -4,6 +4,7 @@
 #define PEERKIT_NET_IMPL_API_API_ROUTER_IPP
 
 #include <algorithm>
+#include <peerkit/core/detail/http_fields.hpp>
 #include <peerkit/net/detail/api/api_router.hpp>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -40,6 +41,8 @@ PEERKIT_DECL void api_router::answer(http_request request, ip_endpoint const& fr
             if (!coding.empty() && coding != "identity")
                 return to(api_error(415, "Content-Encoding is not supported; send the body uncompressed"));
         }
+        if (char const* const name = peerkit::detail::conditional_header(request.headers, method == "GET"))
+            return to(api_error(400, peerkit::detail::conditional_header_refusal(name)));
         if (r.takes == api_parameters::none) {
             if (auto const fault = parameter_reader{*target}.finish())
                 return to(api_error(400, fault->why + (method == "PUT" ? "; send the value in the request body" : "")));

@@ -110,7 +110,7 @@ public:
     void begin_stream(http_response what, std::vector<http_stream::piece> earlier, bool is_finite) {
         if (state_ != state::answering) return;
         if (gone_ && !is_finite) return close();
-        if (without_body_) return write(std::move(what), false);
+        if (without_body_) return write(std::move(what), false, body_length::unknown);
         state_ = state::streaming;
         stream_ = std::make_unique<stream_queue>();
         what.headers.emplace_back("X-Accel-Buffering", "no");
@@ -189,6 +189,7 @@ public:
 
 private:
     enum class state : std::uint8_t { reading, answering, writing, streaming, draining, closed };
+    enum class body_length : bool { unknown, known };
     struct stream_queue {
         std::vector<http_stream::piece> waiting;
         std::size_t bytes = 0; ///< of the pieces of `send` that wait or are being written
@@ -277,12 +278,12 @@ private:
                            });
     }
 
-    void write(http_response what, bool more) {
+    void write(http_response what, bool more, body_length length = body_length::known) {
         std::size_t const cap = server_->options.answer_bytes, used = server_->answer_bytes;
         if (used >= cap || what.body.size() > cap - used) // refusals are written beyond the cap
             what = server_->options.refusal(503, "too many responses are in progress");
         state_ = state::writing;
-        head_ = head_of(what, what.body.size(), more);
+        head_ = head_of(what, length == body_length::known ? std::optional{what.body.size()} : std::nullopt, more);
         body_ = std::move(what.body);
         if (what.status == 304 || what.status == 204 || without_body_) body_.clear();
         server_->answer_bytes += body_.size();

@@ -103,3 +103,27 @@ TEST_CASE("a compressed body is refused, because the value would be its bytes") 
     CHECK(has(r.ask("PUT /things/a", "Content-Encoding: gzip\r\n"), "HTTP/1.1 415 "));
     CHECK(has(r.ask("PUT /things/a", "Content-Encoding: identity\r\n"), "HTTP/1.1 200 "));
 }
+
+TEST_CASE("a conditional or partial change is refused before it reaches its route") {
+    routed r;
+    for (std::string const header :
+         {"If-None-Match: *", "If-None-Match: \"a\"", "If-Match: *", "If-Match: \"a\"",
+          "If-Match:", "If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT",
+          "If-Modified-Since: Sat, 29 Oct 1994 19:43:31 GMT", "Content-Range: bytes 2-4/5"}) {
+        for (std::string const method : {"PUT", "DELETE"}) {
+            std::string const refused = r.ask(method + " /things/a", header + "\r\n");
+            CAPTURE(refused);
+            CHECK(refused.starts_with("HTTP/1.1 400 "));
+            CHECK(has(refused, header.substr(0, header.find(':')) + " is not supported"));
+        }
+    }
+}
+
+TEST_CASE("a read may carry cache validators and a range, but no other condition") {
+    routed r;
+    for (std::string const header : {"If-None-Match: \"a\"", "If-Modified-Since: Sat, 29 Oct 1994 19:43:31 GMT",
+                                     "Range: bytes=2-4\r\nIf-Range: \"a\""})
+        CHECK(r.ask("GET /things", header + "\r\n").starts_with("HTTP/1.1 200 "));
+    for (std::string const header : {"If-Match: \"a\"", "If-None-Match: *"})
+        CHECK(r.ask("GET /things", header + "\r\n").starts_with("HTTP/1.1 400 "));
+}
