@@ -7,11 +7,11 @@
 #include <peerkit/net/detail/api/api_router.hpp>
 #include <peerkit/net/detail/http/http_server.hpp>
 
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -36,7 +36,8 @@ public:
     /// @param run distinguishes the events of this process from those of an earlier one
     event_followers(std::size_t most, std::uint64_t run) noexcept : most_{most}, run_{run} {}
 
-    /// Sends the events after `last_seen` that are kept, and all later ones.
+    /// Sends the events after `last_seen` that are kept, and all later ones. A `lagged` event comes first if some are
+    /// no longer kept, or if `last_seen` is not an id of this run.
     /// @param hidden why the client does not get the events for `event_audience::readers`, as data of the event
     /// `hidden`; empty: it gets them
     PEERKIT_DECL void add(http_responder to, std::string_view last_seen, std::string_view hidden = {});
@@ -64,11 +65,20 @@ private:
         std::string text = "event: ";
         return (((text += kind) += "\ndata: ") += data) += "\n\n";
     }
+    [[nodiscard]] std::string id_line(std::uint64_t number) const {
+        return "id: " + std::to_string(run_) + "-" + std::to_string(number) + "\n";
+    }
+    /// Returns the number of the event with this id, or none if this run has not sent it.
+    [[nodiscard]] PEERKIT_DECL std::optional<std::uint64_t> number_of(std::string_view id) const;
+    /// Returns the `lagged` event for a client that has seen the events up to `seen`.
+    [[nodiscard]] PEERKIT_DECL std::string gap_after(std::optional<std::uint64_t> seen) const;
     PEERKIT_DECL void send(http_stream::piece const& what, event_audience to);
 
     std::size_t most_;
     std::uint64_t run_;
     std::uint64_t number_ = 0;
+    std::uint64_t last_dropped_ = 0;         ///< the newest event that is no longer kept
+    std::uint64_t last_dropped_for_all_ = 0; ///< the same among those for `event_audience::all`
     std::deque<kept_event> kept_;
     std::vector<follower> open_;
 };

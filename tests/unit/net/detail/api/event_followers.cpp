@@ -22,6 +22,15 @@ struct followed {
         });
         bench.server = std::move(*made);
     }
+    /// Returns what a client gets on connecting.
+    std::string replay(std::string const& target, std::string const& last_id) {
+        http_client client{bench};
+        client.ask(target, last_id.empty() ? "" : "Last-Event-ID: " + last_id + "\r\n");
+        REQUIRE(client.sees("retry: "));
+        events.publish_now("sample", "end");
+        REQUIRE(client.sees("data: end\n"));
+        return client.got;
+    }
     http_bench bench;
     event_followers events;
 };
@@ -63,12 +72,39 @@ TEST_CASE("a client that comes back gets only what it has missed") {
     CHECK(one.got.find("data: b") == std::string::npos);
 }
 
-TEST_CASE("an event id of an earlier run of the node counts for nothing") {
+TEST_CASE("a client with an id that this run did not send is told of a gap, and gets all that is kept") {
     followed f;
     f.events.publish("event", "a", event_audience::all);
-    http_client one{f.bench};
-    one.ask("/", "Last-Event-ID: 6-100\r\n");
-    CHECK(one.sees("data: a\n\n"));
+    for (std::string const id : {"6-100", "6-1", "7-2", "7-", "7-1x", "nonsense"}) {
+        CAPTURE(id);
+        std::string const replay = f.replay("/", id);
+        CHECK(replay.find("\"event\":\"lagged\"") < replay.find("data: a\n\n"));
+        CHECK(replay.find("data: a\n\n") != std::string::npos);
+        CHECK(replay.find("count") == std::string::npos);
+    }
+}
+
+TEST_CASE("a client that comes back too late is told once how many events it has missed") {
+    followed f;
+    for (std::size_t i = 0; i < event_followers::most_kept + 10; ++i)
+        f.events.publish("event", "a", event_audience::all);
+    std::string const replay = f.replay("/", "7-3");
+    CHECK(replay.find("id: 7-10\nevent: event\n") < replay.find("\"event\":\"lagged\",\"count\":7,"));
+    CHECK(replay.find("lagged") < replay.find("id: 7-11\n"));
+    CHECK(f.replay("/", "7-9").find("\"count\":1,") != std::string::npos);
+    CHECK(f.replay("/", "7-10").find("lagged") == std::string::npos);
+    CHECK(f.replay("/", "").find("lagged") == std::string::npos);
+}
+
+TEST_CASE("dropped events that a client may not read are no gap for it") {
+    followed f;
+    f.events.publish("event", "a", event_audience::all);
+    f.events.publish("event", "b", event_audience::all);
+    for (std::size_t i = 0; i < event_followers::most_kept + 10; ++i)
+        f.events.publish("message", "secret", event_audience::readers);
+    CHECK(f.replay("/hidden", "7-2").find("lagged") == std::string::npos);
+    CHECK(f.replay("/hidden", "7-1").find("lagged") != std::string::npos);
+    CHECK(f.replay("/", "7-2").find("lagged") != std::string::npos);
 }
 
 TEST_CASE("one client too many is refused, until another one goes") {
