@@ -4,6 +4,8 @@
 
 #include "unit/net/nodes.hpp"
 
+#include <asio/co_spawn.hpp>
+#include <asio/detached.hpp>
 #include <asio/io_context.hpp>
 #include <doctest/doctest.h>
 
@@ -24,6 +26,18 @@ TEST_CASE("a running node is healthy and ready, and a stopped one is unhealthy")
     CHECK(peerkit::net::readiness_json(now) == R"({"ready":true,"reasons":[]})");
     host.stop();
     CHECK_FALSE(peerkit::net::health_of(host).well);
+}
+
+TEST_CASE("a node is unhealthy as soon as it begins to leave") {
+    asio::io_context loop;
+    node host = make(loop.get_executor(), quick("a"));
+    REQUIRE(host.start());
+    // A backlog that never shrinks keeps the node in `leave`.
+    auto const backlog = host.add_backlog([](bool) { return [] { return std::size_t{1}; }; });
+    asio::co_spawn(loop, host.leave(), asio::detached);
+    REQUIRE(eventually(loop, [&] { return !peerkit::net::health_of(host).well; }));
+    CHECK(host.running());
+    host.stop();
 }
 
 TEST_CASE("a configuration problem makes the node unready") {

@@ -73,7 +73,7 @@ PEERKIT_DECL std::vector<peerkit::node::discovery_finding> findings_besides(
 
 PEERKIT_DECL node_health health_of(node_base const& of) {
     node_health made;
-    made.well = of.running();
+    made.well = of.check_accepting().has_value();
     gossip::counters const& counted = of.counters();
     made.refused = std::accumulate(counted.refusals.begin(), counted.refusals.end(), counted.malformed);
     made.members = of.members();
