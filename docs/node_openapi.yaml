@@ -6,8 +6,8 @@ info:
   description: |
     The HTTP API of peerkit-node; docs/reference/http.md explains its behaviour. Later releases may add fields.
 
-    A stream's schema describes one line of NDJSON, or the data of one server-sent event. Under /maps, /ttl and /counters,
-    the query parameter `key` can replace the last path segment.
+    A streaming response's schema describes one line of NDJSON, or the data of one server-sent event. Under /maps, /ttl
+    and /counters, the query parameter `key` can replace the last path segment. Conditional writes are refused with 400.
   license: { name: Boost Software License 1.0, identifier: BSL-1.0 }
 servers:
   - url: http://127.0.0.1:8000
@@ -23,7 +23,7 @@ paths:
         "200":
           description: Success
           content:
-            text/html: {}
+            text/html: { schema: { type: string } }
         default: { $ref: "#/components/responses/Error" }
   /health:
     get:
@@ -145,8 +145,8 @@ paths:
         "200":
           description: Success
           content:
-            text/plain: {}
-            application/openmetrics-text: {}
+            text/plain: { schema: { type: string } }
+            application/openmetrics-text: { schema: { type: string } }
         default: { $ref: "#/components/responses/Error" }
   /sd:
     get:
@@ -162,11 +162,16 @@ paths:
     get:
       operationId: streamEvents
       summary: Stream events, messages, log lines and samples
+      parameters:
+        - name: Last-Event-ID
+          in: header
+          description: Resume after this event. A `lagged` event reports any that are no longer available.
+          schema: { type: string }
       responses:
         "200":
           description: Success
           content:
-            text/event-stream: {}
+            text/event-stream: { schema: { type: string } }
         default: { $ref: "#/components/responses/Error" }
   /events/{topic}:
     parameters:
@@ -346,7 +351,7 @@ paths:
         "200":
           description: Success
           content:
-            application/octet-stream: {}
+            application/octet-stream: { schema: { type: string, format: binary } }
         default: { $ref: "#/components/responses/Error" }
     put:
       operationId: setValue
@@ -403,7 +408,7 @@ paths:
         default: { $ref: "#/components/responses/Error" }
     post:
       operationId: addToCounter
-      summary: Add the integer in the body, or 1
+      summary: Add the integer in the body, or 1 if it is empty
       parameters:
         - $ref: "#/components/parameters/ttl"
         - $ref: "#/components/parameters/confirm"
@@ -433,7 +438,7 @@ paths:
           headers:
             Peerkit-Cursor: { description: Absent on the last page, schema: { type: string } }
           content:
-            application/octet-stream: {}
+            application/octet-stream: { schema: { type: string, format: binary } }
         default: { $ref: "#/components/responses/Error" }
   /restore/{map}:
     parameters:
@@ -457,7 +462,7 @@ paths:
                 required: [status]
                 properties:
                   status: { type: string }
-                  missing: { type: integer }
+                  missing: { type: integer, format: int64 }
         default: { $ref: "#/components/responses/Error" }
   /drain/{map}:
     parameters:
@@ -535,9 +540,10 @@ paths:
 components:
   securitySchemes:
     token: { type: http, scheme: bearer, description: Needed to make changes or read data from another machine }
+  # The server takes a missing body for an empty one, but generated Go code crashes if an optional body is omitted.
   requestBodies:
-    Bytes: { content: { application/octet-stream: {} } }
-    Text: { content: { text/plain: { schema: { type: string } } } }
+    Bytes: { required: true, content: { application/octet-stream: { schema: { type: string, format: binary } } } }
+    Text: { required: true, content: { text/plain: { schema: { type: string } } } }
   responses:
     Done:
       description: Success
@@ -632,7 +638,7 @@ components:
       name: nearest
       in: query
       description: Only this many members, lowest RTT first
-      schema: { type: integer }
+      schema: { type: integer, format: int64 }
     explain:
       name: explain
       in: query
@@ -657,7 +663,7 @@ components:
       name: limit
       in: query
       description: The maximum number of keys, 100 by default
-      schema: { type: integer, minimum: 1, maximum: 1000000000 }
+      schema: { type: integer, format: int64, minimum: 1, maximum: 1000000000 }
     keys_only:
       name: keys_only
       in: query
@@ -677,7 +683,7 @@ components:
       name: ttl
       in: query
       description: Seconds until expiry
-      schema: { type: integer, minimum: 1, maximum: 1000000000 }
+      schema: { type: integer, format: int64, minimum: 1, maximum: 1000000000 }
     ephemeral:
       name: ephemeral
       in: query
@@ -687,7 +693,7 @@ components:
       name: confirm
       in: query
       description: Wait for this many other replicas of a replicated map
-      schema: { type: integer, minimum: 0, maximum: 1000 }
+      schema: { type: integer, format: int64, minimum: 0, maximum: 1000 }
     cursor:
       name: cursor
       in: query
@@ -697,7 +703,7 @@ components:
       name: timeout
       in: query
       description: Seconds to wait for each member
-      schema: { type: integer, minimum: 1, maximum: 60 }
+      schema: { type: integer, format: int64, minimum: 1, maximum: 60 }
     check:
       name: check
       in: query
@@ -713,7 +719,7 @@ components:
       in: query
       required: true
       description: Seconds until expiry, or 0 for never
-      schema: { type: integer, minimum: 0, maximum: 1000000000 }
+      schema: { type: integer, format: int64, minimum: 0, maximum: 1000000000 }
   schemas:
     Base64:
       description: Data that is not valid UTF-8
@@ -762,17 +768,17 @@ components:
         id: { $ref: "#/components/schemas/NodeId" }
         state: { $ref: "#/components/schemas/MemberState" }
         self: { type: boolean }
-        in_state_s: { type: integer }
-        incarnation: { type: integer }
+        in_state_s: { type: integer, format: int64 }
+        incarnation: { type: integer, format: int64 }
         endpoint: { type: string }
         revoked: { type: boolean }
-        round_trip_us: { type: integer }
-        heard_since_ms: { type: integer }
+        round_trip_us: { type: integer, format: int64 }
+        heard_since_ms: { type: integer, format: int64 }
         path: { enum: [direct, relayed, none, untried] }
         relay: { type: string }
         hidden: { type: boolean }
         addresses: { type: array, items: { type: string } }
-        api_port: { type: integer }
+        api_port: { type: integer, format: int64 }
         version: { type: string }
         roles: { type: array, items: { type: string } }
         capabilities: { type: array, items: { type: string } }
@@ -783,16 +789,16 @@ components:
       required: [name, port, info, health, version]
       properties:
         name: { type: string }
-        port: { type: integer }
+        port: { type: integer, format: int64 }
         info: { type: string }
         health: { $ref: "#/components/schemas/ServiceHealth" }
-        version: { type: integer }
+        version: { type: integer, format: int64 }
     Members:
       type: object
       required: [members]
       properties:
         members: { type: array, items: { $ref: "#/components/schemas/Member" } }
-        not_shown: { type: object, additionalProperties: { type: integer } }
+        not_shown: { type: object, additionalProperties: { type: integer, format: int64 } }
     Explanation:
       type: object
       required: [id, name, state, in_state_ms, incarnation, accusers, path, ways, changes, text]
@@ -800,12 +806,12 @@ components:
         id: { $ref: "#/components/schemas/NodeId" }
         name: { type: string }
         state: { $ref: "#/components/schemas/MemberState" }
-        in_state_ms: { type: integer }
-        incarnation: { type: integer }
+        in_state_ms: { type: integer, format: int64 }
+        incarnation: { type: integer, format: int64 }
         accusers: { type: array, items: { $ref: "#/components/schemas/Accuser" } }
-        left_to_refute_ms: { type: integer }
-        last_heard_ms: { type: integer }
-        round_trip_us: { type: integer }
+        left_to_refute_ms: { type: integer, format: int64 }
+        last_heard_ms: { type: integer, format: int64 }
+        round_trip_us: { type: integer, format: int64 }
         path: { enum: [direct, relayed, none, untried] }
         relay: { type: string }
         hidden: { type: boolean }
@@ -828,7 +834,7 @@ components:
       type: object
       required: [ago_ms, what, why, by]
       properties:
-        ago_ms: { type: integer }
+        ago_ms: { type: integer, format: int64 }
         what: { type: string }
         why: { type: string }
         by: { type: string }
@@ -850,10 +856,10 @@ components:
         id: { $ref: "#/components/schemas/NodeId" }
         state: { $ref: "#/components/schemas/MemberState" }
         address: { type: string }
-        port: { type: integer }
+        port: { type: integer, format: int64 }
         health: { $ref: "#/components/schemas/ServiceHealth" }
         reason: { type: string }
-        since_s: { type: integer }
+        since_s: { type: integer, format: int64 }
         usable: { type: boolean }
         info: { type: string }
     Entries:
@@ -869,7 +875,7 @@ components:
         key: { type: string }
         value: { type: string }
         value_base64: { $ref: "#/components/schemas/Base64" }
-        version: { type: integer }
+        version: { type: integer, format: int64 }
     Health:
       type: object
       required: [status, open, uptime_s, counts, refused, memory, members, candidates, troubles]
@@ -877,15 +883,16 @@ components:
         status: { enum: [ok, leaving] }
         id: { $ref: "#/components/schemas/NodeId" }
         name: { type: string }
-        incarnation: { type: integer }
+        incarnation: { type: integer, format: int64 }
         network: { type: string }
         open: { type: boolean }
-        uptime_s: { type: integer }
-        counts: { type: object, additionalProperties: { type: integer } }
-        refused: { type: integer }
+        uptime_s: { type: integer, format: int64 }
+        counts: { type: object, additionalProperties: { type: integer, format: int64 } }
+        refused: { type: integer, format: int64 }
         load_factor:
           description: The factor by which this node is stretching its membership timers; 1 unless it is overloaded.
           type: integer
+          format: int64
           minimum: 1
         memory: { $ref: "#/components/schemas/PeerStore" }
         members: { type: array, items: { $ref: "#/components/schemas/Member" } }
@@ -904,9 +911,9 @@ components:
       required: [store, recalled, left_out, saves]
       properties:
         store: { type: string }
-        recalled: { type: integer }
-        left_out: { type: integer }
-        saves: { type: integer }
+        recalled: { type: integer, format: int64 }
+        left_out: { type: integer, format: int64 }
+        saves: { type: integer, format: int64 }
         trouble: { type: string }
     Candidate:
       type: object
@@ -924,32 +931,32 @@ components:
       properties:
         name: { type: string }
         kind: { enum: [replicated, partitioned] }
-        keys: { type: integer }
-        bytes: { type: integer }
-        max_bytes: { type: integer }
-        holders: { type: integer }
+        keys: { type: integer, format: int64 }
+        bytes: { type: integer, format: int64 }
+        max_bytes: { type: integer, format: int64 }
+        holders: { type: integer, format: int64 }
         nodes: { type: array, items: { $ref: "#/components/schemas/NodeId" } }
-        lag: { type: integer }
+        lag: { type: integer, format: int64 }
         ready: { type: boolean }
         trouble: { type: string }
         problems: { type: array, items: { type: string } }
-        evictions: { type: integer }
+        evictions: { type: integer, format: int64 }
         stop_risk: { type: string }
         replication: { $ref: "#/components/schemas/Replication" }
     Replication:
       type: object
       required: [replicas, successors, synced, draining, incoming, outgoing, sole_copies, unavailable, under_replicated, lost, absent]
       properties:
-        replicas: { type: integer }
-        successors: { type: integer }
+        replicas: { type: integer, format: int64 }
+        successors: { type: integer, format: int64 }
         synced: { type: boolean }
         draining: { type: boolean }
-        incoming: { type: integer }
-        outgoing: { type: integer }
-        sole_copies: { type: integer }
-        unavailable: { type: integer }
-        under_replicated: { type: integer }
-        lost: { type: integer }
+        incoming: { type: integer, format: int64 }
+        outgoing: { type: integer, format: int64 }
+        sole_copies: { type: integer, format: int64 }
+        unavailable: { type: integer, format: int64 }
+        under_replicated: { type: integer, format: int64 }
+        lost: { type: integer, format: int64 }
         absent: { type: array, items: { $ref: "#/components/schemas/NodeId" } }
     Readiness:
       type: object
@@ -972,23 +979,23 @@ components:
       type: object
       required: [every_s, samples]
       properties:
-        every_s: { type: integer }
+        every_s: { type: integer, format: int64 }
         samples: { type: array, items: { $ref: "#/components/schemas/Sample" } }
     Sample:
       type: object
       required: [time_ms, alive, suspect, dead, left, bytes_sent, bytes_received, probes, probes_failed, round_trips, round_trips_us]
       properties:
-        time_ms: { type: integer }
-        alive: { type: integer }
-        suspect: { type: integer }
-        dead: { type: integer }
-        left: { type: integer }
-        bytes_sent: { type: integer }
-        bytes_received: { type: integer }
-        probes: { type: integer }
-        probes_failed: { type: integer }
-        round_trips: { type: integer }
-        round_trips_us: { type: integer }
+        time_ms: { type: integer, format: int64 }
+        alive: { type: integer, format: int64 }
+        suspect: { type: integer, format: int64 }
+        dead: { type: integer, format: int64 }
+        left: { type: integer, format: int64 }
+        bytes_sent: { type: integer, format: int64 }
+        bytes_received: { type: integer, format: int64 }
+        probes: { type: integer, format: int64 }
+        probes_failed: { type: integer, format: int64 }
+        round_trips: { type: integer, format: int64 }
+        round_trips_us: { type: integer, format: int64 }
     ScrapeTargets:
       type: array
       items: { $ref: "#/components/schemas/ScrapeTarget" }
@@ -1002,21 +1009,21 @@ components:
       type: object
       required: [published, received, lost, queued_bytes, prefixes]
       properties:
-        published: { type: integer }
-        received: { type: integer }
-        lost: { type: integer }
-        queued_bytes: { type: integer }
+        published: { type: integer, format: int64 }
+        received: { type: integer, format: int64 }
+        lost: { type: integer, format: int64 }
+        queued_bytes: { type: integer, format: int64 }
         prefixes: { type: array, items: { $ref: "#/components/schemas/PrefixStats" } }
     PrefixStats:
       type: object
       required: [prefix, subscribers, published, received, lost, queued_bytes]
       properties:
         prefix: { type: string }
-        subscribers: { type: integer }
-        published: { type: integer }
-        received: { type: integer }
-        lost: { type: integer }
-        queued_bytes: { type: integer }
+        subscribers: { type: integer, format: int64 }
+        published: { type: integer, format: int64 }
+        received: { type: integer, format: int64 }
+        lost: { type: integer, format: int64 }
+        queued_bytes: { type: integer, format: int64 }
     Listing:
       type: object
       required: [values]
@@ -1029,34 +1036,35 @@ components:
         key_base64: { $ref: "#/components/schemas/Base64" }
         value: { type: string }
         value_base64: { $ref: "#/components/schemas/Base64" }
-      oneOf: [{ required: [key] }, { required: [key_base64] }]
+      # Generators mistake a top-level oneOf for a union, and then drop fields.
+      if: { required: [key] }
+      then: { not: { required: [key_base64] } }
+      else: { required: [key_base64] }
     Ttl:
       description: Seconds left, or 0 without a TTL
       type: object
       required: [ttl]
       properties:
-        ttl: { type: integer }
+        ttl: { type: integer, format: int64 }
     Count:
       type: object
       required: [count]
       properties:
-        count: { type: integer }
-    Change:
+        count: { type: integer, format: int64 }
+    WatchLine:
+      description: A change to one key, or the marker `synced` that ends the snapshot
       type: object
       properties:
         key: { type: string }
         key_base64: { $ref: "#/components/schemas/Base64" }
         value: { type: string }
         value_base64: { $ref: "#/components/schemas/Base64" }
-        count: { type: integer }
-        erased: { enum: [true] }
-      oneOf: [{ required: [key] }, { required: [key_base64] }]
-    Marker:
-      description: Ends the snapshot
-      type: object
-      required: [synced]
-      properties:
-        synced: { enum: [true] }
+        count: { type: integer, format: int64 }
+        erased: { type: boolean, const: true }
+        synced: { type: boolean, const: true }
+      if: { required: [synced] }
+      then: { maxProperties: 1 }
+      else: { oneOf: [{ required: [key] }, { required: [key_base64] }] }
     Message:
       type: object
       required: [from, topic]
@@ -1070,7 +1078,7 @@ components:
       required: [from, lost]
       properties:
         from: { $ref: "#/components/schemas/NodeId" }
-        lost: { type: integer }
+        lost: { type: integer, format: int64 }
     QueryResponse:
       type: object
       required: [name, id, reached]
@@ -1086,12 +1094,8 @@ components:
       type: object
       required: [asked, answered]
       properties:
-        asked: { type: integer }
-        answered: { type: integer }
-    WatchLine:
-      oneOf:
-        - { $ref: "#/components/schemas/Change" }
-        - { $ref: "#/components/schemas/Marker" }
+        asked: { type: integer, format: int64 }
+        answered: { type: integer, format: int64 }
     TopicLine:
       oneOf:
         - { $ref: "#/components/schemas/Message" }

@@ -383,7 +383,7 @@ components:
       name: limit
       in: query
       description: Maximum number of nodes per page.
-      schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}
+      schema: {type: integer, format: int64, minimum: 1, maximum: 10000, default: 1000}
     Cursor:
       name: cursor
       in: query
@@ -398,12 +398,12 @@ components:
       name: wait
       in: query
       description: Long-poll timeout in seconds, capped at 60.
-      schema: {type: integer, minimum: 0, default: 0}
+      schema: {type: integer, format: int64, minimum: 0, default: 0}
     Version:
       name: version
       in: query
       description: The version that the client already has. Use with `wait`.
-      schema: {type: integer, minimum: 0}
+      schema: {type: integer, format: int64, minimum: 0}
     Epoch:
       name: epoch
       in: query
@@ -413,12 +413,12 @@ components:
       name: since
       in: query
       description: Return changes after this version.
-      schema: {type: integer, minimum: 0}
+      schema: {type: integer, format: int64, minimum: 0}
     Base:
       name: base
       in: query
       description: The `base` value from the snapshot's first page.
-      schema: {type: integer, minimum: 0}
+      schema: {type: integer, format: int64, minimum: 0}
     IfNoneMatch:
       name: if-none-match
       in: header
@@ -553,11 +553,11 @@ components:
       properties:
         status: {type: string, enum: [registered, queued, ok, deregistered]}
         node_id: {$ref: "#/components/schemas/NodeId"}
-        heartbeat_interval: {type: integer, description: Seconds between heartbeats.}
+        heartbeat_interval: {type: integer, format: int64, description: Seconds between heartbeats.}
         epoch: {$ref: "#/components/schemas/Hex16"}
-        version: {type: integer, minimum: 0}
+        version: {type: integer, format: int64, minimum: 0}
         stale: {type: boolean, description: True if this replica cannot reach its root.}
-        behind_s: {type: integer, description: Seconds since a stale replica last heard from its root.}
+        behind_s: {type: integer, format: int64, description: Seconds since a stale replica last heard from its root.}
         self_preservation: {type: boolean, description: True while most nodes are silent and none is marked offline.}
     Registration:
       type: object
@@ -567,7 +567,7 @@ components:
         ipv6_address: {type: string, description: Also accepts an IPv4 address.}
         domain: {type: string, maxLength: 253}
         registry_address: {type: string, maxLength: 261, description: The host and port used to reach this registry.}
-        port: {type: integer, minimum: 1, maximum: 65535}
+        port: {type: integer, format: int64, minimum: 1, maximum: 65535}
         network: {type: string, pattern: '^[0-9a-fA-F]{32}$'}
         record: {type: string, contentEncoding: base64, description: The node's signed member record.}
         challenge: {type: string, pattern: '^[0-9a-fA-F]{32}$', description: The challenge from the 401 response.}
@@ -610,17 +610,17 @@ components:
         name: {type: string}
         status: {type: string, enum: [online, offline], default: online}
         address: {type: string}
-        port: {type: integer}
+        port: {type: integer, format: int64}
         domain: {type: string}
         registry: {type: string}
-        first_seen: {type: integer}
-        last_heartbeat: {type: integer, description: Defaults to first_seen.}
-        uptime_s: {type: integer}
-        uptime_ms: {type: integer}
-        reputation: {type: integer, minimum: 0, maximum: 100, description: Percentage of heartbeats received on time.}
-        standing: {type: integer, minimum: 0, maximum: 25600, description: The reputation at a finer resolution.}
+        first_seen: {type: integer, format: int64}
+        last_heartbeat: {type: integer, format: int64, description: Defaults to first_seen.}
+        uptime_s: {type: integer, format: int64}
+        uptime_ms: {type: integer, format: int64}
+        reputation: {type: integer, format: int64, minimum: 0, maximum: 100, description: Percentage of heartbeats received on time.}
+        standing: {type: integer, format: int64, minimum: 0, maximum: 25600, description: The reputation at a finer resolution.}
         found_by: {type: string}
-        version: {type: integer}
+        version: {type: integer, format: int64}
         lease: {$ref: "#/components/schemas/Lease16"}
         record: {type: string, contentEncoding: base64}
     Removal:
@@ -628,11 +628,11 @@ components:
       required: [id, version]
       properties:
         id: {$ref: "#/components/schemas/NodeId"}
-        version: {type: integer}
+        version: {type: integer, format: int64}
         name: {type: string}
         domain: {type: string}
-        incarnation: {type: integer}
-        removed_at: {type: integer}
+        incarnation: {type: integer, format: int64}
+        removed_at: {type: integer, format: int64}
     NodeList:
       allOf:
         - $ref: "#/components/schemas/Mark"
@@ -647,9 +647,9 @@ components:
         - type: object
           required: [since, to, base, more, nodes]
           properties:
-            since: {type: integer}
-            to: {type: integer, description: The version that the client has after applying this page.}
-            base: {type: integer, description: Pass this when requesting the next page of a snapshot.}
+            since: {type: integer, format: int64}
+            to: {type: integer, format: int64, description: The version that the client has after applying this page.}
+            base: {type: integer, format: int64, description: Pass this when requesting the next page of a snapshot.}
             more: {type: boolean, description: True if another page is available immediately.}
             hash: {$ref: "#/components/schemas/Hex16"}
             usual:
@@ -668,12 +668,12 @@ components:
         status: {type: string, enum: [ok, stale]}
         role: {type: string, enum: [root, secondary, integrated]}
         name: {type: string}
-        nodes_known: {type: integer}
-        queued: {type: integer}
+        nodes_known: {type: integer, format: int64}
+        queued: {type: integer, format: int64}
         epoch: {$ref: "#/components/schemas/Hex16"}
-        version: {type: integer}
+        version: {type: integer, format: int64}
         stale: {type: boolean}
-        behind_s: {type: integer}
+        behind_s: {type: integer, format: int64}
         self_preservation: {type: boolean}
     Error:
       allOf:
@@ -688,7 +688,7 @@ components:
                 code: {$ref: "#/components/schemas/Code"}
                 message: {type: string}
                 field: {type: string, description: The request field that caused the error.}
-                retry_after: {type: integer, description: Seconds to wait before retrying.}
+                retry_after: {type: integer, format: int64, description: Seconds to wait before retrying.}
             challenge: {type: string, pattern: '^[0-9a-f]{32}$', description: Present if the error code is challenge.}
     Code:
       type: string

@@ -45,6 +45,7 @@ endforeach()
 set_tests_properties(servers.map_upgrade servers.mixed_faults servers.mixed_streams servers.two_releases
     PROPERTIES RUN_SERIAL ON)
 add_integration_test(porcupine map_histories "${python};${CMAKE_CURRENT_SOURCE_DIR}/porcupine/map_histories.py" LONG)
+add_integration_test(openapi generated_clients "${python};${CMAKE_CURRENT_SOURCE_DIR}/openapi/generated_clients.py" LONG)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 foreach(source IN LISTS sources)
@@ -62,6 +63,7 @@ foreach(source IN LISTS sources)
     add_dependencies(tests_servers integration_${name})
     add_dependencies(tests_consul integration_${name})
 endforeach()
+add_dependencies(tests_openapi integration_registry_signer)
 
 peerkit_add_program(dns_instances COMPONENTS peerkit SOURCES harness/dns_instances.cpp)
 set_target_properties(dns_instances PROPERTIES EXCLUDE_FROM_ALL ON)
