@@ -8,6 +8,7 @@ find_package(Python3 3.9 REQUIRED COMPONENTS Interpreter)
 
 option(PEERKIT_TEST_BATCHES "Compile many test files at a time: sooner from nothing, later after a change" OFF)
 set(PEERKIT_TESTS "" CACHE STRING "Only tests in C++ whose path matches this, as in /unit/net/node; empty: all")
+set(PEERKIT_ONE_TEST "" CACHE STRING "The test that gets the label `one`; NAME.alone builds a doctest file by itself")
 
 set(CMAKE_UNITY_BUILD OFF) # unlike a batch, it gives a file no namespace of its own
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")

@@ -6,23 +6,39 @@ set -uo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root" || exit 1
 
-# Prints the name of each job and the comment behind it.
-list_jobs() {
-    sed -n 's/^job_\([a-z0-9_]*\)() { # /\1 /p' tests/run/jobs.sh tests/run/platforms.sh |
+build_root=${PEERKIT_BUILD_ROOT:-build}
+mkdir -p "$build_root" && build_root=$(cd "$build_root" && pwd) || exit 1
+
+. tests/run/tools.sh
+. tests/run/pypi.sh
+. tests/run/steps.sh
+. tests/run/jobs.sh
+. tests/run/platforms.sh
+
+# defined job|group: prints the name of each one and the comment after it.
+defined() {
+    sed -n "s/^$1_\([a-z0-9_]*\)() { # /\1 /p" tests/run/jobs.sh tests/run/platforms.sh |
         while read -r name text; do printf '  %-16s %s\n' "${name//_/-}" "$text"; done
+}
+
+describe_jobs_of() {
+    local job
+    for job in $("group_${1//-/_}"); do grep "^  $job " <<<"$jobs"; done
 }
 
 usage() {
     cat <<USAGE
-usage: tests/run.sh [--quick|--full] [--format] [JOB...]
+usage: tests/run.sh                  the job quick
+       tests/run.sh FILE...          the test in each file, such as tests/unit/wire/record.cpp
+       tests/run.sh JOB|GROUP...     these jobs, in order
+       tests/run.sh --list           lists the jobs of every group
+       tests/run.sh --full           every job, which takes many hours
 
-Without a JOB it runs the job quick, or with --full all jobs, which takes hours. --format adds the job style.
+Required jobs:
+$(describe_jobs_of required)
 
-$(list_jobs)
-
-These names stand for jobs, too: gcc (quick, programs, released), clang (sanitizers), tsan (threads), mutations (its
-three parts), and platforms (windows, macos). With --full, the names gcc, clang, asan and platforms also run the longer jobs
-of their kind.
+Groups:
+$groups
 
 On Debian, a job installs the packages that it needs when this runs as root or sudo asks for no password.
 
@@ -31,35 +47,46 @@ where the build trees go (build/). CLANGXX names a clang++ (clang++-14, else the
 USAGE
 }
 
+list_groups() {
+    local group text
+    while read -r group text; do printf '%s: %s\n%s\n\n' "$group" "$text" "$(describe_jobs_of "$group")"; done <<<"$groups"
+}
+
 # jobs_named <name>: prints the jobs for which a name stands.
 jobs_named() {
     case $mode:$1 in
+        *:tests/*.cpp | *:tests/*.py) [ -f "$1" ] && echo "$1" ;;
+        *:mutations) echo mutations-1 mutations-2 mutations-3 ;;
+        # The names of earlier releases.
         quick:gcc) echo quick programs released ;;
         full:gcc) echo quick programs released packages servers consul porcupine model headers without-cmake sweep benchmarks ;;
         full:asan) echo asan asan-simulations asan-programs ;;
-        quick:platforms) echo windows macos ;;
-        full:platforms) echo windows arm64 s390x musl mixed macos freebsd msvc ;;
         quick:clang) echo sanitizers ;;
         full:clang) echo sanitizers clang-programs ;;
         *:tsan) echo threads ;;
-        *:mutations) echo mutations-1 mutations-2 mutations-3 ;;
-        *) grep -x -F -e "$1" <<<"$all_jobs" ;;
+        *) if declare -F "group_${1//-/_}" >/dev/null; then "group_${1//-/_}"; else grep -x -F -e "$1" <<<"$all_jobs"; fi ;;
     esac
 }
 
-all_jobs=$(list_jobs | awk '{ print $1 }')
+jobs=$(defined job)
+groups=$(defined group)
+all_jobs=$(awk '{ print $1 }' <<<"$jobs")
 mode=quick wanted='' added=''
 for argument in "$@"; do
     case $argument in
         --quick | --full) mode=${argument#--} ;;
         --format) added=style ;;
+        --list) list_groups; exit 0 ;;
         -h | --help) usage; exit 0 ;;
     esac
 done
 for argument in "$@"; do
-    case $argument in --quick | --full | --format) continue ;; esac
+    case $argument in
+        --quick | --full | --format) continue ;;
+        *.cpp | *.py) argument=$(cd "$OLDPWD" && realpath -m --relative-to="$root" "$argument") ;;
+    esac
     if ! wanted+=" $(jobs_named "$argument")"; then
-        echo "tests/run.sh: \"$argument\" is not a job or a flag; --help lists them" >&2
+        echo "tests/run.sh: \"$argument\" is not a job, a group, a test file or a flag; see --help" >&2
         exit 2
     fi
 done
@@ -68,19 +95,11 @@ if [ -z "$wanted" ]; then
     [ "$mode" = full ] && wanted=$all_jobs
 fi
 
-build_root=${PEERKIT_BUILD_ROOT:-build}
-mkdir -p "$build_root" && build_root=$(cd "$build_root" && pwd) || exit 1
 export JOBS=${JOBS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}
 # Where there is ccache, another clone finds what was compiled before, and what is new is not preprocessed twice.
 export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$root} CCACHE_NOHASHDIR=${CCACHE_NOHASHDIR:-1} CCACHE_DEPEND=${CCACHE_DEPEND:-1}
 # ccache hashes the content of this file, so its path need not count.
 export CCACHE_IGNOREOPTIONS=${CCACHE_IGNOREOPTIONS:--fsanitize-blacklist=*}
-
-. tests/run/tools.sh
-. tests/run/pypi.sh
-. tests/run/steps.sh
-. tests/run/jobs.sh
-. tests/run/platforms.sh
 
 results=$(mktemp) || exit 1
 trap 'rm -f "$results"' EXIT
@@ -89,8 +108,9 @@ times=''
 for job in $(printf '%s\n' $wanted $added | awk '!seen[$0]++'); do
     printf '\n==== %s\n' "$job"
     SECONDS=0
+    if [[ $job == tests/* ]]; then step=(run_one_test "${job#tests/}"); else step=("job_${job//-/_}"); fi
     # Within an `if` or before `||`, bash would ignore -e.
-    (set -e; "job_${job//-/_}")
+    (set -e; "${step[@]}")
     [ $? -eq 0 ] || record failed "the job stopped at an error"
     times+=$(printf '\n%3d:%02d  %s' $((SECONDS / 60)) $((SECONDS % 60)) "$job")
 done

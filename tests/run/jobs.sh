@@ -1,5 +1,34 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Part of tests/run.sh: the jobs for this machine. --help shows the comment behind each name.
+# Part of tests/run.sh: the jobs for this machine. --help and --list show the comment after each name.
+
+# Every job belongs to one group.
+group_required() { # the six jobs that every change must pass, as .ci/run does
+    echo quick programs released sanitizers threads style
+}
+
+group_interop() { # real Tailscale, Kubernetes, Consul, proxies, earlier releases and generated API clients
+    echo servers consul openapi
+}
+
+group_stress() { # long seed sweeps, fuzzing and model checking
+    echo sweep fuzz porcupine model
+}
+
+group_seeded_bugs() { # mutation testing: the tests fail when the library is broken on purpose
+    echo mutations-1 mutations-2 mutations-3 promises
+}
+
+group_packaging() { # installation, vcpkg, Conan, the tutorial, and builds without CMake
+    echo packages demo without-cmake headers benchmarks
+}
+
+group_toolchains() { # the newest compilers and libraries, and more sanitizer builds
+    echo compilers newest asan asan-simulations asan-programs clang-programs
+}
+
+group_platforms() { # Windows, macOS, FreeBSD, musl, arm64 and s390x, cross-compiled or emulated
+    echo windows arm64 s390x musl mixed macos freebsd msvc native
+}
 
 job_quick() { # unit tests of every layer, real nodes on loopback, and the simulator's scenarios
     install_basics
@@ -69,6 +98,16 @@ job_consul() { # nodes that find each other through a real Consul; needs Go
     build_tests consul
     check "building Consul" bash tests/integration/consul/build.sh "$tree/consul"
     run_tests consul
+}
+
+job_openapi() { # Go clients generated from both OpenAPI files call every operation of the real servers; needs Go
+    install_basics iproute2 util-linux python3-venv python3-yaml
+    command -v java >/dev/null || install_packages default-jre-headless
+    command -v go >/dev/null || install_packages golang-go ca-certificates
+    configure test-gcc
+    build_tests openapi
+    check "generating the clients" bash tests/integration/openapi/build.sh "$tree/openapi"
+    run_tests openapi
 }
 
 job_porcupine() { # Porcupine checks the map histories of real processes; needs root and Go
@@ -184,6 +223,20 @@ job_benchmarks() { # the benchmarks compile; bench/run.sh runs them
 
 job_demo() { # examples/demo.sh, with its own build
     check "the demonstration" bash examples/demo.sh
+}
+
+# run_one_test <file below tests/>: uses the build tree of the job quick, so that the library is compiled only once.
+run_one_test() {
+    local name=${1%.*}
+    name=${name//\//.}
+    [[ $1 != *.cpp || $1 == integration/* ]] || name+=.alone
+    install_basics
+    configure test-gcc "-DPEERKIT_ONE_TEST=$name"
+    if ! ctest --test-dir "$tree" -N -L '^one$' | grep -q 'Total Tests: 1$'; then
+        record failed "tests/$1 has no quick test of its own; run its job (see --list)"
+        return
+    fi
+    build_and_test one
 }
 
 # compile_without_warning <compiler> <standard> <flags...>

@@ -1,5 +1,5 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# Part of tests/run.sh: the jobs for other platforms. --help shows the comment behind each name.
+# Part of tests/run.sh: the jobs for other platforms. --list shows the comment after each name.
 
 job_windows() { # MinGW and Wine: unit tests, programs, a cluster with this machine's programs, and packages
     test_in_emulator windows
