@@ -133,7 +133,7 @@ def errors() -> "list[str]":
         if rows:
             lines += ["", "| Error | Message | What to do |", "|---|---|---|", *rows]
         if plain:
-            lines += ["", *textwrap.wrap(f"Self-explanatory: {code(*(name for name in names if name in plain))}.", 120)]
+            lines += ["", *textwrap.wrap(f"The message is enough for {code(*(name for name in names if name in plain))}.", 120)]
     return lines[1:]
 
 

@@ -36,7 +36,7 @@ totals count(World& world) {
 
 } // namespace
 
-TEST_CASE("in a settled cluster comparing costs two datagrams of 70 bytes per node and comparison, and no stream") {
+TEST_CASE("in a settled cluster comparing costs two small datagrams per node and comparison, and no stream") {
     cluster world{100, 701};
     REQUIRE(world.joined);
     world.run_for(2min);

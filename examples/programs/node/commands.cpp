@@ -444,7 +444,7 @@ command_line all_commands() {
     add(all, {"set-health", "Services", "Report the health of a service that has a TTL check"}, add_health, set_health);
     add(all,
         {"compose", "Setup",
-         "Generate a Compose file and per-node settings and keys from a network description; see docs/operate.md"},
+         "Generate a Compose file and per-node settings and keys from a network description; see docs/start.md"},
         add_compose, make_network);
 
     add(all, {"publish", "Data", "Publish a message to a pub/sub topic"}, add_publication, publish);

@@ -81,7 +81,7 @@ consteval bool check_anti_entropy() {
 }
 
 /// Compares digests first and sends only what differs. This is the default. If two members know the same, an exchange
-/// is two datagrams of 70 bytes, whatever the size of the cluster.
+/// is two small datagrams, whatever the size of the cluster.
 struct digest_ranges {
     /// Returns half of `base`.
     [[nodiscard]] duration period(duration base, std::size_t) const noexcept { return base / 2; }

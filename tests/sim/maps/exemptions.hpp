@@ -82,17 +82,18 @@ public:
     // own node is leaving."
     // Manual (docs/data.md): "After a full shutdown, start them in any order: the map is unavailable until all are
     // back, or `wait_for_return` has passed."
-    // Manual (docs/data.md): "A node that leaves without completing its handoff is awaited like one that crashed, and
-    // so is one that leaves unseen by a replica that is down or isolated."
+    // Manual (docs/reference/maps.md): "The others also wait for a node that leaves without completing its handoff. So
+    // does a replica that missed the departure because it was down or isolated."
+    // Manual (docs/reference/maps.md): "Until it recovers, any call to a partitioned map may fail"
     // Manual (docs/data.md): "While its disk is failing it acknowledges nothing, and `status().disk` holds the error."
-    // Manual (docs/data.md): "In a partitioned map it passes its partitions to the other nodes until the disk recovers,
-    // provided that they can form a write quorum."
+    // Manual (docs/reference/maps.md): "A node whose disk is failing passes its partitions to the others until the disk
+    // recovers, provided that they can form a write quorum."
     // Manual (docs/reference/storage.md): "The node logs the error, retries every second, and confirms nothing until it
     // succeeds."
     [[nodiscard]] bool may_fail(call const& made) const;
 
     // Manual (docs/data.md): "How long a call keeps retrying"
-    // Manual (docs/data.md): "It stays unavailable for as long as a replica may return with its data"
+    // Manual (docs/reference/maps.md): "It stays unavailable for as long as a replica may return with its data"
     // A stable cluster gives no reason to retry.
     [[nodiscard]] bool may_retry(call const& made) const;
 

@@ -85,7 +85,7 @@ std::string text_or_base64(element const& line, std::string const& name) {
         if (what.json) return put_data(line);
         put_line(in_words(one));
     });
-    throw refusal{exit_failed, what.api.where + " closed the stream"};
+    throw refusal{exit_failed, what.api.where + " closed the connection"};
 }
 
 } // namespace

@@ -59,7 +59,7 @@ int monitor_events(monitor_request const& which) {
         if (which.json) return put_data(text);
         put_line(text_of(what, "time") + "  " + on_one_line(line_of(name, what)));
     });
-    throw refusal{exit_failed, which.api.where + " closed the stream"};
+    throw refusal{exit_failed, which.api.where + " closed the connection"};
 }
 
 int print_round_trips(trip_request const& which) {
