@@ -47,10 +47,14 @@ class OperationsCase(DataCase):
         self.nodes[node].start()
         self.until(lambda: self.is_ready(node), "the restarted node is ready")
 
-    def roll_out(self):
-        """Follows the manual to restart each node with the current program, and reads back what was written meanwhile."""
+    def wait_for_maps(self):
+        """Runs the manual's shell function of that name."""
         function = re.search(r"^wait_for_maps\(\) \{.*?^\}", MANUAL.read_text(), re.M | re.S)[0]
         addresses = [f"127.0.0.1:{node.api}" for node in self.nodes]
+        subprocess.run(["sh", "-c", f'{function}\nwait_for_maps "$@"', "sh", *addresses], check=True, timeout=PATIENCE)
+
+    def roll_out(self):
+        """Follows the manual to restart each node with the current program, and reads back what was written meanwhile."""
         written = set()
         for number, node in enumerate(self.nodes):
             keys = [f"{number}{key}" for key in KEYS]
@@ -60,7 +64,7 @@ class OperationsCase(DataCase):
             self.assertEqual(self.stop(number), 0, node.log.read_text())
             node.command[0] = PROGRAM
             node.start()
-            subprocess.run(["sh", "-c", f'{function}\nwait_for_maps "$@"', "sh", *addresses], check=True, timeout=PATIENCE)
+            self.wait_for_maps()
         for number in range(len(self.nodes)):
             self.assertEqual([self.keys("flags", number), self.keys("sessions", number)], [written] * 2)
             self.assertEqual(self.maps(number)["sessions"]["replication"]["lost"], 0)

@@ -1,12 +1,15 @@
 #!/usr/bin/env python3
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# A cluster with data is upgraded from the real peerkit-node of releases 0.2 and 0.3, live and after a full stop.
+# A cluster with data is upgraded from the real peerkit-node of releases 0.2 and 0.3, live and after a full stop,
+# and rolled back to 0.3.
 """Needs PEERKIT_EXAMPLES_DIR, and builds the old daemons in release_0_*/ of PEERKIT_BUILD_DIR if PEERKIT_FULL=1."""
+import collections
 import concurrent.futures
 import functools
 import itertools
 import json
 import os
+import subprocess
 import urllib.request
 
 from harness import skipping
@@ -94,6 +97,65 @@ class Upgrade(OperationsCase):
 
 class UpgradeFrom03(Upgrade):
     commit = "a76a4e4a"
+
+    def write(self, name, node):
+        """Adds, overwrites and erases keys, with TTLs, and increments a counter. Every write must be acknowledged."""
+        values, step = self.acknowledged[name], f"step{self.increments[name]}"
+        erased = sorted(values)[::10]
+        changes = {f"{step}-{key}": step for key in KEYS[:20]} | dict.fromkeys(KEYS[:20], step)
+        for key in erased:
+            self.assertEqual(self.request("DELETE", f"/maps/{name}/{key}", node=node)[0], 200)
+            del values[key]
+        for key, value in changes.items():
+            self.assertEqual(self.request("PUT", f"/maps/{name}/{key}?ttl=3600", value.encode(), node=node)[0], 200)
+        values.update(changes)
+        self.assertEqual(self.request("POST", f"/counters/{name}/writes", node=node)[0], 200)
+        self.increments[name] += 1
+
+    def check_acknowledged(self):
+        for node, (name, values) in itertools.product(range(len(self.nodes)), self.acknowledged.items()):
+            listing, counter, expiry = (
+                json.loads(self.request("GET", path, node=node)[1])
+                for path in (f"/maps/{name}?limit=1000", f"/counters/{name}/writes", f"/ttl/{name}/k0"))
+            self.assertEqual({item["key"]: item["value"] for item in listing["values"]}, values, name)
+            self.assertEqual(counter["count"], self.increments[name], name)
+            self.assertGreater(expiry["ttl"], 0, name)
+            self.assertEqual(self.maps(node)[name].get("replication", {}).get("lost", 0), 0, name)
+
+    def roll_to(self, program, version):
+        for number, node in enumerate(self.nodes):
+            for name in self.acknowledged:
+                self.write(name, number)
+            self.assertEqual(self.stop(number), 0, node.log.read_text())
+            for name in "flags", "sessions":
+                self.write(name, number - 1)
+            node.command[0] = program
+            node.start()
+            self.wait_for_maps()
+            self.check_acknowledged()
+        members = json.loads(self.request("GET", "/members")[1])["members"]
+        self.assertEqual({member["version"] for member in members}, {version})
+
+    def test_a_rolling_restart_returns_to_0_3_with_every_acknowledged_write(self):
+        current = subprocess.run([PROGRAM, "--version"], capture_output=True, text=True, check=True).stdout.strip()
+        # With --map-keep-on-stop, 0.3 can get a node's share of `single` only from the file that this release wrote.
+        for mode in "memory", "handoff", "keep":
+            with self.subTest(mode):
+                self.acknowledged = {name: {} for name in ("flags", "sessions", "single")}
+                self.increments = collections.Counter()
+                for number in range(4):
+                    node = Node(self.scratch, number)
+                    node.command[0] = RELEASES[self.commit]
+                    node.command += ["--map", "flags,sessions=3,single=1"]
+                    node.command += ["--state-dir", self.scratch / f"{mode}{number}"] if mode != "memory" else []
+                    node.command += ["--map-keep-on-stop"] if mode == "keep" else []
+                    self.launch(node)
+                self.wait_for_maps()
+                self.roll_to(PROGRAM, current)
+                self.roll_to(RELEASES[self.commit], "peerkit-node 0.3.0")
+                self.assertEqual(list(self.scratch.rglob("*quarantined*")), [])
+            while self.nodes:
+                self.nodes.pop().kill()
 
 
 if __name__ == "__main__":
