@@ -554,7 +554,7 @@ components:
       content:
         application/json: { schema: { $ref: "#/components/schemas/ServicesChanged" } }
     Error:
-      description: 400 invalid request, 401 wrong token, 403 no access, 404 not found, 409 conflict, 503 retry later, 507 full
+      description: 400 invalid request, 401 wrong token, 403 no access, 404 not found, 409 conflict, 413 too large, 503 retry later, 507 full
       content:
         application/json: { schema: { $ref: "#/components/schemas/Error" } }
   parameters:
@@ -1060,8 +1060,8 @@ components:
         value: { type: string }
         value_base64: { $ref: "#/components/schemas/Base64" }
         count: { type: integer, format: int64 }
-        erased: { type: boolean, const: true }
-        synced: { type: boolean, const: true }
+        erased: { type: boolean }
+        synced: { type: boolean }
       if: { required: [synced] }
       then: { maxProperties: 1 }
       else: { oneOf: [{ required: [key] }, { required: [key_base64] }] }

@@ -551,7 +551,7 @@ components:
       type: object
       required: [epoch, version]
       properties:
-        status: {type: string, enum: [registered, queued, ok, deregistered]}
+        status: {type: string, enum: [registered, queued, ok, deregistered, released]}
         node_id: {$ref: "#/components/schemas/NodeId"}
         heartbeat_interval: {type: integer, format: int64, description: Seconds between heartbeats.}
         epoch: {$ref: "#/components/schemas/Hex16"}

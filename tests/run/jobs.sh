@@ -101,7 +101,7 @@ job_consul() { # nodes that find each other through a real Consul; needs Go
 }
 
 job_openapi() { # Go clients generated from both OpenAPI files call every operation of the real servers; needs Go
-    install_basics iproute2 util-linux python3-venv python3-yaml
+    install_basics iproute2 util-linux python3-venv python3-jsonschema python3-yaml
     command -v java >/dev/null || install_packages default-jre-headless
     command -v go >/dev/null || install_packages golang-go ca-certificates
     configure test-gcc

@@ -408,8 +408,10 @@ command_line all_commands() {
     add(all, {"rotate-key", "Setup", "Rotate the network key of a running cluster"}, add_rotation, rotate_key);
     add(all, {"revoke", "Setup", "Permanently revoke an identity that was stolen or replaced"}, add_revocation, revoke);
 
-    add(all, {"status", "Watch", "Report node and cluster problems; exit status 0 if the node is healthy"}, add_status,
-        print_status);
+    add(all,
+        {"status", "Watch",
+         "Report node and cluster problems; exit status 1 if the node is down, leaving or misconfigured"},
+        add_status, print_status);
     add(all, {"info", "Watch", "Print what a node announces"}, add_api, print_info);
     add(all, {"members", "Watch", "List the members that a node knows"}, add_members, print_members);
     add(all, {"explain", "Watch", "Explain why a node considers a member alive, suspect or dead"}, add_explanation,

@@ -27,8 +27,8 @@ func main() {
 	}
 }
 
-// recorder prints the requests that succeed. A generated client waits for the end of the body, so this also takes over
-// the body of a streaming response, if the request's context asks for it.
+// recorder prints the requests that succeed, with their JSON responses. A generated client waits for the end of the
+// body, so this also takes over the body of a streaming response, if the request's context asks for it.
 type recorder struct{}
 
 func (recorder) RoundTrip(request *http.Request) (*http.Response, error) {
@@ -36,11 +36,15 @@ func (recorder) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil || response.StatusCode != http.StatusOK {
 		return response, err
 	}
-	fmt.Println(request.Method, request.URL.RequestURI())
+	var document []byte
 	if lines, ok := request.Context().Value(streamKey{}).(*stream); ok {
 		lines.Scanner = bufio.NewScanner(response.Body)
 		response.Body = http.NoBody
+	} else if response.Header.Get("Content-Type") == "application/json" {
+		document = bytes.TrimSpace(must(io.ReadAll(response.Body)))
+		response.Body = io.NopCloser(bytes.NewReader(document))
 	}
+	fmt.Printf("%s %s %s\n", request.Method, request.URL.RequestURI(), document)
 	return response, nil
 }
 

@@ -19,7 +19,7 @@ using gossip::contact_error;
 namespace {
 
 std::string what_to_do(error const& why, std::uint16_t port) {
-    if (why == contact_error::other_network_key) return "; give both nodes the same --network-key-file";
+    if (why == contact_error::other_network_key) return "; give both nodes the same --network-key-file and --network";
     if (why == contact_error::other_network_name) return "; give both nodes the same --network";
     if (why == contact_error::other_is_open || why == contact_error::other_is_closed)
         return "; give both nodes the same --network-key-file, or start both with --open-network";

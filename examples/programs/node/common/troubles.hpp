@@ -14,7 +14,7 @@
 
 namespace node_program {
 
-/// "192.0.2.7:9000 uses another network key; give both nodes the same --network-key-file"
+/// "192.0.2.7:9000 uses another network key; give both nodes the same --network-key-file and --network"
 std::string advice_on(peerkit::node::trouble const& what, run_settings const& settings);
 /// The same for a notice about a trouble; for any other notice nothing.
 std::string advice_on(peerkit::discovery::notice const& told, run_settings const& settings);

@@ -58,7 +58,7 @@ PEERKIT_DECL std::string event_followers::gap_after(std::optional<std::uint64_t>
         std::uint64_t const count = last_dropped_ - *seen;
         out.field("count", count).field("text", "lagged  events missed while disconnected: " + std::to_string(count));
     } else {
-        out.field("text", "lagged  events may have been missed, because the node has restarted");
+        out.field("text", "lagged  events may have been missed: the node has restarted, or the id is not its own");
     }
     // With an id of its own, the gap is reported once even if the client reconnects right after it.
     return id_line(last_dropped_) + text_of("event", std::move(out.close('}')).text());
