@@ -13,7 +13,6 @@ peerkit_add_test(docs.examples LABELS manual
         "--launcher=${CMAKE_CXX_COMPILER_LAUNCHER}" --folder "${CMAKE_CURRENT_BINARY_DIR}/examples")
 peerkit_add_test(docs.examples.selftest LABELS manual COMMAND ${python} "${here}/examples_selftest.py" "${CMAKE_CXX_COMPILER}")
 peerkit_add_test(docs.vectors LABELS manual COMMAND ${python} "${here}/../data/vectors/make.py" --check)
-peerkit_add_test(docs.jobs LABELS manual COMMAND ${python} "${here}/jobs.py")
 # The table from which the figures of the documentation come.
 peerkit_add_test(docs.table LABELS manual COMMAND ${python} "${here}/bench_table.py")
 peerkit_add_test(docs.flaky LABELS manual COMMAND ${python} "${here}/bench_flaky.py")

@@ -94,9 +94,10 @@ class Results(unittest.TestCase):
         self.assertEqual(self.run_job("false", "--full", "tsan", "threads"), (0, "1 passed, 0 failed, 0 skipped"))
 
     def test_an_unknown_name_is_refused_before_any_job_runs(self):
-        status, line = self.run_job("true", "quick", "quack")
-        self.assertEqual(status, 2)
-        self.assertIn('"quack" is not a job', line)
+        for name in ("quack", "tests/unit/missing.cpp"):
+            status, line = self.run_job("true", "quick", name)
+            self.assertEqual(status, 2)
+            self.assertIn(f'{name}" is not a job', line)
 
 
 class Headers(unittest.TestCase):
@@ -130,12 +131,25 @@ class Completeness(unittest.TestCase):
             properties = {one["name"]: one["value"] for one in test["properties"]}
             self.assertTrue(run.intersection(properties.get("LABELS", ())), test["name"])
 
-    def test_the_workflow_and_the_manual_name_each_job(self):
-        usage = subprocess.check_output([ROOT / "tests/run.sh", "--help"], text=True)
-        jobs = set(re.findall(r"^  (\S+)", usage, re.MULTILINE))
-        self.assertIn("quick", jobs)
-        for path, name in ((".github/workflows/tests.yml", r"[\w-]+"), ("docs/contributing.md", r"`([\w-]+)`")):
-            self.assertEqual(jobs - set(re.findall(name, (ROOT / path).read_text())), set(), path)
+
+class Groups(unittest.TestCase):
+    def setUp(self):
+        parts = subprocess.check_output([ROOT / "tests/run.sh", "--list"], text=True).strip().split("\n\n")
+        self.groups = {part.split(":")[0]: re.findall(r"^  (\S+)", part, re.MULTILINE) for part in parts}
+        self.jobs = [job for jobs in self.groups.values() for job in jobs]
+
+    def test_every_job_is_in_exactly_one_group(self):
+        scripts = "".join(path.read_text() for path in (ROOT / "tests/run").glob("*.sh"))
+        defined = re.findall(r"^job_(\w+)\(", scripts, re.MULTILINE)
+        self.assertCountEqual(self.jobs, [name.replace("_", "-") for name in defined])
+
+    def test_the_manual_lists_the_required_jobs_and_the_other_groups(self):
+        listed = re.findall(r"^\| `([\w-]+)` \|", (ROOT / "docs/contributing.md").read_text(), re.MULTILINE)
+        self.assertEqual(listed, self.groups["required"] + [group for group in self.groups if group != "required"])
+
+    def test_the_workflow_names_each_job(self):
+        words = re.findall(r"[\w-]+", (ROOT / ".github/workflows/tests.yml").read_text())
+        self.assertEqual(set(self.jobs) - set(words), set())
 
 
 if __name__ == "__main__":
