@@ -203,6 +203,11 @@ TEST_CASE("streams to one member complete nearly as soon as an ideal TCP") {
     }
 }
 
+TEST_CASE("many streams that end together on a slow link do not get the peer declared dead") {
+    for (std::size_t streams = 166; streams <= 256; streams += scenario::full() ? 10U : 90U)
+        check_uploads({32, 600ms, 2s}, 1, streams);
+}
+
 TEST_CASE("streams to many members share an uplink") {
     check_uploads({1'000, 40ms}, 16, 2);
     if (!scenario::full()) return;

@@ -213,8 +213,10 @@ PEERKIT_DECL stream_end::outgoing_chunk* stream_end::next_chunk() {
 PEERKIT_DECL void stream_end::request_turn() {
     outgoing_chunk* const next = is_awaiting_turn_ ? nullptr : next_chunk();
     if (next == nullptr) return;
-    // An interactive stream does not wait for the bulk ones.
-    if (outgoing_.size() == 1 && next->data.size() <= limits::datagram_payload) return send_chunk(*next);
+    // An interactive stream does not wait for the bulk ones. Nor does the end marker, which takes up no window: those
+    // of many streams would otherwise pile up in the queue, and then flood a slow link in one burst.
+    bool const is_interactive = outgoing_.size() == 1 && next->data.size() <= limits::datagram_payload;
+    if (is_interactive || next->data.empty()) return send_chunk(*next);
     is_awaiting_turn_ = true;
     scheduler_->enqueue(weak_from_this());
 }
