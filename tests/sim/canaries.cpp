@@ -82,6 +82,7 @@ public:
         if (!ours(s)) real_->on_stream_opened(s, now, out);
     }
     void on_stream_frame(gossip::stream_id s, byte_span frame, time_point now, gossip::outbox& out) {
+        if (bug_ == bug::hears_nothing && ripe(now)) return; // or it would refute over connections that it dials
         real_->on_stream_frame(s, frame, now, out);
     }
     void on_stream_closed(gossip::stream_id s, std::optional<error> why, time_point now, gossip::outbox& out) {
