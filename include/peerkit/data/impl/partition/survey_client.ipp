@@ -5,6 +5,7 @@
 
 #include <peerkit/data/detail/partition/retry.hpp>
 #include <peerkit/data/detail/partition/survey_client.hpp>
+#include <peerkit/gossip/error.hpp>
 
 #include <algorithm>
 #include <utility>
