@@ -8,11 +8,18 @@
 
 using namespace peerkit;
 
-struct wrapped_sealing : crypto::xchacha_sealing {
+// One mistake per type, because clang stops instantiating a class at its first failed assertion.
+struct bad_begin_run : crypto::xchacha_sealing {
 #if PEERKIT_COMPILE_FAIL
     [[nodiscard]] result<crypto::x25519_run> begin_run() const; // not noexcept
+#endif
+};
+
+struct bad_key_stream : crypto::xchacha_sealing {
+#if PEERKIT_COMPILE_FAIL
     result<std::unique_ptr<crypto::stream_keys>> key_stream(crypto::stream_side side);
 #endif
 };
 
-gossip::engine<gossip::policies<crypto::fake_identity, wrapped_sealing, seeded_rng>>::options const options;
+gossip::engine<gossip::policies<crypto::fake_identity, bad_begin_run, seeded_rng>>::options const first;
+gossip::engine<gossip::policies<crypto::fake_identity, bad_key_stream, seeded_rng>>::options const second;
