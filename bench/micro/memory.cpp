@@ -16,6 +16,7 @@
 #include <memory>
 #include <optional>
 #include <queue>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -95,6 +96,12 @@ public:
                 "the update was refused");
         carry_out(i);
     }
+    /// Starts a full state exchange, which a settled cluster does not need by itself. Like `change`, it is not counted.
+    void rejoin(std::size_t i, std::size_t seed) {
+        require(nodes_[i]->logic.engine().join(endpoints_[seed], now_, nodes_[i]->out).has_value(),
+                "the join was refused");
+        carry_out(i);
+    }
     void lose(std::uint32_t per_million) noexcept { loss_ = per_million; }
     /// For a while datagrams from and to one node are lost, and dials fail if `streams_too`.
     void darken(std::size_t i, duration span, bool streams_too) noexcept {
@@ -119,6 +126,7 @@ public:
             sum.duplicates += c.duplicates;
             sum.signatures_checked += c.signatures_checked;
             sum.exchanges += c.exchanges;
+            sum.comparisons += c.comparisons;
             sum.nacks_received += c.nacks_received;
             sum.probes_by_stream += c.probes_by_stream;
             sum.refutations += c.refutations;
@@ -290,6 +298,7 @@ void steady_allocations(benchmark::State& state) {
         auto const run = [&](std::size_t more) {
             for (std::size_t const end = cluster.steps() + more; cluster.steps() < end; ++turn) {
                 cluster.change(turn % 100);
+                cluster.rejoin(turn % 100, (turn + 1) % 100);
                 cluster.darken(turn * 37 % 100, std::chrono::seconds{3}, turn % 2 == 0);
                 cluster.run_steps(steps_per_change);
             }
@@ -310,12 +319,13 @@ void steady_allocations(benchmark::State& state) {
         run(steps);
         gossip::counters const end = cluster.total();
         auto const count = [&](char const* name, std::uint64_t from, std::uint64_t to) {
-            require(to > from, name);
+            require(to > from, (std::string{name} + " did not increase").c_str());
             state.counters[name] = static_cast<double>(to - from);
         };
         count("duplicates", start.duplicates, end.duplicates);
         count("verified", start.signatures_checked, end.signatures_checked);
         count("exchanges", start.exchanges, end.exchanges);
+        count("comparisons", start.comparisons, end.comparisons);
         count("nacks", start.nacks_received, end.nacks_received);
         count("by_stream", start.probes_by_stream, end.probes_by_stream);
         count("refuted", start.refutations, end.refutations);
