@@ -208,6 +208,27 @@ TEST_CASE("many streams that end together on a slow link do not get the peer dec
         check_uploads({32, 600ms, 2s}, 1, streams);
 }
 
+TEST_CASE("a transfer that crowds out the probes postpones a death, but not indefinitely") {
+    path const link{64, 40ms};
+    transfer_cluster c{2};
+    c.upload(1, 1, link.bytes_in(1min));
+    link.apply(c, 1);
+    c.run_for(5s);
+    c.net().block_datagrams(0);
+    c.net().refuse_streams(0);
+    auto const has_death = [&] { return c[0].alive_count() == 1 || c[1].alive_count() == 1; };
+    REQUIRE_FALSE(c.run_until(has_death, 9s));
+
+    SUBCASE("the probes get through again") {
+        c.net().block_datagrams(0, false);
+        c.net().refuse_streams(0, false);
+        REQUIRE(c.run_until([&] { return c.apps[0].ended == 1; }, 2min));
+        c.check_no_errors();
+        CHECK(c.verified() == link.bytes_in(1min));
+    }
+    SUBCASE("they keep failing") { CHECK(c.run_until(has_death, 6s)); }
+}
+
 TEST_CASE("streams to many members share an uplink") {
     check_uploads({1'000, 40ms}, 16, 2);
     if (!scenario::full()) return;

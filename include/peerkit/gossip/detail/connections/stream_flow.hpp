@@ -41,9 +41,10 @@ class stream_flow {
 public:
     /// About one TCP segment.
     static constexpr std::size_t min_frame = 1'400;
-    /// Limits on the bytes in flight. The first is twice TCP's initial window, so it delays nothing.
+    /// Limits on the bytes in flight. The first is TCP's initial window. More would only wait in the kernel, and would
+    /// keep the queue of a slow link full, and probes out of it, for longer than the failure timeout.
     /// @{
-    static constexpr std::size_t initial_window = std::size_t{32} << 10U;
+    static constexpr std::size_t initial_window = 10 * min_frame;
     static constexpr std::size_t min_window = 2 * min_frame;
     static constexpr std::size_t max_window = send_window::max_size;
     /// @}

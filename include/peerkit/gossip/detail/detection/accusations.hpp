@@ -56,6 +56,9 @@ public:
 
     /// Handles a `heard` or `unheard` message.
     PEERKIT_DECL void on_witness_report(context node, wire::message const& m, origin const& from, reply& answer);
+    /// Postpones the death of a suspect that is still sending on a shared connection, whose traffic may be crowding the
+    /// probes out of a slow link.
+    PEERKIT_DECL static void on_shared_frame(context node, slot sender) noexcept;
     [[nodiscard]] PEERKIT_DECL bool acks_final_probe(const_context node, wire::message const& ack,
                                                      member const& sender) const noexcept;
     /// The suspect's highest frame counter before its first final probe. An ack is compared with this counter, not the

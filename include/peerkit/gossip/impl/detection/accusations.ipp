@@ -191,6 +191,16 @@ PEERKIT_DECL void accusations::expire_suspicions(context node) {
     }
 }
 
+/// A frame does not prove that the suspect can still receive, and it may have been held back, so the delay is limited.
+PEERKIT_DECL void accusations::on_shared_frame(context node, slot sender) noexcept {
+    member const& row = node.table()[sender];
+    if (row.state != member_state::suspect) return;
+    tunables const& tuning = node.tunables();
+    time_point const limit = saturating_add(node.suspicions()[row.suspicion].start, tuning.stream_timeout);
+    duration const failure_timeout = 2 * tuning.verdict_after + tuning.suspicion_min;
+    node.suspicions().defer(node.table(), sender, std::min(saturating_add(node.now(), failure_timeout), limit));
+}
+
 /// Pings the suspect on up to two paths, without helpers. The ping carries the suspicion, so the ack can refute it.
 PEERKIT_DECL void accusations::send_final_probe(context node, slot at) {
     ++node.counters().looks;

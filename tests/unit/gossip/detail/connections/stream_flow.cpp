@@ -66,6 +66,13 @@ TEST_CASE("everything is written at once to a peer that sends no progress report
     CHECK_FALSE(c.flow.owes_report());
 }
 
+TEST_CASE("a new connection writes no more than TCP's initial window before the first report") {
+    connection c;
+    while (c.flow.has_room()) c.flow.on_written(stream_flow::min_frame, c.now);
+    CHECK(c.flow.in_flight() <= 14'600);
+    CHECK(c.flow.in_flight() > 14'600 - stream_flow::min_frame);
+}
+
 TEST_CASE("the window grows to its maximum while reports are prompt, and shrinks with queueing delay") {
     connection c;
     CHECK(c.write_all_that_fit() == 1);
