@@ -55,6 +55,15 @@ TEST_CASE("all promises hold while one owner is slow and the other declines") {
     CHECK(nodes.broken_promises() == "");
 }
 
+TEST_CASE("all promises hold while the handlers of both owners fail") {
+    using enum tests::group_kind;
+    recorded_nodes nodes;
+    tests::call_shape const failing{.timeout = 30s, .end = tests::handler_end::fails};
+    for (auto const kind : {all, first_answer, owner_at_most_once, owner_at_least_once})
+        nodes.call_group(kind, failing, failing);
+    CHECK(nodes.broken_promises() == "");
+}
+
 TEST_CASE("all promises hold while the inbox of a thread overflows") {
     recorded_nodes nodes;
     nodes.flood_inbox();
