@@ -157,9 +157,10 @@ struct replicated_cluster : data_cluster<peerkit::net::replicated_map> {
 
     [[nodiscard]] peerkit::net::replicated_map& map(node_index i) const { return apps[i]; }
     /// White-box access, for tombstones and version vectors.
-    [[nodiscard]] peerkit::data::detail::replica& replica(node_index i) const {
+    [[nodiscard]] peerkit::data::detail::replica& replica(node_index i) const { return *store(i).find(0); }
+    [[nodiscard]] peerkit::data::detail::map_store& store(node_index i) const {
         auto* const machine = node(i).host().data_machine("peerkit/map/test");
-        return *dynamic_cast<peerkit::data::detail::replicated_machine&>(*machine).store().find(0);
+        return dynamic_cast<peerkit::data::detail::replicated_machine&>(*machine).store();
     }
 
     /// Sets the keys "key0", "key1" and so on to 100-byte values.

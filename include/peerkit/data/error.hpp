@@ -52,6 +52,8 @@ enum class data_error : std::uint16_t {
     operation_pending,      ///< A stream allows one read and one write at a time.
     backup_is_empty,        ///< The map is empty, and its backup would replace one that is not.
     was_reverted,           ///< This node was reverted to a snapshot, and has recovered.
+    other_kind_stored,      ///< The directory has a map with this name, but of the other kind.
+    sole_copy_discarded,    ///< The node left with data that was neither on its disk nor on another replica.
 };
 
 } // namespace data
@@ -101,6 +103,9 @@ struct domain_of<data::data_error> {
         {operation_pending, "another read or write is in progress on this stream"},
         {backup_is_empty, "the map is empty but the existing backup is not; move that file away to continue"},
         {was_reverted, "this node was reverted to a snapshot"},
+        {other_kind_stored, "the directory has the other kind of map with this name; back it up and restore it, or "
+                            "move its file away; see upgrade step \"Map files\""},
+        {sole_copy_discarded, "the node left with map data that no other replica is known to have"},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("data");
     static constexpr error_domain const& get() noexcept { return domain; }

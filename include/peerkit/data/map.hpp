@@ -49,7 +49,8 @@ struct map_options {
     /// Some erased keys can come back if a replica is disconnected for longer.
     duration keep_erasures = std::chrono::hours{1};
     /// Makes room in a full map by evicting values that were written long ago, chosen by sampling. An eviction spreads
-    /// to the other replicas like a deletion. Counters and ephemeral keys are never evicted.
+    /// to the other replicas like a deletion. Counters and ephemeral keys are never evicted. Such a map is a cache, so
+    /// it also continues without the keys of lost replicas and damaged files.
     bool evict_when_full = false;
 };
 
@@ -76,8 +77,9 @@ struct partition_options {
     /// time.
     duration timeout = std::chrono::seconds{10};
     /// Keeps a partition that has lost all its replicas unavailable, for writes too, until one of them returns or
-    /// `accept_loss` is called. By default it continues without its keys. Applies if any live replica sets it.
-    bool fail_on_loss = false;
+    /// `accept_loss` is called. With `false`, it continues without its keys. The default is `true`, unless the map has
+    /// `map_options::evict_when_full`. Applies if it is true on any live replica.
+    std::optional<bool> fail_on_loss{};
 };
 
 /// Controls the lifetime of a value.
@@ -112,7 +114,7 @@ struct map_status {
     /// Replicated map: the number of writes that this node may still lack, as of the latest anti-entropy round.
     /// Partitioned map: the number of partitions that it has yet to receive or hand off.
     std::uint64_t lag = 0;
-    /// Replicated map: the initial sync has finished, or no other replica was found.
+    /// Replicated map: the initial sync has finished, so that a key which is missing here did not exist then.
     /// Partitioned map: this node knows which participants store each partition. Transfers may still be running.
     bool is_ready = false;
     std::optional<error> disk{}; ///< set if the latest disk write failed

@@ -96,6 +96,10 @@ struct node_config {
 
     listen_options listen{};             ///< address and port to listen on, for UDP and TCP
     discovery::any_strategy discovery{}; ///< how this node finds others; without one it waits until others contact it
+    /// Declares that no other node has this node's maps yet, so it may create them if its seeds are silent. Otherwise a
+    /// node with seeds and without map files serves no map until it has joined another node. Set it only for the first
+    /// start of a cluster whose first node has to work alone.
+    bool new_cluster = false;
     /// A transport for datagrams in place of a UDP socket. TCP connections still use `listen`, and must reach this node
     /// at the address and port from which it sends datagrams. See `net::DatagramTransport`.
     any_datagram_transport datagrams{};

@@ -253,11 +253,11 @@ public:
     /// Leaves the cluster and blocks until the node has stopped; see `node_base::leave`. Handlers that are running on
     /// other threads finish first, and requests that are still queued for `poll` get `gossip_error::request_refused`.
     /// A handler that calls this cannot respond afterwards, so its own request fails.
-    void leave() {
+    leave_result leave() {
         auto const inbox = runner_->inbox();
         inbox->set_leaving(true);
         detail::at_exit const on_exit{[&] { inbox->set_leaving(false); }};
-        call([](Node& n) { return n.leave(); });
+        return call([](Node& n) { return n.leave(); });
     }
     /// Stops the node immediately, without a leave message; see `node_base::stop`. Blocked calls fail with
     /// `net_error::stopped`, but a waiting `poll` needs `interrupt`. What is already queued can still be polled.

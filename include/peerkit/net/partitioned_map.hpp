@@ -56,8 +56,8 @@ struct detail::braced<data::list_options> {
 ///
 /// With a write quorum of 2 or more, a read sees the latest acknowledged write while the participants are connected and
 /// agree on membership. Otherwise the map is eventually consistent, and reads may be stale. A key whose replicas are
-/// all absent is unavailable while one may return. After that its partition is reported as lost and continues without
-/// it, unless `partition_options::fail_on_loss` is set. Both sides of a network partition continue, and merge by
+/// all absent is unavailable until one returns or `accept_loss` is called; see `partition_options::fail_on_loss`.
+/// Both sides of a network partition continue, and merge by
 /// last-writer-wins. Concurrent calls may be applied in any order. The map is not linearizable and has no
 /// compare-and-set, so do not use it for locks or elections.
 ///

@@ -72,7 +72,7 @@ public:
     /// @param name 1 to 40 letters, digits and `-_.`
     /// @par Errors
     /// `core_error::empty`, `too_long` or `bad_character` for the name; `data_error::name_in_use`;
-    /// `data_error::bad_option`; `net_error::stopped`; with a directory, those of `store::store_error`
+    /// `data_error::bad_option`; `net_error::stopped`; with a directory, `data_error::other_kind_stored` and those of `store::store_error`
     [[nodiscard]] PEERKIT_DECL static result<replicated_map> open(node_base& local_node, std::string_view name,
                                                                   data::map_options const& options = {});
     /// Watchers stay valid. The moved-from object may only be destroyed or assigned to.
@@ -86,7 +86,7 @@ public:
     /// Sets a key in the local replica's memory. Use `confirm` to wait for other replicas and the disk.
     /// @par Errors
     /// `data_error::key_too_long` above `data::most_key` bytes, `value_too_large` above `data::most_value` bytes,
-    /// `map_full`, `disk_behind`, `bad_option` for a negative TTL; those of `node_base::check_accepting`. A failed call
+    /// `map_full`, `disk_behind`, `bad_option` for a negative TTL, `options_differ` if the other members have a partitioned map with this name; those of `node_base::check_accepting`. A failed call
     /// has no effect.
     [[nodiscard]] PEERKIT_DECL result<void> set(std::string_view key, payload_view value,
                                                 data::value_options const& options = {});
@@ -156,8 +156,8 @@ public:
         };
         return async_call<void>(executor_, std::move(begin), std::forward<Token>(token));
     }
-    /// Waits for the initial sync, before which the local replica may be empty or stale. Also succeeds if this node
-    /// finds no other replica, even if an unreachable one exists.
+    /// Waits for the initial sync, before which the local replica may be empty or stale. A replica without an
+    /// intact file also waits for this node's seeds, and for replicas that are listed as dead; `troubles` says why.
     ///
     /// The completion signature is `void(result<void>)`. Supports `terminal`, `partial` and `total` cancellation.
     /// @par Errors
@@ -190,6 +190,13 @@ public:
     auto restore(std::string_view path, Token&& token = {}) {
         return use_file(&start_restore, path, std::forward<Token>(token));
     }
+
+    /// Lets a replica become ready with what it has, if its file is damaged or all other replicas are gone. The missing
+    /// keys come back if a replica with them returns. Does nothing if the replica is ready.
+    /// @par Errors
+    /// `data_error::not_ready` while it is still looking for replicas or syncing with them; `options_differ`; those of
+    /// `node_base::check_accepting`
+    [[nodiscard]] PEERKIT_DECL result<void> accept_loss();
 
     /// Returns the local replica's size, readiness, replication lag and disk error.
     [[nodiscard]] PEERKIT_DECL data::map_status status() const;

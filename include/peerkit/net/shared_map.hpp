@@ -164,7 +164,7 @@ private:
         [[nodiscard]] node_ref const& host_node() const noexcept { return node_; }
         void begin() {
             values.join();
-            for (entry_info const& entry : node_->entries_with(values.prefix()))
+            for (entry_info const& entry : node_->entries_with(values.prefix(), {.departed = true}))
                 values.on_entry(entry.owner, entry.key, now());
             watch_orphans();
         }

@@ -105,6 +105,9 @@ public:
     [[nodiscard]] result<data::backup_summary> restore(std::string_view path) {
         return map_->call([&](replicated_map& map) { return map.restore(path); });
     }
+    [[nodiscard]] result<void> accept_loss() {
+        return map_->call([](replicated_map& map) { return map.accept_loss(); });
+    }
     [[nodiscard]] data::map_status status() const {
         return map_->call([](replicated_map& map) { return map.status(); });
     }

@@ -87,7 +87,7 @@ TEST_CASE("three nodes in one loop join through one of them and all see all") {
 
     SUBCASE("one that leaves is seen to leave, and its loop has nothing left to do") {
         bool gone = false;
-        spawn_on(loop, b.leave(), [&](std::exception_ptr) { gone = true; });
+        spawn_on(loop, b.leave(), [&](std::exception_ptr, auto const&) { gone = true; });
         CHECK(eventually(loop, [&] { return gone && names(a, member_state::left) == names_list{"b"}; }));
         CHECK(eventually(loop, [&] { return names(c, member_state::left) == names_list{"b"}; }));
         CHECK_FALSE(b.running());
@@ -494,7 +494,7 @@ TEST_CASE("a node that has left runs until its store is free for the next one") 
     };
     node a = make(loop.get_executor(), configure());
     REQUIRE(a.start());
-    a.leave([](std::exception_ptr) {});
+    a.leave([](auto const&) {});
     REQUIRE(eventually(loop, [&] { return !a.running(); }));
     CHECK(node::create(loop.get_executor(), configure()));
 }
@@ -518,7 +518,7 @@ TEST_CASE("a node without discovery joins from its store, at its old port and un
         where = a.local();
         REQUIRE(eventually(loop, [&] { return other.alive_count() == 2 && a.alive_count() == 2; }));
         bool left = false;
-        spawn_on(loop, a.leave(), [&](std::exception_ptr) { left = true; });
+        spawn_on(loop, a.leave(), [&](std::exception_ptr, auto const&) { left = true; });
         REQUIRE(eventually(loop, [&] { return left && other.alive_count() == 1; }));
         CHECK(a.memory().saves >= 2);
     }
@@ -648,7 +648,7 @@ TEST_CASE("a node leaves even if the caller that waits for it cancels") {
     REQUIRE(eventually(loop, [&] { return a.alive_count() == 2 && b.alive_count() == 2; }));
     asio::cancellation_signal signal;
     bool waits = true;
-    b.leave(asio::bind_cancellation_slot(signal.slot(), [&](std::exception_ptr) { waits = false; }));
+    b.leave(asio::bind_cancellation_slot(signal.slot(), [&](auto const&) { waits = false; }));
     signal.emit(asio::cancellation_type::terminal);
     CHECK(eventually(loop, [&] { return !waits; }));
     CHECK(eventually(loop, [&] { return names(a, member_state::left) == names_list{"b"}; }));

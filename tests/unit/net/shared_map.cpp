@@ -129,7 +129,7 @@ TEST_CASE("a value that makes the handler of changes throw stops no node") {
 TEST_CASE("values that were set just before their writer left stay in the map") {
     three_maps s;
     for (int i = 0; i < 200; ++i) REQUIRE(s.of_a->set("key" + std::to_string(i), std::string(100, 'v')));
-    s.a.leave([](std::exception_ptr const&) {});
+    s.a.leave([](auto const&) {});
     REQUIRE(eventually(s.loop, [&] { return !s.a.running(); }));
     CHECK(s.of_b->values().size() == 200);
 }

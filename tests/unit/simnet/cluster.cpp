@@ -239,3 +239,23 @@ TEST_CASE("the audit does not blame a rejected packet for the effects of an over
     CHECK(cluster.statistics().noise > 100);
     CHECK(cluster.violation_count() == 0);
 }
+
+TEST_CASE_FIXTURE(three_servers, "the entries of a departed member are gone until it returns") {
+    std::string reported;
+    cluster[0].on_entry("shard/", [&](net::entry_change const& change) {
+        reported += std::string{change.key} + '=' + std::string{change.erased ? "gone" : change.text()} + ' ';
+    });
+    REQUIRE(cluster[1].put("shard/7", "ready"));
+    cluster.run_for(5s);
+    cluster.net().partition({{1}});
+    cluster.run_for(30s);
+    CHECK(cluster[0].entries_with("shard/").empty());
+    CHECK(cluster[0].entries_with("shard/", {.departed = true}).size() == 1);
+    cluster.net().heal();
+    cluster.run_for(1min);
+    CHECK(cluster[0].entries_with("shard/").size() == 1);
+    cluster.leave(1);
+    cluster.run_for(10s);
+    CHECK(cluster[0].entries_with("shard/").empty());
+    CHECK(reported == "shard/7=ready shard/7=gone shard/7=ready shard/7=gone ");
+}

@@ -54,6 +54,12 @@ public:
         [[nodiscard]] bool may_be_alive() const noexcept { return state <= membership::member_state::suspect; }
         friend bool operator==(participant const&, participant const&) = default;
     };
+    /// When a node that has not found any other may settle.
+    enum class lone_start : std::uint8_t {
+        without_seeds,   ///< only if it expects no cluster, because it knows nothing about the data
+        after_discovery, ///< once its seeds have had time to respond
+        always,          ///< even if discovery fails, because its files say whom to wait for
+    };
     /// An incoming request. It needs exactly one `respond` or `reject`.
     struct request {
         node_id from;
@@ -83,8 +89,7 @@ public:
     /// that has settled alone becomes unsettled when it joins after all, or learns that it cannot.
     [[nodiscard]] bool is_settled() const { return settled_at_ <= node_.now(); }
     [[nodiscard]] time_point settled_at() const noexcept { return settled_at_; }
-    /// Lets the node settle alone even if discovery fails, because its files say whom to wait for.
-    void settle_without_discovery() noexcept { needs_discovery_ = false; }
+    void set_lone_start(lone_start rule) noexcept { lone_start_ = rule; }
     /// Draws a new token, so that the peers treat this participant as reopened.
     PEERKIT_DECL void renew_token();
 
@@ -178,7 +183,8 @@ private:
     std::set<std::size_t> dirty_parts_; ///< announced but not yet gossiped
     time_point next_put_ = time_point::min();
     time_point settled_at_ = never;
-    bool has_joined_ = false, needs_discovery_ = true, has_logged_put_failure_ = false;
+    lone_start lone_start_ = lone_start::after_discovery;
+    bool has_joined_ = false, has_logged_put_failure_ = false;
 };
 
 } // namespace data::detail

@@ -5,6 +5,7 @@
 
 #include <peerkit/core/detail/word_hash.hpp>
 #include <peerkit/data/detail/group.hpp>
+#include <peerkit/data/detail/replica/version_vector.hpp>
 #include <peerkit/gossip/error.hpp>
 
 #include <algorithm>
@@ -84,7 +85,9 @@ PEERKIT_DECL void group::on_tick() {
 PEERKIT_DECL void group::update_settled() {
     time_point const now = node_.now();
     if (!has_joined_) {
-        std::size_t const size = !needs_discovery_ && node_.has_failed_to_join() ? 1 : node_.cluster_size();
+        std::size_t size = lone_start_ == lone_start::always && node_.has_failed_to_join() ? 1 : node_.cluster_size();
+        if (size == 1 && settled_at_ == never && lone_start_ == lone_start::without_seeds && node_.expects_cluster())
+            size = 0;
         has_joined_ = size > 1;
         settled_at_ = size == 0 ? never : has_joined_ ? now + settle_time : std::min(settled_at_, now);
     }
@@ -214,11 +217,9 @@ PEERKIT_DECL result<byte_view> group::read_response(byte_view payload) noexcept 
 }
 
 PEERKIT_DECL std::uint64_t group::new_token(host& node) {
-    constexpr std::uint64_t microseconds_per_hour = 3'600'000'000;
-    std::uint64_t const hour = node.wall_clock() / microseconds_per_hour;
     // A snapshot revert rewinds the random number generator too.
     std::uint64_t const random = node.random() ^ word_hash::mixed(node.wall_clock());
-    return std::max<std::uint64_t>(hour << 44U | random >> 20U, 1);
+    return std::max<std::uint64_t>(version_vector::first_writer_at(node.wall_clock()) | random >> 20U, 1);
 }
 
 PEERKIT_DECL bool group::allows(node_id const& member) const {

@@ -60,6 +60,9 @@ public:
     simulated_directory(mounted_disk& mount, std::string const& path)
         : mount_{mount}, prefix_{path.ends_with('/') ? path : path + '/'} {}
 
+    [[nodiscard]] result<bool> exists(std::string const& name) const override {
+        return files().contains(prefix_ + name);
+    }
     [[nodiscard]] result<bool> read_parts(std::string const& name,
                                           std::function<void(byte_view)> const& consume) const override {
         auto const file = files().find(prefix_ + name);

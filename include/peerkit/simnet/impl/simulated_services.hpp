@@ -21,7 +21,7 @@ namespace sim::detail {
 
 /// Finds the cluster's seeds, or all its machines if it has none.
 struct seed_strategy {
-    [[nodiscard]] static std::string_view name() noexcept { return "seeds"; }
+    [[nodiscard]] static std::string_view name() noexcept { return "static"; }
     [[nodiscard]] discovery::step begin(time_point now) const {
         return discovery::step::ask(discovery::wait_until{now + delay});
     }

@@ -20,6 +20,7 @@ class map_directory {
 public:
     virtual ~map_directory() = default;
 
+    [[nodiscard]] virtual result<bool> exists(std::string const& name) const = 0;
     [[nodiscard]] virtual result<bool> read_parts(std::string const& name,
                                                   std::function<void(byte_view)> const& consume) const = 0;
     [[nodiscard]] virtual result<void> replace(std::string const& name, std::string_view content) = 0;

@@ -28,6 +28,10 @@ public:
         : directory_{std::move(directory)}, current_name_{name}, snapshot_name_{name + "-tmp"},
           continuation_name_{name + "-next"} {}
 
+    /// Whether the directory has this other file, but none of this map.
+    /// @par Errors
+    /// those of `state_directory::exists`
+    [[nodiscard]] PEERKIT_DECL result<bool> has_only(std::string const& other_name) const;
     /// Replays the files into `target` and starts its log. Returns true if they were damaged.
     /// @par Errors
     /// `bad_checksum` if a header is damaged; `newer_format`; `not_ours`; those of `state_directory::read_parts`

@@ -17,6 +17,7 @@ class real_map_directory final : public map_directory {
 public:
     explicit real_map_directory(state_directory directory) : directory_{std::move(directory)} {}
 
+    [[nodiscard]] result<bool> exists(std::string const& name) const override { return directory_.exists(name); }
     [[nodiscard]] result<bool> read_parts(std::string const& name,
                                           std::function<void(byte_view)> const& consume) const override {
         return directory_.read_parts(name, consume);
@@ -41,6 +42,12 @@ PEERKIT_DECL result<map_files> map_files::open(std::string const& path, std::str
     auto directory = state_directory::open(path, name + "-lock");
     if (!directory) return fail(directory.error());
     return map_files{std::make_unique<detail::real_map_directory>(std::move(*directory)), name};
+}
+
+PEERKIT_DECL result<bool> map_files::has_only(std::string const& other_name) const {
+    return directory_->exists(current_name_).and_then([&](bool has_own) {
+        return has_own ? result<bool>{false} : directory_->exists(other_name);
+    });
 }
 
 PEERKIT_DECL result<bool> map_files::load(data::detail::map_store& target) const {

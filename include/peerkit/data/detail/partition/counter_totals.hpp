@@ -51,7 +51,8 @@ public:
     PEERKIT_DECL void handle(group::request const& request, msg::reload_totals_request const& counters);
 
     /// Makes the next increments reload their totals, which are stale after a snapshot revert.
-    PEERKIT_DECL void forget_idle();
+    /// Writes in flight stop retrying until they have done so too.
+    PEERKIT_DECL void on_revert();
 
     /// @see pending_calls::backlog
     [[nodiscard]] std::function<std::size_t()> backlog() const { return pending_.backlog(); }
@@ -88,12 +89,17 @@ private:
         std::optional<std::uint64_t> slot{};
         std::optional<msg::total_version> base{}; ///< the stored record that has `sum`
         std::vector<increment> in_flight{}, queued{};
+        std::uint64_t attempted = 0;   ///< the sum in the latest write
+        bool has_failed_write = false; ///< since `base`, so the stored total may include failed increments
+        bool may_be_stale = false;     ///< the node may have been reverted to a snapshot during a write
     };
     using total_map = std::map<std::string, running_total, std::less<>>;
 
     [[nodiscard]] static std::size_t cost_of(std::string_view name) noexcept { return name.size() + 208; }
     PEERKIT_DECL void write(total_map::value_type& counter);
     PEERKIT_DECL void find_slot(total_map::value_type& counter);
+    /// Adopts the stored total if it stems from writes that this node no longer remembers, and then writes.
+    PEERKIT_DECL void reload(total_map::value_type& counter);
     /// Whether an unreachable node could have a later total than the one that a lookup finds.
     [[nodiscard]] PEERKIT_DECL bool may_be_split() const;
     /// Frees some idle totals that can be looked up again.

@@ -51,6 +51,9 @@ public:
     /// Judges no partition while this node may not have seen all participants. Call `restart` after a change.
     void set_suspended(bool is_suspended) noexcept { is_suspended_ = is_suspended; }
     [[nodiscard]] bool is_suspended() const noexcept { return is_suspended_; }
+    /// Keeps a new map unavailable, because other members have the other kind of map with its name.
+    void set_creation_blocked(bool is_blocked) noexcept { is_creation_blocked_ = is_blocked; }
+    [[nodiscard]] bool is_creation_blocked() const noexcept { return is_creation_blocked_; }
     /// Counts the calls to `restart`.
     [[nodiscard]] std::uint64_t round() const noexcept { return round_; }
 
@@ -72,6 +75,9 @@ public:
     [[nodiscard]] std::set<node_id> const& sources(std::size_t partition) const noexcept {
         return partitions_[partition].sources;
     }
+
+    /// Whether the local replica, or one that it has yet to sync from, is as it was loaded from a file.
+    [[nodiscard]] PEERKIT_DECL bool involves_file(std::size_t partition) const;
 
     /// The number of owned partitions that are incomplete, including the unavailable ones.
     [[nodiscard]] std::size_t incoming() const noexcept { return incomplete_; }
@@ -134,7 +140,7 @@ private:
     std::map<std::size_t, std::shared_ptr<anti_entropy_client>> syncs_;
     std::set<std::size_t> prioritised_;                      ///< a subset of `syncs_`
     std::map<node_id, std::shared_ptr<pipeline>> pipelines_; ///< one per source, while there is something to sync
-    bool is_confirming_loss_ = false, is_suspended_ = false;
+    bool is_confirming_loss_ = false, is_suspended_ = false, is_creation_blocked_ = false;
 };
 
 } // namespace data::detail

@@ -16,6 +16,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -23,7 +24,8 @@ namespace data::detail {
 
 /// A node becomes ready once no node in its view has a partition left to receive, so that a rollout may stop the next
 /// one. Unavailable partitions do not count: the nodes that have them may be waiting for this one to be ready. It then
-/// stays ready, or one crash would take every node out of its load balancer.
+/// stays ready, or one crash would take every node out of its load balancer. They do count if this node is the cause,
+/// because its files are damaged or it has opened the wrong kind of map.
 class replication_monitor {
 public:
     replication_monitor(group const& participants, map_problems const& common, roster& known, placement const& layout,
@@ -48,6 +50,8 @@ public:
 private:
     static constexpr duration loss_report_time = std::chrono::minutes{15};
 
+    /// Why this node cannot become ready although no transfer is running, as the rest of a sentence; or else empty.
+    [[nodiscard]] PEERKIT_DECL std::string_view obstacle() const;
     [[nodiscard]] PEERKIT_DECL map_problem loss(std::uint64_t partitions) const;
     PEERKIT_DECL void record_loss(std::uint64_t partitions);
     /// Whether all the nodes whose absence caused the loss are back with their data, as after a network partition.

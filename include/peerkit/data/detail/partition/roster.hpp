@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -66,6 +67,11 @@ public:
     PEERKIT_DECL void set_history(std::uint64_t id);
     [[nodiscard]] recent_loss const& loss() const noexcept { return loss_; }
     PEERKIT_DECL void set_loss(recent_loss loss);
+    /// Whether the files were found damaged, and this node's partitions have not all been complete since.
+    [[nodiscard]] bool is_damaged() const noexcept { return is_damaged_; }
+    void on_repaired() {
+        if (std::exchange(is_damaged_, false)) store();
+    }
     /// @}
     /// Whether the files came from release 0.2, which stored no roster. Any peer that has not joined then counts as
     /// an absent node.
@@ -115,7 +121,7 @@ private:
     time_point updated_at_ = never;
     time_point guess_deadline_ = never, peers_missing_until_ = time_point::min();
     std::size_t missing_peers_ = 0;
-    bool was_shared_ = false, is_guessed_ = false;
+    bool was_shared_ = false, is_guessed_ = false, is_damaged_ = false;
 };
 
 } // namespace data::detail

@@ -68,11 +68,17 @@ public:
     /// If set, it is called once the peer's version vector has arrived.
     std::function<void()> on_peer_known;
 
+    /// Set for a partition that its node has loaded from a file, which may be so old that the other side has forgotten
+    /// the writers in it. Their records then count as covered, provided that the other side has since collected a
+    /// tombstone. A replica that was merely cut off gets no such treatment, because it may have the only copy.
+    bool is_local_from_file = false, is_peer_from_file = false;
+
     /// The peer must be in the group.
     PEERKIT_DECL void begin();
 
     [[nodiscard]] version_vector const& peer_versions() const noexcept { return peer_versions_; }
     [[nodiscard]] bool is_peer_ready() const noexcept { return peer_status_.is_ready; }
+    [[nodiscard]] msg::lineage peer_lineage() const noexcept { return peer_status_.origin; }
     [[nodiscard]] bool is_peer_draining() const noexcept { return peer_status_.is_draining; }
     [[nodiscard]] std::uint64_t peer_record_count() const noexcept { return peer_record_count_; }
     /// Whether the peer has more records than the local replica, by more than `margin`.
@@ -127,7 +133,8 @@ private:
     node_id peer_;
     std::shared_ptr<pipeline> pipe_;
     completion done_; ///< empty once finished
-    std::uint64_t peer_token_ = 0, peer_writer_ = 0, peer_record_count_ = 0;
+    std::uint64_t peer_token_ = 0, peer_writer_ = 0, peer_record_count_ = 0, peer_floor_ = 0;
+    std::uint64_t local_floor_ = local_.floor(); ///< before the peer raised it
     msg::sync_status peer_status_;
     version_vector peer_versions_;
     std::vector<std::uint64_t> bucket_sums_; ///< of the local version vector at `begin`

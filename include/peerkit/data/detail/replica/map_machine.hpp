@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -48,6 +49,16 @@ public:
     }
 
     [[nodiscard]] virtual map_status status() const = 0;
+    [[nodiscard]] virtual map_overview overview() const = 0;
+    /// Describes the data that would be gone if the node stopped now.
+    [[nodiscard]] std::optional<map_problem> loss_on_stop() const {
+        bool const is_stored = store_.has_log() && !store_.disk_error();
+        if (is_stored || !store_.has_lasting_values() || !overview().has_sole_copy) return std::nullopt;
+        return map_problem{data_error::sole_copy_discarded,
+                           problems_.subject() + " has keys or counters that no other replica is known to have, and " +
+                               (store_.has_log() ? "cannot be written to disk" : "is held only in memory") +
+                               ", so they are discarded; see upgrade step \"Leaving\""};
+    }
     /// `data_error::not_ready` among them keeps the node from being ready.
     [[nodiscard]] virtual std::vector<map_problem> problems() const = 0;
     /// @see net::node_base::add_backlog

@@ -34,6 +34,13 @@ public:
     /// "the map NAME"
     [[nodiscard]] PEERKIT_DECL std::string subject() const;
     [[nodiscard]] PEERKIT_DECL std::vector<map_problem> current() const;
+    /// Explains why the group has not settled, as the rest of a sentence about the map.
+    [[nodiscard]] static std::string waiting_for_peers() {
+        return " is waiting for this node to find its peers; if it is the first node of a new cluster, start a second "
+               "one or declare the cluster new; see upgrade step \"New clusters\"";
+    }
+    /// Whether a live member has opened only the other kind of map with this name.
+    [[nodiscard]] bool has_other_kind() const { return member_with_other_kind().has_value(); }
     /// Whether `log` is due. It limits how often a map has to compute its problems.
     [[nodiscard]] bool is_log_due() const { return group_.node().now() >= next_log_; }
     /// Logs each kind of problem once it has lasted for `log_delay`, and again only after it has ended.

@@ -76,12 +76,12 @@ public:
     /// Gives up all replicas, for the caller to free. The store may then only be destroyed.
     [[nodiscard]] PEERKIT_DECL retired_replicas retire_all();
 
-    /// @name A partitioned map's metadata, which is stored with its records
+    /// @name Metadata that is stored with the records
     /// @{
     /// Whether the local replica, which may be empty, descends from a complete one.
     [[nodiscard]] bool is_marked_complete(std::size_t partition) const noexcept { return complete_marks_[partition]; }
     PEERKIT_DECL void mark_complete(std::size_t partition, bool is_complete);
-    /// Opaque to the store. @see roster
+    /// Opaque to the store: a partitioned map's `roster`, or a replicated map's `lineage`.
     [[nodiscard]] bytes const& roster() const noexcept { return roster_; }
     PEERKIT_DECL void set_roster(byte_view encoded);
     /// @}
@@ -109,6 +109,8 @@ public:
 
     /// Whether there is anything but tombstones.
     [[nodiscard]] bool has_values() const override { return usage_.values + usage_.counter_totals != 0; }
+    /// Whether there is anything but tombstones and ephemeral values.
+    [[nodiscard]] PEERKIT_DECL bool has_lasting_values() const;
     [[nodiscard]] bool evicts_values() const noexcept { return evicts_values_; }
     [[nodiscard]] std::uint64_t evictions() const noexcept { return evictions_; }
     PEERKIT_DECL void set_peer_state(peer_state state);
@@ -128,6 +130,7 @@ public:
         return !journal_ || journal_->durable_position() >= log_position;
     }
     [[nodiscard]] bool has_log() const noexcept { return journal_.has_value(); }
+    [[nodiscard]] bool had_file() const noexcept { return had_file_; }
     [[nodiscard]] bool was_damaged() const noexcept { return was_damaged_; }
     [[nodiscard]] std::optional<error> disk_error() const noexcept {
         return journal_ ? journal_->disk_error() : std::nullopt;
@@ -229,7 +232,7 @@ private:
 
     std::optional<map_journal> journal_;
     snapshot_cursor snapshot_;
-    bool was_damaged_ = false;
+    bool had_file_ = false, was_damaged_ = false;
 };
 
 } // namespace data::detail

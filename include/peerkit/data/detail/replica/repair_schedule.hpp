@@ -8,6 +8,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/group.hpp>
 #include <peerkit/data/detail/replica/anti_entropy_client.hpp>
+#include <peerkit/data/detail/replica/map_problems.hpp>
 #include <peerkit/data/detail/replica/map_store.hpp>
 #include <peerkit/data/detail/replica/successor_watch.hpp>
 #include <peerkit/detail/config.hpp>
@@ -30,7 +31,19 @@ namespace data::detail {
 /// does not download the same records from several peers.
 class repair_schedule {
 public:
-    repair_schedule(group& participants, map_store& store) noexcept : group_{participants}, store_{store} {}
+    /// Why a replica that has synced with every live peer is still not ready.
+    enum class obstacle : std::uint8_t {
+        none,
+        damage,       ///< no replica within reach is whole
+        absent_peers, ///< the map exists, but only on members that are believed dead
+        other_kind,   ///< other members have a partitioned map with this name, and no peer has this one
+    };
+
+    repair_schedule(group& participants, map_store& store, map_problems const& problems) noexcept
+        : group_{participants}, store_{store}, problems_{problems} {}
+
+    /// Reads the lineage that was stored with the replica.
+    PEERKIT_DECL void load();
 
     /// Called when a sync succeeds or fails.
     std::function<void(bool has_succeeded)> on_synced;
@@ -44,11 +57,14 @@ public:
     PEERKIT_DECL void on_member_changed(node_id const& member);
     PEERKIT_DECL void on_tick();
 
-    /// The replica becomes ready after syncing with one ready peer, or with every peer that is not dead. A node that
-    /// finds no peers therefore becomes ready even if unreachable ones have data.
+    /// The replica becomes ready after syncing with one ready peer, or else with every peer that is not dead, unless
+    /// that reveals an `obstacle`.
     [[nodiscard]] msg::sync_status status() const noexcept {
-        return {is_ready_, active_ && active_->is_behind(is_ready_ ? catch_up_threshold : 0), is_draining_};
+        return {is_ready_, active_ && active_->is_behind(is_ready_ ? catch_up_threshold : 0), is_draining_, lineage_};
     }
+    [[nodiscard]] obstacle blocked_by() const noexcept { return obstacle_; }
+    /// Declares the replica whole, if all that keeps it from being ready is damage or absent peers.
+    [[nodiscard]] PEERKIT_DECL result<void> accept_loss();
     /// Whether the replica has merged every participant's, including those that are believed dead, since it was opened.
     [[nodiscard]] bool has_synced_with_all() const noexcept { return has_synced_with_all_; }
     /// Whether a live peer has appeared or returned, and the replica has not merged it since.
@@ -75,12 +91,17 @@ private:
 
     [[nodiscard]] PEERKIT_DECL std::vector<node_id> live_peers() const;
     PEERKIT_DECL void update_readiness();
+    [[nodiscard]] PEERKIT_DECL obstacle find_obstacle(bool has_absent_peers) const;
+    PEERKIT_DECL void set_lineage(msg::lineage origin);
     /// The time until the next sync, which is shorter than `usual` just after `find_successor`.
     [[nodiscard]] PEERKIT_DECL duration interval(duration usual) const;
     PEERKIT_DECL void on_finished(result<void> const& outcome);
 
     group& group_;
     map_store& store_;
+    map_problems const& problems_;
+    msg::lineage lineage_ = msg::lineage::blank;
+    obstacle obstacle_ = obstacle::none;
     std::shared_ptr<anti_entropy_client> active_;
     node_id peer_;
     successor_watch successors_{group_.node(), *store_.find(0)};
@@ -92,6 +113,7 @@ private:
     time_point next_periodic_ = time_point::min(), not_before_ = time_point::min();
     bool is_ready_ = false, has_synced_with_all_ = false, is_draining_ = false;
     bool has_failed_ = false; ///< the latest sync
+    bool has_met_whole_peer_ = false;
 };
 
 } // namespace data::detail

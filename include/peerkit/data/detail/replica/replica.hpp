@@ -175,9 +175,6 @@ public:
     [[nodiscard]] PEERKIT_DECL std::string_view check_invariants() const;
 
 private:
-    /// Each restart adds a writer to each of a thousand partitions, so these forget the older ones without records.
-    static constexpr std::size_t max_idle_writers = 32;
-
     struct sequence_range {
         std::uint64_t first = 0, last = 0;
     };

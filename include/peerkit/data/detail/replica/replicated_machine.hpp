@@ -10,6 +10,7 @@
 #include <peerkit/core/node_id.hpp>
 #include <peerkit/data/detail/pubsub/publisher.hpp>
 #include <peerkit/data/detail/pubsub/subscriber.hpp>
+#include <peerkit/data/detail/replica/doubtful_totals.hpp>
 #include <peerkit/data/detail/replica/map_machine.hpp>
 #include <peerkit/data/detail/replica/repair_schedule.hpp>
 #include <peerkit/data/detail/replica/write_acks.hpp>
@@ -73,10 +74,12 @@ public:
     PEERKIT_DECL void count_missing(std::string const& frame, count_handler const& done) const;
     /// Reports a `stop_risk` until another replica has everything that this one has now.
     void drain() { repair_.drain(); }
+    /// @see net::replicated_map::accept_loss
+    [[nodiscard]] result<void> accept_loss() { return repair_.accept_loss(); }
 
     PEERKIT_DECL void begin() override;
     [[nodiscard]] PEERKIT_DECL map_status status() const override;
-    [[nodiscard]] PEERKIT_DECL map_overview overview() const;
+    [[nodiscard]] PEERKIT_DECL map_overview overview() const override;
     [[nodiscard]] PEERKIT_DECL std::vector<map_problem> problems() const override;
     [[nodiscard]] PEERKIT_DECL std::function<std::size_t()> backlog(bool leaves) override;
     PEERKIT_DECL void on_request(node_id const& from, gossip::request_id id, byte_view payload) override;
@@ -97,6 +100,9 @@ private:
     /// After a snapshot revert, the writer id has been used for writes that this replica lacks. Continues under a new
     /// one, and repeats the writes that may have reused a sequence number. Call it before each write.
     PEERKIT_DECL void recover_from_revert();
+    PEERKIT_DECL void repair_totals();
+    [[nodiscard]] PEERKIT_DECL result<void> add_to_total(std::string_view counter, std::uint64_t amount,
+                                                         duration time_to_live);
     PEERKIT_DECL void on_synced(bool has_succeeded);
     /// The slot in which this node keeps its total of a counter.
     [[nodiscard]] PEERKIT_DECL std::uint64_t slot_for(std::string_view counter, bool has_ttl) const;
@@ -110,6 +116,7 @@ private:
     subscriber subscriber_;
     repair_schedule repair_;
     write_acks acks_;
+    doubtful_totals doubtful_totals_;
     byte_sink encoded_; ///< reused to avoid an allocation per write
     std::multimap<time_point, completion> ready_waiters_;
     /// The local writes up to this sequence number precede any undetected revert. `next_trusted_` is the successor.

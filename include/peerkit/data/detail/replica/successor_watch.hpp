@@ -12,8 +12,10 @@
 #include <peerkit/detail/config.hpp>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
@@ -28,6 +30,8 @@ public:
 
     [[nodiscard]] bool has_successor() const noexcept { return successor_ && !required_; }
     [[nodiscard]] bool is_required() const noexcept { return required_.has_value(); }
+    /// How many peers were themselves draining at their latest sync.
+    [[nodiscard]] std::size_t draining_peers() const noexcept { return draining_.size(); }
     /// The most records that a peer has had since the participants last changed.
     [[nodiscard]] std::uint64_t best_record_count() const noexcept { return best_record_count_; }
 
@@ -43,6 +47,7 @@ public:
         if (required_) required_ = local_.versions();
     }
     void on_member_changed(node_id const& member) {
+        draining_.erase(member);
         if (member == successor_) successor_.reset();
         if (successor_) return;
         checkpoint_ = next_checkpoint_ = local_.versions();
@@ -54,6 +59,7 @@ public:
             checkpoint_ = std::exchange(next_checkpoint_, local_.versions());
             advance_at_ = node_.now() + checkpoint_interval;
         }
+        if (sync.is_peer_draining()) draining_.insert(peer);
         if (sync.peer_record_count() > best_record_count_) {
             best_record_count_ = sync.peer_record_count();
             if (required_) node_.postpone_leave();
@@ -75,6 +81,7 @@ private:
     host& node_;
     replica const& local_;
     std::optional<node_id> successor_;
+    std::set<node_id> draining_;
     version_vector successor_versions_, checkpoint_, next_checkpoint_;
     std::optional<version_vector> required_;
     time_point advance_at_ = time_point::min();

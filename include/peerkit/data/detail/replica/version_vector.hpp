@@ -22,6 +22,15 @@ class version_vector {
 public:
     using entry_map = wire::detail::version_entries;
 
+    /// Each restart adds a writer to each of a thousand partitions, so these forget the older ones without records.
+    static constexpr std::size_t max_idle_writers = 32;
+
+    /// The lowest writer id that is drawn at this Unix time in microseconds, or later. Ids start with the hour.
+    [[nodiscard]] static constexpr std::uint64_t first_writer_at(std::uint64_t time) noexcept {
+        constexpr std::uint64_t microseconds_per_hour = 3'600'000'000;
+        return time / microseconds_per_hour << 44U;
+    }
+
     [[nodiscard]] entry_map const& entries() const noexcept { return entries_; }
     [[nodiscard]] std::uint64_t sequence_of(std::uint64_t writer) const noexcept {
         auto const found = entries_.find(writer);
@@ -30,6 +39,9 @@ public:
     [[nodiscard]] bool covers(record const& version) const noexcept {
         return sequence_of(version.writer) >= version.sequence;
     }
+    /// Whether the record's writer is unknown, and so many have come after that write that a partition would have
+    /// forgotten it.
+    [[nodiscard]] PEERKIT_DECL bool has_outlived(record const& version) const noexcept;
     /// An order-independent digest of the entries.
     [[nodiscard]] std::uint64_t sum() const noexcept { return sum_; }
 

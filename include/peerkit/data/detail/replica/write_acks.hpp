@@ -48,6 +48,10 @@ public:
     PEERKIT_DECL void wait(wait_options options);
     /// The local replica has replaced this writer, whose writes up to `sequence` still need acknowledgements.
     PEERKIT_DECL void on_writer_changed(msg::ack_writes_request const& previous);
+    /// Lets no peer's acknowledgement count until `resume`, because some writes may have to be repeated.
+    void suspend() noexcept { is_suspended_ = true; }
+    /// Makes the waiting callers wait for all local writes so far.
+    PEERKIT_DECL void resume();
     /// The number of local writes that no peer has acknowledged.
     [[nodiscard]] PEERKIT_DECL std::uint64_t unacknowledged() const;
     PEERKIT_DECL void handle(group::request const& incoming, msg::ack_writes_request request);
@@ -100,6 +104,7 @@ private:
     std::deque<msg::ack_writes_request> previous_writers_;
     std::uint64_t epoch_ = 0; ///< counts the calls to `void_acks`
     std::map<node_id, pending_ack> pending_acks_;
+    bool is_suspended_ = false;
 };
 
 } // namespace data::detail

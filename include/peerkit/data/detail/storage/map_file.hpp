@@ -29,8 +29,6 @@ struct map_file_header {
     std::uint64_t previous_salt = 0; ///< with `previous_size`, identifies the file that a continuation follows
     std::uint64_t previous_size = 0;
 
-    /// Only partitioned maps need format 2, so earlier releases can still open a replicated map's files.
-    [[nodiscard]] std::uint16_t preferred_format() const noexcept { return partitions == 1 ? 1 : current_format; }
     [[nodiscard]] PEERKIT_DECL bytes encode() const;
     /// Returns nullopt if the header is truncated or corrupt. For a newer format, only `format` is filled in.
     [[nodiscard]] PEERKIT_DECL static std::optional<map_file_header> read(byte_view file);

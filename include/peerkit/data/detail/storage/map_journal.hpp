@@ -49,7 +49,7 @@ public:
     struct file_state {
         map_file_header header{};
         std::uint64_t size = 0;     ///< up to the end of the last intact frame; 0 if there is no file
-        bool is_appendable = false; ///< it is undamaged, has the current format, and is not continued in another file
+        bool is_appendable = false; ///< it is undamaged, has a usable format, and is not continued in another file
     };
 
     PEERKIT_DECL map_journal(host& node, snapshot_source& map, file_state const& file);

@@ -11,7 +11,7 @@ PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
 PEERKIT_DECL void completeness::load() {
-    has_history_ = store_.was_damaged() || roster_.was_shared();
+    has_history_ = roster_.is_damaged() || roster_.was_shared();
     for (std::size_t i = 0; i < partition_count; ++i) {
         if (store_.is_marked_complete(i)) inherit(i, evidence::stored);
     }
@@ -116,7 +116,8 @@ PEERKIT_DECL completeness::verdict completeness::judge(evidence best, msg::node_
     bool const can_catch_up = best == evidence::behind || (best == evidence::stored && view.is_established);
     if (best == evidence::current || (can_catch_up && !lacks_quorum)) return verdict::available;
     if (view.is_waiting) return verdict::unavailable;
-    if (!view.has_history) return verdict::new_map;
+    // An absent node may have created the map before any of those in the view could ask it.
+    if (!view.has_history) return view.absent == 0 ? verdict::new_map : verdict::lost;
     return best == evidence::none || lacks_quorum ? verdict::lost : verdict::available;
 }
 

@@ -80,8 +80,9 @@ PEERKIT_DECL void counter_totals::handle(group::request const& request, msg::rel
     group_.respond(request.id, msg::empty_response{});
 }
 
-PEERKIT_DECL void counter_totals::forget_idle() {
+PEERKIT_DECL void counter_totals::on_revert() {
     session_ = group::new_token(group_.node());
+    for (std::string_view const name : writing_) totals_.find(name)->second.may_be_stale = true;
     std::erase_if(totals_, [this](auto const& counter) {
         if (writing_.contains(counter.first)) return false;
         used_bytes_ -= cost_of(counter.first);
@@ -127,6 +128,7 @@ PEERKIT_DECL void counter_totals::write(total_map::value_type& counter) {
     writing_.insert(name);
     if (!total.slot && total.queued.back().ttl == duration::zero()) return find_slot(counter);
     if (!total.slot) total.slot = make_slot(group_.node().id(), session_);
+    if (total.may_be_stale) return reload(counter);
     total.in_flight = std::exchange(total.queued, {});
     time_point const now = group_.node().now();
     // The sweep may not have reached an expired total yet, and this write must not revive it.
@@ -143,11 +145,12 @@ PEERKIT_DECL void counter_totals::write(total_map::value_type& counter) {
         deadline = std::max(deadline, call.deadline);
     }
     std::string const key = counter_key(name, *total.slot);
-    std::string const value = encode_u64(sum);
+    std::string const value = encode_u64(total.attempted = sum);
     duration const ttl = total.in_flight.back().ttl;
-    client_.write(request_kind::write_key, {.key = {key, true}, .value = value, .ttl = ttl, .base = total.base},
-                  deadline - now, [this, &counter, ttl](auto const& outcome) { on_written(counter, ttl, outcome); },
-                  {});
+    client_.write(
+        request_kind::write_key, {.key = {key, true}, .value = value, .ttl = ttl, .base = total.base}, deadline - now,
+        [this, &counter, ttl](auto const& outcome) { on_written(counter, ttl, outcome); },
+        [&counter] { return !counter.second.may_be_stale; });
 }
 
 PEERKIT_DECL void counter_totals::find_slot(total_map::value_type& counter) {
@@ -155,6 +158,7 @@ PEERKIT_DECL void counter_totals::find_slot(total_map::value_type& counter) {
         auto& [name, total] = counter;
         node_id const& self = group_.node().id();
         total.slot = make_slot(self, session_);
+        total.may_be_stale = false;
         // Keep the total even if its first write fails, or the next lookup would find the failed increment.
         total.expires = never;
         auto const page = body ? msg::list_totals_response::parse(as_bytes(**body)) : std::nullopt;
@@ -171,6 +175,28 @@ PEERKIT_DECL void counter_totals::find_slot(total_map::value_type& counter) {
     duration const time_left = counter.second.queued.back().deadline - group_.node().now();
     client_.list_totals({counter.first, make_slot(group_.node().id(), 0), slots_examined},
                         std::min(time_left / 4, max_lookup_time), std::move(on_listed), {});
+}
+
+PEERKIT_DECL void counter_totals::reload(total_map::value_type& counter) {
+    auto on_listed = [this, &counter](result<std::optional<std::string>> const& body) {
+        auto& [name, total] = counter;
+        writing_.erase(name);
+        auto const page =
+            group::parse<msg::list_totals_response>(body.map([](auto const& text) { return as_bytes(*text); }));
+        if (!page) return complete(std::exchange(total.queued, {}), fail(page.error()));
+        for (auto const& stored : page->totals) {
+            bool const is_later = !total.base || stored.version.timestamp > total.base->timestamp;
+            if (stored.slot != total.slot || !is_later || stored.sum == total.attempted || total.has_failed_write)
+                continue;
+            total.sum = stored.sum;
+            total.base = stored.version;
+        }
+        total.may_be_stale = false;
+        if (!total.queued.empty()) write(counter);
+    };
+    time_point const now = group_.node().now();
+    client_.list_totals({counter.first, counter.second.slot.value_or(0), 1},
+                        std::max(counter.second.queued.back().deadline, now) - now, std::move(on_listed), {});
 }
 
 PEERKIT_DECL bool counter_totals::may_be_split() const {
@@ -197,10 +223,15 @@ PEERKIT_DECL void counter_totals::on_written(total_map::value_type& counter, dur
     if (response.is_base_erased) {
         total.sum = 0;
         total.base.reset();
+    }
+    if (response.is_base_erased || (!outcome && total.may_be_stale)) {
         total.queued.insert(total.queued.begin(), std::move_iterator{finished.begin()},
                             std::move_iterator{finished.end()});
         finished.clear();
-    } else if (outcome) {
+    } else if (!outcome) {
+        total.has_failed_write = true;
+    } else {
+        total.has_failed_write = false;
         total.base = response.stored;
         // The application saw a cancelled increment fail, so the next write takes it back out.
         for (increment const& call : finished) total.sum += call.is_cancelled() ? 0 : call.amount;

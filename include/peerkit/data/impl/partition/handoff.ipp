@@ -56,6 +56,12 @@ PEERKIT_DECL void handoff::prioritise(std::size_t partition) {
     start_sync(partition, choose_source(partition));
 }
 
+PEERKIT_DECL bool handoff::involves_file(std::size_t partition) const {
+    return completeness_.of(partition) == evidence::stored ||
+           std::ranges::any_of(partitions_[partition].differing,
+                               [](auto const& source) { return source.second.basis == evidence::stored; });
+}
+
 PEERKIT_DECL void handoff::accept_loss() {
     for (partition_state& state : partitions_) state.accepts_loss = state.is_owned && !state.is_available;
     group_.node().wake_at(group_.node().now());
@@ -160,7 +166,7 @@ PEERKIT_DECL void handoff::judge_partitions() {
     for (std::size_t i = 0; i < partition_count; ++i) {
         if (!is_unavailable(i)) continue;
         auto const verdict = completeness_.judge(std::max(completeness_.of(i), partitions_[i].best_offer), view);
-        if (verdict == new_map) {
+        if (verdict == new_map && !is_creation_blocked_) {
             completeness_.on_created();
             return judge_partitions();
         }
@@ -245,6 +251,8 @@ PEERKIT_DECL void handoff::start_sync(std::size_t partition, node_id const& peer
     };
     auto const sync =
         std::make_shared<anti_entropy_client>(group_, store_, partition, peer, pipelines_.at(peer), std::move(on_done));
+    sync->is_local_from_file = completeness_.of(partition) == evidence::stored;
+    sync->is_peer_from_file = partitions_[partition].differing.at(peer).basis == evidence::stored;
     syncs_.emplace(partition, sync);
     sync->begin();
 }

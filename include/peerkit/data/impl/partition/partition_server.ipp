@@ -118,7 +118,7 @@ PEERKIT_DECL void partition_server::on_write(incoming_write incoming, time_point
     if (placement_.is_primary(partition) && handoff_.is_complete(partition)) return write(incoming, partition, now);
     // Unlike a read, a write needs no history: it is merged by last-writer-wins if the absent replicas return.
     if (handoff_.is_unavailable(partition)) {
-        if (placement_.fails_on_loss() || incoming.changes_only_ttl)
+        if (placement_.fails_on_loss() || handoff_.is_creation_blocked() || incoming.changes_only_ttl)
             return batcher_.reject(call, data_error::unavailable);
         if (placement_.is_primary(partition) && handoff_.sources(partition).empty())
             return write(incoming, partition, now);
@@ -204,6 +204,17 @@ PEERKIT_DECL result<void> partition_server::merge(key_fetch const& fetch) {
         });
     };
     replica& local = store_.get_or_create(partition_of_record(key));
+    if (std::size_t const partition = local.partition(); handoff_.involves_file(partition)) {
+        // Only a full sync can tell whether a version from a forgotten writer has been erased.
+        auto const is_outlived = [&](std::optional<record> const& version) {
+            auto const outlives = [&](source_state const& source) { return source.versions.has_outlived(*version); };
+            return version && (local.versions().has_outlived(*version) || std::ranges::any_of(sources, outlives));
+        };
+        if (is_outlived(local.find(key)) || std::ranges::any_of(sources, is_outlived, &source_state::current)) {
+            handoff_.prioritise(partition);
+            return fail(data_error::owners_changing);
+        }
+    }
     if (auto const current = local.find(key); current && is_superseded(*current)) local.drop(key);
     for (source_state const& source : sources) {
         if (!source.current || is_superseded(*source.current)) continue;

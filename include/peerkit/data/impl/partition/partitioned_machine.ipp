@@ -20,9 +20,13 @@ namespace data::detail {
 PEERKIT_DECL partitioned_machine::partitioned_machine(host& node, map_options const& options,
                                                       partition_options const& partitioning)
     : map_machine{node, options, partition_count},
-      announcement_{partitioning.copies,      partitioning.confirmations, partitioning.weight,
-                    partitioning.weight != 0, partitioning.zone,          0,
-                    partitioning.fail_on_loss},
+      announcement_{partitioning.copies,
+                    partitioning.confirmations,
+                    partitioning.weight,
+                    partitioning.weight != 0,
+                    partitioning.zone,
+                    0,
+                    partitioning.fail_on_loss.value_or(!options.evict_when_full)},
       weight_{partitioning.weight}, roster_{group_, store_, partitioning.wait_for_return},
       server_{group_, batcher_, store_, presence_, placement_, handoff_},
       client_{group_, batcher_, placement_, partitioning.allow_fewer},
@@ -32,7 +36,10 @@ PEERKIT_DECL void partitioned_machine::begin() {
     roster_.load();
     completeness_.load();
     announcement_.storage_id = roster_.storage_id();
-    if (completeness_.report().has_history && !roster_.is_guessed()) group_.settle_without_discovery();
+    if (!completeness_.report().has_history)
+        group_.set_lone_start(group::lone_start::without_seeds);
+    else if (!roster_.is_guessed())
+        group_.set_lone_start(group::lone_start::always);
     // Even with weight 0, what was loaded from disk has to reach its owners.
     announcement_.may_have_data = announcement_.may_have_data || source_.outgoing() != 0;
     store_.on_change = [this](record const* before, record const* after) {
@@ -325,6 +332,7 @@ PEERKIT_DECL void partitioned_machine::on_event(gossip::event const& event) {
 PEERKIT_DECL void partitioned_machine::on_tick() {
     time_point const now = node_.now();
     group_.on_tick();
+    handoff_.set_creation_blocked(problems_.has_other_kind() && !completeness_.report().has_history);
     // Before the others' entries arrive, this node would consider itself the sole owner of an empty map.
     if (!has_announced_ && group_.is_settled()) join();
     members_changed_ = members_changed_ || now >= roster_.next_deadline();
@@ -339,6 +347,7 @@ PEERKIT_DECL void partitioned_machine::on_tick() {
     if (handoff_.knows_sources() && announcement_.weight != 0 && placement_.storage_nodes().size() > 1)
         completeness_.unite_histories();
     if (update_announcement()) announce();
+    if (handoff_.knows_sources() && handoff_.incoming() == 0) roster_.on_repaired();
     msg::node_report const view = handoff_.view_report();
     protect_erasures(view.is_receiving || view.has_unavailable || !roster_.absent().empty());
     if (!view.is_receiving && !view.has_unavailable && placement_.owner_count() != 0) {
@@ -427,7 +436,7 @@ PEERKIT_DECL bool partitioned_machine::recover_from_revert(duration idle) {
     // The peers have later writes under this node's writer ids, so its own are in doubt.
     bool const is_proven = store_.drop_reused_writers();
     if (is_proven) was_refuted_ = true;
-    if (is_suspected || is_proven) totals_.forget_idle();
+    if (is_suspected || is_proven) totals_.on_revert();
     return is_suspected || is_proven;
 }
 

@@ -32,15 +32,16 @@ PEERKIT_DECL std::vector<map_problem> replication_monitor::problems() const {
     std::string const map = common_.subject();
     replication_status const now = status();
     if (!is_ready_) {
-        all.push_back(
-            {data_error::not_ready, map + (handoff_.round() != 0 ? " is still rebalancing after this node joined"
-                                                                 : " is waiting for this node to find its peers")});
+        std::string_view const reason =
+            obstacle().empty() ? " is still rebalancing after this node joined" : obstacle();
+        all.push_back({data_error::not_ready,
+                       map + (handoff_.round() != 0 ? std::string{reason} : map_problems::waiting_for_peers())});
     }
-    if (now.unavailable != 0) {
+    if (now.unavailable != 0 && !handoff_.is_creation_blocked()) {
         all.push_back({{data_error::unavailable, now.unavailable},
                        map + " has " + std::to_string(now.unavailable) + " unavailable partitions on this node; " +
                            (now.absent.empty() ? "start the nodes that had them" : "start " + names_of(now.absent)) +
-                           ", or accept the loss"});
+                           ", or accept the loss; see upgrade step \"Lost partitions\""});
     }
     if (recently_lost() != 0) all.push_back(loss(recently_lost()));
     if (handoff_.round() != 0 && placement_.owner_count() < placement_.write_quorum()) {
@@ -61,7 +62,7 @@ PEERKIT_DECL std::vector<map_problem> replication_monitor::problems() const {
 
 PEERKIT_DECL void replication_monitor::on_tick() {
     time_point const now = group_.node().now();
-    is_ready_ = is_ready_ || !handoff_.view_report().is_receiving;
+    is_ready_ = is_ready_ || (!handoff_.view_report().is_receiving && obstacle().empty());
     if (std::uint64_t const lost = handoff_.lost() - std::exchange(logged_lost_, handoff_.lost()); lost != 0) {
         if (!is_loss_expected_) record_loss(lost);
         auto [code, text] = loss(lost);
@@ -106,6 +107,16 @@ PEERKIT_DECL bool replication_monitor::is_loss_undone() const {
         });
     };
     return !roster_.loss().holders.empty() && std::ranges::all_of(roster_.loss().holders, is_back);
+}
+
+PEERKIT_DECL std::string_view replication_monitor::obstacle() const {
+    bool const has_unavailable = handoff_.report().has_unavailable;
+    if (handoff_.is_creation_blocked() && (has_unavailable || placement_.owner_count() == 0))
+        return " is not created while other members have the other kind";
+    if (roster_.is_damaged() && has_unavailable)
+        return " has a damaged file on this node; start another replica, or accept the loss; see upgrade step \"Map "
+               "files\"";
+    return {};
 }
 
 PEERKIT_DECL map_problem replication_monitor::loss(std::uint64_t partitions) const {

@@ -25,6 +25,7 @@ PEERKIT_DECL void roster::load() {
         if (byte_reader own{block}; own.u8() == own_block_mark) load_own_block(own);
     }
     is_guessed_ = is_guessed_ || (store_.roster().empty() && store_.is_marked_complete(0));
+    is_damaged_ = is_damaged_ || store_.was_damaged();
     was_shared_ = !holders_.empty();
     if (storage_id_ == 0) storage_id_ = group_.node().random() | 1U;
     store();
@@ -35,6 +36,7 @@ PEERKIT_DECL void roster::load_own_block(byte_reader in) {
     history_ = in.u64();
     loss_ = {read_varint(in), read_varint(in)};
     for (std::uint64_t count = read_varint(in); in && count != 0; --count) loss_.holders.push_back(in.u64());
+    is_damaged_ = in.remaining() != 0 && in.u8() != 0;
 }
 
 PEERKIT_DECL void roster::set_history(std::uint64_t id) {
@@ -169,6 +171,7 @@ PEERKIT_DECL void roster::store() {
     for (std::uint64_t const field : {loss_.partitions, loss_.until, std::uint64_t{loss_.holders.size()}})
         entry.varint(field);
     for (std::uint64_t const id : loss_.holders) entry.u64(id);
+    if (is_damaged_) entry.u8(1);
     out.raw(node_id{}.bytes);
     out.block(entry.bytes());
     for (auto const& [id, node] : holders_) {

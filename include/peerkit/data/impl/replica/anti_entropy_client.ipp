@@ -49,6 +49,7 @@ PEERKIT_DECL void anti_entropy_client::on_opened(result<byte_view> const& body, 
     peer_writer_ = response->writer;
     peer_record_count_ = response->record_count;
     peer_status_ = response->status;
+    peer_floor_ = response->floor;
 
     apply_version_page(*response, first_writer);
     // A peer can have seen writes that this replica has yet to make only if this node was reverted to a snapshot.
@@ -179,6 +180,7 @@ PEERKIT_DECL bool anti_entropy_client::reconcile(msg::range_query const& query, 
     bool merged_all = true;
     for (record const& remote : difference.records) {
         if (!store_.is_plausible(remote.timestamp)) return false;
+        if (is_peer_from_file && remote.timestamp <= local_floor_ && local_.versions().has_outlived(remote)) continue;
         auto const merged = local_.merge(remote, &peer_versions_);
         if (merged) continue;
         // Carry on, since deletions in other ranges may free memory for the next attempt.
@@ -202,8 +204,11 @@ PEERKIT_DECL void anti_entropy_client::drop_if_covered(std::uint64_t hash, std::
         if (version.id() == id) listed = version;
         return !listed;
     });
+    if (!listed) return;
+    bool const is_outlived =
+        is_local_from_file && listed->timestamp <= peer_floor_ && peer_versions_.has_outlived(*listed);
     // A record that the peer does not cover has simply not reached it yet.
-    if (!listed || !peer_versions_.covers(*listed)) return;
+    if (!is_outlived && !peer_versions_.covers(*listed)) return;
     if (listed->is_ephemeral && listed->writer == local_.writer() && on_ephemeral_dropped)
         return on_ephemeral_dropped(*listed);
     local_.drop(listed->key);

@@ -30,11 +30,11 @@ PEERKIT_DECL std::vector<map_problem> map_problems::current() const {
     }
     if (auto const member = member_with_other_kind()) {
         bool const is_replicated = store_.partitions() == 1;
-        problems.push_back(
-            {data_error::options_differ, subject() + " is " + (is_replicated ? "replicated" : "partitioned") +
-                                             " here but " + (is_replicated ? "partitioned" : "replicated") +
-                                             " on node " + group_.node().display_name(*member) +
-                                             ", so they share no data; use one kind everywhere"});
+        problems.push_back({data_error::options_differ,
+                            subject() + " is " + (is_replicated ? "replicated" : "partitioned") + " here but " +
+                                (is_replicated ? "partitioned" : "replicated") + " on node " +
+                                group_.node().display_name(*member) +
+                                ", so they share no data; use one kind everywhere; see upgrade step \"Map files\""});
     }
     return problems;
 }

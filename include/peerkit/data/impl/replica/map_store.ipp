@@ -68,6 +68,15 @@ PEERKIT_DECL bool map_store::drop_reused_writers() {
     return true;
 }
 
+PEERKIT_DECL bool map_store::has_lasting_values() const {
+    std::size_t ephemeral = 0;
+    for (auto const& local : replicas_) {
+        if (!local) continue;
+        for (auto const& [token, keys] : local->ephemeral_keys()) ephemeral += keys.size();
+    }
+    return usage_.values + usage_.counter_totals > ephemeral;
+}
+
 PEERKIT_DECL void map_store::set_peer_state(peer_state state) {
     if (std::exchange(peers_, state) == state) return;
     out_of_sync_since_ = clock_.now();
@@ -164,6 +173,7 @@ PEERKIT_DECL void map_store::report_unfreed(std::uint64_t now) {
 
 PEERKIT_DECL void map_store::begin_log(map_journal::file_state const& file, bool is_damaged) {
     journal_.emplace(node_, static_cast<map_journal::snapshot_source&>(*this), file);
+    had_file_ = file.size != 0;
     was_damaged_ = is_damaged;
     if (size() != 0) trust_local_clock_at_ = saturating_add(node_.now(), tombstone_retention_);
 }

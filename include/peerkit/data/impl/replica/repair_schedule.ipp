@@ -6,11 +6,37 @@
 #include <peerkit/data/detail/replica/repair_schedule.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
+
+PEERKIT_DECL void repair_schedule::load() {
+    using enum msg::lineage;
+    if (store_.was_damaged() || byte_reader{store_.roster()}.u8() == static_cast<std::uint8_t>(damaged))
+        set_lineage(damaged);
+    else
+        set_lineage(store_.had_file() && store_.roster().empty() ? whole : blank);
+    if (lineage_ == blank) group_.set_lone_start(group::lone_start::without_seeds);
+}
+
+PEERKIT_DECL void repair_schedule::set_lineage(msg::lineage origin) {
+    lineage_ = origin;
+    std::array const mark{static_cast<std::byte>(origin)};
+    store_.set_roster(origin == msg::lineage::whole ? byte_view{} : mark);
+}
+
+PEERKIT_DECL result<void> repair_schedule::accept_loss() {
+    if (is_ready_) return {};
+    if (obstacle_ == obstacle::none) return fail(data_error::not_ready);
+    if (obstacle_ == obstacle::other_kind) return fail(data_error::options_differ);
+    set_lineage(msg::lineage::whole);
+    update_readiness();
+    group_.node().wake_at(group_.node().now());
+    return {};
+}
 
 PEERKIT_DECL void repair_schedule::request_sync(node_id const& peer) {
     group::participant const* const participant = group_.find(peer);
@@ -45,14 +71,16 @@ PEERKIT_DECL void repair_schedule::on_tick() {
     time_point const now = group_.node().now();
     if (active_) return;
     if (now < not_before_) return group_.node().wake_at(not_before_);
-    if (queue_.empty() && is_ready_ && now < next_periodic_) return group_.node().wake_at(next_periodic_);
+    bool const is_catching_up = !is_ready_ && obstacle_ == obstacle::none;
+    if (queue_.empty() && !is_catching_up && now < next_periodic_) return group_.node().wake_at(next_periodic_);
 
     std::vector<node_id> peers = live_peers();
     std::erase_if(queue_, [&](node_id const& id) { return !std::ranges::binary_search(peers, id); });
     update_readiness();
     auto const is_synced = [&](node_id const& id) { return synced_peers_.contains(id); };
     // If the remaining peers are unreachable, one of the others may have become ready in the meantime.
-    if (!is_ready_ && !std::exchange(has_failed_, false)) std::erase_if(peers, is_synced);
+    if (!is_ready_ && obstacle_ == obstacle::none && !std::exchange(has_failed_, false))
+        std::erase_if(peers, is_synced);
     if (queue_.empty() && !peers.empty())
         queue_.push_back(peers[static_cast<std::size_t>(group_.node().random() % peers.size())]);
     next_periodic_ = now + interval(sync_interval);
@@ -87,9 +115,19 @@ PEERKIT_DECL void repair_schedule::update_readiness() {
         lacks_live = lacks_live || participant.may_be_alive();
     }
     // When all replicas start together, none is ready. Visiting each peer once breaks the deadlock.
-    is_ready_ = is_ready_ || !lacks_live;
+    obstacle_ = is_ready_ || lacks_live ? obstacle::none : find_obstacle(lacks_any);
+    is_ready_ = is_ready_ || (!lacks_live && obstacle_ == obstacle::none);
+    if (!is_ready_) return;
+    set_lineage(msg::lineage::whole);
     has_synced_with_all_ = !lacks_any;
     if (has_synced_with_all_) synced_peers_.clear();
+}
+
+PEERKIT_DECL repair_schedule::obstacle repair_schedule::find_obstacle(bool has_absent_peers) const {
+    if (!has_met_whole_peer_ && problems_.has_other_kind()) return obstacle::other_kind;
+    if (store_.evicts_values() || lineage_ == msg::lineage::whole) return obstacle::none;
+    if (lineage_ == msg::lineage::damaged) return obstacle::damage;
+    return has_absent_peers ? obstacle::absent_peers : obstacle::none;
 }
 
 PEERKIT_DECL void repair_schedule::find_successor() {
@@ -113,6 +151,8 @@ PEERKIT_DECL void repair_schedule::on_finished(result<void> const& outcome) {
     if (outcome) {
         unmerged_ = {};
         is_ready_ = is_ready_ || finished->is_peer_ready();
+        has_met_whole_peer_ = has_met_whole_peer_ || finished->peer_lineage() == msg::lineage::whole;
+        set_lineage(std::max(lineage_, finished->peer_lineage()));
         if (!has_synced_with_all_) synced_peers_.insert(peer_);
         update_readiness();
         unmerged_peers_.erase(peer_);

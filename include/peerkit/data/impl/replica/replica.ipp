@@ -112,7 +112,7 @@ PEERKIT_DECL void replica::forget_old_writers() {
     auto const& entries = versions_.entries();
     auto const is_other = [this](auto const& entry) { return entry.first != writer(); };
     auto const is_idle = [&](auto const& entry) { return is_other(entry) && !record_counts_.contains(entry.first); };
-    while (!options_.is_whole_map && entries.size() > record_counts_.size() + max_idle_writers)
+    while (!options_.is_whole_map && entries.size() > record_counts_.size() + version_vector::max_idle_writers)
         versions_.erase(std::ranges::find_if(entries, is_idle)->first);
     // This writer's records cease to be covered.
     if (entries.size() > options_.max_writers) versions_.erase(std::ranges::find_if(entries, is_other)->first);

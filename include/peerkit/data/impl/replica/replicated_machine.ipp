@@ -19,11 +19,13 @@ namespace data::detail {
 PEERKIT_DECL replicated_machine::replicated_machine(host& node, map_options const& options)
     : map_machine{node, options, 1}, local_{store_.get_or_create(0, group_.token())},
       publisher_{group_, {.queue_bytes = std::size_t{16} << 20U}, counters_},
-      subscriber_{group_, counters_, [this](received_batch const& batch) { on_batch(batch); }}, repair_{group_, store_},
+      subscriber_{group_, counters_, [this](received_batch const& batch) { on_batch(batch); }},
+      repair_{group_, store_, problems_},
       acks_{group_, store_, [this](node_id const& peer) { repair_.request_sync(peer); }} {}
 
 PEERKIT_DECL void replicated_machine::begin() {
-    has_stored_totals_ = store_.size() != 0 && !store_.was_damaged();
+    repair_.load();
+    has_stored_totals_ = store_.size() != 0 && repair_.status().origin == msg::lineage::whole;
     store_.on_change = [this](record const* before, record const* after) { on_record_changed(before, after); };
     presence_.on_change = [this](std::string_view key) {
         if (on_change) on_change(key, false);
@@ -56,11 +58,18 @@ PEERKIT_DECL result<void> replicated_machine::add(std::string_view counter, std:
                                                   duration time_to_live) {
     if (auto const checked = map_store::check(counter, {}, {time_to_live}); !checked) return checked;
     recover_from_revert();
-    std::string const key = counter_key(counter, slot_for(counter, time_to_live != duration::zero()));
     // Unsigned arithmetic wraps, which handles both negative amounts and overflow.
+    return add_to_total(counter, static_cast<std::uint64_t>(amount), time_to_live);
+}
+
+PEERKIT_DECL result<void> replicated_machine::add_to_total(std::string_view counter, std::uint64_t amount,
+                                                           duration time_to_live) {
+    std::string const key = counter_key(counter, slot_for(counter, time_to_live != duration::zero()));
     std::uint64_t const before = decode_u64(presence_.read(&local_, {key, true}).value_or(""));
-    std::string const total = encode_u64(before + static_cast<std::uint64_t>(amount));
-    return write(store_.make_record({key, true}, total, {time_to_live}));
+    std::string const total = encode_u64(before + amount);
+    auto const written = write(store_.make_record({key, true}, total, {time_to_live}));
+    if (written && group_.members().size() > 1) doubtful_totals_.on_added(key, amount);
+    return written;
 }
 
 PEERKIT_DECL result<void> replicated_machine::erase_counter(std::string_view counter) {
@@ -73,6 +82,7 @@ PEERKIT_DECL result<void> replicated_machine::erase_counter(std::string_view cou
     });
     for (std::string const& key : keys) {
         if (auto const erased = write(store_.make_record({key, true}, std::nullopt, {})); !erased) return erased;
+        doubtful_totals_.on_erased(key);
     }
     return {};
 }
@@ -189,11 +199,16 @@ PEERKIT_DECL map_overview replicated_machine::overview() const {
 
 PEERKIT_DECL std::vector<map_problem> replicated_machine::problems() const {
     std::vector<map_problem> all = problems_.current();
-    if (!repair_.status().is_ready) {
-        all.push_back({data_error::not_ready,
-                       problems_.subject() + (group_.is_settled() ? " has not finished its initial sync"
-                                                                  : " is waiting for this node to find its peers")});
+    if (repair_.status().is_ready) return all;
+    std::string reason = group_.is_settled() ? " has not finished its initial sync" : map_problems::waiting_for_peers();
+    if (repair_.blocked_by() == repair_schedule::obstacle::damage) {
+        reason = " has a damaged file and no intact replica within reach; start one, or accept the loss; "
+                 "see upgrade step \"Map files\"";
+    } else if (repair_.blocked_by() == repair_schedule::obstacle::absent_peers) {
+        reason = " exists only on members that are dead or unreachable; start one of them, or accept the loss; "
+                 "see upgrade step \"Lost partitions\"";
     }
+    all.push_back({data_error::not_ready, problems_.subject() + reason});
     return all;
 }
 
@@ -202,7 +217,8 @@ PEERKIT_DECL std::function<std::size_t()> replicated_machine::backlog(bool leave
     std::weak_ptr<bool> const weak = is_done;
     if (leaves) {
         is_leaving_ = true;
-        repair_.find_successor();
+        // Two replicas without files that leave together must not rely on each other.
+        store_.has_log() ? repair_.find_successor() : repair_.drain();
         has_handed_off_ = repair_.successors().has_successor();
     }
     // Without a log at least one peer must have the local writes, unless the node is leaving and no peer is left.
@@ -214,7 +230,7 @@ PEERKIT_DECL std::function<std::size_t()> replicated_machine::backlog(bool leave
         if (!*is_done) return std::max<std::size_t>(static_cast<std::size_t>(acks_.unacknowledged()), 1);
         if (!leaves) return 0;
         map_overview const now = overview();
-        return now.has_sole_copy && now.successors != 0 ? 1 : 0;
+        return now.has_sole_copy && now.successors > repair_.successors().draining_peers() ? 1 : 0;
     };
 }
 
@@ -244,6 +260,7 @@ PEERKIT_DECL void replicated_machine::on_tick() {
     store_.on_tick();
     sync_server_.on_tick();
     subscriber_.on_tick();
+    doubtful_totals_.on_tick(presence_.live_participants() > 1, [this] { return publisher_.backlog(); });
     publisher_.on_tick();
     acks_.poll();
     repair_.on_tick();
@@ -275,6 +292,8 @@ PEERKIT_DECL std::string_view replicated_machine::check_invariants() const {
 }
 
 PEERKIT_DECL result<void> replicated_machine::write(record const& proposal, std::uint64_t clock) {
+    // Nobody would ever see the write.
+    if (repair_.blocked_by() == repair_schedule::obstacle::other_kind) return fail(data_error::options_differ);
     auto const written = local_.write(proposal, clock);
     if (!written) return fail(written.error());
     encoded_.clear();
@@ -301,6 +320,7 @@ PEERKIT_DECL void replicated_machine::recover_from_revert() {
     group_.renew_token();
     presence_.on_member_changed(node_.id());
     std::vector<stored_record::pointer> repeats = local_.change_writer(group_.token(), previous.sequence);
+    doubtful_totals_.hold_back(repeats);
     // An ephemeral value is visible only while its writer is.
     if (auto const owned = local_.ephemeral_keys().find(previous.writer); owned != local_.ephemeral_keys().end()) {
         for (std::string const& key : owned->second) repeats.push_back(stored_record::copy_of(*local_.find({key})));
@@ -312,10 +332,22 @@ PEERKIT_DECL void replicated_machine::recover_from_revert() {
     trusted_ = next_trusted_ = 0;
     has_stored_totals_ = false;
     acks_.on_writer_changed(previous);
+    if (doubtful_totals_.is_holding_back()) acks_.suspend();
     repair_.restart();
 }
 
+PEERKIT_DECL void replicated_machine::repair_totals() {
+    for (auto const& [total, amount, is_replaced] : doubtful_totals_.release(local_)) {
+        record const held = total->view();
+        auto const written = is_replaced ? add_to_total(name_of(held.key), amount, store_.ttl_until(held.deadline))
+                                         : write(held, held.timestamp + 1);
+        if (!written) store_.report_rejected_write(written.error());
+    }
+    acks_.resume();
+}
+
 PEERKIT_DECL void replicated_machine::on_synced(bool has_succeeded) {
+    if (has_succeeded && doubtful_totals_.is_holding_back()) repair_totals();
     if (has_succeeded && node_.now() >= advance_trusted_at_) {
         trusted_ = std::exchange(next_trusted_, local_.last_sequence());
         advance_trusted_at_ = node_.now() + revert_detection_time;

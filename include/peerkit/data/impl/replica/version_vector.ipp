@@ -8,6 +8,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <algorithm>
+#include <iterator>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace data::detail {
 
@@ -17,6 +20,13 @@ PEERKIT_DECL bool version_vector::raise(std::uint64_t writer, std::uint64_t sequ
     if (known >= sequence) return false;
     sum_ += entry_hash(writer, sequence) - entry_hash(writer, std::exchange(known, sequence));
     return true;
+}
+
+PEERKIT_DECL bool version_vector::has_outlived(record const& version) const noexcept {
+    if (entries_.contains(version.writer)) return false;
+    auto const first_later = entries_.lower_bound(std::max(version.writer, first_writer_at(version.timestamp)));
+    // The replica's own writer is never forgotten, so it may take one of the places.
+    return static_cast<std::size_t>(std::distance(first_later, entries_.end())) >= max_idle_writers - 1;
 }
 
 PEERKIT_DECL void version_vector::erase(std::uint64_t writer) {

@@ -19,6 +19,11 @@ PEERKIT_DECL void write_acks::on_writer_changed(msg::ack_writes_request const& p
     if (previous.sequence != 0) previous_writers_.push_back(previous);
     if (previous_writers_.size() > max_previous_writers) previous_writers_.pop_front();
     void_acks();
+    resume();
+}
+
+PEERKIT_DECL void write_acks::resume() {
+    is_suspended_ = false;
     for (waiter& pending : waiters_) {
         pending.sequence = local().last_sequence();
         pending.log_position = store_.log_position();
@@ -79,7 +84,9 @@ PEERKIT_DECL void write_acks::poll_waiters() {
             std::ranges::count_if(peers, [&](node_id const& id) { return has_acked(peers_[id], pending.sequence); }));
         std::size_t const needed = std::clamp(peers.size(), pending.options.min_acks, pending.options.acks);
         bool const is_durable = store_.is_durable(pending.log_position);
-        if ((pending.sequence == 0 && previous_writers_.empty()) || (ack_count >= needed && is_durable)) {
+        bool const is_acked =
+            (pending.sequence == 0 && previous_writers_.empty()) || (ack_count >= needed && is_durable);
+        if (is_acked && (!is_suspended_ || needed == 0)) {
             pending.options.done({});
         } else if (now >= pending.options.deadline) {
             error const disk_error = store_.disk_error().value_or(data_error::disk_behind);

@@ -82,8 +82,8 @@ PEERKIT_DECL bool map_journal::needs_snapshot() const {
 }
 
 PEERKIT_DECL void map_journal::begin_snapshot() {
-    map_file_header header{.partitions = partitions_, .salt = node_.random()};
-    header.format = header.preferred_format();
+    map_file_header const header{
+        .format = map_file_header::current_format, .partitions = partitions_, .salt = node_.random()};
     snapshot_.emplace(header, 0);
     snapshot_->append({change_kind::begin_snapshot}, log_position_);
     snapshot_began_ = node_.now();

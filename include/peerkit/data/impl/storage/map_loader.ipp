@@ -55,8 +55,9 @@ PEERKIT_DECL bool map_loader::finish() {
         for (std::size_t i = 0; i < store_.partitions(); ++i)
             store_.mark_complete(i, !is_damaged_ && store_.partitions() != 1);
     }
-    current_file_.is_appendable =
-        current_file_.size != 0 && !is_damaged_ && !has_continuation_ && header.format >= header.preferred_format();
+    // An intact replicated map logs nothing that format 1 lacks.
+    bool const has_usable_format = header.format == map_file_header::current_format || header.partitions == 1;
+    current_file_.is_appendable = current_file_.size != 0 && !is_damaged_ && !has_continuation_ && has_usable_format;
     store_.begin_log(current_file_, is_damaged_);
     return is_damaged_;
 }

@@ -99,8 +99,8 @@ template <typename Outcome>
         return std::move(outcome);
     else if constexpr (std::same_as<Outcome, std::exception_ptr>)
         return std::move(outcome.thrown);
-    else if constexpr (std::same_as<Outcome, result<void>>)
-        return outcome.answer ? result<void>{} : fail(outcome.answer.error());
+    else if constexpr (std::derived_from<Outcome, result<void>>)
+        return Outcome{outcome.answer ? result<void>{} : fail(outcome.answer.error())};
     else if constexpr (std::same_as<Outcome, result<std::vector<std::byte>>>)
         return std::move(outcome.answer);
     else if (!outcome.answer)

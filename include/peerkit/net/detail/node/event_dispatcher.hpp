@@ -18,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -71,8 +72,11 @@ private:
     void drop_expired(listener_list& listeners) const noexcept {
         if (dispatch_depth_ == 0) std::erase_if(listeners, [](auto const& weak) { return weak.expired(); });
     }
-    /// Skips an event that a newer version of the entry has already superseded.
+    /// Skips an event that a newer version of the entry has already superseded, or whose owner has departed.
     PEERKIT_DECL void call_entry_handlers(gossip::event const& event);
+    /// Reports every entry of a member that has departed as erased, or those of one that is back as changed.
+    PEERKIT_DECL void report_all_entries(node_id const& owner, bool as_erased);
+    PEERKIT_DECL void report_entry(entry_change const& change);
 
     node_context& context_;
     node_logger& logger_;
@@ -81,6 +85,7 @@ private:
     unsigned dispatch_depth_ = 0; ///< while nonzero, the lists are being iterated and must not shrink
     std::shared_ptr<event_handler const> event_handler_;
     entry_watch entries_;
+    std::set<node_id> departed_; ///< the owners whose entries are hidden from `entries_`
     std::vector<std::weak_ptr<event_channel>> queues_;
     std::shared_ptr<change_feed> changes_;
 };

@@ -75,7 +75,11 @@ private:
     /// Returns the number of unconfirmed items of each kind, with the kind's name.
     [[nodiscard]] PEERKIT_DECL std::vector<std::pair<std::size_t, char const*>> unconfirmed(
         std::size_t failed_sends) const;
-    PEERKIT_DECL void warn_of_unconfirmed() const;
+    /// Each logs what a leaving node leaves behind, and returns that as an error.
+    /// @{
+    [[nodiscard]] PEERKIT_DECL result<void> report_unconfirmed() const;
+    [[nodiscard]] PEERKIT_DECL result<void> report_losses() const;
+    /// @}
 
     std::shared_ptr<node_runtime> runtime_;
     peerkit::node::detail::flush replication_;

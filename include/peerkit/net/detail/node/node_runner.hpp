@@ -79,7 +79,9 @@ public:
             using value_type = typename returned::value_type;
             std::optional<value_type> value;
             await([&] { return store_result(function(), &value); });
-            if constexpr (requires { requires std::same_as<value_type, result<typename value_type::value_type>>; }) {
+            if constexpr (requires {
+                              requires std::derived_from<value_type, result<typename value_type::value_type>>;
+                          }) {
                 if (!value) return value_type{fail(net_error::stopped)};
             }
             return std::move(value).value(); // NOLINT(bugprone-unchecked-optional-access): throws after `shut_down`

@@ -28,6 +28,7 @@
 #include <peerkit/net/detail/node/tcp_connections.hpp>
 #include <peerkit/net/detail/node/trust_watcher.hpp>
 #include <peerkit/net/error.hpp>
+#include <peerkit/net/leave_result.hpp>
 #include <peerkit/net/udp_transport.hpp>
 #include <peerkit/store/detail/node_memory.hpp>
 #include <peerkit/sys/descriptor.hpp>
@@ -73,6 +74,7 @@ public:
         bool wait_for_room;
         std::size_t max_waiting_bytes;
         crypto::secure_rng random;
+        bool is_new_cluster;
     };
 
     PEERKIT_DECL node_runtime(asio::any_io_executor on, options from);
@@ -114,6 +116,9 @@ public:
         logic().for_each_trouble(now(), [&](auto const& problem) { is_shut_out = is_shut_out || problem.lasting; });
         return is_shut_out || !has_search_result_ || logic().alive_count() > 1;
     }
+    [[nodiscard]] PEERKIT_DECL bool expects_cluster();
+    /// What `leave` reports. It is an error until a drain has finished.
+    [[nodiscard]] result<void>& leave_outcome() noexcept { return leave_outcome_; }
     void on_backlog_progress() noexcept { last_backlog_progress_ = now(); }
     [[nodiscard]] time_point last_backlog_progress() const noexcept { return last_backlog_progress_; }
     [[nodiscard]] ip_endpoint const& local() const noexcept { return local_; }
@@ -130,6 +135,7 @@ public:
     [[nodiscard]] detail::request_tracker& requests() noexcept { return requests_; }
     [[nodiscard]] std::vector<std::weak_ptr<backlog_source>>& backlog_sources() noexcept { return backlog_sources_; }
     [[nodiscard]] std::vector<std::weak_ptr<trouble_source>>& trouble_sources() noexcept { return trouble_sources_; }
+    [[nodiscard]] std::vector<std::weak_ptr<loss_source>>& loss_sources() noexcept { return loss_sources_; }
     [[nodiscard]] detail::trust_watcher& trust() noexcept { return trust_; }
     [[nodiscard]] detail::address_advertiser const& addresses() const noexcept { return addresses_; }
 
@@ -196,7 +202,10 @@ private:
     detail::event_dispatcher subscribers_{*this, notices_};
     std::vector<std::weak_ptr<backlog_source>> backlog_sources_;
     std::vector<std::weak_ptr<trouble_source>> trouble_sources_;
+    std::vector<std::weak_ptr<loss_source>> loss_sources_;
     crypto::secure_rng random_;
+    bool is_new_cluster_;
+    result<void> leave_outcome_ = fail(net_error::stopped);
 
     time_point knows_members_at_ = never;
     time_point last_backlog_progress_{};

@@ -57,6 +57,10 @@ public:
     }
     /// Adds what `source` returns to the node's `troubles` until the link closes.
     void report_troubles(trouble_source source) { troubles_ = node_->add_troubles(std::move(source)); }
+    /// Lets `source` report what `leave` discards, until the link closes.
+    void report_loss(loss_source source) { loss_ = node_->add_loss_source(std::move(source)); }
+    /// Whether the node has opened another map or pub/sub with this topic.
+    [[nodiscard]] bool is_open(std::string_view other_topic) const { return node_->has_handler(other_topic); }
     /// Called after each input and once on closing, so that a persistent map can write its changes.
     std::function<void(bool is_closed)> after_input;
     /// Returns a lock under which any thread may call the machine's `const` functions. Handlers run without it.
@@ -112,6 +116,7 @@ public:
     [[nodiscard]] PEERKIT_DECL data::detail::digest hash(byte_view content) const override;
     [[nodiscard]] PEERKIT_DECL std::size_t cluster_size() const override;
     [[nodiscard]] PEERKIT_DECL bool has_failed_to_join() const override;
+    [[nodiscard]] PEERKIT_DECL bool expects_cluster() const override;
     [[nodiscard]] PEERKIT_DECL std::size_t missing_peers() const override;
     [[nodiscard]] PEERKIT_DECL std::uint64_t renewals() const override;
     [[nodiscard]] PEERKIT_DECL std::uint64_t incarnation() const override;
@@ -154,7 +159,7 @@ private:
     std::optional<reader_lock> readers_;
     stop_state::hook stop_hook_;
     event_listener events_;
-    std::shared_ptr<void> backlog_, troubles_;
+    std::shared_ptr<void> backlog_, troubles_, loss_;
     node_timer timer_;
     time_point timer_deadline_ = never;
     bool is_tick_posted_ = false;

@@ -13,6 +13,7 @@
 
 #include <asio/any_io_executor.hpp>
 
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -26,9 +27,14 @@ namespace net::detail {
     return troubles;
 }
 
-/// Adds a map's problems to the node's `troubles` until the link closes.
+/// Adds a map's problems to the node's `troubles`, and its losses to the result of `leave`, until the link closes.
 inline void report_problems(data_link& link, data::detail::map_machine const& map) {
     link.report_troubles([&map] { return troubles_of(map); });
+    link.report_loss([&map]() -> std::optional<discovery::notice> {
+        auto loss = map.loss_on_stop();
+        if (!loss) return std::nullopt;
+        return discovery::notice{discovery::notice::severity::warning, loss->code, std::move(loss->text), true};
+    });
 }
 
 inline void free_in_steps(asio::any_io_executor const& executor, data::detail::retired_replicas replicas) {

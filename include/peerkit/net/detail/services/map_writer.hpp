@@ -27,14 +27,22 @@ public:
     /// Loads the map from `directory` and persists its changes until the link closes. Closing flushes the remaining
     /// changes on the caller's thread. Does nothing if `directory` is empty.
     /// @par Errors
-    /// those of `store::map_files`; `net_error::no_thread`
+    /// those of `store::map_files`; `data_error::other_kind_stored`; `net_error::no_thread`
     [[nodiscard]] static result<void> attach(data_link& link, data::detail::map_machine& map,
-                                             std::string const& directory, std::string const& file_name) {
+                                             std::string const& directory, std::string const& name) {
         if (directory.empty()) return {};
+        bool const is_replicated = map.store().partitions() == 1;
+        std::string const file_name = name + (is_replicated ? ".map" : ".shards");
         virtual_host* const simulation = virtual_host::of(link.executor());
         auto files = simulation != nullptr ? store::map_files{simulation->open_directory(directory), file_name}
                                            : store::map_files::open(directory, file_name);
         if (!files) return fail(files.error());
+        auto const has_other_kind = files->has_only(name + (is_replicated ? ".shards" : ".map"));
+        if (!has_other_kind) return fail(has_other_kind.error());
+        // A node that has opened both kinds uses the name twice on purpose.
+        std::string const other_topic{is_replicated ? data::detail::partitioned_topic_prefix
+                                                    : data::detail::replicated_topic_prefix};
+        if (*has_other_kind && !link.is_open(other_topic + name)) return fail(data::data_error::other_kind_stored);
         auto const is_damaged = files->load(map.store());
         if (!is_damaged) return fail(is_damaged.error());
         if (*is_damaged) {

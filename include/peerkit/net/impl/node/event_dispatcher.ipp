@@ -80,13 +80,36 @@ PEERKIT_DECL void event_dispatcher::call_each(listener_list& listeners, gossip::
 }
 
 PEERKIT_DECL void event_dispatcher::call_entry_handlers(gossip::event const& event) {
-    bool const erased = event.kind == gossip::event_kind::entry_erased;
-    if (entries_.empty() || (!erased && event.kind != gossip::event_kind::entry_changed)) return;
-    auto const entry = context_.logic().get(event.subject, event.key.view());
+    using enum gossip::event_kind;
+    node_id const& owner = event.subject;
+    if (event.kind == member_removed) departed_.erase(owner);
+    if (event.kind == member_up && departed_.erase(owner) != 0) report_all_entries(owner, false);
+    if ((event.kind == member_dead || event.kind == member_left) && departed_.insert(owner).second)
+        report_all_entries(owner, true);
+    bool const erased = event.kind == entry_erased;
+    if (!erased && event.kind != entry_changed) return;
+    // A member that had departed before this node heard of it raises no event of its own.
+    auto const member = context_.logic().engine().find(owner);
+    if (!erased && member && member->state() > membership::member_state::suspect) departed_.insert(owner);
+    if (entries_.empty() || departed_.contains(owner)) return;
+    auto const entry = context_.logic().get(owner, event.key.view());
     if (erased ? entry.has_value() : !entry || entry->version() != event.version) return;
     std::vector<std::byte> value; // a copy, because the handler may modify the entry table
     if (entry) value.assign(entry->value().begin(), entry->value().end());
-    entry_change const change{event.subject, event.key.view(), value, event.version, erased};
+    report_entry({owner, event.key.view(), value, event.version, erased});
+}
+
+PEERKIT_DECL void event_dispatcher::report_all_entries(node_id const& owner, bool as_erased) {
+    if (entries_.empty()) return;
+    std::vector<entry_info> copies;
+    context_.logic().for_each_entry(owner, [&](wire::entry_view const& entry) {
+        byte_view const value = as_erased ? byte_view{} : entry.value();
+        copies.push_back({owner, std::string{entry.key()}, {value.begin(), value.end()}, entry.version()});
+    });
+    for (entry_info const& entry : copies) report_entry({owner, entry.key, entry.value, entry.version, as_erased});
+}
+
+PEERKIT_DECL void event_dispatcher::report_entry(entry_change const& change) {
     entries_.for_each_handler(change.key, context_.stopping().get(), [&](entry_handler const& handler) {
         logger_.call_and_log_exception([&] { return "the handler for entry \"" + std::string{change.key} + '"'; },
                                        [&] { handler(change); });

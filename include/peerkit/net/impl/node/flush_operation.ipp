@@ -36,17 +36,18 @@ PEERKIT_DECL asio::awaitable<void> flush_operation::flush(std::shared_ptr<node_r
 
 PEERKIT_DECL asio::awaitable<void> flush_operation::leave(std::shared_ptr<node_runtime> runtime,
                                                           std::shared_ptr<pending_operation> operation) {
-    completion outcome;
     try {
-        co_await asio::post(runtime->executor(),
-                            asio::use_awaitable); // lets posted sends start first
+        co_await asio::post(runtime->executor(), asio::use_awaitable); // lets posted sends start first
+        if (!runtime->started()) runtime->leave_outcome() = {};        // it has accepted nothing
         if (runtime->check_running() && runtime->logic().running()) co_await finish_handlers(runtime);
         if (runtime->check_running() && runtime->logic().running()) co_await drain(runtime);
-        co_await node_runtime::leave(std::move(runtime));
-    } catch (...) {
-        outcome.thrown = std::current_exception();
+        co_await node_runtime::leave(runtime);
+    } catch (...) { // from an application handler, so it leaves the event loop
+        operation->finish({fail(net_error::stopped)});
+        throw;
     }
-    operation->finish(std::move(outcome));
+    result<void> const outcome = runtime->leave_outcome();
+    operation->finish(outcome ? completion{} : completion{fail(outcome.error())});
 }
 
 PEERKIT_DECL asio::awaitable<void> flush_operation::finish_handlers(std::shared_ptr<node_runtime> runtime) {
@@ -64,7 +65,9 @@ PEERKIT_DECL asio::awaitable<void> flush_operation::drain(std::shared_ptr<node_r
     at_exit const on_exit{[drained = runtime->requests().begin_drain()] { drained->open(); }};
     flush_operation barrier{runtime, std::move(backlogs)};
     co_await barrier.wait(runtime->logic().engine().numbers().leave_patience, true);
-    barrier.warn_of_unconfirmed();
+    if (runtime->stopped()) co_return;
+    result<void> const kept = barrier.report_losses(), delivered = barrier.report_unconfirmed();
+    runtime->leave_outcome() = kept ? delivered : kept;
 }
 
 PEERKIT_DECL std::vector<backlog_count> flush_operation::collect_backlogs(node_runtime& runtime, bool is_leaving) {
@@ -120,24 +123,41 @@ PEERKIT_DECL std::vector<std::pair<std::size_t, char const*>> flush_operation::u
             {remaining_backlog(), "backlog"}};
 }
 
-PEERKIT_DECL void flush_operation::warn_of_unconfirmed() const {
+PEERKIT_DECL result<void> flush_operation::report_losses() const {
+    result<void> outcome;
+    auto const sources = runtime_->loss_sources(); // a copy, because a notice handler may add others
+    for (auto const& weak : sources) {
+        auto const source = weak.lock();
+        auto const loss = source ? (*source)() : std::nullopt;
+        if (!loss) continue;
+        outcome = fail(loss->what);
+        runtime_->notices().emit(*loss);
+    }
+    return outcome;
+}
+
+PEERKIT_DECL result<void> flush_operation::report_unconfirmed() const {
     // The last member has nobody to deliver to. But members that seem dead may only be partitioned from this node.
     auto const& engine = runtime_->logic().engine();
-    if (engine.alive_count() == 1 && engine.count(membership::member_state::dead) == 0) return;
+    if (engine.alive_count() == 1 && engine.count(membership::member_state::dead) == 0) return {};
     std::string text;
     std::size_t total = 0;
+    result<void> outcome;
     auto counts = unconfirmed(0);
     auto const [handlers, responses] = engine.undrained();
     counts.emplace_back(handlers + responses, "responses");
     for (auto const& [count, kind] : counts) {
-        if (count != 0) text.append(total == 0 ? "" : ", ").append(kind).append(": " + std::to_string(count));
+        if (count == 0) continue;
+        if (outcome) outcome = fail(net_error::not_delivered, count, kind);
+        text.append(total == 0 ? "" : ", ").append(kind).append(": " + std::to_string(count));
         total += count;
     }
-    if (total == 0) return;
+    if (outcome) return outcome;
     runtime_->notices().emit({discovery::notice::severity::warning,
                               {net_error::not_delivered, total},
                               "leaving the cluster with unacknowledged data, which may be lost (" + text + ')',
                               true});
+    return outcome;
 }
 
 } // namespace net::detail

@@ -117,6 +117,15 @@ PEERKIT_NODE_DECL handler_queue::options queue_options(node_ref const& host, std
     return options;
 }
 
+/// Keeps `source` on the list for as long as the returned object exists.
+template <typename Source>
+[[nodiscard]] std::shared_ptr<void> add_source(std::vector<std::weak_ptr<Source>>& sources, Source source) {
+    auto shared = std::make_shared<Source>(std::move(source));
+    std::erase_if(sources, [](auto const& weak) { return weak.expired(); });
+    sources.push_back(shared);
+    return shared;
+}
+
 } // namespace detail
 
 PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, node_config config,
@@ -204,6 +213,7 @@ PEERKIT_NODE_DECL result<void> node_base::open(asio::any_io_executor executor, n
         .wait_for_room = config.wait_for_room,
         .max_waiting_bytes = config.max_waiting_bytes,
         .random = std::move(*generator),
+        .is_new_cluster = config.new_cluster,
     };
     location_ = std::make_shared<node_base*>(this);
     runtime_ = std::make_shared<node_runtime>(std::move(executor), std::move(parts));
@@ -220,7 +230,7 @@ PEERKIT_NODE_DECL result<void> node_base::start() { return runtime_->start(); }
 
 PEERKIT_NODE_DECL void node_base::stop() { runtime_->stop(); }
 
-PEERKIT_NODE_DECL asio::awaitable<void> node_base::leave() { return leave(asio::use_awaitable); }
+PEERKIT_NODE_DECL asio::awaitable<leave_result> node_base::leave() { return leave(asio::use_awaitable); }
 
 PEERKIT_NODE_DECL asio::awaitable<result<void>> node_base::async_joined() { return async_joined(asio::use_awaitable); }
 
@@ -484,10 +494,11 @@ PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries(node_id const& owne
     return copies;
 }
 
-PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries_with(std::string_view prefix) const {
+PEERKIT_NODE_DECL std::vector<entry_info> node_base::entries_with(std::string_view prefix,
+                                                                  gossip::member_query const& owners) const {
     std::vector<entry_info> copies;
     runtime_->logic().for_each_entry_with(prefix, [&](gossip::member_view const& m, wire::entry_view const& e) {
-        copies.push_back(detail::to_info(e, m.id()));
+        if (owners.matches(m)) copies.push_back(detail::to_info(e, m.id()));
     });
     return copies;
 }
@@ -714,10 +725,7 @@ PEERKIT_NODE_DECL bool node_base::has_handler(std::string_view topic) const { re
 PEERKIT_NODE_DECL void node_base::remove_handler(std::string_view topic) { runtime_->handlers().remove(topic); }
 
 PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_backlog(backlog_source source) {
-    auto shared = std::make_shared<backlog_source>(std::move(source));
-    std::erase_if(runtime_->backlog_sources(), [](auto const& weak) { return weak.expired(); });
-    runtime_->backlog_sources().push_back(shared);
-    return shared;
+    return detail::add_source(runtime_->backlog_sources(), std::move(source));
 }
 
 PEERKIT_NODE_DECL void node_base::on_drain(std::function<std::vector<gossip::request_id>()> hook) {
@@ -727,11 +735,14 @@ PEERKIT_NODE_DECL void node_base::on_drain(std::function<std::vector<gossip::req
 PEERKIT_NODE_DECL void node_base::postpone_leave() noexcept { runtime_->on_backlog_progress(); }
 
 PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_troubles(trouble_source source) {
-    auto shared = std::make_shared<trouble_source>(std::move(source));
-    std::erase_if(runtime_->trouble_sources(), [](auto const& weak) { return weak.expired(); });
-    runtime_->trouble_sources().push_back(shared);
-    return shared;
+    return detail::add_source(runtime_->trouble_sources(), std::move(source));
 }
+
+PEERKIT_NODE_DECL std::shared_ptr<void> node_base::add_loss_source(loss_source source) {
+    return detail::add_source(runtime_->loss_sources(), std::move(source));
+}
+
+PEERKIT_NODE_DECL bool node_base::expects_cluster() const { return runtime_->expects_cluster(); }
 
 PEERKIT_NODE_DECL bool node_base::may_have_unseen_peers() const noexcept { return runtime_->may_have_unseen_peers(); }
 

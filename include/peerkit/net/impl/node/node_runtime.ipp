@@ -28,7 +28,8 @@ PEERKIT_DECL node_runtime::node_runtime(asio::any_io_executor on, options from)
       store_{from.store.where ? std::make_shared<memory_keeper>(executor(), stopping(), std::move(from.store))
                               : nullptr},
       addresses_{*this, notices_, std::move(from.addresses)}, trust_{*this, notices_, std::move(from.trust)},
-      requests_{*this, notices_, from.wait_for_room, from.max_waiting_bytes}, random_{std::move(from.random)} {
+      requests_{*this, notices_, from.wait_for_room, from.max_waiting_bytes}, random_{std::move(from.random)},
+      is_new_cluster_{from.is_new_cluster} {
     if (!sockets_) return;
     datagram_handle_ = sockets_->datagrams().native_handle();
     datagrams_ = std::move(from.datagrams);
@@ -76,6 +77,22 @@ PEERKIT_DECL asio::awaitable<void> node_runtime::await_join(std::shared_ptr<node
         self->joining_.push_back(std::move(caller));
     }
     co_return;
+}
+
+PEERKIT_DECL bool node_runtime::expects_cluster() {
+    if (is_new_cluster_) return false;
+    using peerkit::node::drop_reason;
+    peerkit::node::discovery_report const report = search_.explain();
+    // Only a list that the user wrote can show that there is nobody else. Any other source may be missing the cluster.
+    auto const is_complete_list = [](peerkit::node::source_report const& source) {
+        bool const is_list = source.name == "static" || source.name == "file" || source.name == "environment";
+        return is_list && (!source.why || source.why == discovery::discovery_error::nobody_found);
+    };
+    auto const is_self = [](peerkit::node::candidate_report const& seed) {
+        return seed.dropped == drop_reason::own_id || seed.dropped == drop_reason::own_address;
+    };
+    return !report.warnings.empty() || !std::ranges::all_of(report.sources, is_complete_list) ||
+           !std::ranges::all_of(report.candidates, is_self);
 }
 
 PEERKIT_DECL void node_runtime::abandon() noexcept {

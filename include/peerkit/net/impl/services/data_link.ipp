@@ -64,6 +64,7 @@ PEERKIT_DECL void data_link::close() {
     events_.reset();
     backlog_.reset();
     troubles_.reset();
+    loss_.reset();
     timer_.cancel();
     deferred_.clear();
     if (auto const callback = std::exchange(after_input, nullptr)) callback(true);
@@ -133,6 +134,8 @@ PEERKIT_DECL bool data_link::has_failed_to_join() const {
     return node_ && node_->knows_members() && node_->alive_count() == 1;
 }
 
+PEERKIT_DECL bool data_link::expects_cluster() const { return node_ && node_->expects_cluster(); }
+
 PEERKIT_DECL std::size_t data_link::missing_peers() const {
     if (!node_) return 0;
     std::vector<ip_endpoint> accounted_for;
@@ -165,7 +168,7 @@ PEERKIT_DECL std::vector<data_link::entry> data_link::entries(std::string_view p
                                                               std::optional<node_id> owner) const {
     std::vector<entry> found;
     if (!node_) return found;
-    for (entry_info& info : owner ? node_->entries(*owner) : node_->entries_with(prefix)) {
+    for (entry_info& info : owner ? node_->entries(*owner) : node_->entries_with(prefix, {.departed = true})) {
         if (info.key.starts_with(prefix))
             found.push_back({info.owner, std::move(info.key), std::move(info.value), info.version});
     }

@@ -44,8 +44,7 @@ PEERKIT_DECL result<partitioned_map> partitioned_map::open(node_base& local_node
     auto const machine = std::make_shared<data::detail::partitioned_machine>(**link, options, partitioning);
     partitioned_map map{std::make_shared<state>(*link, machine, partitioning.timeout), local_node.executor()};
     map.closer_ = subscription{[self = map.state_] { self->link->close(); }};
-    auto const attached =
-        detail::map_writer::attach(**link, *machine, options.directory, std::string{name} + ".shards");
+    auto const attached = detail::map_writer::attach(**link, *machine, options.directory, std::string{name});
     if (!attached) return fail(attached.error());
     machine->begin();
     (*link)->run(machine);

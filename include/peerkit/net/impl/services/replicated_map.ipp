@@ -76,7 +76,7 @@ PEERKIT_DECL result<replicated_map> replicated_map::open(node_base& local_node, 
     replicated_map map{std::make_shared<state>(*link, options), local_node.executor()};
     map.closer_ = subscription{[self = map.state_] { self->link->close(); }};
     auto const attached =
-        detail::map_writer::attach(**link, *map.state_->machine, options.directory, std::string{name} + ".map");
+        detail::map_writer::attach(**link, *map.state_->machine, options.directory, std::string{name});
     if (!attached) return fail(attached.error());
     map.state_->machine->begin();
     (*link)->run(map.state_->machine);
@@ -165,6 +165,10 @@ PEERKIT_DECL result<void> replicated_map::start_drain() {
         state_->machine->drain();
         return result<void>{};
     });
+}
+
+PEERKIT_DECL result<void> replicated_map::accept_loss() {
+    return state_->link->change([this] { return state_->machine->accept_loss(); });
 }
 
 PEERKIT_DECL void replicated_map::start_backup(state& self, std::string const& path,

@@ -39,11 +39,19 @@ struct hash_range {
 /// The sum of the record ids in each subrange of a `hash_range`.
 using subrange_sums = std::array<std::uint64_t, hash_range::fanout>;
 
-/// The progress of a replica's initial sync. Partitioned maps set neither flag.
+/// What a replicated map's replica descends from. Merging another replica yields the higher of the two.
+enum class lineage : std::uint8_t {
+    blank,   ///< nothing: it has never finished an initial sync
+    damaged, ///< a file from which records are missing
+    whole,   ///< a replica that was ready
+};
+
+/// The progress of a replica's initial sync. Partitioned maps set no flag.
 struct sync_status {
     bool is_ready = false;
     bool is_catching_up = false; ///< it is syncing from a replica with far more records
     bool is_draining = false;    ///< an operator is about to remove it
+    lineage origin = lineage::whole;
 };
 
 /// Starts anti-entropy, or requests the next page of the server's version vector.
@@ -64,6 +72,7 @@ struct open_sync_request {
 
 struct open_sync_response {
     static constexpr unsigned ready_flag = 1, catching_up_flag = 2, draining_flag = 4;
+    static constexpr unsigned damaged_flag = 8, blank_flag = 16;
 
     sync_status status{};
     std::uint64_t wall_clock = 0;

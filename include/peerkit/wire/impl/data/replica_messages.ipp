@@ -68,9 +68,10 @@ PEERKIT_DECL std::optional<open_sync_request> open_sync_request::parse(byte_view
 }
 
 PEERKIT_DECL void open_sync_response::write(byte_sink& out) const {
-    out.u8(static_cast<std::uint8_t>((status.is_ready ? ready_flag : 0) |
-                                     (status.is_catching_up ? catching_up_flag : 0) |
-                                     (status.is_draining ? draining_flag : 0)));
+    out.u8(static_cast<std::uint8_t>(
+        (status.is_ready ? ready_flag : 0) | (status.is_catching_up ? catching_up_flag : 0) |
+        (status.is_draining ? draining_flag : 0) | (status.origin == lineage::damaged ? damaged_flag : 0) |
+        (status.origin == lineage::blank ? blank_flag : 0)));
     out.u64(wall_clock);
     out.u64(writer);
     out.varint(floor);
@@ -87,6 +88,8 @@ PEERKIT_DECL std::optional<open_sync_response> open_sync_response::parse(byte_vi
     open_sync_response response;
     unsigned const flags = in.u8();
     response.status = {(flags & ready_flag) != 0, (flags & catching_up_flag) != 0, (flags & draining_flag) != 0};
+    if ((flags & damaged_flag) != 0) response.status.origin = lineage::damaged;
+    if ((flags & blank_flag) != 0) response.status.origin = lineage::blank;
     response.wall_clock = in.u64();
     response.writer = in.u64();
     response.floor = read_varint(in);

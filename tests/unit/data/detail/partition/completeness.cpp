@@ -81,8 +81,8 @@ TEST_CASE("keys whose replicas are all down are unavailable until one returns") 
     CHECK(c.total(&replication_status::lost) == 0);
 }
 
-TEST_CASE("a write to an unavailable partition wins when its replicas return") {
-    partitioned_cluster c{4, {}, on_disk()};
+TEST_CASE("a write to an unavailable partition wins when its replicas return, unless the map fails on loss") {
+    partitioned_cluster c{4, {.fail_on_loss = false}, on_disk()};
     c.fill(0, 200, "old");
     c.power_off(2);
     c.power_off(3);
@@ -94,8 +94,8 @@ TEST_CASE("a write to an unavailable partition wins when its replicas return") {
     CHECK(c.count_of(2, 200, "new") == 200);
 }
 
-TEST_CASE("losing both replicas is reported once per partition, and the map continues") {
-    partitioned_cluster c{4};
+TEST_CASE("losing both replicas is reported once per partition, and a map that evicts continues") {
+    partitioned_cluster c{4, {}, {.evict_when_full = true}};
     c.fill(0, 200, "v");
     std::string const key = key_of_last_two(c);
     std::size_t logged = 0;
@@ -118,8 +118,8 @@ TEST_CASE("losing both replicas is reported once per partition, and the map cont
     CHECK_FALSE(c.has_trouble(0, data_error::partitions_lost));
 }
 
-TEST_CASE("fail_on_loss rejects reads and writes until the loss is accepted") {
-    partitioned_cluster c{4, {.fail_on_loss = true}};
+TEST_CASE("a lost partition rejects reads and writes until the loss is accepted") {
+    partitioned_cluster c{4};
     c.fill(0, 200, "v");
     std::string const key = key_of_last_two(c);
     c.power_off(2);
@@ -136,7 +136,7 @@ TEST_CASE("fail_on_loss rejects reads and writes until the loss is accepted") {
 }
 
 TEST_CASE("accept_loss does not cover partitions that become unavailable after the call") {
-    partitioned_cluster c{6, {.fail_on_loss = true}};
+    partitioned_cluster c{6};
     c.fill(0, 200, "v");
     std::string const key = key_of_last_two(c);
     c.power_off(2);
@@ -154,8 +154,8 @@ TEST_CASE("accept_loss does not cover partitions that become unavailable after t
     CHECK(value.error() == data_error::unavailable);
 }
 
-TEST_CASE("fail_on_loss serves the keys again when a replica returns late") {
-    partitioned_cluster c{4, {.fail_on_loss = true}, on_disk()};
+TEST_CASE("a lost partition serves its keys again when a replica returns late") {
+    partitioned_cluster c{4, {}, on_disk()};
     c.fill(0, 200, "v");
     c.power_off(2);
     c.power_off(3);
@@ -180,5 +180,32 @@ TEST_CASE("a node that returns from isolation causes no missing or stale reads o
             REQUIRE(c.apps[1].watched.size() == 100);
         }
         REQUIRE(c.eventually([&] { return c.all_see_all(); }));
+    }
+}
+
+TEST_CASE("a map that evicts still fails on loss if it is told to") {
+    partitioned_cluster c{4, {.fail_on_loss = true}, {.evict_when_full = true}};
+    std::string const key = key_of_last_two(c);
+    c.power_off(2);
+    c.power_off(3);
+    c.run_for(1min);
+    CHECK(c.run(0, c.map(0).get(key)).error() == data_error::unavailable);
+}
+
+TEST_CASE("a node that is cut off reports no key as missing, and recovers by itself") {
+    for (peerkit::data::map_options const& options : std::vector{on_disk(), peerkit::data::map_options{}}) {
+        partitioned_cluster c{3, {}, options};
+        c.fill(0, 60, "v");
+        c.apps[2].watch("");
+        REQUIRE(c.watches(2, 60, "v"));
+        c.net().partition({{2}});
+        c.run_for(3min);
+        CHECK(c.count_of(2, 60, std::nullopt) == 0);
+        CHECK(c.list(2, "").error() == data_error::unavailable);
+        CHECK(c.apps[2].watched.size() == 60);
+        c.net().heal();
+        REQUIRE(c.eventually([&] { return c.all_see_all(); }, 5min));
+        CHECK(c.count_of(2, 60, "v") == 60);
+        CHECK(c.total(&replication_status::lost) == 0);
     }
 }

@@ -86,3 +86,28 @@ TEST_CASE("a node that has missed the gossip about a participant learns of it wi
         c.run_for(2min);
     }
 }
+
+TEST_CASE("a file from before many restarts brings no erased key back, and loses no other") {
+    using peerkit::data::detail::replica;
+    using peerkit::data::detail::version_vector;
+    constexpr std::size_t keys = 60;
+    tests::partitioned_cluster c{3, {.wait_for_return = 1s}, {.directory = "maps", .keep_erasures = 10s}};
+    c.fill(0, keys, "v");
+    c.power_off(2);
+    c.run_for(20s);
+    c.erase(0, keys / 2);
+    c.run_for(30s);
+    // Stands in for the restarts: each partition meets more writers than it remembers.
+    for (tests::node_index const survivor : {0U, 1U}) {
+        auto& store = c.state_machine(survivor).store();
+        std::uint64_t const first = version_vector::first_writer_at(store.clock().now() + 3'600'000'000);
+        for (std::size_t i = 0; i < keys; ++i) {
+            replica& local = *store.find(peerkit::data::detail::partition_of(std::to_string(i)));
+            for (std::uint64_t writer = 0; writer < 40; ++writer) local.raise_version(first + writer, 1);
+        }
+    }
+    c.restart(2);
+    for (int i = 0; i < 200; ++i) REQUIRE(c.count_of(2, keys / 2, "v") == 0);
+    CHECK(c.copies_at_rest() == keys);
+    CHECK(c.count_of(0, keys, "v") == keys / 2);
+}

@@ -156,8 +156,8 @@ TEST_CASE("a leaving node deregisters once, within a time limit") {
         REQUIRE(eventually(loop, [&] { return !log.read.empty(); }));
         int ended = 0;
         auto const began = steady::now();
-        spawn_on(loop, a.leave(), [&](std::exception_ptr) { ++ended; });
-        spawn_on(loop, a.leave(), [&](std::exception_ptr) { ++ended; });
+        spawn_on(loop, a.leave(), [&](std::exception_ptr, auto const&) { ++ended; });
+        spawn_on(loop, a.leave(), [&](std::exception_ptr, auto const&) { ++ended; });
         REQUIRE(runs_out(loop));
         CHECK(ended == 2);
         CHECK(log.farewells == 1);

@@ -51,9 +51,11 @@ struct sender_and_member {
         REQUIRE(eventually(loop, [&] { return done.has_value(); }));
         return *done;
     }
-    void leave() {
-        sender.leave(asio::detached);
-        REQUIRE(eventually(loop, [&] { return !sender.running(); }));
+    result<void> leave() {
+        std::optional<result<void>> done;
+        sender.leave([&](result<void> const& outcome) { done = outcome; });
+        REQUIRE(eventually(loop, [&] { return done && !sender.running(); }));
+        return *done;
     }
 
     asio::io_context loop;
@@ -75,7 +77,7 @@ TEST_CASE("a flush completes once entries, broadcasts and queued messages have a
 TEST_CASE("a node delivers what it has accepted before it leaves") {
     sender_and_member s;
     s.queue_lots_of_work();
-    s.leave();
+    CHECK(s.leave());
     CHECK(s.member_has_all());
     CHECK(s.notices.empty());
 }
@@ -101,7 +103,8 @@ TEST_CASE("a flush with no other member reports the unconfirmed entries") {
 TEST_CASE("a leaving node logs what it could not deliver") {
     sender_and_member s{50ms};
     s.sender.request(s.member.id(), "silent", "", 1min, asio::detached);
-    s.leave();
+    CHECK(s.leave().error() == net_error::not_delivered);
+    CHECK(s.leave().error() == net_error::not_delivered); // a later call has the same result
     REQUIRE(s.notices.size() == 1);
     CHECK(s.notices[0] == "leaving the cluster with unacknowledged data, which may be lost (messages: 1)");
 }
@@ -111,8 +114,14 @@ TEST_CASE("the last member leaves without a warning") {
     REQUIRE(s.sender.put("key", "value"));
     s.member.leave(asio::detached);
     REQUIRE(eventually(s.loop, [&] { return s.sender.alive_count() == 1; }));
-    s.leave();
+    CHECK(s.leave());
     CHECK(s.notices.empty());
+}
+
+TEST_CASE("leave fails if the node has stopped without it") {
+    sender_and_member s;
+    s.sender.stop();
+    CHECK(s.leave().error() == net_error::stopped);
 }
 
 TEST_CASE("a node that never had a peer leaves without a notice") {
@@ -134,7 +143,7 @@ TEST_CASE("a node whose only peer seems dead warns about its unacknowledged entr
     s.member.stop();
     REQUIRE(eventually(s.loop, [&] { return s.sender.alive_count() == 1; }));
     REQUIRE(s.sender.put("key", "value"));
-    s.leave();
+    CHECK(s.leave().error().field() == "entries");
     REQUIRE(s.notices.size() == 1);
     CHECK(s.notices[0].ends_with("(entries: 1)"));
 }
@@ -180,6 +189,6 @@ TEST_CASE("a node sends its backlog before it leaves") {
         s.sender.request(last, [&](auto const&) { left = 0; });
         return [&] { return left; };
     });
-    s.leave();
+    CHECK(s.leave());
     CHECK(s.received == 1);
 }

@@ -180,8 +180,8 @@ TEST_CASE("a goodbye with nobody there, and one that is cut short by a stop, com
     node a = make(loop.get_executor(), quick("a"));
     REQUIRE(a.start());
     int ended = 0;
-    spawn_on(loop, a.leave(), [&](std::exception_ptr) { ++ended; });
-    spawn_on(loop, a.leave(), [&](std::exception_ptr) { ++ended; });
+    spawn_on(loop, a.leave(), [&](std::exception_ptr, auto const&) { ++ended; });
+    spawn_on(loop, a.leave(), [&](std::exception_ptr, auto const&) { ++ended; });
     CHECK(runs_out(loop));
     CHECK(ended == 2);
 
@@ -190,7 +190,7 @@ TEST_CASE("a goodbye with nobody there, and one that is cut short by a stop, com
     REQUIRE(b.start());
     REQUIRE(c.start());
     CHECK(eventually(loop, [&] { return b.alive_count() == 2; }));
-    spawn_on(loop, b.leave(), [&](std::exception_ptr) { ++ended; });
+    spawn_on(loop, b.leave(), [&](std::exception_ptr, auto const&) { ++ended; });
     loop.poll();
     b.stop();
     c.stop();
@@ -199,7 +199,7 @@ TEST_CASE("a goodbye with nobody there, and one that is cut short by a stop, com
 
     // Before the start there is nobody to say goodbye to.
     node d = make(loop.get_executor(), quick("d"));
-    spawn_on(loop, d.leave(), [&](std::exception_ptr) { ++ended; });
+    spawn_on(loop, d.leave(), [&](std::exception_ptr, auto const&) { ++ended; });
     CHECK(runs_out(loop));
     CHECK(ended == 4);
     CHECK(d.start().error() == peerkit::net::net_error::stopped);

@@ -26,10 +26,10 @@ TEST_CASE("the request guarantees hold on real sockets under overload") {
     SUBCASE("while a receiver stops") { s.served.stop(); }
     SUBCASE("while a receiver restarts") { s.restart_served(); }
     SUBCASE("while a receiver leaves") {
-        s.served.leave([](std::exception_ptr const&) {});
+        s.served.leave([](auto const&) {});
     }
     SUBCASE("while the caller leaves") {
-        s.caller.leave([](std::exception_ptr const&) {});
+        s.caller.leave([](auto const&) {});
     }
     CHECK(s.broken_promises() == "");
     CHECK(std::ranges::any_of(s.history.calls, &tests::recorded_call::succeeded));

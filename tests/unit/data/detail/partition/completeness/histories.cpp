@@ -55,7 +55,7 @@ TEST_CASE("blank nodes that created the map again do not hide an outage") {
 TEST_CASE("two maps that were created apart merge without a loss") {
     for (node_index const others : {1U, 2U}) {
         CAPTURE(others);
-        tests::partitioned_cluster c{1, {.copies = 1, .fail_on_loss = true}};
+        tests::partitioned_cluster c{1, {.copies = 1}};
         c.fill(0, keys, "v");
         c.set_seeds({1});
         c.spawn_many(others);
@@ -82,7 +82,7 @@ TEST_CASE("after a full shutdown, two of three nodes that each had every key ser
 TEST_CASE("a rollout does not forget a loss") {
     for (peerkit::data::map_options const& options : std::vector{on_disk(), peerkit::data::map_options{}}) {
         CAPTURE(options.directory);
-        tests::partitioned_cluster c{4, {.wait_for_return = 1s}, options};
+        tests::partitioned_cluster c{4, {.wait_for_return = 1s, .fail_on_loss = false}, options};
         c.fill(0, keys, "v");
         c.power_off(2);
         c.power_off(3);
@@ -100,7 +100,7 @@ TEST_CASE("a rollout does not forget a loss") {
 }
 
 TEST_CASE("a loss is no longer a problem once its replicas are back") {
-    tests::partitioned_cluster c{3};
+    tests::partitioned_cluster c{3, {.fail_on_loss = false}};
     c.fill(0, keys, "v");
     c.net().partition({{2}});
     REQUIRE(c.eventually([&] { return c.has_trouble(2, data_error::partitions_lost); }));

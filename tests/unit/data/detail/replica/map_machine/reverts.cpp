@@ -58,3 +58,28 @@ TEST_CASE("a write that a reverted primary acknowledges is on its backup") {
     c.run_for(5s);
     CHECK(c.run(primary, c.map(primary).get("k")).value() == "after");
 }
+
+TEST_CASE("an increment that is in flight when a revert is noticed builds on the stored total") {
+    tests::partitioned_cluster c{2, tests::partitioned_cluster::first_is_client};
+    c.spawn();
+    c.run_for(5s);
+    REQUIRE(c.add(0, 1, 10) == 1);
+    std::size_t const partition = peerkit::data::detail::partition_of("hits");
+    for (node_index const owner : {1U, 2U}) {
+        replica& stored = *c.state_machine(owner).store().find(partition);
+        stored.for_each_total("hits", 0, [&](peerkit::data::detail::record const& total) {
+            std::string const key{total.key.text};
+            REQUIRE(stored.merge({{key, true}, peerkit::data::detail::encode_u64(30), total.timestamp + 1, 7, 1}));
+            return false;
+        });
+    }
+    c.net().partition({{0}});
+    peerkit::result<void> added = peerkit::fail(peerkit::data::data_error::busy);
+    c.state_machine(0).add("hits", 1, {}, 2min, [&](auto const& outcome) { added = outcome.map([](auto const&) {}); });
+    c.run_for(100ms);
+    c.leap_clock(0, 20s);
+    c.run_for(100ms);
+    c.net().heal();
+    REQUIRE(c.eventually([&] { return added.has_value(); }));
+    CHECK(c.hits(0).value() == 31);
+}

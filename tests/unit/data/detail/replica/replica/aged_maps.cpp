@@ -43,3 +43,18 @@ TEST_CASE("large version vectors do not make an idle map compact its file") {
         CHECK_FALSE(map->next_write());
     }
 }
+
+TEST_CASE("a writer counts as forgotten only if enough others have come since its write") {
+    constexpr std::uint64_t hour = 3'600'000'000;
+    record const old{{"k"}, "v", 5 * hour, version_vector::first_writer_at(hour), 1};
+    version_vector earlier, later;
+    for (std::uint64_t i = 1; i < version_vector::max_idle_writers; ++i) {
+        CHECK_FALSE(later.has_outlived(old));
+        earlier.raise(version_vector::first_writer_at(2 * hour) + i, 1);
+        later.raise(version_vector::first_writer_at(6 * hour) + i, 1);
+    }
+    CHECK_FALSE(earlier.has_outlived(old));
+    CHECK(later.has_outlived(old));
+    later.raise(old.writer, 1);
+    CHECK_FALSE(later.has_outlived(old));
+}

@@ -71,7 +71,7 @@ TEST_CASE("a restore skips the keys that have expired since the backup") {
 
 TEST_CASE("a backup fails rather than leave out unavailable partitions") {
     tests::scratch_directory const scratch{tests::fast_parent()};
-    tests::partitioned_cluster c{2, {.copies = 1, .fail_on_loss = true}};
+    tests::partitioned_cluster c{2, {.copies = 1}};
     c.fill(0, 100, "v");
     c.crash(1);
     CHECK(c.run(0, c.map(0).back_up(scratch.path("backup")), 5min).error() == data_error::unavailable);
@@ -81,7 +81,7 @@ TEST_CASE("a backup fails rather than leave out unavailable partitions") {
 TEST_CASE("an outage or a loss fails a backup within seconds, until the loss is accepted") {
     tests::scratch_directory const scratch{tests::fast_parent()};
     std::string const file = scratch.path("backup");
-    tests::partitioned_cluster c{2, {.copies = 1}, {.directory = "maps"}};
+    tests::partitioned_cluster c{2, {.copies = 1, .fail_on_loss = false}, {.directory = "maps"}};
     c.fill(0, 100, "v");
     REQUIRE(c.run(0, c.map(0).back_up(file)));
     std::string const complete = scratch.read("backup");
