@@ -250,9 +250,31 @@ TEST_CASE("a clock jump excuses a lost update only across a split, and only with
     CHECK(!is_accepted(false, 1h));
 }
 
-TEST_CASE("two stops excuse a lost write only if they are crashes in quick succession that wipe the data") {
-    auto const is_accepted = [](duration gap, bool is_graceful, bool keeps_disks) {
+TEST_CASE("a split excuses a missing key only if it was written shortly before or during the split") {
+    for (map_kind const kind : both_kinds) {
+        auto const is_accepted = [kind](instant split) {
+            history run = reverted_write();
+            run.settings.kind = kind;
+            for (process& node : run.processes) node.synced = 1s;
+            run.calls[1] = {.kind = method::get, .caller = 2, .key = "k", .timeout = 10s, .time = {50s, 51s}};
+            run.faults = {{fault_kind::split, {split, 60s}}};
+            return check(run).empty();
+        };
+        CHECK(is_accepted(15s));
+        CHECK(!is_accepted(35s));
+    }
+}
+
+TEST_CASE("a map that needs its operator after a mere split is rejected") {
+    history run = reverted_write();
+    run.faults = {{fault_kind::split, {60s, 70s}}, {fault_kind::loss, {65s, 140s}, "n0"}};
+    CHECK(check(run).contains(anomaly::needless_loss));
+}
+
+TEST_CASE("two stops excuse a lost write only if they wipe the data in quick succession, and the loss is accepted") {
+    auto const is_accepted = [](duration gap, bool is_graceful, bool keeps_disks, bool has_operator = true) {
         history run = reverted_write();
+        if (has_operator) run.faults = {{fault_kind::loss, {65s + gap, 140s}, "n0"}};
         for (process_id const id : {1U, 2U}) {
             process& node = run.processes[id];
             instant const stop = id == 1 ? 60s : 60s + gap;
@@ -261,9 +283,12 @@ TEST_CASE("two stops excuse a lost write only if they are crashes in quick succe
             if (keeps_disks) node.disk_reopened = stop + 1s;
             run.processes.push_back({node.machine, {stop + 1s}});
         }
-        return check(run).empty();
+        findings found = check(run);
+        found.erase(anomaly::needless_loss);
+        return found.empty();
     };
     CHECK(is_accepted(5s, false, false));
+    CHECK(!is_accepted(5s, false, false, false));
     CHECK(!is_accepted(20s, false, false));
     CHECK(!is_accepted(5s, true, false));
     CHECK(!is_accepted(5s, false, true));

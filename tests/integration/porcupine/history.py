@@ -59,9 +59,17 @@ def allow_concurrent_values(calls: list[Call]) -> list[Call]:
 
 
 def allow_stale_reads(calls: list[Call], agreed: list[Interval]) -> list[Call]:
-    """Outside these intervals a read may be stale or missing, but may not invent a value. Writes are never exempt."""
+    """Outside these intervals a read may be stale, but may neither invent a value nor miss a key that was set and never
+    erased. Writes are never exempt."""
+    writes = writes_by_key(calls)
+
+    def may_be_absent(read: Call) -> bool:
+        earlier = [write for write in writes.get(read.key, []) if write.start < read.end]
+        return any(write.kind == "erase" for write in earlier) or all(
+            write.error or write.end > read.start for write in earlier)
+
     reads = {read for read, sources in _reads_with_sources(calls)
-             if not read.is_within(agreed) and (sources or read.value == MISSING)}
+             if not read.is_within(agreed) and (may_be_absent(read) if read.value == MISSING else sources)}
     return _exempt(calls, reads, "membership was changing")
 
 

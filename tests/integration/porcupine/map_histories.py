@@ -196,6 +196,8 @@ class PartitionedOneCopy(PartitionedCase):
         self.start_cluster()
         self.until(lambda: self.agree() and len(self.workload.calls) >= 3 * MIN_CALLS, "there are keys for every node")
         self.nodes[1].kill()
+        self.until(self.agree, "the nodes have noticed the crash")
+        self.until(lambda: self.call("accept-loss", MAP).returncode == 0 and self.in_sync(), "the loss is accepted")
         self.finish()
         self.expect("Illegal", self.model, self.relax(self.workload.calls), "history")
 

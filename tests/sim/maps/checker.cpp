@@ -40,6 +40,10 @@ public:
             if (made.copies && *made.copies < required_copies(made)) report(anomaly::early_ack, describe(run_, made));
         }
         for (watcher_event const& event : run_.events) check_event(event);
+        for (fault const& accepted : run_.faults) {
+            if (accepted.kind == fault_kind::loss && !exempt_.may_lack_replicas(accepted.time))
+                report(anomaly::needless_loss, accepted.machine + " did not recover by itself");
+        }
         if (!audits_.contains(1)) {
             report(anomaly::failed_call, "no node could list the map after the faults");
         } else {
@@ -72,6 +76,7 @@ private:
         if (!write.succeeded() || write.time.end > read.time.start) return false;
         if (run_.settings.is_replicated() && write.caller == read.reader) return true;
         if (exempt_.may_be_destroyed(write, read.time.end)) return false;
+        if (exempt_.is_everywhere(write, read.reader, read.time)) return true;
         return run_.settings.is_replicated() ? !exempt_.may_not_have_arrived(write, read.reader, read.time.start)
                                              : !exempt_.may_read_stale(read.reader, read.time);
     }

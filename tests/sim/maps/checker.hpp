@@ -44,6 +44,8 @@ inline constexpr std::string_view misplaced_keys = "misplaced-keys";
 inline constexpr std::string_view failed_call = "failed-call";
 /// A call exceeded its timeout, or took half of it in a stable cluster.
 inline constexpr std::string_view stalled_call = "stalled-call";
+/// An operator had to accept a loss although every write still had a running replica.
+inline constexpr std::string_view needless_loss = "needless-loss";
 } // namespace anomaly
 
 struct finding {

@@ -75,6 +75,17 @@ bool is_owner(net::partitioned_map const& map, std::string const& key, peerkit::
     return std::ranges::count(map.owners(key), id) != 0;
 }
 
+void accept_loss(net::replicated_map& map) { net::or_throw(map.accept_loss()); }
+
+// If it fails, the trouble stays, and the operator tries again.
+void accept_loss(net::partitioned_map& map) {
+    map.accept_loss([](peerkit::result<void> const&) {});
+}
+
+bool advises_accepting_loss(peerkit::node::trouble const& trouble) {
+    return trouble.message().find("accept the loss") != std::string::npos;
+}
+
 template <typename Map>
 client wrap(peerkit::result<Map> opened, peerkit::node_id const& id) {
     struct state {
@@ -85,7 +96,9 @@ client wrap(peerkit::result<Map> opened, peerkit::node_id const& id) {
     return {[self](request const& next, response_handler const& done) { send_to(self->map, next, done); },
             [self](change_handler const& on_change) { self->watcher = watch_all(self->map, on_change); },
             [self] { return self->map.status(); },
-            [self, id](std::string const& key) { return is_owner(self->map, key, id); }};
+            [self, id](std::string const& key) { return is_owner(self->map, key, id); },
+            [self] { return std::ranges::any_of(self->map.troubles(), advises_accepting_loss); },
+            [self] { accept_loss(self->map); }};
 }
 
 } // namespace

@@ -48,6 +48,9 @@ struct client {
     std::function<void(change_handler const&)> watch;
     std::function<peerkit::data::map_status()> status;
     std::function<bool(std::string const& key)> owns;
+    /// Whether the node's troubles tell the operator to bring a replica back or accept its loss.
+    std::function<bool()> lacks_replicas;
+    std::function<void()> accept_loss;
 };
 
 /// Opens a `net::replicated_map` or `net::partitioned_map`. Throws on failure.

@@ -26,6 +26,39 @@ bool exemptions::may_read_stale(process_id reader, interval time) const {
            (run_.settings.partitioning.confirmations == 1 && overlaps(timeline_.rebalancing, time));
 }
 
+bool exemptions::is_everywhere(call const& write, process_id reader, interval time) const {
+    if (run_.settings.is_replicated() && (run_.processes[reader].synced > time.start || may_die_with_writer(write)))
+        return false;
+    instant const replicated = timeline_.repaired(write.time.end, timeline_.unhealthy);
+    return replicated <= time.start && !has_fault(fault_kind::loss, {write.time.start, time.end}) &&
+           !may_have_created_map(reader, time);
+}
+
+bool exemptions::may_have_created_map(process_id reader, interval time) const {
+    auto const is_newcomer = [&](process const& node) {
+        return node.is_blank && node.life.start <= time.end &&
+               timeline_.repaired(node.life.start, timeline_.unhealthy) > time.start;
+    };
+    process const& self = run_.processes[reader];
+    if (!is_newcomer(self)) return false;
+    return has_fault(fault_kind::lone_seed, {self.life.start, self.life.start}) ||
+           std::ranges::count_if(run_.processes, is_newcomer) > 1;
+}
+
+bool exemptions::may_lack_replicas(interval time) const {
+    auto const has_absent_disk = [&](process const& node) {
+        return run_.settings.is_persistent() && node.life.end <= time.end && time.start < node.disk_reopened &&
+               node.disk_reopened != never;
+    };
+    return overlaps(timeline_.wipeouts, time) || has_fault(fault_kind::reshuffle, {{}, time.end}) ||
+           std::ranges::any_of(run_.processes, has_absent_disk);
+}
+
+bool exemptions::has_fault(fault_kind kind, interval time) const {
+    return std::ranges::any_of(
+        run_.faults, [&](fault const& injected) { return injected.kind == kind && injected.time.overlaps(time); });
+}
+
 bool exemptions::may_not_have_arrived(call const& write, process_id reader, instant time) const {
     if (write.caller == reader) return false;
     process const& target = run_.processes[reader];
@@ -59,14 +92,17 @@ bool exemptions::may_die_with_writer(call const& write) const {
 }
 
 bool exemptions::may_be_destroyed(call const& write, instant time) const {
-    return overlaps(timeline_.wipeouts, {write.time.start, time}) ||
+    interval const since_write{write.time.start, time};
+    bool const is_loss_accepted = std::ranges::any_of(run_.faults, [&](fault const& accepted) {
+        return accepted.kind == fault_kind::loss && since_write.contains(accepted.time.end);
+    });
+    auto const& options = run_.settings.partitioning;
+    bool const is_lost_in_failover = options.confirmations == 1 && options.copies > 1;
+    bool const may_go_unnoticed = run_.settings.is_replicated() || is_lost_in_failover;
+    return overlaps(is_loss_accepted || may_go_unnoticed ? timeline_.wipeouts : timeline_.blackouts, since_write) ||
            std::ranges::any_of(run_.faults, [&](fault const& injected) {
-               if (injected.kind == fault_kind::reshuffle) {
-                   interval const restore{injected.time.end, time};
-                   return write.time.start <= restore.start &&
-                          std::ranges::any_of(run_.loss_reports,
-                                              [&](instant report) { return restore.contains(report); });
-               }
+               if (injected.kind == fault_kind::reshuffle)
+                   return write.time.start <= injected.time.end && is_loss_accepted;
                if (injected.kind != fault_kind::rollback || time < injected.time.end) return false;
                instant const stored = run_.settings.is_replicated()
                                           ? timeline_.repaired(write.time.end, timeline_.unhealthy)

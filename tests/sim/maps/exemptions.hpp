@@ -18,12 +18,15 @@ public:
 
     // Manual (docs/data.md): "With a write quorum of 2 or more, a read sees the latest acknowledged write as long as
     // the participants are connected and agree on membership."
-    // Manual (docs/data.md): "A key whose replicas are all on the other side is unavailable, and **reads as missing
-    // once its partition is declared lost**."
-    // Manual (docs/data.md): "A node that starts with neither a running seed nor stored peers forms a side of its own
-    // until it meets another node."
+    // Manual (docs/data.md): "each side misses the writes that the other makes meanwhile"
     // Only an outage or the reader's own failure counts. One failure elsewhere, or a join or leave, must be masked.
     [[nodiscard]] bool may_read_stale(process_id reader, interval time) const;
+
+    /// Overrides `may_read_stale` and `may_not_have_arrived`: a write that has had time to reach all its replicas must
+    /// be visible to every read that succeeds, on any side of a split.
+    // Manual (docs/data.md): "Nodes without map files create the map if they meet only each other, and so does one that
+    // has no seeds."
+    [[nodiscard]] bool is_everywhere(call const& write, process_id reader, interval time) const;
 
     // Manual (docs/data.md): "Writes are pushed to the other replicas in the background, and anti-entropy repairs
     // anything they miss."
@@ -38,10 +41,16 @@ public:
     // Manual (docs/data.md): "With 1, a failover can lose acknowledged writes."
     // Manual (docs/data.md): "Maps are held in memory."
     // Manual (docs/reference/storage.md): "Each file holds what its node had stored when you began."
-    // Manual (docs/reference/storage.md): "A partition that is in none of the files is reported as lost after the
-    // restore."
-    // That applies only if the nodes changed while their files were copied, and only once the loss was reported.
+    // Manual (docs/reference/storage.md): "A partition that is in none of the files is unavailable after the restore."
+    // That applies only if the nodes changed while their files were copied.
+    // Manual (docs/data.md): "Once every node of an in-memory map has stopped, nothing remembers it, and it starts again
+    // empty."
+    // If any participant survives, a partitioned map may lack a key only after the operator has accepted a loss.
     [[nodiscard]] bool may_be_destroyed(call const& write, instant time) const;
+
+    // Manual (docs/data.md): "If a partition loses all its replicas, calls for its keys fail with `unavailable` until a
+    // replica returns or you call `accept_loss`."
+    [[nodiscard]] bool may_lack_replicas(interval time) const;
 
     // Manual (docs/data.md): "A write that fails or times out may still take effect, and concurrent calls may be
     // applied in any order."
@@ -99,6 +108,8 @@ public:
 
 private:
     [[nodiscard]] bool is_disconnected(process_id id, interval time) const;
+    [[nodiscard]] bool has_fault(fault_kind kind, interval time) const;
+    [[nodiscard]] bool may_have_created_map(process_id reader, interval time) const;
     [[nodiscard]] std::vector<std::string> full_disks(interval time) const;
 
     history const& run_;

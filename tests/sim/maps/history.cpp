@@ -53,7 +53,8 @@ std::string describe(history const& run, watcher_event const& event) {
 }
 
 std::string describe_faults(history const& run) {
-    constexpr std::array names{"isolation", "pause", "cut", "split", "full disk", "rollback", "reshuffle", "lone seed"};
+    constexpr std::array names{"isolation", "pause",     "cut",       "split", "full disk",
+                               "rollback",  "reshuffle", "lone seed", "loss"};
     std::string text;
     for (process_id id = 0; id < run.processes.size(); ++id) {
         process const& node = run.processes[id];

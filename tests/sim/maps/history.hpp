@@ -62,6 +62,7 @@ struct process {
     instant disk_reopened = never; ///< when another process started from this one's map files
     bool has_left = false;         ///< it exited by itself after it was asked to stop
     bool is_relay = false;
+    bool is_blank = false; ///< it started without map files
 
     [[nodiscard]] interval serving() const { return {life.start, std::min(asked_to_stop, life.end)}; }
 };
@@ -112,6 +113,7 @@ enum class fault_kind {
     rollback,  ///< a backup was taken at the start and restored at the end
     reshuffle, ///< the same, if its nodes were stopped in turn and returned with another identity, weight or zone
     lone_seed, ///< `machine` restarts with neither seeds nor stored peers
+    loss,      ///< the connected nodes lacked replicas throughout, and the operator accepted that at the end
 };
 
 /// Crashes and graceful stops are recorded in `process` instead.
@@ -139,7 +141,6 @@ struct history {
     std::vector<clock_error> clock_errors{};
     std::vector<interval> disagreements{}; ///< while some member list differed from the set of running nodes
     std::vector<instant> in_sync{};        ///< when the status of every node told the operator to proceed
-    std::vector<instant> loss_reports{};   ///< when a node logged `partitions_lost`
     instant end{};
 };
 

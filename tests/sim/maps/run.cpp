@@ -69,16 +69,10 @@ void schedule_first_audit(testbed& bed) {
         bed.cluster().after(100ms, [&bed] { schedule_first_audit(bed); });
 }
 
-/// The only replica of a partition is awaited before the partition is declared lost.
-duration time_after_crash(map_settings const& settings) {
-    bool const awaits_replica =
-        !settings.is_replicated() && settings.is_persistent() && settings.partitioning.copies == 1;
-    return settings.repair_time + 1s + (awaits_replica ? settings.partitioning.wait_for_return : 0s);
-}
-
 void audit_after(testbed& bed, duration delay, std::size_t round) {
     bed.cluster().run_until_ready(3min);
     bed.cluster().run_for(delay);
+    bed.wait_for_operator();
     bed.audit(round);
     bed.wait_for_calls();
 }
@@ -147,7 +141,7 @@ outcome run(map_kind kind, sim::plan const& plan) {
             schedule_first_audit(bed);
         });
         result.verdict = sim::live_through(cluster, plan);
-        if (result.verdict.fine()) audit_after(bed, time_after_crash(settings), 2);
+        if (result.verdict.fine()) audit_after(bed, settings.repair_time + 1s, 2);
     };
     return simulate(settings, plan.options(sim::cluster::default_options(plan.seed)), size, script);
 }
@@ -186,7 +180,7 @@ outcome run(map_kind kind, sim::operations_plan const& plan, decorator const& de
         }
         if (cluster.running() == 1) return;
         cluster.crash(sim::somebody(cluster, plan.seed));
-        audit_after(bed, time_after_crash(settings), 2);
+        audit_after(bed, settings.repair_time + 1s, 2);
     };
     return simulate(settings, sim::cluster::default_options(plan.seed), size, script);
 }

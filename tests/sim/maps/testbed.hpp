@@ -43,6 +43,7 @@ public:
                      [this](std::string const& text) { return disks_containing(text); }}},
           cluster_{options} {
         sample();
+        watch_for_loss();
     }
     testbed(testbed const&) = delete;
     testbed& operator=(testbed const&) = delete;
@@ -77,6 +78,12 @@ public:
         // The checker reports the calls that never end.
         static_cast<void>(cluster_.run_until([this] { return !workload_.is_waiting(); }, 3min, 250ms));
     }
+    /// Lets the operator deal with a loss, if any node reports one.
+    void wait_for_operator() {
+        if (lacking_since_ == never) return;
+        static_cast<void>(cluster_.run_until([this] { return lacking_since_ == never; }, 5min, 250ms));
+        cluster_.run_for(run_.settings.repair_time + 1s);
+    }
     /// Polls at most once per `sample_period`, because a partitioned map's status scans all its partitions.
     [[nodiscard]] bool in_sync() {
         if (cluster_.elapsed() < next_poll_) return false;
@@ -94,10 +101,6 @@ private:
             : owner_{owner}, machine_{machine}, id_{owner.record_start(machine)} {
             node.on_event([this](peerkit::gossip::event const& event) {
                 if (event.kind == peerkit::gossip::event_kind::self_left) record().has_left = true;
-            });
-            node.on_notice([&owner](peerkit::discovery::notice const& logged) {
-                if (logged.what == peerkit::data::data_error::partitions_lost)
-                    owner.run_.loss_reports.push_back(owner.workload_.timestamp());
             });
             client map = open(node);
             peerkit::net::or_throw(node.start());
@@ -125,7 +128,7 @@ private:
         process_id id_;
     };
 
-    static constexpr duration sample_period = 250ms;
+    static constexpr duration sample_period = 250ms, operator_period = 1s;
 
     process_id record_start(sim::node_index machine) {
         instant const now = workload_.timestamp();
@@ -141,7 +144,8 @@ private:
                 run_.faults.push_back({fault_kind::lone_seed, {now, now}, name});
         }
         record_missing_seed(machine, now, has_map_files && !run_.settings.is_replicated());
-        run_.processes.push_back({.machine = name, .life = {now}, .is_relay = cluster_.is_relay(machine)});
+        run_.processes.push_back(
+            {.machine = name, .life = {now}, .is_relay = cluster_.is_relay(machine), .is_blank = !has_map_files});
         return run_.processes.size() - 1;
     }
 
@@ -155,6 +159,26 @@ private:
             awaiting_seed_.push_back(run_.faults.size());
             run_.faults.push_back({fault_kind::isolation, {now}, cluster_.name_of(machine)});
         }
+    }
+
+    /// Acts as the operator, who accepts a loss once the connected nodes have reported it for longer than they wait.
+    void watch_for_loss() {
+        instant const now = cluster_.elapsed();
+        cluster_.after(operator_period, [this] { watch_for_loss(); });
+        auto const reporter = std::ranges::find_if(running_, [this](auto const& node) {
+            return !cluster_.leaving(node.first) && workload_.client_of(node.second).lacks_replicas();
+        });
+        if (reporter == running_.end()) {
+            lacking_since_ = stuck_since_ = never;
+            return;
+        }
+        lacking_since_ = std::min(lacking_since_, now);
+        stuck_since_ = cluster_.all_see_all() ? std::min(stuck_since_, now) : never;
+        if (now < stuck_since_ + run_.settings.partitioning.wait_for_return + run_.settings.repair_time) return;
+        instant const noticed = std::exchange(lacking_since_, now) - operator_period;
+        run_.faults.push_back({fault_kind::loss, {noticed, workload_.timestamp()}, cluster_.name_of(reporter->first)});
+        stuck_since_ = never;
+        workload_.client_of(reporter->second).accept_loss();
     }
 
     void sample() {
@@ -208,6 +232,8 @@ private:
     std::map<sim::node_index, duration> clock_offsets_;
     std::vector<std::size_t> awaiting_seed_; ///< indexes into `history::faults`
     instant next_poll_{};
+    instant lacking_since_ = never; ///< some node has lacked replicas since then
+    instant stuck_since_ = never;   ///< the same, while all nodes saw each other
     bool is_loading_ = false, is_over_ = false;
     sim::cluster cluster_; ///< last, because its applications use the other members
 };

@@ -27,7 +27,8 @@ timeline::timeline(history const& run) : run_{run} {
         bool const hits_relay = std::ranges::any_of(run.processes, [&](process const& node) {
             return node.is_relay && (node.machine == injected.machine || node.machine == injected.peer);
         });
-        failures.emplace(time.start, failure{time, injected.machine, injected.kind == fault_kind::split || hits_relay});
+        bool const hits_all = injected.kind == fault_kind::split || injected.kind == fault_kind::loss || hits_relay;
+        failures.emplace(time.start, failure{time, injected.machine, hits_all});
         impaired[injected.machine].push_back(time);
         impaired[injected.peer].push_back(time);
     }
@@ -46,6 +47,7 @@ timeline::timeline(history const& run) : run_{run} {
         unhealthy.push_back(past.time);
         if (past.outage_start != never) outages_.push_back({past.outage_start, past.time.end});
         if (past.loss_start != never) wipeouts.push_back({past.loss_start, past.time.end});
+        if (past.blackout_start != never) blackouts.push_back({past.blackout_start, past.time.end});
     }
     for (process const& node : run.processes) {
         intervals& periods = disconnections_.emplace_back(impaired[node.machine]);
@@ -119,8 +121,7 @@ timeline::failure timeline::exit_of(process const& node) const {
             .is_graceful = node.has_left && !node.is_relay};
 }
 
-bool timeline::has_lost_data(episode const& current) const {
-    if (!run_.settings.is_replicated() && current.wiped.size() >= quorum()) return true;
+bool timeline::has_lost_everyone(episode const& current) const {
     return !current.wiped.empty() && std::ranges::all_of(run_.processes, [&](process const& node) {
         bool const had_replica = node.serving().contains(current.time.start) &&
                                  (!run_.settings.is_replicated() || node.synced <= current.time.start);
@@ -145,7 +146,10 @@ void timeline::add_to_episode(failure const& next) {
     bool const is_awaited = next.is_graceful && next.wipes_data && current.outage_start != never &&
                             !run_.settings.is_replicated() && run_.settings.is_persistent();
     if (is_awaited) outages_.push_back({now, next.time.end + run_.settings.partitioning.wait_for_return});
-    if (!has_lost_data(current)) return;
+    if (has_lost_everyone(current))
+        current.blackout_start = std::min(current.blackout_start, now);
+    else if (run_.settings.is_replicated() || current.wiped.size() < quorum())
+        return;
     current.loss_start = std::min(current.loss_start, now);
     // No replacement can end the wait for a partition whose replicas are all gone.
     if (!run_.settings.is_replicated() && run_.settings.is_persistent())
@@ -176,7 +180,7 @@ void timeline::add_shutdown(instant start) {
     instant const end_of_wait =
         awaits_failed_node ? first_back + run_.settings.partitioning.wait_for_return : last_back;
     shutdowns.push_back({start, recovered(std::max(last_back, end_of_wait))});
-    if (!has_disks) wipeouts.push_back({start, first_back});
+    if (!has_disks) wipeouts.push_back(blackouts.emplace_back(interval{start, first_back}));
     instant const given_up = first_back + run_.settings.partitioning.wait_for_return;
     if (given_up < last_back) outages_.push_back({given_up, recovered(last_back)});
 }

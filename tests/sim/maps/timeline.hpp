@@ -25,7 +25,7 @@ public:
     struct episode {
         interval time{};
         std::set<std::string> failed{}, wiped{}; ///< machines; a wiped one never brings its data back
-        instant outage_start = never, loss_start = never;
+        instant outage_start = never, loss_start = never, blackout_start = never;
     };
 
     explicit timeline(history const& run);
@@ -49,6 +49,7 @@ public:
     intervals unhealthy;   ///< episodes and shutdowns
     intervals rebalancing; ///< from each start or stop until the cluster has recovered
     intervals wipeouts;    ///< in which every replica of a key may have been destroyed
+    intervals blackouts;   ///< the wipeouts that no participant survived
 
 private:
     struct failure {
@@ -60,7 +61,7 @@ private:
     [[nodiscard]] std::size_t quorum() const;
     [[nodiscard]] instant next_start(instant after, std::string const& machine = {}) const;
     [[nodiscard]] failure exit_of(process const& node) const;
-    [[nodiscard]] bool has_lost_data(episode const& current) const;
+    [[nodiscard]] bool has_lost_everyone(episode const& current) const;
     void add_to_episode(failure const& next);
     void add_shutdown(instant start);
 

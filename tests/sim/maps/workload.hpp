@@ -51,6 +51,8 @@ public:
     /// Returns true if the status of every node shows what the manual tells operators to wait for.
     [[nodiscard]] bool in_sync() const;
 
+    [[nodiscard]] client const& client_of(process_id id) const { return clients_.at(id); }
+
 private:
     [[nodiscard]] std::size_t draw(std::size_t bound);
     [[nodiscard]] std::string random_key(char const* prefix, std::size_t count);
