@@ -54,6 +54,9 @@ namespace detail {
 /// one, then remove the old one. The other members must list `by` in `node_config::key_operators`. Members with a
 /// `key_file` save the keys there.
 ///
+/// The key goes to every member that `by` admits, so give `by` the cluster's access lists. As a safeguard, the other
+/// members are asked first. If one of them excludes a recipient, the rotation stops, and a notice names both.
+///
 /// Call it after `by` has joined, and run the coroutine on its executor. To resume an interrupted rotation, call it
 /// again with the same keys.
 /// @param keys `first` is the new key, `other` the old one
@@ -65,7 +68,7 @@ namespace detail {
 /// if (done && done->at() == peerkit::node::key_rotation::step::done) log("all members have the new key");
 /// @endcode
 /// @par Errors
-/// `net_error::not_started`, `net_error::stopped`
+/// `gossip::gossip_error::not_admitted` if a member excludes a recipient; `net_error::not_started`, `stopped`
 template <std::convertible_to<key_change_options> Options = detail::braced<key_change_options>>
 [[nodiscard]] asio::awaitable<result<peerkit::node::key_rotation>> change_network_key(node_base& by,
                                                                                       crypto::network_keys keys,

@@ -4,9 +4,11 @@
 #define PEERKIT_NET_IMPL_NODE_KEY_CHANGE_IPP
 
 #include <peerkit/crypto/sealed_keys.hpp>
+#include <peerkit/gossip/error.hpp>
 #include <peerkit/net/cancellation.hpp>
 #include <peerkit/net/detail/node/callback_operation.hpp>
 #include <peerkit/net/detail/node/node_runtime.hpp>
+#include <peerkit/net/detail/node/recipient_check.hpp>
 #include <peerkit/net/key_change.hpp>
 #include <peerkit/wire/key_message.hpp>
 
@@ -16,6 +18,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,12 +41,24 @@ public:
 
     [[nodiscard]] static runtime_pointer runtime_of(node_base const& host) noexcept { return host.runtime_; }
     [[nodiscard]] rotation const& state() const noexcept { return rotation_; }
+    /// Returns a warning that names both nodes if a member excludes a recipient of the key.
+    [[nodiscard]] std::optional<discovery::notice> objection() const {
+        auto const& found = recipients_.first_objection();
+        if (!found) return std::nullopt;
+        return discovery::notice{discovery::notice::severity::warning,
+                                 error{gossip::gossip_error::not_admitted, 0, "key recipient"},
+                                 "the key rotation has stopped, because " + describe(found->member) + " excludes " +
+                                     describe(found->excluded) + ", which would get the new key",
+                                 true};
+    }
 
     void step() {
         members_.clear();
         addresses_.clear();
+        std::vector<node_id> others;
         runtime_->logic().for_each_member([&](gossip::member_view const& member) {
             if (member.reachable()) addresses_.push_back(member.endpoint());
+            if (member.reachable() && !member.is_self()) others.push_back(member.id());
         });
         std::sort(addresses_.begin(), addresses_.end());
         runtime_->logic().for_each_member([&](gossip::member_view const& member) {
@@ -55,12 +70,30 @@ public:
                                 member.state() == membership::member_state::left});
         });
         rotation_.see(members_, runtime_->now());
-        requests_.clear();
-        rotation_.next(runtime_->now(), requests_);
-        for (rotation::request const& request : requests_) send(request);
+        recipients_.see(others);
+        for (recipient_check::query& query : recipients_.next()) {
+            submit(query.to, std::move(query.payload), [self = shared_from_this()](member_answer const& response) {
+                self->recipients_.on_response(response.from, response.answer);
+            });
+        }
+        rotation_.next(runtime_->now(), unsent_);
+        bool const may_send_keys = recipients_.is_clear();
+        for (rotation::request const& request : std::exchange(unsent_, {})) {
+            if (request.wanted && !may_send_keys)
+                unsent_.push_back(request);
+            else
+                send(request);
+        }
     }
 
 private:
+    [[nodiscard]] std::string describe(node_id const& id) const {
+        std::string text = id.to_string();
+        runtime_->logic().for_each_member([&](gossip::member_view const& member) {
+            if (member.id() == id) text.insert(0, std::string{member.record().name()} + " ");
+        });
+        return text;
+    }
     /// Returns whether an absent member may come back. It will not if it was revoked or forced out, or if another
     /// identity has taken over its address.
     [[nodiscard]] bool may_come_back(gossip::member_view const& member) const {
@@ -89,18 +122,22 @@ private:
         if (!payload) return record_response(request.to, fail(payload.error()));
         if (request.to == runtime_->logic().id())
             return runtime_->spawn(apply_locally(shared_from_this(), std::move(*payload)));
-        outgoing_request outgoing{request.to, std::string{wire::keys_topic}, std::move(*payload),
-                                  std::chrono::seconds{5}, false};
-        auto const on_response = [self = shared_from_this()](member_answer const& response) {
+        submit(request.to, std::move(*payload), [self = shared_from_this()](member_answer const& response) {
             self->record_response(response.from, response.answer);
-        };
-        runtime_->requests().submit(std::move(outgoing), std::make_shared<callback_operation>(request.to, on_response));
+        });
+    }
+    void submit(node_id const& to, std::vector<std::byte> payload,
+                std::function<void(member_answer const&)> const& on_response) {
+        outgoing_request outgoing{to, std::string{wire::keys_topic}, std::move(payload), std::chrono::seconds{5},
+                                  false};
+        runtime_->requests().submit(std::move(outgoing), std::make_shared<callback_operation>(to, on_response));
     }
     static asio::awaitable<void> apply_locally(std::shared_ptr<key_changer> self, std::vector<std::byte> payload) {
         node_id const id = self->runtime_->logic().id();
         self->record_response(id, co_await self->runtime_->trust().answer_key_request(id, std::move(payload)));
     }
     void record_response(node_id const& from, result<std::vector<std::byte>> const& response) {
+        if (response) recipients_.on_sign_of_life(from);
         rotation_.on_answer(from, response ? wire::key_answer::parse(*response) : fail(response.error()),
                             runtime_->now());
     }
@@ -112,7 +149,8 @@ private:
     rotation rotation_;
     std::vector<rotation::member> members_;
     std::vector<ip_endpoint> addresses_; ///< of the reachable members, sorted
-    std::vector<rotation::request> requests_;
+    recipient_check recipients_;
+    std::vector<rotation::request> unsent_; ///< keys wait here until `recipients_` is clear
 };
 
 PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> rotate_keys(node_ref by,
@@ -125,6 +163,10 @@ PEERKIT_NODE_DECL asio::awaitable<result<peerkit::node::key_rotation>> rotate_ke
     auto const changer = std::make_shared<key_changer>(runtime, std::move(keys), options);
     while (!changer->state().ended()) {
         if (auto const ready = runtime->check_running(); !ready) co_return fail(ready.error());
+        if (auto const objection = changer->objection()) {
+            by->notify(*objection);
+            co_return fail(objection->what);
+        }
         changer->step();
         if (options.on_progress) options.on_progress(changer->state());
         co_await pause_for(runtime->executor(), never_stopped, std::chrono::milliseconds{100});
