@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,18 +26,23 @@ public:
     /// @par Errors
     /// `data_error::bad_backup`; `store_error::newer_format`, `not_regular`, `unusable`
     [[nodiscard]] PEERKIT_DECL result<data::backup_summary> open(std::string const& path);
+    /// The same for a seekable stream, which must outlive this object.
+    [[nodiscard]] PEERKIT_DECL result<data::backup_summary> open(std::istream& stream);
     /// Returns nullopt after the last frame that has entries.
     [[nodiscard]] PEERKIT_DECL result<std::optional<std::string>> next_frame();
     /// Goes back to the first frame.
     [[nodiscard]] PEERKIT_DECL result<void> rewind();
 
 private:
+    [[nodiscard]] PEERKIT_DECL result<data::backup_summary> verify();
+    [[nodiscard]] PEERKIT_DECL result<void> seek_to_start();
     [[nodiscard]] PEERKIT_DECL result<std::string> read_frame();
     /// Appends `size` bytes to `buffer`. Fails at the end of the file.
     [[nodiscard]] PEERKIT_DECL result<void> read(std::string& buffer, std::size_t size);
 
     sys::file file_;
     std::string path_;
+    std::istream* stream_ = nullptr; ///< if set, it replaces the file
     std::uint16_t format_ = 0;
 };
 
@@ -50,7 +56,8 @@ public:
     PEERKIT_DECL ~backup_writer();
 
     /// @par Errors
-    /// `store_error::not_regular`, `in_use` if another backup is writing this file, `read_only`, `full`, `unusable`
+    /// `store_error::not_regular`, also for a name of an open descriptor such as /dev/stdout; `in_use` if another
+    /// backup is writing this file; `read_only`, `full`, `unusable`
     [[nodiscard]] PEERKIT_DECL result<void> open(std::string path);
     /// @param page as a map returns it
     [[nodiscard]] PEERKIT_DECL result<void> append(std::string_view page);

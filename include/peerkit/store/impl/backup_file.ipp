@@ -12,15 +12,51 @@
 #include <peerkit/sys/directory.hpp>
 
 #include <cerrno>
+#include <istream>
 #include <span>
 #include <utility>
 
 PEERKIT_BEGIN_NAMESPACE
 namespace store {
+namespace detail {
+
+[[nodiscard]] inline std::string parent_of(std::string const& path) {
+    std::size_t const separator = path.find_last_of(sys::path_separators);
+    return separator == std::string::npos ? "." : path.substr(0, separator + 1);
+}
+
+/// Returns whether the path names a descriptor, as /dev/stdout and /dev/fd/3 do, or the file behind a standard stream.
+/// Replacing that file would destroy what a shell redirection appends to.
+[[nodiscard]] inline bool is_descriptor(std::string const& path) {
+    if (std::string parent = parent_of(path); sys::resolve_links(parent) == 0) {
+        if (parent == "/dev" || parent == "/dev/fd" || (parent.starts_with("/proc/") && parent.ends_with("/fd")))
+            return true;
+    }
+    sys::file_state target;
+    if (sys::state_of(path, target) != 0) return false;
+    for (char const* const name : {"/dev/fd/0", "/dev/fd/1", "/dev/fd/2"}) {
+        sys::file_state stream;
+        if (sys::state_of(name, stream) == 0 && stream.device() == target.device() && stream.id() == target.id())
+            return true;
+    }
+    return false;
+}
+
+} // namespace detail
 
 PEERKIT_DECL result<data::backup_summary> backup_reader::open(std::string const& path) {
-    using data::detail::backup_tally;
     path_ = path;
+    stream_ = nullptr;
+    return verify();
+}
+
+PEERKIT_DECL result<data::backup_summary> backup_reader::open(std::istream& stream) {
+    stream_ = &stream;
+    return verify();
+}
+
+PEERKIT_DECL result<data::backup_summary> backup_reader::verify() {
+    using data::detail::backup_tally;
     if (auto const opened = rewind(); !opened) return fail(opened.error());
     backup_tally tally;
     while (!tally.is_complete()) {
@@ -35,9 +71,13 @@ PEERKIT_DECL result<data::backup_summary> backup_reader::open(std::string const&
         if (trailer != tally.trailer()) return fail(data::data_error::bad_backup);
         verified.bytes += trailer.size();
     }
-    sys::file_state state;
-    if (int const failed = file_.state(state)) return detail::fail_reading("stat", failed);
-    if (state.size() != verified.bytes) return fail(data::data_error::bad_backup);
+    if (stream_ != nullptr) {
+        if (stream_->peek() != std::istream::traits_type::eof()) return fail(data::data_error::bad_backup);
+    } else {
+        sys::file_state state;
+        if (int const failed = file_.state(state)) return detail::fail_reading("stat", failed);
+        if (state.size() != verified.bytes) return fail(data::data_error::bad_backup);
+    }
     return rewind().map([&] { return verified; });
 }
 
@@ -58,13 +98,23 @@ PEERKIT_DECL result<std::string> backup_reader::read_frame() {
     return frame;
 }
 
-PEERKIT_DECL result<void> backup_reader::rewind() {
-    using data::detail::backup_page;
+PEERKIT_DECL result<void> backup_reader::seek_to_start() {
+    if (stream_ != nullptr) {
+        stream_->clear();
+        if (!stream_->seekg(0)) return detail::fail_reading("seek", EIO);
+        return {};
+    }
     sys::file_state state;
     int failed = file_.open(path_, sys::open_for::reading);
     if (failed == 0) failed = file_.state(state);
     if (failed != 0) return detail::fail_reading("open", failed);
     if (!state.is_regular()) return fail(store_error::not_regular, 0, "backup");
+    return {};
+}
+
+PEERKIT_DECL result<void> backup_reader::rewind() {
+    using data::detail::backup_page;
+    if (auto const outcome = seek_to_start(); !outcome) return outcome;
     std::string header;
     if (auto const outcome = read(header, backup_page::header_size); !outcome) return outcome;
     if (!header.starts_with(backup_page::magic)) return fail(data::data_error::bad_backup);
@@ -76,6 +126,11 @@ PEERKIT_DECL result<void> backup_reader::rewind() {
 
 PEERKIT_DECL result<void> backup_reader::read(std::string& buffer, std::size_t size) {
     buffer.resize(buffer.size() + size);
+    if (stream_ != nullptr) {
+        if (stream_->read(std::span{buffer}.last(size).data(), static_cast<std::streamsize>(size))) return {};
+        if (stream_->bad()) return detail::fail_reading("read", EIO);
+        return fail(data::data_error::bad_backup);
+    }
     for (std::size_t got = 0; size != 0; size -= got) {
         if (int const failed = file_.read(std::as_writable_bytes(std::span{buffer}).last(size), got))
             return detail::fail_reading("read", failed);
@@ -89,6 +144,7 @@ PEERKIT_DECL backup_writer::~backup_writer() {
 }
 
 PEERKIT_DECL result<void> backup_writer::open(std::string path) {
+    if (detail::is_descriptor(path)) return fail(store_error::not_regular, 0, "backup");
     // Renaming would replace a device or a symbolic link, instead of writing to it.
     if (sys::file_state existing; sys::state_of(path, existing) == 0) {
         if (!existing.is_regular()) return fail(store_error::not_regular, 0, "backup");
@@ -126,8 +182,7 @@ PEERKIT_DECL result<data::backup_summary> backup_writer::commit() {
     }
     if (int const failed = sys::rename_file(draft_path_, path_)) return detail::fail_writing("rename", failed);
     draft_path_.clear();
-    std::size_t const separator = path_.find_last_of(sys::path_separators);
-    if (int const failed = sys::sync_directory(separator == std::string::npos ? "." : path_.substr(0, separator + 1)))
+    if (int const failed = sys::sync_directory(detail::parent_of(path_)))
         return detail::fail_writing("sync directory", failed);
     return summary;
 }

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <sstream>
 #include <string>
 #include <string_view>
 
@@ -38,7 +39,10 @@ TEST_CASE("a backup that is truncated, extended or has any flipped bit is reject
     tests::scratch_directory const scratch;
     auto const open = [&](std::string const& content) {
         scratch.write("backup", content);
-        return store::backup_reader{}.open(scratch.path("backup"));
+        std::istringstream stream{content};
+        auto const from_file = store::backup_reader{}.open(scratch.path("backup"));
+        CHECK(static_cast<bool>(store::backup_reader{}.open(stream)) == static_cast<bool>(from_file));
+        return from_file;
     };
     CHECK(open(small_backup()).value().keys == 1); // format 1
     REQUIRE(write_backup(scratch.path("backup"), small_backup()));
