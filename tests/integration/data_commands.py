@@ -5,6 +5,7 @@
 import gzip
 import http.server
 import json
+import os
 import subprocess
 import threading
 
@@ -69,12 +70,52 @@ class DataCommands(ApiCase):
             self.script("set", "m", "filed", *words, status=2)
         self.assertEqual(self.script("get", "m", "filed").stdout, value)
 
-    def test_ignored_input_is_a_warning_and_in_strict_mode_an_error(self):
-        for words in (["set", "m", "k", "-"], ["publish", "news"], ["event", "deploy"]):
-            self.assertIn(b"--file -", self.script(*words, piped=b"hello").stderr)
-            self.script(*words, "--strict", piped=b"hello", status=2)
-            self.assertEqual(self.script(*words).stderr, b"")
+    def test_piped_input_is_never_ignored_in_favour_of_a_dash_or_an_empty_payload(self):
+        self.script("set", "m", "k", "old")
+        for words in (["set", "m", "k", "-"], ["publish", "news"], ["event", "deploy"], ["query", "echo"]):
+            self.assertIn(b"--file -", self.script(*words, piped=b"hello", status=2).stderr)
+        self.script("set", "m", "k", "-", status=2)  # `docker exec` without -i drops the pipe
+        self.assertEqual(self.script("get", "m", "k").stdout, b"old")
+        self.script("set", "m", "--", "k", "-", piped=b"the next line of a loop")
         self.assertEqual(self.script("get", "m", "k").stdout, b"-")
+        self.script("publish", "news", "", piped=b"the next line of a loop")
+        self.script("publish", "news")
+
+    def test_a_backup_never_replaces_the_file_behind_a_descriptor(self):
+        archive, link = self.scratch / "archive", self.scratch / "link"
+        archive.write_text("earlier")
+        link.symlink_to("/proc/self/fd/1")
+        with archive.open("a") as output:
+            number = output.fileno()
+            for name in ("-", "/dev/stdout", "/dev/fd/1", f"/dev/fd/{number}", f"/proc/self/fd/{number}", link, archive):
+                done = subprocess.run(self.words("backup", "m", name), stdout=output, stderr=subprocess.PIPE, pass_fds=[number],
+                                      cwd=self.scratch, timeout=PATIENCE, check=False)  # fmt: skip
+                self.assertNotEqual(done.returncode, 0, name)
+                self.assertIn(b"--stdout", done.stderr)
+                self.assertEqual(archive.read_text(), "earlier")
+
+    def test_a_backup_does_not_pass_through_a_terminal(self):
+        ours, terminal = os.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, terminal)
+        for words in (["backup", "m", "--stdout"], ["restore", "m", "--stdin"]):
+            done = subprocess.run(self.words(*words), stdin=terminal, stdout=terminal, stderr=subprocess.PIPE, timeout=PATIENCE, check=False)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(b"is a terminal", done.stderr)
+
+    def test_a_restore_from_a_pipe_needs_no_temporary_directory_and_leaves_nothing_in_one(self):
+        for key in "abcd":
+            self.script("set", "m", key, "v" * 50_000)
+        backup, spool = self.script("backup", "m", "--stdout").stdout, self.scratch / "spool"
+        options = {"env": {"TMPDIR": str(spool)}, "stdout": subprocess.DEVNULL}
+        subprocess.run(self.words("restore", "sharded", "--stdin"), input=backup, timeout=PATIENCE, check=True, **options)
+        self.assertEqual(self.script("list", "sharded").stdout, b"a\nb\nc\nd\n")
+        spool.mkdir()
+        with subprocess.Popen(self.words("restore", "m", "--stdin"), stdin=subprocess.PIPE, **options) as restore:
+            restore.stdin.write(backup)  # more than a pipe holds, so the command is copying it
+            restore.stdin.flush()
+            restore.kill()
+        self.assertEqual(list(spool.iterdir()), [])
 
     def test_a_script_can_tell_a_missing_key_from_a_failure(self):
         self.assertEqual(self.script("get", "m", "k", "--missing-status", "3", status=3).stderr, b"")
@@ -144,9 +185,11 @@ class DataCommands(ApiCase):
         self.until(lambda: "colour" in self.nodes[0].log.read_text(), "an application's entry is printed")
         self.assertNotIn("peerkit/shards/", self.nodes[0].log.read_text())
 
-    def test_a_replication_factor_without_its_equals_sign_is_a_warning(self):
-        command = [PROGRAM, "--open-network", "--check", "--map", "sessions", "3"]
-        self.assertIn(b"use NAME=3", subprocess.run(command, capture_output=True, timeout=PATIENCE, check=True).stderr)
+    def test_a_replication_factor_without_its_equals_sign_is_refused(self):
+        command = [PROGRAM, "--open-network", "--check", "--store", "memory", "--map", "sessions", "3"]
+        done = subprocess.run(command, capture_output=True, timeout=PATIENCE, check=False)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn(b"use NAME=3", done.stderr)
 
 
 if __name__ == "__main__":

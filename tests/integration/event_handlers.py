@@ -125,7 +125,7 @@ class EventHandlers(NodeCase):
             self.assertIn(f"n0: now for {name} \n", printed)
             self.assertTrue(printed.endswith(f"\n{who} other members responded\n"), printed)
         self.assertIn("\n0 of 1 other members responded", self.command(other, "query", "load", "fail"))
-        self.assertIn("\n0 of 1 other members responded", self.command(other, "query", "unknown"))
+        self.assertIn("\n0 of 1 other members responded", self.command(other, "query", "unknown", ""))
         self.until(lambda: f"--on-query: {program} exited with status 1" in node.log.read_text(), "the line is logged")
 
     def test_an_interpreter_without_a_script_is_refused_wherever_it_is_configured(self):
@@ -160,10 +160,13 @@ class EventHandlers(NodeCase):
         self.start(0, "--on-query", f"load={self.script('echo idle').rename(self.scratch / 'node1')}")
         self.assertIn("n0: idle", self.call("query", "load").stdout)
 
-    def test_the_first_handler_of_a_repeated_topic_answers(self):
-        node = self.start(0, "--on-query", "load=echo first", "--on-query", "load=echo second")
+    def test_a_reload_refuses_a_second_handler_for_a_topic(self):
+        config = self.scratch / "node.conf"
+        config.write_text("on-query = load=echo first\n")
+        self.start(0, "--config", config)
+        config.write_text("on-query = load=echo first\non-query = load=echo second\n")
+        self.assertIn("already has a handler", self.call("reload").stderr)
         self.assertIn("n0: first", self.call("query", "load").stdout)
-        self.until(lambda: "already has a handler" in node.log.read_text(), "the node warns")
 
     def test_a_wrong_program_or_event_is_refused_with_what_is_accepted(self):
         for text, phrase in (

@@ -4,13 +4,14 @@
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built."""
 import json
 import pathlib
+import random
 import shutil
 import subprocess
 import time
 
 from harness.certificates import make_certificate
 from harness.node_case import NodeCase
-from replaced_nodes import PATIENCE, PROGRAM, main
+from replaced_nodes import BASE, PATIENCE, PROGRAM, main
 
 FORMAT_1 = pathlib.Path(__file__).resolve().parents[1] / "data/services/format-1.json"
 
@@ -69,17 +70,79 @@ class KeptServices(NodeCase):
                       self.done("set-service", "web=80", "--check", "Command:true", status=1))  # fmt: skip
         self.assertEqual(self.services(), {})
 
-    def test_a_reload_names_what_it_undoes_and_leaves_what_is_kept(self):
+    def labels(self):
+        return json.loads(self.call("members", "--format", "json").stdout)["members"][0]["labels"]
+
+    def ports(self):
+        return {one["name"]: one["port"] for one in json.loads(self.call("services", "--format", "json").stdout)["services"]}
+
+    def test_changes_survive_a_reload_and_with_a_state_directory_a_restart(self):
+        for storage in (["--state-dir", self.state], []):
+            self.nodes.clear()
+            node = self.start(0, "--service", "sql=5432,mail=25", "--label", "zone=a,rack=1", *storage)
+            for words in ("set-service web=80", "remove-service mail", "maintenance on sql", "set-label zone=b rack gpu="):
+                self.done(*words.split())
+            changed = {"sql": "maintenance", "web": "usable"}, {"zone": "b", "gpu": ""}
+            self.assertNotIn("Reverted", self.done("reload"))
+            self.assertEqual((self.services(), self.labels()), changed)
+            self.restart()
+            configured = {"sql": "usable", "mail": "usable"}, {"zone": "a", "rack": "1"}
+            self.assertEqual((self.services(), self.labels()), changed if storage else configured)
+            node.kill()
+
+    def test_keep_no_ends_a_service_at_a_reload_and_a_maintenance_at_a_restart(self):
         self.start(0, "--state-dir", self.state)
-        self.done("set-service", "web=80")
-        self.done("set-service", "sql=5432", "--keep")
-        self.done("set-label", "zone=b")
-        self.assertIn("Reverted runtime changes to the label zone and the service web", self.done("reload"))
+        self.assertIn("until the node reloads", self.done("set-service", "web=80", "--keep=no"))
+        self.done("set-service", "sql=5432")
+        self.done("maintenance", "on", "--keep=no")
+        self.assertIn("Reverted runtime changes to the service web", self.done("reload"))
+        self.assertEqual(self.services(), {"sql": "maintenance"})
+        self.restart()
         self.assertEqual(self.services(), {"sql": "usable"})
+
+    def test_the_latest_edit_wins_whether_it_is_a_command_or_a_setting(self):
+        settings, dice = self.scratch / "node.conf", random.Random(1)
+        settings.write_text("")
+        self.start(0, "--config", settings, "--state-dir", self.state)
+        configured, expected = {"a": None, "b": None}, {"a": None, "b": None}
+        for step in range(60):
+            name, value = dice.choice("ab"), dice.choice([None, 1, 2, 3])
+            if dice.random() < 0.5:
+                if value != configured[name]:
+                    configured[name] = expected[name] = value
+                settings.write_text("".join(f"service = {n}={v}\nlabel = {n}={v}\n" for n, v in configured.items() if v))
+                self.restart() if dice.random() < 0.5 else self.done("reload")
+            elif value or expected[name]:
+                self.done(*(["set-service", f"{name}={value}"] if value else ["remove-service", name]))
+                self.done("set-label", f"{name}={value}" if value else name)
+                expected[name] = value
+            self.assertEqual(self.ports(), {n: v for n, v in expected.items() if v}, step)
+            self.assertEqual(self.labels(), {n: str(v) for n, v in expected.items() if v}, step)
+
+    def test_the_port_and_the_check_of_a_service_yield_to_the_settings_separately(self):
+        settings = self.scratch / "node.conf"
+        settings.write_text("service = job=1\n")
+        self.start(0, "--config", settings)
+        self.done("set-service", "job=2", "--check", "ttl:1h")
+        settings.write_text("service = job=3\n")
+        self.assertIn("Reverted runtime changes to the service job", self.done("reload"))
+        self.assertEqual((self.ports(), self.services()), ({"job": 3}, {"job": "no check has passed yet"}))
+        settings.write_text("service = job=3\ncheck-service = job=command:true\n")
+        self.done("reload")
+        self.until(lambda: self.services() == {"job": "usable"})
+
+    def test_a_saved_name_and_port_yield_to_the_settings(self):
+        node = self.start(0, "--state-dir", self.state)
+        node.process.terminate()
+        node.process.wait(timeout=PATIENCE)
+        node.command[node.command.index("--name") + 1] = "renamed"
+        node.command[node.command.index("--port") + 1] = BASE + 7
+        self.restart()
+        self.assertRegex(node.log.read_text(), f"node renamed .* listens on 127.0.0.1:{BASE + 7}")
 
     def test_what_is_kept_survives_a_crash_until_a_command_ends_it(self):
         self.start(0, "--state-dir", self.state)
-        self.done("set-service", "web=80")
+        self.done("set-service", "web=80", "--keep=no")
         self.done("set-service", "job", "--check", "ttl:1h", "--keep")
         self.done("maintenance", "on", "--reason", 'new "disk"', "--keep")
         self.restart()
@@ -103,7 +166,7 @@ class KeptServices(NodeCase):
             self.done(*words)
         self.assertIn("ca_file", self.done("set-service", "other", "--check", check, status=1))
         self.restart()
-        self.until(lambda: self.services() == {"sql": "usable", "job": "No such file or directory", "web": "the check cannot use its ca_file"})
+        self.until(lambda: self.services() == {"sql": "maintenance", "mail": "usable", "job": "No such file or directory", "web": "the check cannot use its ca_file"})
         shutil.copy("/bin/true", script)
         self.until(lambda: self.services()["job"] == "usable")
 
@@ -148,6 +211,9 @@ class KeptServices(NodeCase):
         self.start(0, "--state-dir", self.state, "--service", "mail=25,sql=5432")
         self.assertEqual(self.services(), {"job": "no check has passed yet", "mail": "maintenance: new disk",
                                            "sql": "maintenance: migration", "web": "usable"})  # fmt: skip
+        self.nodes[0].command.append("web=443")
+        self.restart()
+        self.assertEqual(self.ports()["web"], 443)
 
     def test_a_node_does_not_start_with_a_damaged_file_or_one_of_a_later_format(self):
         self.state.mkdir(mode=0o700)

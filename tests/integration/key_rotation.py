@@ -92,11 +92,11 @@ class KeyRotation(unittest.TestCase):
             {other.id for other in self.nodes} <= n.alive() for n in self.nodes
         )
 
-    def rotation(self, new_key):
+    def rotation(self, new_key, recipients=("--everyone",)):
         peers = ",".join(f"127.0.0.1:{BASE + seed}" for seed in range(3))
         words = ["--bind", "127.0.0.1", "--peers", peers, "--profile", "lan" if FULL else "local"]
         words += ["--identity-file", self.where / "operator.key", "--network-key-file", self.where / "net.psk"]
-        return ["rotate-key", *words, "--new-key-file", self.where / new_key]
+        return ["rotate-key", *recipients, *words, "--new-key-file", self.where / new_key]
 
     def rotate(self, new_key, *more):
         return run(*self.rotation(new_key), *more)
@@ -127,13 +127,36 @@ class KeyRotation(unittest.TestCase):
             for new_key in ("second.psk", "third.psk"):
                 code, said = self.rotate(new_key)
                 self.assertEqual(code, 0, said)
-                self.assertIn(f"{COUNT + 1} members have the new key", said)
+                self.assertIn(f"{COUNT} members have the new key", said)
                 self.check_changed(new_key)
             self.until(lambda: len(written) > 50 or writer.done(), "the members have written entries")
         finally:
             ends.set()
         writer.result()  # raises the error of a write that failed
         self.until(lambda: all(written.items() <= n.entries().items() for n in self.nodes), "all have all entries")
+
+    def test_a_node_that_the_members_exclude_does_not_get_the_key_whatever_the_command_is_told(self):
+        excluded = self.nodes.pop(0)  # one of the command's seeds
+        before, denied, stale = excluded.keys.read_text(), self.where / "denied", self.where / "stale"
+        denied.write_text(excluded.id)
+        stale.write_text("# nobody")
+        for node in self.nodes:
+            node.kill()
+            node.command += ["--deny-file", denied]
+            node.start()
+        self.until(self.complete, "the others see each other")
+        code, said = run(*self.rotation("second.psk", []))
+        self.assertEqual(code, 2, said)
+        self.assertIn('see upgrade step "Key rotation"', said)
+        for recipients in (["--everyone"], ["--deny-file", stale]):
+            code, said = run(*self.rotation("second.psk", recipients))
+            self.assertEqual(code, 1, said)
+            self.assertIn(f"excludes n0 {excluded.id}", said)
+            self.assertEqual({node.keys.read_text() for node in [excluded, *self.nodes]}, {before})
+        code, said = run(*self.rotation("second.psk", ["--deny-file", denied]))
+        self.assertEqual(code, 0, said)
+        self.assertEqual({node.keys.read_text() for node in self.nodes}, {(self.where / "second.psk").read_text()})
+        self.assertEqual(excluded.keys.read_text(), before)
 
     def test_a_member_that_comes_back_during_the_change_follows(self):
         away = self.nodes[-1]
@@ -169,7 +192,7 @@ class KeyRotation(unittest.TestCase):
         self.until(self.complete, "all are back")
         code, said = self.rotate("second.psk")
         self.assertEqual(code, 0, said)
-        self.assertIn(f"{COUNT + 1} members have the new key", said)
+        self.assertIn(f"{COUNT} members have the new key", said)
 
     def test_nodes_that_came_back_with_another_identity_and_other_operators_are_not_waited_for(self):
         replaced = self.nodes[-1]

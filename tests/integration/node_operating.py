@@ -135,11 +135,11 @@ class Operating(NodeCase):
     def test_a_key_operator_counts_after_a_reload(self):
         settings, identity = self.scratch / "node.conf", self.scratch / "operator.key"
         settings.write_text("")
-        self.start(0, "--config", settings)
+        self.start(0, "--config", settings, "--store", "memory")
         operator = subprocess.run([PROGRAM, "keygen", identity], capture_output=True, text=True, check=True).stdout
         settings.write_text(f"key-operators = {operator}")
         self.assertIn("In effect now: --key-operators", self.call("reload").stdout)
-        done = self.visit("rotate-key", "--identity-file", identity, "--new-key-file", self.scratch / "new.psk")
+        done = self.visit("rotate-key", "--everyone", "--identity-file", identity, "--new-key-file", self.scratch / "new.psk")
         self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_explain_names_a_revoked_member(self):

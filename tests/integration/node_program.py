@@ -21,6 +21,7 @@ import urllib.error
 import urllib.request
 
 from harness import skipping
+from harness.storage import with_storage
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node"
 DATA = pathlib.Path(__file__).resolve().parent.parent / "data"
@@ -43,7 +44,7 @@ class Running:
     """A node that runs; `listen` and `api` are the ports it says it uses."""
 
     def __init__(self, *words, profile="local", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, pass_fds=(), **variables):
-        command = [PROGRAM, "--profile", profile, *map(str, words)]
+        command = [PROGRAM, "--profile", profile, *with_storage(words)]
         usual = {"--bind": "127.0.0.1", "--port": 0, "--api-port": random.randrange(20000, 30000)}
         for flag in usual.keys() - set(words):
             command += [flag, str(usual[flag])]
@@ -216,6 +217,7 @@ class Flags(Case):
         shown, secret = self.scratch / "shown", self.scratch / "secret"
         shown.write_text("0123456789abcdef\n")
         secret.write_text("0123456789abcdef")
+        secret.chmod(0o600)
         serve = ("run", "--open-network", "--serve-registry", "integrated", "--registry-root", "http://x",
                  "--registry-token-file", shown)
         self.assertRefused(call(*serve), 2, "--registry-root-token-file")
@@ -289,10 +291,10 @@ class Keys(Case):
         token.chmod(0o600)
         for flag, file, mode in (("--network-key-file", self.key, 0o640), ("--api-token-file", token, 0o644)):
             file.chmod(mode)
-            found = call("--network-key-file", self.key, "--api-token-file", token, "--check").stderr.splitlines()
-            self.assertEqual(len(found), 1, found)
-            self.assertIn(f"{flag}: can be read by ", found[0])
-            subprocess.run(["sh", "-c", found[0][found[0].index("chmod"):]], check=True)
+            found = call("--network-key-file", self.key, "--api-token-file", token, "--check")
+            self.assertEqual(found.returncode, 2 if mode & stat.S_IROTH else 0, found.stderr)
+            self.assertIn(f"{flag}: can be read by ", found.stderr)
+            subprocess.run(["sh", "-c", *re.findall(r'chmod 600 "[^"]*"', found.stderr)], check=True)
             self.assertEqual(stat.S_IMODE(file.stat().st_mode), 0o600)
         self.assertEqual(call("--network-key-file", self.key, "--api-token-file", token, "--check").stderr, "")
 

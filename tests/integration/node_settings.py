@@ -69,6 +69,7 @@ class Case(unittest.TestCase):
     def write(self, name, content):
         path = self.scratch / name
         path.write_bytes(content if isinstance(content, bytes) else content.encode())
+        path.chmod(0o600)
         return path
 
     def check(self, program, *words, **variables):
@@ -135,13 +136,15 @@ class Variables(Case):
                 self.assertEqual(read, {'name = "site-b"'})
 
     def test_labels_are_read_as_people_separate_them_or_refused_with_the_form(self):
-        for text in ("zone=a, rack=3", "zone=a rack=3", "zone = a,rack= '3'", "zone=a,rack=3 # first"):
+        for text in ("zone=a, rack=3", "zone=a rack=3", "zone = a,rack= '3'"):
             read = self.check(NODE, "--open-network", PEERKIT_LABELS=text)
             self.assertRead(read, 'label = "zone=a"', 'label = "rack=3"')
         read = self.check(NODE, "--open-network", PEERKIT_LABELS="zone=a; rack=3")
         self.assertRefused(read, "PEERKIT_LABELS", "comma")
+        read = self.check(NODE, "--open-network", PEERKIT_LABELS="zone=a,rack=3 # first")
+        self.assertRefused(read, "PEERKIT_LABELS", "if it is a comment, remove it")
 
-    def test_a_variable_is_read_only_by_commands_that_have_it_and_a_mistyped_one_is_told(self):
+    def test_a_variable_is_read_only_by_commands_that_have_it_and_a_mistyped_one_is_refused(self):
         for words in (["--open-network", "--check"], ["psk"]):
             ended = self.run_program(NODE, *words, PEERKIT_COMPOSE_MODE="prod", PEERKIT_REGISTRY_EXPIRE="x")
             self.assertEqual((ended.returncode, ended.stderr), (0, ""))
@@ -151,8 +154,7 @@ class Variables(Case):
             (REGISTRY, [], "PEERKIT_REGISTRY_HEARTBET", "PEERKIT_REGISTRY_HEARTBEAT"),
             (DISCOVER, ["none"], "PEERKIT_DISCOVER_TIMOUT", "PEERKIT_DISCOVER_TIMEOUT"),
         ):
-            ended = self.run_program(program, "--check", *words, **{wrong: "1"})
-            self.assertRegex(ended.stderr, f"^warning: the variable {wrong} is ignored; .*{right}\n$")
+            self.assertRefused(self.check(program, *words, **{wrong: "1"}), f"the variable {wrong} is unknown", right)
 
     def test_each_program_keeps_quiet_about_the_variables_of_the_others(self):
         names = {program: set(re.findall(r"variable: (\w+)", self.run_program(program, *words, "--help").stdout))
@@ -438,10 +440,10 @@ class Secrets(Case):
         self.assertTrue(done.wait(PATIENCE), asked)
         self.assertEqual(asked, {8000: None, 8050: "Bearer 0123456789abcdef"})
 
-    def test_the_secret_of_registries_has_a_name_of_its_own_and_the_old_one_is_read_with_a_warning(self):
+    def test_the_secret_of_registries_has_a_name_of_its_own_and_the_variable_of_the_nodes_token_is_refused(self):
         secret = self.write("secret", "0123456789abcdef\r\n")
         replica = ("--check", "--role", "secondary", "--root", "http://192.0.2.7:8000")
-        for words, variables, warned in (
+        for words, variables, refused in (
             (["--secret-file", secret], {}, False),
             (["--token-file", secret], {}, False),
             ([], {"PEERKIT_REGISTRY_SECRET_FILE": str(secret)}, False),
@@ -450,8 +452,8 @@ class Secrets(Case):
         ):
             with self.subTest(words=words, variables=variables):
                 ended = self.run_program(REGISTRY, *replica, *words, **variables)
-                self.assertEqual(ended.returncode, 0, ended.stderr)
-                self.assertEqual("use PEERKIT_REGISTRY_SECRET_FILE" in ended.stderr, warned, ended.stderr)
+                self.assertEqual(ended.returncode, 2 if refused else 0, ended.stderr)
+                self.assertEqual("use PEERKIT_REGISTRY_SECRET_FILE" in ended.stderr, refused, ended.stderr)
                 self.assertNotIn("0123456789abcdef", ended.stdout + ended.stderr)
 
     def test_a_strategy_is_printed_without_its_token_and_password(self):

@@ -44,14 +44,17 @@ class Steering(NodeCase):
         self.addCleanup(monitor.kill)
         return monitor.stdout
 
-    def test_a_label_that_is_set_reaches_the_other_members_and_reload_brings_back_that_of_the_file(self):
+    def test_a_label_that_is_set_reaches_the_other_members_and_lasts_until_the_file_changes_it(self):
         self.assertEqual(self.labels(), {"zone": "a"})
         self.call("set-label", "zone=b c", "rack=7")
         self.until(lambda: self.labels() == {"zone": "b c", "rack": "7"}, "the labels are known")
         self.call("set-label", "rack")
         self.until(lambda: self.labels() == {"zone": "b c"}, "the label is gone")
         self.call("reload")
-        self.until(lambda: self.labels() == {"zone": "a"}, "the label of the file is back")
+        self.assertEqual(self.labels(node=0), {"zone": "b c"})
+        (self.scratch / "node.conf").write_text("label = zone=d\n")
+        self.assertIn("Reverted runtime changes to the label zone", self.call("reload"))
+        self.until(lambda: self.labels() == {"zone": "d"}, "the label of the file is known")
 
     def test_sighup_reads_the_settings_again_and_names_those_that_need_a_restart(self):
         (self.scratch / "node.conf").write_text("label = zone=d\nnetwork = other\n")

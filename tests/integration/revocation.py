@@ -4,6 +4,7 @@
 """Needs PEERKIT_EXAMPLES_DIR, the directory with peerkit-node in it; exits with 77 if it was not built. Runs in a network
 namespace of its own where it may make one."""
 import os
+import shutil
 import subprocess
 
 from access_lists import ThreeNodes
@@ -15,7 +16,7 @@ class Revocation(ThreeNodes):
         super().setUp()
         self.replace("allow", *self.ids)
         for node in self.nodes:
-            node.command += ["--allow-file", self.where / "allow"]
+            node.command += ["--allow-file", self.where / "allow", "--state-dir", self.where / f"state{node.number}"]
         self.start()
         self.until(lambda: self.sees({0, 1, 2}, {0, 1, 2}, {0, 1, 2}), "all see all")
 
@@ -33,6 +34,16 @@ class Revocation(ThreeNodes):
             self.assertEqual(self.nodes[2].process.wait(timeout=PATIENCE), 4)
             self.assertIn("this node's identity was revoked", self.nodes[2].log.read_text())
             self.nodes[2].start()
+
+    def test_a_revocation_survives_a_restart_of_all_members(self):
+        self.revoke()
+        self.nodes[2].process.wait(timeout=PATIENCE)
+        shutil.rmtree(self.where / "state2")
+        for node in self.nodes[:2]:
+            node.process.terminate()
+            node.process.wait(timeout=PATIENCE)
+        self.start()
+        self.assertEqual(self.nodes[2].process.wait(timeout=PATIENCE), 4)
 
     def test_a_successor_joins_although_only_the_old_identity_is_listed(self):
         successor = Node(self.where, 3)

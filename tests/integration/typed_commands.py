@@ -55,7 +55,7 @@ class TypedCommands(NodeCase):
         self.until(lambda: "n1" in self.call("members", "--state", "dead").stdout, "n1 is dead")
         self.assertIn("n1 is dead, so it has no round-trip time", self.call("rtt", "n1").stderr)
 
-    def test_a_setting_that_cannot_mean_what_it_says_gets_a_warning(self):
+    def test_a_setting_that_cannot_mean_what_it_says_is_explained(self):
         for flags, phrase in (
             (["--service", "web", "--check-service", "web=command:true | grep ok"], "use sh -c 'LINE'"),
             (["--on-event", "up=true >>$LOG"], "this command is not run by a shell"),

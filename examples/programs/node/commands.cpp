@@ -20,6 +20,7 @@
 #include <node/daemon/run.hpp>
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -60,6 +61,7 @@ A two-node cluster on one machine:
 /// Of commands that only read.
 void add_api(reader& all, api_target& api) {
     all.endpoint("--api", api.where, "Address of the node's HTTP API").variable = "PEERKIT_API";
+    all.find("--api")->protects = true; // the command would act on another node
 }
 
 /// Earlier releases took the address without a flag; newer commands have the flag only.
@@ -82,6 +84,16 @@ void add_format(reader& all, bool& json, std::string help) {
 void add_filter(reader& all, std::string& filter) {
     all.text("--filter", filter, "LABELS", "Only members with these labels, such as 'zone=a,!gpu'").doubt =
         doubt_about_filter;
+}
+
+void add_keep(reader& all, std::optional<bool>& keeps, std::string help) {
+    // Binds no plain `bool`, because leaving the flag out differs from both yes and no.
+    auto const value = std::make_shared<bool>();
+    program_settings::setting& flag = all.yes_no("--keep", *value, std::move(help));
+    flag.assign = [&keeps, value, read = flag.assign](program_settings::setting const& given) {
+        read(given);
+        keeps = *value;
+    };
 }
 
 void add_member(reader& all, member_choice& which) {
@@ -111,6 +123,9 @@ void add_rotation(reader& all, rotation_settings& to) {
                     "Identity listed in the members' --key-operators, created if missing. No other node may use it",
                     true)
         .variable = "PEERKIT_OPERATOR_IDENTITY_FILE";
+    all.yes_no("--everyone", to.everyone,
+               "Give the new key to every node that has the old one; for clusters without an allow or deny list")
+        .variable = "";
     add_visitor(all, to.node);
 }
 
@@ -119,7 +134,8 @@ void add_revocation(reader& all, revocation_settings& to) {
     all.secret_file("--identity-file", to.node.identity_file, "Identity to revoke. Members never admit it again")
         .variable = "PEERKIT_REVOKED_IDENTITY_FILE";
     all.text("--successor", to.successor, "ID",
-             "Id of the node that replaces it in allow lists, as printed by `keygen` (default: none)");
+             "Id of the node that replaces it in allow lists, as printed by `keygen` (default: none)")
+        .protects = true;
     add_visitor(all, to.node);
 }
 
@@ -195,7 +211,9 @@ void add_new_services(reader& all, service_request& to) {
     all.free_text("--check", to.check, "CHECK",
                   "Health check as in --check-service, except that commands are not allowed; none removes it (default: "
                   "unchanged)");
-    all.yes_no("--keep", to.keeps, "Persist the change in the node's --state-dir, across reloads and restarts");
+    add_keep(all, to.keeps,
+             "With no, the next reload or restart undoes the change; with yes, fail unless the node can save it "
+             "(default: saved if the node has a --state-dir)");
     add_api_and_token(all, to.api);
 }
 
@@ -213,7 +231,9 @@ void add_maintenance(reader& all, maintenance_request& to) {
              "Only this service (default: all of the node's services, including any added later)")
         .standard = "";
     all.text("--reason", to.reason, "TEXT", "Reason shown to other operators; up to 100 bytes");
-    all.yes_no("--keep", to.keeps, "Persist the change in the node's --state-dir, across restarts");
+    add_keep(all, to.keeps,
+             "With no, the next restart ends the maintenance; with yes, fail unless the node can save it (default: "
+             "saved if the node has a --state-dir)");
     add_api_and_token(all, to.api);
 }
 
@@ -333,7 +353,7 @@ void add_backup_file(reader& all, backup_request& to, std::string const& pipe_fl
         if (program_settings::setting const& pipe = *given.find(pipe_flag); !pipe.values.empty()) pipe.assign(pipe);
         if (files.empty() != to.uses_pipe) program_settings::refuse("give either FILE or " + pipe_flag);
         if (!files.empty() && files.back().text == "-")
-            given.warnings.push_back("FILE is a file named '-'; for a pipe, use " + pipe_flag);
+            refuse_mistake("FILE '-': for a pipe, use " + pipe_flag + "; for a file of that name, write ./-");
     };
 }
 
@@ -380,6 +400,10 @@ void add(command_line& all, command one, void (*declare)(reader&, Settings&), Fu
     auto const to = std::make_shared<Settings>();
     command& made = all.add(std::move(one));
     declare(made.settings, *to);
+    for (program_settings::setting& flag : made.settings.all()) {
+        // An empty selector would select everything, and an empty --check would leave a service unchecked.
+        if (flag.is_flag && flag.variable.empty() && flag.name != "reason") flag.protects = true;
+    }
     if (made.settings.find("--strict") == nullptr) made.settings.strict().variable = "PEERKIT_STRICT";
     made.run = [to, carry_out](reader const& given) {
         if constexpr (std::is_invocable_v<Function, Settings&, reader const&>) {
@@ -395,7 +419,7 @@ void add(command_line& all, command one, void (*declare)(reader&, Settings&), Fu
 
 command_line all_commands() {
     command_line all{"peerkit-node", "discovers peers, tracks cluster membership and reports events"};
-    all.other_variables = {"PEERKIT_NETWORK_KEY"};
+    all.other_variables = {"PEERKIT_NETWORK_KEY", "PEERKIT_NODE"}; // the second is for the scripts in examples/compose
     all.foreign_words = words_of_serf_and_consul();
     add(all, {"run", "", "Run a node (the default command)", notes_of_run}, add_run, run);
 
@@ -423,7 +447,7 @@ command_line all_commands() {
     add(all, {"reachability", "Watch", "Send each member a request, and report which ones respond"}, add_api_and_token,
         check_reachability);
 
-    add(all, {"set-label", "Change", "Change a node's labels until it restarts or reloads"}, add_labels, set_labels);
+    add(all, {"set-label", "Change", "Set or remove a node's labels"}, add_labels, set_labels);
     add(all, {"join", "Change", "Tell a node to contact peers; exit status 0 if any responds"}, add_peers, join);
     add(all, {"event", "Change", "Broadcast a message to all members"}, add_event, send_event);
     add(all, {"query", "Change", "Send a request to all members, and print the responses as they arrive"}, add_query,
@@ -435,12 +459,8 @@ command_line all_commands() {
 
     add(all, {"services", "Services", "List the services of all members, with their health"}, add_services,
         print_services);
-    add(all,
-        {"set-service", "Services",
-         "Add or change a node's services until it restarts or reloads, or permanently with --keep"},
-        add_new_services, set_services);
-    add(all, {"remove-service", "Services", "Remove services from a node until it restarts or reloads"},
-        add_old_services, remove_services);
+    add(all, {"set-service", "Services", "Add or change a node's services"}, add_new_services, set_services);
+    add(all, {"remove-service", "Services", "Remove services from a node"}, add_old_services, remove_services);
     add(all, {"maintenance", "Services", "Mark a node's services as critical, so that clients use other members"},
         add_maintenance, maintain);
     add(all, {"set-health", "Services", "Report the health of a service that has a TTL check"}, add_health, set_health);

@@ -42,6 +42,10 @@ inline void remove_variable(char const* name) noexcept { ::_putenv_s(name, ""); 
     DWORD mode = 0;
     return ::GetConsoleMode(::GetStdHandle(STD_OUTPUT_HANDLE), &mode) != FALSE;
 }
+[[nodiscard]] inline bool reads_from_terminal() noexcept {
+    DWORD mode = 0;
+    return ::GetConsoleMode(::GetStdHandle(STD_INPUT_HANDLE), &mode) != FALSE;
+}
 [[nodiscard]] inline bool has_piped_input() noexcept {
     DWORD const type = ::GetFileType(::GetStdHandle(STD_INPUT_HANDLE));
     return type == FILE_TYPE_PIPE || type == FILE_TYPE_DISK;
@@ -64,10 +68,12 @@ inline constexpr char const* home_variable = "HOME";
 inline void remove_variable(char const* name) noexcept { ::unsetenv(name); }
 
 [[nodiscard]] inline bool prints_to_terminal() noexcept { return ::isatty(STDOUT_FILENO) == 1; }
-/// Whether standard input is a pipe or a file, rather than a terminal or /dev/null.
+[[nodiscard]] inline bool reads_from_terminal() noexcept { return ::isatty(STDIN_FILENO) == 1; }
+/// Whether standard input is a pipe or a file, rather than a terminal or /dev/null. Some shells make pipes of sockets.
 [[nodiscard]] inline bool has_piped_input() noexcept {
     struct stat input{};
-    return ::fstat(STDIN_FILENO, &input) == 0 && (S_ISFIFO(input.st_mode) || S_ISREG(input.st_mode));
+    return ::fstat(STDIN_FILENO, &input) == 0 &&
+           (S_ISFIFO(input.st_mode) || S_ISSOCK(input.st_mode) || S_ISREG(input.st_mode));
 }
 
 /// Returns 0 if this process can make files in a directory, or errno.

@@ -222,9 +222,9 @@ void command_line::take(std::vector<std::string> const& words) {
         bool const has_form = one.is_more && (one.of->items == list_of::texts || one.of->items == list_of::labels);
         if (has_form && !stands_alone(one.text, one.of->items)) {
             if (one.of->items != list_of::texts || !may_be_command(one.text)) refuse_word(all, i);
-            chosen_->settings.warnings.push_back(one.of->flag() + " " + guarded(one.text) +
-                                                 ": is read as a separate value; if it is an argument, quote the "
-                                                 "program together with its arguments");
+            chosen_->settings.mistakes.push_back(one.of->flag() + " " + guarded(one.text) +
+                                                 ": if this is an argument, quote the program together with its "
+                                                 "arguments; for a separate value, repeat the flag");
         }
         setting* into = one.of;
         if (into == nullptr) {

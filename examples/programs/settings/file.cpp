@@ -4,6 +4,7 @@
 
 #include "text.hpp"
 
+#include <peerkit/core/file_access.hpp>
 #include <peerkit/core/utf8.hpp>
 
 #include <process/system.hpp>
@@ -105,6 +106,12 @@ std::string read_secret(std::string const& path, std::string const& where) {
     if (clean && line.size() >= least) return line;
     throw refusal{where + " " + shown(path) + ": the first line must have at least " + std::to_string(least) +
                   " printable ASCII characters and no spaces"};
+}
+
+std::string check_readers(std::string const& path, std::string const& where) {
+    std::string const found = peerkit::warn_of_readers(path);
+    if (found.starts_with("can be read by others")) refuse_mistake(where + ": " + found);
+    return found.empty() ? found : where + ": " + found;
 }
 
 bool is_there(std::string const& path) {

@@ -30,6 +30,10 @@ std::string first_line(std::string const& path, std::string const& where);
 /// than 16 characters, or others than visible ASCII
 std::string read_secret(std::string const& path, std::string const& where);
 
+/// Refuses a secret file that every user can read. Access for a group may be deliberate, so it only yields a warning.
+/// @returns that warning, or an empty text @throws refusal
+std::string check_readers(std::string const& path, std::string const& where);
+
 /// The text without its byte-order mark. @param path begins the sentence of a refusal
 /// @throws refusal if the text is not UTF-8
 std::string_view as_utf8(std::string_view text, std::string const& path);

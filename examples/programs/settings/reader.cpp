@@ -176,18 +176,31 @@ bool has_separating_semicolon(std::string_view text) {
     return text.ends_with(';') || text.find(" ;") != text.npos || text.find('=', first) != text.npos;
 }
 
-/// How the program reads a value that the user perhaps meant otherwise; empty if there is no such doubt.
+/// Why a well-formed value cannot be what the user meant; empty if it can.
 /// @param quoted whether the user has written quotes
-std::string doubt_about(setting const& s, std::string const& text, bool quoted) {
+std::string mistake_in(setting const& s, std::string const& text, bool quoted) {
     if (names_files(s) && looks_unexpanded(at_home(text)))
-        return "is used literally, without expanding ~ or variables; give the full path";
+        return "would be used literally, without expanding ~ or variables; give the full path";
+    if (names_files(s) && text == "-" && !s.reads_dash)
+        return "does not stand for standard input or output here; for a file of that name, write ./-";
+    if (quoted) return {};
     bool const own_syntax = s.what == kind::free || s.items == list_of::texts || s.items == list_of::peers;
-    if (!quoted && !own_syntax && has_separating_semicolon(text))
-        return "the ';' is read as part of the value; a comma separates two values, and '#' begins a comment";
-    bool const takes_port = s.type.find("[:PORT]") != s.type.npos || s.type.starts_with("SERVER");
-    std::string_view const last = std::string_view{text}.substr(text.find('=') + 1);
-    if (std::string doubt = takes_port ? peerkit::detail::doubt_about_port(last) : ""; !doubt.empty()) return doubt;
+    if (!own_syntax && has_separating_semicolon(text))
+        return "is the ';' part of the value? If so, quote the value; a comma separates two values, and '#' begins a "
+               "comment";
     return s.doubt ? s.doubt(text) : std::string{};
+}
+
+/// A warning for an IPv6 address that seems to end in a port. It is no mistake, because real addresses look like that.
+std::string doubt_about_address(setting const& s, std::string_view text) {
+    bool const takes_port = s.type.find("[:PORT]") != s.type.npos || s.type.starts_with("SERVER");
+    return takes_port ? peerkit::detail::doubt_about_port(text.substr(text.find('=') + 1)) : "";
+}
+
+/// Whether " # " could be part of a value, so that dropping it as a comment could change what the user meant.
+bool may_contain_hash(setting const& s) {
+    if (s.what == kind::list) return !names_hosts(s);
+    return names_files(s) || s.what == kind::free || (s.what == kind::text && s.protects);
 }
 
 // ---- Variables ----
@@ -407,7 +420,8 @@ setting& reader::declare_choice(std::string flag, std::vector<std::string> names
 }
 
 void reader::config_and_check(bool& check_only) {
-    declare(kind::path, "--config", "FILE", "Settings file, one setting per line", [](setting const&) {});
+    declare(kind::path, "--config", "FILE", "Settings file, one setting per line", [](setting const&) {}).protects =
+        true;
     yes_no("--check", check_only, "Check and print all settings, and exit");
     for (char const* const flag : {"--config", "--check"}) {
         find(flag)->in_files = false;
@@ -417,7 +431,8 @@ void reader::config_and_check(bool& check_only) {
 }
 
 setting& reader::strict() {
-    setting& flag = declare(kind::yes_no, "--strict", {}, "Treat warnings about settings as errors", read_yes_no);
+    setting& flag =
+        declare(kind::yes_no, "--strict", {}, "Treat even harmless warnings about settings as errors", read_yes_no);
     flag.accepts = "yes or no";
     return flag;
 }
@@ -446,8 +461,10 @@ void reader::take(setting& s, std::string_view text, std::string const& where, b
         throw refusal{where + " " + shown(text) + ": a user name and password are not allowed here"};
     auto const keep = [&](std::string one) {
         value const& v = s.values.emplace_back(value{std::move(one), where});
-        std::string const doubt = doubt_about(s, v.text, text.find_first_of("\"'") != text.npos);
-        if (!doubt.empty()) warnings.push_back(v.named() + ": " + doubt);
+        std::string const mistake = mistake_in(s, v.text, text.find_first_of("\"'") != text.npos);
+        if (!mistake.empty()) mistakes.push_back(v.named() + ": " + mistake);
+        if (std::string const doubt = doubt_about_address(s, v.text); !doubt.empty())
+            warnings.push_back(v.named() + ": " + doubt);
     };
     if (s.what != kind::list) {
         if (std::string plain = unquoted(text, where, s.what == kind::free); !plain.empty()) keep(std::move(plain));
@@ -461,7 +478,7 @@ void reader::take(setting& s, std::string_view text, std::string const& where, b
             s.values.back().text += "=" + one;
             continue;
         }
-        if (port) warnings.push_back(where + " " + shown(one) + ": is read as a name; for a port, use NAME=" + one);
+        if (port) mistakes.push_back(where + " " + shown(one) + ": is a port without a name; use NAME=" + one);
         keep(std::move(one));
     }
 }
@@ -474,8 +491,13 @@ void reader::take_flag(setting& s, std::string_view text) {
         if (names_hosts(s))
             throw refusal{s.flag() + " " + shown(text) + ": is " + shown(comment) +
                           " a comment? Flags cannot contain comments"};
-        warnings.push_back(s.flag() + ": " + shown(comment) +
-                           " is read as part of the value; flags cannot contain comments");
+        // The words of a command, such as --reason 'ticket # 5', are not copied from a file with comments.
+        if (s.variable.empty())
+            warnings.push_back(s.flag() + ": " + shown(comment) +
+                               " is read as part of the value; flags cannot contain comments");
+        else
+            mistakes.push_back(s.flag() + ": is " + shown(comment) +
+                               " part of the value? If so, put quotes into the value; flags cannot contain comments");
     }
     std::size_t const before = s.values.size();
     take(s, text, s.flag());
@@ -489,7 +511,10 @@ void reader::take_empty_flag(setting& s) {
         throw refusal{s.flag() + (s.is_flag ? ": missing value; expected " + s.accepts : ": is empty")};
     s.is_cleared = true;
     if (s.what == kind::text) s.values.push_back({{}, s.flag()});
-    warnings.push_back(s.flag() + ": is empty, so the setting has no value; expected " + s.accepts);
+    if (s.protects)
+        mistakes.push_back(s.flag() + ": is empty; expected " + s.accepts + ", or leave the flag out");
+    else
+        warnings.push_back(s.flag() + ": is empty, so the setting has no value; expected " + s.accepts);
 }
 
 void reader::take_environment(std::function<char const*(char const*)> const& look_up) {
@@ -503,7 +528,11 @@ void reader::take_environment(std::function<char const*(char const*)> const& loo
         bool const whole_name = !comment.empty() && names_files(s) && is_there(std::string{whole}) &&
                                 !is_there(at_home(std::string{trimmed(plain)}));
         std::string_view const text = whole_name ? whole : trimmed(plain);
-        if (!comment.empty() && !whole_name)
+        bool const is_ambiguous = may_contain_hash(s) && !text.empty() && !is_quoted(text);
+        if (!comment.empty() && !whole_name && is_ambiguous)
+            mistakes.push_back(s.variable + ": is " + shown(comment) +
+                               " part of the value? If so, quote the value; if it is a comment, remove it");
+        else if (!comment.empty() && !whole_name)
             warnings.push_back(s.variable + ": " + shown(comment) +
                                " is read as a comment; if it is part of the value, quote the value");
         if (s.what == kind::number && is_service_link(text)) {
@@ -552,7 +581,8 @@ void reader::look_for_typos(std::vector<std::string> const& environment, std::ve
         setting const& s = *std::find_if(all_.begin(), all_.end(), [&](setting const& one) {
             return one.name == meant.front() || one.variable == std::string{of_all} + meant.front();
         });
-        warnings.push_back("the variable " + name + " is ignored; " +
+        std::vector<std::string>& findings = s.is_given() ? warnings : mistakes;
+        findings.push_back("the variable " + name + " is unknown; " +
                            (s.variable.empty() ? s.flag() + " has no variable, so use the flag"
                                                : "the variable for " + s.flag() + " is " + s.variable));
     }
@@ -615,8 +645,9 @@ void reader::finish() {
     for (setting const& s : all_) {
         if (!s.values.empty()) s.assign(s);
         if (s.protects && !s.is_given() && !s.mentioned_at.empty())
-            warnings.push_back(s.mentioned_at + ": is empty, so this protection is off; give it a value or remove it");
+            mistakes.push_back(s.mentioned_at + ": is empty; give it a value or remove it");
     }
+    if (!mistakes.empty()) refuse_mistake(joined(mistakes, "\n  ", "\n  "));
     refuse_if_strict(warnings);
 }
 

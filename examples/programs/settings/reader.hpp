@@ -74,9 +74,10 @@ struct setting {
     bool in_files = true;                         ///< whether a settings file may have it
     bool is_usual = false;                        ///< most people need it, so that the first page of --help has it
     bool reloads = false;                         ///< a node that reads its settings again takes a new value over
-    bool protects = false;                        ///< restricts access, so an empty variable or line causes a warning
+    bool protects = false;                        ///< harm follows if it is unset by accident, so it must not be empty
+    bool reads_dash = false;                      ///< for a file: "-" is standard input
     std::function<void(setting const&)> assign{}; ///< checks `values` and stores them
-    /// Returns a warning for a value that is accepted but is perhaps a mistake, and an empty text for others.
+    /// Says why a well-formed value is a mistake, or returns an empty text. Values in quotes are exempt.
     std::function<std::string(std::string_view)> doubt{};
     std::vector<value> values{};
     bool is_cleared = false;    ///< its flag is empty, so that its variable and the file do not count
@@ -88,10 +89,10 @@ struct setting {
 };
 
 /// Declares settings and reads them. A flag wins over its variable, a variable over the file; an empty variable or line
-/// counts as not given, and an empty flag clears a setting that can be without a value. Each member that declares takes
-/// the flag, where to store the value, whose content is the default, and the words of --help; a name without dashes
-/// makes a word without a flag. It returns the setting, to be changed until the next one is declared. Those that read
-/// throw `refusal`.
+/// counts as not given, and an empty flag clears a setting, unless the setting `protects`. Each member that declares
+/// takes the flag, where to store the value, whose content is the default, and the words of --help; a name without
+/// dashes makes a word without a flag. It returns the setting, to be changed until the next one is declared. Those that
+/// read throw `refusal`.
 class reader {
 public:
     /// Settings declared from here on stand under this heading in --help.
@@ -162,14 +163,14 @@ public:
     void take_flag(setting& s, std::string_view text);
     /// Every variable of a setting that no flag gave. @param look_up as `std::getenv`
     void take_environment(std::function<char const*(char const*)> const& look_up);
-    /// Warns of variables PEERKIT_... that no setting has, with the one that was perhaps meant.
+    /// Looks for variables PEERKIT_... that no setting has. One that resembles a missing setting is a mistake.
     /// @param environment "NAME=VALUE"
     /// @param known       names of variables that something else reads
     void look_for_typos(std::vector<std::string> const& environment, std::vector<std::string> const& known);
     /// Every line of a setting that neither a flag nor a variable gave. @param path for messages
     /// @param headings that may stand in the file, beside [default] and [peerkit]
     void take_file(std::string_view text, std::string const& path, std::vector<std::string> const& headings = {});
-    /// Checks and stores what was given. With --strict, refuses any `warnings`.
+    /// Checks and stores what was given. Refuses any `mistakes`, and with --strict any `warnings`.
     void finish();
     /// Whether --strict is on. Valid after `finish`.
     [[nodiscard]] bool is_strict() const;
@@ -189,9 +190,11 @@ public:
     [[nodiscard]] std::string named(std::string_view flag, std::string_view text) const {
         return where(flag, text) + " " + shown(text);
     }
-    /// Sentences for the user about what was ignored, or is perhaps a mistake.
+    /// Sentences for the user about harmless oddities.
     std::vector<std::string> warnings;
-    /// Checks how settings combine. The command line calls it before `finish`, so --strict covers its warnings.
+    /// Sentences about settings that could cause a wrong result, a loss or a leak.
+    std::vector<std::string> mistakes;
+    /// Checks how settings combine. The command line calls it before `finish`, which reports its findings.
     std::function<void(reader&)> cross_check;
     /// The command line, so that a node can read it again.
     std::vector<std::string> words;

@@ -24,6 +24,15 @@ void find_home(provider_text& strategy) {
     }
 }
 
+void check_secret_files(provider_text const& strategy, std::string const& where) {
+    for (provider_text const& part : strategy.parts) check_secret_files(part, where);
+    if (strategy.name == "kubernetes") return; // the kubelet chooses the mode of its token
+    for (auto const& option : strategy.options) {
+        if (option.key == "token_file" || option.key == "key_file")
+            static_cast<void>(check_readers(option.value, where + ": " + option.key));
+    }
+}
+
 } // namespace
 
 provider_text read_strategy(std::string const& text, std::string const& where) {
@@ -33,6 +42,7 @@ provider_text read_strategy(std::string const& text, std::string const& where) {
     auto const made = parsed ? providers.make(*parsed, {}) : peerkit::fail(parsed.error());
     if (!made) throw refusal{where + ": " + providers.explain(masked(text), made.error())};
     if (auto const why = peerkit::net::pem_fault(*parsed)) throw refusal{where + ": " + *why};
+    check_secret_files(*parsed, where);
     return std::move(*parsed);
 }
 

@@ -29,6 +29,11 @@ struct refusal : std::runtime_error {
     int code;
 };
 [[noreturn]] inline void refuse(std::string const& sentence) { throw refusal{sentence}; }
+/// Refuses a setting that is well formed, but is a recognised mistake that could cause a wrong result, a loss or a
+/// leak.
+[[noreturn]] inline void refuse_mistake(std::string const& sentence) {
+    refuse(sentence + "; see upgrade step \"Strict settings\"");
+}
 
 /// The text without the blanks and line ends around it. Non-breaking and zero-width blanks count, too.
 std::string_view trimmed(std::string_view text);

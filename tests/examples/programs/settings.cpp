@@ -116,6 +116,7 @@ std::vector<row> const of_node{
     {"--check", kind::yes_no, "yes", "perhaps"},
     {"--strict", kind::yes_no, "yes", "perhaps"},
     {"--new-key-file", kind::secret_file, "new.key", a_key},
+    {"--everyone", kind::yes_no, "yes", "maybe"},
     {"--wait", kind::number, "5m", "long"},
     {"--successor", kind::text, a_key, unseen},
     {"--api", kind::endpoint, "http://db1:8000/", "1.2.3"},
@@ -322,7 +323,7 @@ TEST_CASE("each setting of peerkit-discover takes values of its kind and refuses
         of_discover);
 }
 
-TEST_CASE("a filter that probably matches no member causes a warning") {
+TEST_CASE("a filter that probably matches no member is a mistake") {
     for (char const* const filter :
          {"zone=a rack=3", "zone=a && gpu", "zone=a !gpu", "zone=a|zone=b", "zone=~a", "zone=a,zone=b"})
         CHECK_MESSAGE(!node_program::doubt_about_filter(filter).empty(), filter);

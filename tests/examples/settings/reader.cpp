@@ -100,20 +100,18 @@ TEST_CASE("an empty flag clears a setting, with a warning") {
     CHECK(s.all.warnings[1] == "--role: is empty, so the setting has no value; expected NAME,...");
 }
 
-TEST_CASE("a value that is perhaps a mistake is read as it is written, with a warning") {
-    auto const warning = [](char const* flag, std::string const& text) {
-        sample s;
-        s.flag(flag, text);
-        CHECK(s.all.find(flag)->values.at(0).text == text);
-        return s.all.warnings.empty() ? "" : s.all.warnings[0];
-    };
-    CHECK(warning("--network", "lab # 1") ==
-          "--network: '# 1' is read as part of the value; flags cannot contain comments");
-    CHECK(warning("--label", "zone=a;rack=3").starts_with("--label 'zone=a;rack=3': the ';' is read as part"));
-    CHECK(warning("--network", "lab;").starts_with("--network 'lab;': the ';' is read as part"));
-    CHECK(warning("--key-file", "$STATE/key").starts_with("--key-file '$STATE/key': is used literally"));
-    CHECK(warning("--service", "5432") == "--service '5432': is read as a name; for a port, use NAME=5432");
-    CHECK(warning("--label", "note=a;b").empty());
+TEST_CASE("a value that is a recognised mistake is refused, unless it is quoted") {
+    CHECK(of_flag("--network", "lab # 1").starts_with("--network: is '# 1' part of the value?"));
+    CHECK(of_flag("--label", "zone=a;rack=3").starts_with("--label 'zone=a;rack=3': is the ';' part"));
+    CHECK(of_flag("--network", "lab;").starts_with("--network 'lab;': is the ';' part"));
+    CHECK(of_flag("--key-file", "$STATE/key").starts_with("--key-file '$STATE/key': would be used literally"));
+    CHECK(of_flag("--key-file", "-").starts_with("--key-file '-': does not stand for standard input"));
+    CHECK(of_flag("--service", "5432") ==
+          "--service '5432': is a port without a name; use NAME=5432; see upgrade step \"Strict settings\"");
+    CHECK(of_variable("PEERKIT_LABELS", "note=rack # 3").starts_with("PEERKIT_LABELS: is '# 3' part of the value?"));
+    CHECK(of_flag("--network", "'lab # 1'") == "it was read");
+    CHECK(of_flag("--key-file", "./-") == "it was read");
+    for (char const* const label : {"note=a;b", "zone='a;rack=3'"}) CHECK(of_flag("--label", label) == "it was read");
 }
 
 TEST_CASE("an empty flag is refused if its setting needs a value") {
@@ -171,18 +169,19 @@ TEST_CASE("the port variable that Kubernetes sets for a Service is ignored with 
         "PEERKIT_PORT=tcp://10.0.0.1:9000 is ignored: Kubernetes sets it for a Service 'peerkit'"));
 }
 
-TEST_CASE("a warning names a variable that no setting has, and the nearest one that there is") {
+TEST_CASE("a misspelt variable is a mistake, and an unrelated one causes a warning") {
     auto const told = [](std::string const& variable) {
         sample s;
         s.all.look_for_typos({variable}, {"PEERKIT_OF_ANOTHER_COMMAND"});
-        return s.all.warnings.empty() ? "" : s.all.warnings[0];
+        CHECK(s.all.warnings.empty());
+        return s.all.mistakes.empty() ? "" : s.all.mistakes[0];
     };
     for (std::string const variable : {"PEERKIT_LABEL=a=b", "PEERKIT_LABLES=", "PEERKIT_LABELLS=x"}) {
         std::string const name = variable.substr(0, variable.find('='));
-        CHECK(told(variable) == "the variable " + name + " is ignored; the variable for --label is PEERKIT_LABELS");
+        CHECK(told(variable) == "the variable " + name + " is unknown; the variable for --label is PEERKIT_LABELS");
     }
     CHECK(told("PEERKIT_RESTORE=x") ==
-          "the variable PEERKIT_RESTORE is ignored; --restore has no variable, so use the flag");
+          "the variable PEERKIT_RESTORE is unknown; --restore has no variable, so use the flag");
     CHECK(told("PEERKIT_TELEMETRY=x").empty());
     sample runs; // which only programs with a settings file do
     std::string file;

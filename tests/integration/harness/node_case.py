@@ -48,7 +48,7 @@ class NodeCase(unittest.TestCase):
     def call(self, *words: str | pathlib.Path, node: int = 0) -> subprocess.CompletedProcess[str]:
         """Runs a command that asks the API of a node."""
         command = [PROGRAM, *words, "--api", f"127.0.0.1:{self.nodes[node].api}"]
-        return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
+        return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE)
 
     def until(self, condition: Callable[[], object], what: str = "see the test") -> None:
         deadline = time.monotonic() + PATIENCE

@@ -103,14 +103,17 @@ int set_services(service_request const& what) {
     }
     api_parameters parameters;
     if (!what.check.empty()) parameters.emplace_back("check", what.check);
-    if (what.keeps) parameters.emplace_back("keep", "yes");
+    if (what.keeps) parameters.emplace_back("keep", *what.keeps ? "yes" : "no");
     for (peerkit::service const& one : all) {
         std::string const path = with_parameters("/services/" + escaped(one.name), parameters);
         node_answer const done = send(what.api, "PUT", path, std::to_string(one.port) + "=" + one.info);
+        // Release 0.4 omits the field for a change that is not kept, and undoes such a change when it reloads.
+        bool const ends_at_reload = what.keeps == false || done.root()["kept"].error() != simdjson::SUCCESS;
         put_line((before.find_service(one.name) != nullptr ? "Updated" : "Added") + (" the service " + one.name) +
                  (one.port == 0 ? " without a port" : " on port " + std::to_string(one.port)) +
                  (field_of<bool>(done.root(), "kept") ? ", until `peerkit-node remove-service`."
-                                                      : ", until the node reloads or restarts."));
+                  : ends_at_reload                    ? ", until the node reloads or restarts."
+                                                      : ", until the node restarts, because it has no --state-dir."));
     }
     return exit_ok;
 }
@@ -136,8 +139,10 @@ int remove_services(change_request const& what) {
 
 int maintain(maintenance_request const& what) {
     if (!what.begins && !what.reason.empty()) refuse("--reason: applies only to `maintenance on`");
-    if (!what.begins && what.keeps) refuse("--keep: applies only to `maintenance on`");
-    std::string const path = "/maintenance/" + escaped(what.service) + (what.keeps ? "?keep=yes" : "");
+    if (!what.begins && what.keeps == true) refuse("--keep: applies only to `maintenance on`");
+    api_parameters parameters;
+    if (what.keeps && what.begins) parameters.emplace_back("keep", *what.keeps ? "yes" : "no");
+    std::string const path = with_parameters("/maintenance/" + escaped(what.service), parameters);
     node_answer const done = send(what.api, what.begins ? "PUT" : "DELETE", path, what.reason);
     std::string names = program_settings::joined(texts_in(done.root(), "services"), ", ", " and ");
     if (names.empty()) names = "the node, which has no services yet";

@@ -6,6 +6,7 @@
 #include "api_client.hpp"
 #include "change.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,7 @@ struct service_request {
     api_target api{};
     std::vector<std::string> texts{}; ///< "NAME", "NAME=PORT" or "NAME=PORT=INFO"
     std::string check{};              ///< empty: the check stays as it is
-    bool keeps = false;
+    std::optional<bool> keeps{};      ///< none: if the node can
 };
 
 /// Adds or changes services.
@@ -35,7 +36,7 @@ struct maintenance_request {
     bool begins = true;
     std::string service{"*"}; ///< a name or a pattern
     std::string reason{};
-    bool keeps = false;
+    std::optional<bool> keeps{}; ///< none: if the node can
 };
 
 /// Begins or ends the maintenance of services.

@@ -26,7 +26,9 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <istream>
 #include <random>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -41,9 +43,10 @@ namespace {
 constexpr std::chrono::seconds step_timeout{130};
 
 /// Recognises the files that are most often mistaken for a backup by their magic numbers.
-std::string describe_bad_backup(std::string const& path) {
+std::string describe_bad_backup(std::istream& contents) {
     std::array<char, 8> bytes{};
-    std::ifstream{process::path_of(path), std::ios::binary}.read(bytes.data(), bytes.size());
+    contents.clear();
+    contents.seekg(0).read(bytes.data(), bytes.size());
     std::string_view const magic{bytes.data(), bytes.size()};
     if (magic.starts_with("\x1f\x8b")) return "is compressed with gzip; decompress it first";
     if (magic == "peerkitM")
@@ -54,9 +57,12 @@ std::string describe_bad_backup(std::string const& path) {
 
 std::string backup_failure(peerkit::error const& reason, std::string const& path) {
     if (std::error_code const code = reason.system_code()) return code.message();
-    if (reason == peerkit::store::store_error::not_regular) return "not a regular file";
-    if (reason == peerkit::data::data_error::bad_backup) return describe_bad_backup(path);
-    return plain_text(reason);
+    if (reason == peerkit::store::store_error::not_regular)
+        return "not a regular file; for a pipe or a redirection, use --stdout or --stdin; "
+               "see upgrade step \"Strict settings\"";
+    if (reason != peerkit::data::data_error::bad_backup) return plain_text(reason);
+    std::ifstream contents{process::path_of(path), std::ios::binary};
+    return describe_bad_backup(contents);
 }
 
 template <typename T>
@@ -84,36 +90,56 @@ void for_each_page(backup_request const& request, std::function<void(std::string
     } while (!cursor.empty());
 }
 
-/// A copy of standard input in a private temporary file, because a backup is verified before it is restored.
+/// A copy of standard input, because a backup is verified before it is restored. It is in a temporary file without a
+/// name, so that nothing is left if the process is killed, or in memory if no such file can be created.
 class spooled_input {
 public:
     spooled_input() = default;
     spooled_input(spooled_input const&) = delete;
     spooled_input& operator=(spooled_input const&) = delete;
     ~spooled_input() {
+        file_.close();
         if (!path_.empty()) static_cast<void>(peerkit::sys::remove_file(path_));
     }
 
-    std::string const& read() {
-        std::error_code no_directory;
-        std::filesystem::path const directory = std::filesystem::temp_directory_path(no_directory);
-        std::string const path = (directory / ("peerkit-restore-" + std::to_string(std::random_device{}()))).string();
-        peerkit::sys::file copy;
-        int failed = no_directory ? ENOENT : copy.open(path, peerkit::sys::open_for::creating);
-        if (failed == 0) path_ = path;
+    std::istream& read() {
+        std::iostream& copy = open_file() ? static_cast<std::iostream&>(file_) : memory_;
         std::vector<char> block(std::size_t{64} << 10U);
-        while (failed == 0) {
-            std::size_t const size = std::fread(block.data(), 1, block.size(), stdin);
-            if (size == 0) return path_;
-            failed = copy.write(peerkit::as_bytes(std::string_view{block.data(), size}));
-        }
-        throw refusal{exit_failed,
-                      "cannot copy standard input to " + path + ": " + std::generic_category().message(failed)};
+        while (copy && std::feof(stdin) == 0 && std::ferror(stdin) == 0)
+            copy.write(block.data(), static_cast<std::streamsize>(std::fread(block.data(), 1, block.size(), stdin)));
+        if (std::ferror(stdin) != 0 || !copy.flush())
+            throw refusal{exit_failed,
+                          "cannot make a temporary copy of standard input: " + std::generic_category().message(errno)};
+        return copy;
     }
 
 private:
-    std::string path_;
+    bool open_file() {
+        std::error_code no_directory;
+        std::filesystem::path const path = std::filesystem::temp_directory_path(no_directory) /
+                                           ("peerkit-restore-" + std::to_string(std::random_device{}()));
+        // Creates it for this user only, which a stream cannot do.
+        if (no_directory || peerkit::sys::file{}.open(process::text_of(path), peerkit::sys::open_for::creating) != 0)
+            return false;
+        file_.open(path, std::ios::in | std::ios::out | std::ios::binary);
+        if (peerkit::sys::remove_file(process::text_of(path)) != 0) path_ = process::text_of(path);
+        return file_.is_open();
+    }
+
+    std::fstream file_;
+    std::stringstream memory_;
+    std::string path_; ///< only where an open file cannot be removed, as on Windows
 };
+
+peerkit::result<peerkit::data::backup_summary> open_input(peerkit::store::backup_reader& file, spooled_input& input) {
+    if (process::reads_from_terminal())
+        refuse("--stdin: standard input is a terminal; redirect it, and leave out the -t of docker, kubectl or ssh");
+    std::istream& copy = input.read();
+    auto contents = file.open(copy);
+    if (!contents && contents.error() == peerkit::data::data_error::bad_backup)
+        throw refusal{exit_failed, "standard input: " + describe_bad_backup(copy)};
+    return contents;
+}
 
 /// Returns how many of the file's keys the map lacks; 0 on release 0.3, which cannot tell.
 std::uint64_t count_missing(backup_request const& request, peerkit::store::backup_reader& file) {
@@ -134,6 +160,9 @@ std::uint64_t count_missing(backup_request const& request, peerkit::store::backu
 
 int back_up_map(backup_request const& request) {
     if (request.uses_pipe) {
+        if (process::prints_to_terminal())
+            refuse("--stdout: standard output is a terminal, which would corrupt the backup; redirect it, and leave "
+                   "out the -t of docker, kubectl or ssh");
         peerkit::data::detail::backup_tally tally;
         for_each_page(request, [&](std::string const& page) {
             auto const converted = tally.convert(page);
@@ -150,12 +179,10 @@ int back_up_map(backup_request const& request) {
     return exit_ok;
 }
 
-int restore_map(backup_request const& given) {
-    backup_request request = given;
+int restore_map(backup_request const& request) {
     spooled_input input;
-    if (request.uses_pipe) request.file = input.read();
     peerkit::store::backup_reader file;
-    auto contents = checked(file.open(request.file), request);
+    auto contents = checked(request.uses_pipe ? open_input(file, input) : file.open(request.file), request);
     auto const send = [&](std::string const& frame) {
         change(request.api, "POST", "/restore/" + escaped(request.map), frame, step_timeout);
     };

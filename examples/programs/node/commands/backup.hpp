@@ -17,7 +17,7 @@ struct backup_request {
 };
 
 int back_up_map(backup_request const& request);
-int restore_map(backup_request const& given);
+int restore_map(backup_request const& request);
 
 } // namespace node_program
 

@@ -5,13 +5,23 @@
 #include <node/common/exit_codes.hpp>
 #include <process/system.hpp>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace node_program {
+namespace {
+
+/// Whether a "-" follows the "--" after which all words are taken literally.
+bool has_quoted_dash(std::vector<std::string> const& words) {
+    return std::find(std::ranges::find(words, "--"), words.end(), "-") != words.end();
+}
+
+} // namespace
 
 void payload_source::declare(program_settings::reader& all, std::string name, std::string help, bool is_required) {
     all.payload(std::move(name), text_, "TEXT", std::move(help));
@@ -25,11 +35,11 @@ void payload_source::declare(program_settings::reader& all, std::string name, st
             if (file.back().text.empty()) refuse("--file: is empty; it takes a file name, or - for standard input");
         } else if (!has_text && is_required) {
             refuse("TEXT: is missing; give the value, or --file FILE, or --file - for standard input");
-        } else if ((!has_text || text.back().text == "-") && process::has_piped_input()) {
+        } else if (has_text && text.back().text == "-" && !has_quoted_dash(given.words)) {
+            refuse_mistake("TEXT '-': to send standard input, use --file -; to send a dash, put -- before it");
+        } else if (!has_text && process::has_piped_input()) {
             // Reading it unasked would swallow the input of a shell loop around this command.
-            given.warnings.push_back(std::string{"standard input is ignored, and "} +
-                                     (has_text ? "the text '-'" : "an empty payload") +
-                                     " is sent; to send the input, use --file -");
+            refuse_mistake("TEXT: is missing; to send standard input, use --file -; to send nothing, pass ''");
         }
     };
 }

@@ -69,8 +69,10 @@ int revoke(revocation_settings& wanted, program_settings::reader const& given) {
                 node.stop();
             }
         } else if (what.kind == gossip::event_kind::self_left) {
-            print.say("revoked " + node.id().to_string() +
-                      ": members now reject it, and any node that uses it will leave");
+            print.say(
+                "revoked " + node.id().to_string() +
+                ": members now reject it, those with a --state-dir even after a restart, and any node that uses it "
+                "will leave");
             code = exit_ok;
             node.stop();
         }

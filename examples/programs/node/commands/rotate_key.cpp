@@ -8,6 +8,7 @@
 #include <node/common/report.hpp>
 #include <node/common/troubles.hpp>
 
+#include <peerkit/gossip/error.hpp>
 #include <peerkit/net/key_change.hpp>
 #include <peerkit/net/node_base.hpp>
 
@@ -130,12 +131,17 @@ private:
             say("no other member was found in 30 seconds; nothing has changed");
             co_return;
         }
-        say(settings_.node.allow_file.empty() ? "every live member gets the new key, because there is no --allow-file"
-                                              : "members listed in --allow-file get the new key");
+        say(!settings_.node.allow_file.empty()  ? "members listed in --allow-file get the new key"
+            : !settings_.node.deny_file.empty() ? "members not listed in --deny-file get the new key"
+                                                : "every live member gets the new key");
         net::key_change_options options{settings_.patience, [this](key_rotation const& now) { show(now); },
                                         [](gossip::member_view const& m) { return m.record().name() != visitor_name; }};
         auto const done = co_await net::change_network_key(node_, std::move(keys_), std::move(options));
-        if (done) sum_up(*done);
+        if (done)
+            sum_up(*done);
+        else if (done.error() == gossip::gossip_error::not_admitted)
+            say("stopped: a member excludes a node that would get the new key. Run the command again with the "
+                "members' current --allow-file or --deny-file");
     }
 
     /// One line for each step, and one when it waits for other members than before.
@@ -167,8 +173,12 @@ private:
                        "unfinished: finish it first, or remove that key from the member's key file");
         }
         std::array<std::vector<std::string>, 5> members;
+        outcome own_outcome = outcome::followed;
         done.for_each([&](node_id const& id, outcome what) {
-            members[static_cast<std::size_t>(what)].push_back(name_of(id) + " " + id.to_string());
+            if (id != node_.id())
+                members[static_cast<std::size_t>(what)].push_back(name_of(id) + " " + id.to_string());
+            else
+                own_outcome = what;
         });
         if (done.at() == key_rotation::step::nobody_follows) {
             say("stopped, and nothing has changed: no member lets this node change its key. Start the members with "
@@ -178,7 +188,9 @@ private:
         }
         std::size_t const followed = members[0].size();
         say(std::to_string(followed) + (followed == 1 ? " member has" : " members have") + " the new key");
-        code_ = exit_ok;
+        code_ = own_outcome == outcome::followed ? exit_ok : exit_failed;
+        if (own_outcome != outcome::followed)
+            say("this command could not store the new key for its own use: update its key file or variable manually");
         for (std::size_t i = 1; i < members.size(); ++i) {
             if (members[i].empty()) continue;
             code_ = exit_failed;
@@ -220,6 +232,11 @@ int rotate_key(rotation_settings& settings, program_settings::reader const& give
     if (settings.node.identity_file.empty())
         refuse("--identity-file is missing: it names an identity listed in the members' --key-operators");
     if (settings.new_key_file.empty()) refuse("--new-key-file is missing: it names the file for the new network key");
+    bool const has_list = !settings.node.allow_file.empty() || !settings.node.deny_file.empty();
+    if (has_list && settings.everyone) refuse("--everyone: cannot be combined with --allow-file or --deny-file");
+    if (!has_list && !settings.everyone)
+        refuse("say who gets the new key: pass the members' --allow-file or --deny-file, or --everyone if they have "
+               "neither; see upgrade step \"Key rotation\"");
     // May make a file, so it comes last.
     auto const next = load_or_make_network_key(settings.new_key_file, given.where("--new-key-file"));
     return rotation_run{settings, next}.run();

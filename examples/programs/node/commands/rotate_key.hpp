@@ -13,6 +13,7 @@ namespace node_program {
 struct rotation_settings {
     run_settings node{}; ///< joins the network for this
     std::string new_key_file{};
+    bool everyone = false;              ///< the members have no access lists
     std::chrono::seconds patience{300}; ///< for members that are away, do not answer or refuse
 };
 

@@ -8,7 +8,6 @@
 #include "numbered_name.hpp"
 #include "record_file.hpp"
 
-#include <peerkit/core/file_access.hpp>
 #include <peerkit/net/node.hpp>
 #include <peerkit/net/node_id_file.hpp>
 #include <peerkit/sys/directory.hpp>
@@ -40,8 +39,8 @@ void check_secret_files(run_settings& s, reader const& given) {
     for (setting const& one : given.all()) {
         if (one.what != setting::kind::secret_file || one.values.empty()) continue;
         std::string const path = program_settings::at_home(one.values.back().text);
-        if (std::string const found = warn_of_readers(path); !found.empty())
-            s.warnings.push_back(given.where(one.flag()) + ": " + found);
+        if (std::string const found = program_settings::check_readers(path, given.where(one.flag())); !found.empty())
+            s.warnings.push_back(found);
     }
 }
 
@@ -76,25 +75,25 @@ void check_description(run_settings& s, reader const& given) {
     if (!has_name) self.name.clear();
 }
 
-void doubt_program(run_settings& s, program_settings::value const& given, std::vector<std::string> const& argv) {
+void check_program(program_settings::value const& given, std::vector<std::string> const& argv) {
     if (std::string const doubt = doubt_about_program(argv); !doubt.empty())
-        s.warnings.push_back(given.named() + ": " + doubt);
+        refuse_mistake(given.named() + ": " + doubt);
 }
 
-void check_programs(run_settings& s, reader const& given) {
+void check_programs(run_settings const& s, reader const& given) {
     for (std::size_t i = 0; i < s.checks.services.size(); ++i) {
         auto const* const command =
             std::get_if<net::command_check>(std::get_if<net::service_check>(&s.checks.services[i].how));
-        if (command != nullptr) doubt_program(s, given.find("--check-service")->values[i], command->argv);
+        if (command != nullptr) check_program(given.find("--check-service")->values[i], command->argv);
     }
     for (std::size_t i = 0; i < s.events.programs.size(); ++i)
-        doubt_program(s, given.find("--on-event")->values[i], s.events.programs[i].argv);
+        check_program(given.find("--on-event")->values[i], s.events.programs[i].argv);
     std::set<std::string> topics;
     for (std::size_t i = 0; i < s.events.queries.size(); ++i) {
         program_settings::value const& one = given.find("--on-query")->values[i];
-        doubt_program(s, one, s.events.queries[i].argv);
+        check_program(one, s.events.queries[i].argv);
         if (!topics.insert(s.events.queries[i].topic).second)
-            s.warnings.push_back(one.named() + ": is ignored, because this topic already has a handler; remove one");
+            refuse_mistake(one.named() + ": this topic already has a handler; remove one");
     }
 }
 
@@ -150,6 +149,35 @@ void check_maps(run_settings const& s, reader const& given) {
     }
     if (s.map_keep_on_stop && s.state_directory.empty())
         refuse(given.where("--map-keep-on-stop") + " needs --state-dir; without one, a stopped node keeps nothing");
+    if (!s.maps.empty() && s.state_directory.empty() && s.store != store_kind::memory)
+        refuse(given.where("--map") + ": needs --state-dir, or --store memory if a restart may lose the data; "
+                                      "see upgrade step \"Map storage\"");
+}
+
+/// A node without seeds serves its maps at once, so an unset variable must not take the seeds away.
+void check_seeds(run_settings const& s, reader const& given) {
+    if (s.maps.empty() || s.discovery.strategy.name != "none" || std::ranges::count(s.discovery.modes, "none") != 0)
+        return;
+    for (char const* const flag : {"--peers", "--discover", "--strategy", "--registry", "--domain"}) {
+        setting const& one = *given.find(flag);
+        if (one.values.empty() && (one.is_cleared || !one.mentioned_at.empty()))
+            refuse_mistake((one.is_cleared ? one.flag() : one.mentioned_at) +
+                           ": is empty, so this node would start its maps alone; give it a value or remove it");
+    }
+}
+
+/// A node that grants rights to particular identities has to remember which of them were revoked.
+void check_revocations_last(run_settings const& s, reader const& given) {
+    bool const is_visitor = given.find("--state-dir") == nullptr;
+    if (is_visitor || (s.allow_file.empty() && s.key_operators.empty())) return;
+    std::string const where = given.where(s.allow_file.empty() ? "--key-operators" : "--allow-file");
+    bool const has_directory = !s.state_directory.empty();
+    if (!has_directory && s.store != store_kind::memory)
+        refuse(where + ": needs --state-dir, or --store memory if a restart may forget revocations; "
+                       "see upgrade step \"Allow lists\"");
+    if (has_directory && (s.store == store_kind::memory || s.store == store_kind::none))
+        refuse(where + ": needs revocations to be saved in the --state-dir, so remove " + given.where("--store") +
+               "; see upgrade step \"Allow lists\"");
 }
 
 void check_dns(run_settings const& s, reader const& given) {
@@ -251,7 +279,6 @@ void check(run_settings& s, reader const& given) {
         refuse(given.where("--network") +
                ": this looks like a key, and names appear in logs; put it in a file and pass that with "
                "--network-key-file");
-    check_secret_files(s, given);
     check_timing(s.timing, given);
     if (!s.api_token_file.empty())
         s.api_token = program_settings::read_secret(s.api_token_file, given.where("--api-token-file"));
@@ -262,6 +289,7 @@ void check(run_settings& s, reader const& given) {
     check_maps(s, given);
     check_dns(s, given);
     s.discovery.strategy = describe_strategy(s, given);
+    check_seeds(s, given);
     s.discovery.has_port = !given.find("--peer-port")->values.empty();
     check_hosted_registry(s, given);
     if (!s.discovery.value_of("--registry-token-file").empty() && s.discovery.value_of("--registry").empty() &&
@@ -273,6 +301,8 @@ void check(run_settings& s, reader const& given) {
         refuse(given.where("--key-operators") + ": an open network has no key to rotate");
     check_node_ids(s.allow_file, net::node_id_file::use::allowed, given.where("--allow-file"));
     check_node_ids(s.deny_file, net::node_id_file::use::banned, given.where("--deny-file"));
+    check_revocations_last(s, given);
+    check_secret_files(s, given);
     given.refuse_if_strict(s.warnings);
     bool const makes_files = !s.check_only && !s.running;
     make_state_directory(s, given, makes_files);

@@ -17,6 +17,7 @@ using program_settings::exit_ok;
 using program_settings::plain_text;
 using program_settings::refusal;
 using program_settings::refuse;
+using program_settings::refuse_mistake;
 
 /// Exit codes that only a node has.
 enum node_exit_code : int {

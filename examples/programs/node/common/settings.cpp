@@ -50,6 +50,9 @@ void add_network(reader& all, run_settings& s) {
                "Expected cluster size, used to set memory limits");
     all.number("--expect-loss", s.timing.expect_loss, unit::percent,
                "Expected packet loss, used to set retry and retransmission counts", 0, 60);
+    all.find("--network-key-file")->reads_dash = true;
+    for (char const* const flag : {"--network", "--allow-file", "--deny-file", "--dial-only"})
+        all.find(flag)->protects = true;
 }
 
 /// Where the value of a flag goes that gives an option to the strategies of these modes.
@@ -202,7 +205,7 @@ void add_maps(reader& all, run_settings& s) {
         .variable = "PEERKIT_MAPS";
     all.find("--map")->doubt = [](std::string_view name) -> std::string {
         if (name.find_first_not_of("0123456789") != name.npos) return {};
-        return "is read as the name of another map; for a replication factor, use NAME=" + std::string{name};
+        return "for a replication factor, use NAME=" + std::string{name} + "; if it is the name of a map, quote it";
     };
     all.number("--map-size", s.map_size, unit::mebibytes, "Size limit per map on this node", 1, 1'048'576);
     all.yes_no("--map-evict", s.map_evict, "Evict old values from a full map instead of rejecting writes");
@@ -256,7 +259,8 @@ void add_output(reader& all, run_settings& s) {
                 {"sqlite", store_kind::sqlite},
                 {"memory", store_kind::memory},
                 {"none", store_kind::none}},
-               "Storage backend for known peers; auto uses files if --state-dir is set");
+               "Storage backend for known peers and revocations; auto uses files if --state-dir is set. Without a "
+               "--state-dir, memory accepts that a restart loses maps and revocations");
     all.choice("--format", s.format, {{"text", output_format::text}, {"json", output_format::json}}, "Output format");
     all.choice("--output", s.detail,
                {{"auto", output_detail::usual}, {"changes", output_detail::changes}, {"all", output_detail::all}},
@@ -298,8 +302,8 @@ void add_run(reader& all, run_settings& s) {
     add_dns(all, s.dns);
     add_hosted_registry(all, s);
     add_output(all, s);
-    for (char const* const flag :
-         {"--allow-file", "--deny-file", "--dial-only", "--bind", "--api-bind", "--api-token-file", "--api-proxies"})
+    for (char const* const flag : {"--bind", "--api-bind", "--api-token-file", "--api-proxies", "--state-dir",
+                                   "--identity-file", "--check-service", "--registry-ca-file"})
         all.find(flag)->protects = true;
 }
 
@@ -308,6 +312,7 @@ void add_visitor(reader& all, run_settings& s) {
     all.variables("PEERKIT_OPERATOR_"); // those of a node that runs beside it are not meant
     all.address("--bind", s.bind, "Address to listen on (default: all interfaces)");
     all.number("--port", s.port, unit::port, "Gossip port, UDP and TCP (default: any free port)");
+    all.find("--bind")->protects = true;
     all.list("--advertise", s.self.addresses, list_of::words, "ADDRESS[:PORT],...", "Addresses to advertise; up to 8",
              read_own_address);
     all.variables("PEERKIT_");

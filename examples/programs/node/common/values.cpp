@@ -204,7 +204,8 @@ std::string doubt_about_filter(std::string_view filter) {
         bool const again = !wanted.empty() && !key.ends_with('!') && std::count(keys.begin(), keys.end(), key) != 0;
         if (again) return "a label has only one value; use " + key + "=a|b to match any of several";
         if (wanted.starts_with('~') || wanted.find_first_of("=!&", wanted.find_first_of(" |")) != wanted.npos)
-            return program_settings::shown(wanted) + " is read as values of " + key + "; " + label_filter_words;
+            return program_settings::shown(wanted) + " would be read as values of " + key +
+                   ", so quote it if you mean that; " + label_filter_words;
         if (!wanted.empty()) keys.push_back(key);
     }
     return {};

@@ -43,10 +43,10 @@ query_program read_query_program(program_settings::value const& v);
 /// "flags" or "sessions=3"
 held_map read_map(program_settings::value const& v);
 
-/// A warning for a command with words that only a shell understands, such as "|" or "$HOME"; otherwise empty.
+/// The mistake in a command with words that only a shell understands, such as "|" or "$HOME"; otherwise empty.
 std::string doubt_about_program(std::vector<std::string> const& argv);
 
-/// A warning for a filter that is valid but probably matches no member, such as "zone=a rack=3"; otherwise empty.
+/// The mistake in a filter that is valid but probably matches no member, such as "zone=a rack=3"; otherwise empty.
 std::string doubt_about_filter(std::string_view filter);
 
 /// The name under which an event is printed, such as "up". Also takes `UP` and `member_up`. "message" is one, too.

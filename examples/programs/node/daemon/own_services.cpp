@@ -5,7 +5,9 @@
 #include <node/common/exit_codes.hpp>
 #include <node/common/values.hpp>
 
+#include <peerkit/core/description_edit.hpp>
 #include <peerkit/net/health_checks.hpp>
+#include <peerkit/node/own_announcement.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -24,7 +26,7 @@ std::optional<check_setting> own_services::sources::check_of(std::string const& 
 }
 
 std::vector<service> own_services::sources::services(description const& announced) const {
-    std::vector<service> all = configured;
+    std::vector<service> all = configured.services;
     std::erase_if(all, [&](service const& one) {
         return changes.removed.contains(one.name) || changes.added.contains(one.name);
     });
@@ -40,15 +42,31 @@ std::vector<service> own_services::sources::services(description const& announce
     return all;
 }
 
-own_services::own_services(run_settings const& settings, reporter const& log)
-    : log_{log}, file_{settings.state_directory}, reports_{settings.state_directory, log},
-      now_{settings.self.services, settings.checks, file_.load()} {
-    description all{.name = "node", .services = at_start()};
-    if (auto const ok = normalize(all); !ok)
-        refuse("--service, together with the services saved by --keep", ok.error());
+std::vector<label> own_services::sources::labels() const {
+    std::vector<label> all = configured.labels;
+    std::erase_if(all, [&](label const& one) { return changes.labels.contains(one.key); });
+    for (auto const& [key, one] : changes.labels) {
+        if (one.value) all.push_back({key, *one.value});
+    }
+    return all;
 }
 
-std::vector<service> own_services::at_start() const { return now_.services({}); }
+own_services::own_services(run_settings const& settings, reporter const& log)
+    : log_{log}, file_{settings.state_directory}, reports_{settings.state_directory, log},
+      now_{settings.self, settings.checks, file_.load()},
+      overruled_at_start_{now_.changes.yield_to(now_.configured, now_.checks)} {
+    description all = at_start();
+    all.name = "node";
+    if (auto const ok = normalize(all); !ok)
+        refuse("--service and --label, together with the runtime changes in services.json", ok.error());
+}
+
+description own_services::at_start() const {
+    description self = now_.configured;
+    self.services = now_.services({});
+    self.labels = now_.labels();
+    return self;
+}
 
 void own_services::start(net::node_base& of) {
     node_ = &of;
@@ -58,18 +76,33 @@ void own_services::start(net::node_base& of) {
         if (change.owner == node_->id() && !change.erased)
             announce_reason(std::string{change.key.substr(net::health_reason_prefix.size())});
     });
+    for (std::string const& what : overruled_at_start_)
+        log_.log(log_level::warning, "the settings have changed, which reverted a runtime change to " + what);
+    try {
+        file_.save(now_.changes); // only now, because the node has locked its state directory
+    } catch (refusal const& why) {
+        log_.log(log_level::warning, why.what());
+    }
     log_maintenance({});
     follow();
 }
 
-std::vector<std::string> own_services::reload(run_settings const& settings, description self) {
-    sources next{settings.self.services, settings.checks, now_.changes};
-    std::vector<std::string> ended{next.changes.removed.begin(), next.changes.removed.end()};
-    next.changes.removed.clear();
+std::vector<std::string> own_services::reload(run_settings const& settings, std::optional<std::string_view> registry) {
+    sources next{settings.self, settings.checks, now_.changes};
+    std::vector<std::string> transient;
     std::erase_if(next.changes.added, [&](auto const& one) {
-        if (!one.second.is_kept) ended.push_back(one.first);
+        if (!one.second.is_kept) transient.push_back("the service " + one.first);
         return !one.second.is_kept;
     });
+    std::vector<std::string> ended = next.changes.yield_to(next.configured, next.checks);
+    ended.insert(ended.end(), transient.begin(), transient.end());
+
+    description self = node_->self();
+    self.roles = settings.self.roles;
+    self.capabilities = settings.self.capabilities;
+    self.labels = next.labels();
+    // With too many labels, the others win.
+    if (registry) static_cast<void>(set_label(self, node::registry_label, *registry));
     apply(std::move(next), std::move(self));
     return ended;
 }
@@ -77,7 +110,18 @@ std::vector<std::string> own_services::reload(run_settings const& settings, desc
 void own_services::change(std::function<void(service_changes&)> const& edit) {
     sources next = now_;
     edit(next.changes);
+    next.changes.yield_to(next.configured, next.checks);
     apply(std::move(next), node_->self());
+}
+
+void own_services::change_label(std::string const& key, std::optional<std::string> const& value) {
+    description self = node_->self();
+    if (auto const ok = value ? set_label(self, key, *value) : erase_label(self, key); !ok)
+        refuse(ok.error().message());
+    sources next = now_;
+    next.changes.labels[key] = {value};
+    next.changes.yield_to(next.configured, next.checks);
+    apply(std::move(next), std::move(self));
 }
 
 void own_services::report(std::string const& service, service_health health, std::string_view reason) {
@@ -96,9 +140,6 @@ void own_services::apply(sources next, description self) {
     std::erase_if(next.changes.maintained,
                   [&](auto const& one) { return !one.second.is_kept && self.find_service(one.first) == nullptr; });
     std::erase_if(next.changes.exempt, [&](std::string const& name) { return self.find_service(name) == nullptr; });
-    std::erase_if(next.changes.removed, [&](std::string const& name) {
-        return description{.services = next.configured}.find_service(name) == nullptr;
-    });
 
     file_.save(next.changes);
     if (auto const ok = node_->update(std::move(self)); !ok) {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Decides which services a node announces, and which of them may get traffic.
+// Decides which services and labels a node announces, and which services may get traffic.
 #ifndef PEERKIT_NODE_OWN_SERVICES_HPP
 #define PEERKIT_NODE_OWN_SERVICES_HPP
 
@@ -19,8 +19,8 @@
 
 namespace node_program {
 
-/// Joins the services of the settings with what commands have changed. A service that is in maintenance, or whose check
-/// has not passed yet, is critical in the first announcement that has it.
+/// Joins the services and labels of the settings with what commands have changed. A service that is in maintenance, or
+/// whose check has not passed yet, is critical in the first announcement that has it.
 ///
 /// Functions that throw `refusal` have changed nothing.
 class own_services {
@@ -28,17 +28,22 @@ public:
     /// Reads the changes that an earlier run has kept. @throws refusal
     own_services(run_settings const& settings, reporter const& log);
 
-    /// Returns the services that the node begins with.
-    [[nodiscard]] std::vector<peerkit::service> at_start() const;
+    /// Returns the description that the node begins with.
+    [[nodiscard]] peerkit::description at_start() const;
     /// Begins the checks. The node has to be started, and has to outlive this.
     void start(peerkit::net::node_base& of);
 
-    /// Announces `self` with the services of new settings. Ends the changes of services that are not kept.
-    /// @returns the names of these services @throws refusal
-    std::vector<std::string> reload(run_settings const& settings, peerkit::description self);
+    /// Announces what new settings say. Ends the changes that they overrule, and services that are not kept.
+    /// @param registry the value of the label that the discovery strategy sets, if any
+    /// @returns the changes that have ended, such as "the service web" @throws refusal
+    std::vector<std::string> reload(run_settings const& settings, std::optional<std::string_view> registry);
 
     /// Lets `edit` work on a copy of the changes, then stores and announces them. @throws refusal
     void change(std::function<void(service_changes&)> const& edit);
+    /// Sets or removes a label. @throws refusal
+    void change_label(std::string const& key, std::optional<std::string> const& value);
+    /// Whether changes survive a restart.
+    [[nodiscard]] bool can_save() const noexcept { return file_.has_directory(); }
 
     /// Takes the report of a program whose service has a check `ttl`. In maintenance it takes effect afterwards.
     /// @throws refusal
@@ -49,13 +54,14 @@ public:
 private:
     /// Everything that the services follow from.
     struct sources {
-        std::vector<peerkit::service> configured;
+        peerkit::description configured;
         check_settings checks;
         service_changes changes;
 
         [[nodiscard]] std::optional<check_setting> check_of(std::string const& service) const;
         /// @param announced has the present health of services
         [[nodiscard]] std::vector<peerkit::service> services(peerkit::description const& announced) const;
+        [[nodiscard]] std::vector<peerkit::label> labels() const;
     };
 
     void apply(sources next, peerkit::description self);
@@ -68,6 +74,7 @@ private:
     kept_services file_;
     health_reports reports_;
     sources now_;
+    std::vector<std::string> overruled_at_start_;
     peerkit::net::node_base* node_ = nullptr;
     std::optional<service_checks> checks_;
 };

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <set>
 #include <utility>
 
 namespace node_program {
@@ -30,28 +29,6 @@ settings_again::settings_again(program_settings::reader const& initial) {
     settings.running = true;
     check(settings, run);
     given = &run;
-}
-
-peerkit::description changed_description(peerkit::description const& now, peerkit::description const& settings) {
-    peerkit::description made = now;
-    made.roles = settings.roles;
-    made.capabilities = settings.capabilities;
-    made.labels = settings.labels;
-    return made;
-}
-
-std::vector<std::string> undone_labels(peerkit::description const& now, peerkit::description const& old_settings,
-                                       peerkit::description const& new_settings, std::string_view exempt) {
-    std::set<std::string> all;
-    for (peerkit::description const* const source : {&now, &old_settings}) {
-        for (peerkit::label const& one : source->labels) {
-            if (one.key == exempt) continue;
-            auto const value = now.label_value(one.key);
-            if (value != old_settings.label_value(one.key) && value != new_settings.label_value(one.key))
-                all.insert("the label " + one.key);
-        }
-    }
-    return {all.begin(), all.end()};
 }
 
 std::vector<std::string> defer_to_restart(run_settings const& running, run_settings& fresh,

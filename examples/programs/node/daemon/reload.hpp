@@ -5,12 +5,9 @@
 
 #include <node/common/settings.hpp>
 
-#include <peerkit/core/description.hpp>
-
 #include <settings/command_line.hpp>
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace node_program {
@@ -26,14 +23,6 @@ struct settings_again {
     settings_again(settings_again const&) = delete;
     settings_again& operator=(settings_again const&) = delete;
 };
-
-/// What a node announces with the roles, capabilities and labels of new settings.
-peerkit::description changed_description(peerkit::description const& now, peerkit::description const& settings);
-
-/// Returns "the label zone" for each label that a command has changed, and that new settings change again.
-/// @param exempt the key of a label that the node sets by itself; empty: none
-std::vector<std::string> undone_labels(peerkit::description const& now, peerkit::description const& old_settings,
-                                       peerkit::description const& new_settings, std::string_view exempt);
 
 /// Returns the names of settings that usually reload, but also affect something that only a restart changes: the node's
 /// name or its embedded registry. If the strategy has to wait for the restart, `fresh` gets the running one back.

@@ -20,7 +20,6 @@
 #include <node/common/record_file.hpp>
 #include <node/common/report.hpp>
 
-#include <peerkit/core/description_edit.hpp>
 #include <peerkit/gossip/flight_recorder.hpp>
 #include <peerkit/net/node_base.hpp>
 #include <peerkit/node/own_announcement.hpp>
@@ -115,8 +114,7 @@ private:
         peerkit::net::node_config config = make_config(loop_.get_executor(), settings_);
         config.store = make_store(settings_);
         discovery_.attach(config);
-        config.self = settings_.self;
-        config.self.services = services_->at_start();
+        config.self = services_->at_start();
         config.self.api_port = open_ports(config.self);
         if (recorder_) config.recorder = &*recorder_;
         auto made = make_node(loop_.get_executor(), std::move(config), settings_.open_network);
@@ -247,17 +245,9 @@ private:
     }
     /// @returns what commands had changed and is now undone @throws refusal
     std::vector<std::string> reload_description(run_settings const& fresh, bool replaces_strategy) {
-        using peerkit::node::registry_label;
         peerkit::description const now = node_.self();
-        peerkit::description next = changed_description(now, fresh.self);
-        std::string_view const exempt = discovery_.owns_registry_label() ? registry_label : "";
-        if (auto const registry = now.label_value(exempt); registry && !replaces_strategy)
-            static_cast<void>(set_label(next, registry_label, *registry)); // with too many labels, the settings win
-        std::vector<std::string> undone = undone_labels(now, settings_.self, fresh.self, exempt);
-        for (std::string const& name : services_->reload(fresh, std::move(next)))
-            undone.push_back("the service " + name);
-        settings_.self.labels = fresh.self.labels;
-        return undone;
+        bool const keeps_registry = discovery_.owns_registry_label() && !replaces_strategy;
+        return services_->reload(fresh, keeps_registry ? now.label_value(peerkit::node::registry_label) : std::nullopt);
     }
     /// @returns what has changed, or why the settings stay as they were
     peerkit::net::api_answer reload() {

@@ -1,5 +1,5 @@
 // Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-// Adds, removes and maintains services for clients of the API, and takes reports of their health.
+// Changes services and labels for clients of the API, and takes reports of the services' health.
 #include "service_routes.hpp"
 
 #include <node/common/exit_codes.hpp>
@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,13 +31,6 @@ struct service_call {
     std::string name; ///< or a pattern
     std::string_view body;
     request_target const& target;
-
-    [[nodiscard]] bool asks_to_keep() const {
-        auto const text = target.find("keep");
-        auto const is_on = text && !text->empty() ? parse_flag(*text) : std::optional{text.has_value()};
-        if (!is_on) refuse("keep: " + in_quotes(*text) + ": expected yes or no");
-        return *is_on;
-    }
 };
 
 /// Reduces any text, such as a job's error output, to a valid reason. Rejecting it would leave the service passing.
@@ -53,12 +47,12 @@ net::api_answer not_offered(std::string_view pattern) {
     return {404, net::error_json("this node has no service" + (pattern == "*" ? "" : " " + in_quotes(pattern)))};
 }
 
-net::api_answer changed(std::vector<std::string> const& names, bool is_kept = false) {
+net::api_answer changed(std::vector<std::string> const& names, std::optional<bool> is_kept = std::nullopt) {
     json_writer out;
     out.open('{').field("status", "ok").key("services").open('[');
     for (std::string const& name : names) out.value(name);
     out.close(']');
-    if (is_kept) out.field("kept", true);
+    if (is_kept) out.field("kept", *is_kept);
     return {200, std::move(out.close('}')).text()};
 }
 
@@ -66,11 +60,11 @@ class service_routes {
 public:
     service_routes(net::node_base const& of, own_services& services) noexcept : node_{of}, services_{services} {}
 
-    /// A service that exists keeps its health, its check, and whether it is kept.
+    /// A service that exists keeps its health and its check.
     [[nodiscard]] net::api_answer set(service_call const& call) const {
         if (auto const ok = check_name(call.name, limits::service_name, "service name"); !ok)
             refuse(in_quotes(call.name) + ": " + ok.error().message());
-        bool is_kept = call.asks_to_keep();
+        bool const is_kept = keeps(call);
         services_.change([&](service_changes& all) {
             added_service& one = all.added[call.name];
             one.is = read_service({call.name + "=" + std::string{call.body}, "the service"});
@@ -79,10 +73,10 @@ public:
                 if (auto const check = read_added_check(call.name, one.check); check && !check->file_fault.empty())
                     refuse(check->file_fault);
             }
-            one.is_kept = is_kept = is_kept || one.is_kept;
+            one.is_kept = is_kept;
             all.removed.erase(call.name);
         });
-        return changed({call.name}, is_kept);
+        return changed({call.name}, is_kept && services_.can_save());
     }
 
     [[nodiscard]] net::api_answer remove(service_call const& call) const {
@@ -92,40 +86,34 @@ public:
             for (std::string const& name : names) {
                 all.added.erase(name);
                 all.maintained.erase(name);
-                all.removed.insert(name);
+                all.removed.try_emplace(name);
             }
         });
         return changed(names);
     }
 
-    /// A maintenance that is kept stays so.
     [[nodiscard]] net::api_answer begin_maintenance(service_call const& call) const {
         std::vector<std::string> const names = matching(call.name);
         if (names.empty() && call.name != "*") return not_offered(call.name);
         if (auto const ok = check_text(call.body, longest_reason, "reason"); !ok) refuse(ok.error().message());
-        bool const keeps = call.asks_to_keep();
-        bool are_kept = true;
-        auto const begin = [&](maintenance& one) {
-            one = {std::string{call.body}, keeps || one.is_kept};
-            are_kept = are_kept && one.is_kept;
-        };
+        maintenance const begun{std::string{call.body}, keeps(call)};
         services_.change([&](service_changes& all) {
             if (call.name != "*") {
-                for (std::string const& name : names) begin(all.maintained[name]);
+                for (std::string const& name : names) all.maintained[name] = begun;
                 return;
             }
-            begin(all.of_node ? *all.of_node : all.of_node.emplace());
+            all.of_node = begun;
             all.exempt.clear();
-            std::erase_if(all.maintained, [](auto const& one) { return !one.second.is_kept; });
+            std::erase_if(all.maintained, [&](auto const& one) { return begun.is_kept || !one.second.is_kept; });
         });
-        return changed(names, are_kept);
+        return changed(names, begun.is_kept && services_.can_save());
     }
 
     [[nodiscard]] net::api_answer end_maintenance(service_call const& call) const {
         std::vector<std::string> const names = matching(call.name);
         if (names.empty() && call.name != "*") return not_offered(call.name);
         services_.change([&](service_changes& all) {
-            if (call.name == "*") all = {.added = all.added, .removed = all.removed};
+            if (call.name == "*") all = {.added = all.added, .removed = all.removed, .labels = all.labels};
             for (std::string const& name : names) {
                 all.maintained.erase(name);
                 if (all.of_node) all.exempt.insert(name);
@@ -148,7 +136,32 @@ public:
                " is not a health status; expected passing, warning or critical, optionally followed by a reason");
     }
 
+    [[nodiscard]] net::api_answer put_label(service_call const& call) const {
+        std::string_view value = call.body;
+        while (value.starts_with(' ') || value.starts_with('\t')) value.remove_prefix(1);
+        while (value.ends_with(' ') || value.ends_with('\t')) value.remove_suffix(1);
+        services_.change_label(call.name, std::string{value});
+        return {200, R"({"status":"ok"})"};
+    }
+
+    [[nodiscard]] net::api_answer remove_label(service_call const& call) const {
+        if (!node_.self().label_value(call.name))
+            return {404, net::error_json("this node has no label " + in_quotes(call.name))};
+        services_.change_label(call.name, std::nullopt);
+        return {200, R"({"status":"ok"})"};
+    }
+
 private:
+    /// Changes are kept unless the client opts out. An explicit `keep=yes` also insists that they are saved.
+    [[nodiscard]] bool keeps(service_call const& call) const {
+        auto const text = call.target.find("keep");
+        if (!text) return true;
+        auto const is_on = text->empty() ? std::optional{true} : parse_flag(*text);
+        if (!is_on) refuse("keep: " + in_quotes(*text) + ": expected yes or no");
+        if (*is_on && !services_.can_save()) refuse("the node has no --state-dir, so it cannot keep this change");
+        return *is_on;
+    }
+
     [[nodiscard]] std::vector<std::string> matching(std::string_view pattern) const {
         std::vector<std::string> names;
         for (service const& one : node_.self().services) {
@@ -180,6 +193,8 @@ void add_service_routes(net::node_api& to, net::node_base const& of, own_service
     to.add("PUT", "/maintenance/", {"keep"}, answer(&service_routes::begin_maintenance));
     to.add("DELETE", "/maintenance/", {}, answer(&service_routes::end_maintenance));
     to.add("PUT", "/checks/", {}, answer(&service_routes::report));
+    to.add("PUT", "/labels/", {}, answer(&service_routes::put_label));
+    to.add("DELETE", "/labels/", {}, answer(&service_routes::remove_label));
 }
 
 } // namespace node_program
