@@ -712,7 +712,7 @@ components:
     keep:
       name: keep
       in: query
-      description: Persist the change
+      description: False makes the change temporary, and true fails unless the node can save it. By default it is saved if possible.
       schema: { type: boolean }
     newTtl:
       name: ttl

@@ -33,7 +33,7 @@ def start_node(name: str, key: pathlib.Path, cleanup: contextlib.ExitStack) -> "
     command += ["--bind", "127.0.0.1", "--port", str(FIRST_PORT + number), "--api-port", str(FIRST_API_PORT + number)]
     command += ["--peers", f"127.0.0.1:{FIRST_PORT}", "--label", f"zone={'abc'[number % 3]}"]
     command += ["--service", f"{service}={SERVICE_PORTS[service]}", "--check-service", f"{service}={check}"]
-    command += ["--check-failures", "1", "--map", "flags,sessions=3", "--map-size", "4"]
+    command += ["--check-failures", "1", "--map", "flags,sessions=3", "--map-size", "4", "--store", "memory"]
     environment = {"PATH": os.environ["PATH"]}  # without the settings of the user's own node
     node = cleanup.enter_context(subprocess.Popen(command, env=environment, stdout=subprocess.DEVNULL))
     cleanup.callback(node.kill)

@@ -32,6 +32,7 @@ class Readers(unittest.TestCase):
         key, token = pathlib.Path(scratch.name) / "net.psk", pathlib.Path(scratch.name) / "token"
         subprocess.run([PROGRAM, "psk", key], check=True, capture_output=True, timeout=PATIENCE)
         token.write_text("0123456789abcdef")
+        token.chmod(0o600)
         lab = Lab()
         self.addCleanup(lab.close)
         self.here, self.there = Machine(lab, 1, "site1"), Machine(lab, 2, "site1")

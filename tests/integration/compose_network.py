@@ -117,11 +117,11 @@ class Nodes(Case):
         node = {"services": ["sql"], "checks": ["sql=command:/only/in/the/image --quiet"]}
         self.assertMade({"name": "lab", "discovery": "static", "nodes": [node]})
 
-    def test_a_warning_names_the_nodes_that_other_machines_cannot_reach(self):
+    def test_a_refusal_names_the_nodes_that_other_machines_cannot_reach(self):
         far = {"address": "192.0.2.1"}
         for nodes, warning in (([far, {}], "cannot reach lab02;"), ([far], "^$"), ([{}, {}], "^$")):
             ended = self.compose({"name": "lab", "discovery": "static", "nodes": nodes})
-            self.assertEqual(ended.returncode, 0)
+            self.assertEqual(ended.returncode, 0 if warning == "^$" else 2)
             self.assertRegex(ended.stderr, warning)
 
 

@@ -227,6 +227,7 @@ class KeyChanges(Case):
         flags += "--network-key-file", self.network.write("old", *self.network.keys)
         flags += "--new-key-file", self.network.write("new", self.new_key)
         flags += "--bind", HOST, "--peers", f"{HOST}:{node.listen}"
+        flags += () if "--allow-file" in flags else ("--everyone",)
         return call("rotate-key", "--identity-file", self.identity, *flags)
 
     def test_a_member_outside_the_operators_allow_list_is_not_offered_the_new_key(self):

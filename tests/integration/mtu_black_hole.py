@@ -18,7 +18,7 @@ class MtuBlackHole(LabTest):
             ip("link", "set", "to-site1", "gso_max_segs", 1, where=machine.space)  # the filter must see single packets
             inside(machine.space, "nft", "add table inet path; add chain inet path in { type filter hook input priority 0; };"
                    "add rule inet path in iif != lo meta length > 1280 drop")
-            machine.start(self.key, "--peers", f"{writer.address('site1')}:{PORT}", "--map", "files")
+            machine.start(self.key, "--peers", f"{writer.address('site1')}:{PORT}", "--map", "files", "--store", "memory")
         until(lambda: len(writer.members()) == 2, "the nodes meet", *machines)
 
         value = "v" * 50_000

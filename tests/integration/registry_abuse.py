@@ -230,6 +230,7 @@ class Limits(Case):
     def test_a_registry_with_a_token_for_nodes_registers_nobody_without_it(self):
         file = self.scratch / "for-nodes"
         file.write_text("a token for all nodes".replace(" ", "-"))
+        file.chmod(0o600)
         one = self.registry("--client-token-file", file, "--token-file", self.token)
         node = self.node(1)
         self.assertRefused(node.register(one.port), 403, "unauthorized")

@@ -273,6 +273,7 @@ class Cluster(Case):
         root = self.root()
         other = self.scratch / "other"
         other.write_text("another-token-of-16\n")
+        other.chmod(0o600)
         stranger = self.registry("--role", "secondary", "--root", f"http://127.0.0.1:{root.port}", "--token-file", other)
         self.registered(1, root)
         got = self.node(2).register(stranger.port)

@@ -90,6 +90,7 @@ class Meeting(unittest.TestCase):
         self.scratch = pathlib.Path(scratch.name)
         self.token = self.scratch / "token"
         self.token.write_text("0123456789abcdef\n")
+        self.token.chmod(0o600)
 
     def name_server(self, *addresses):
         """dnsmasq that serves tnr.DOMAIN; its address as host:port."""

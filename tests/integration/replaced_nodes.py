@@ -16,6 +16,7 @@ import urllib.error
 import urllib.request
 
 from harness import skipping
+from harness.storage import with_storage
 
 PROGRAM = pathlib.Path(os.environ.get("PEERKIT_EXAMPLES_DIR", "build/gcc-debug/examples")) / "peerkit-node"
 INSIDE = "PEERKIT_REPLACED_INSIDE"
@@ -38,7 +39,7 @@ class Node:
     def start(self):
         clean = {name: value for name, value in os.environ.items() if not name.startswith(("PEERKIT_", "TS_"))}
         with self.log.open("w") as log:
-            command = [str(word) for word in self.command]
+            command = with_storage(self.command)
             self.process = subprocess.Popen(command, env=clean, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.id = None
 

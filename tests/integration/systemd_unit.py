@@ -174,10 +174,10 @@ class Unit(unittest.TestCase):
         systemd = self.systemd()
         state = pathlib.Path(f"/proc/{systemd}/root/var/lib/peerkit")
         shutil.copy(state / "network.key", where / "net.key")
-        self.run_well(PROGRAM, "rotate-key", "--identity-file", where / "operator.key", "--network-key-file",
+        self.run_well(PROGRAM, "rotate-key", "--everyone", "--identity-file", where / "operator.key", "--network-key-file",
                       where / "net.key", "--new-key-file", where / "next.key", "--peers", "127.0.0.1")  # fmt: skip
         self.assertEqual((state / "network.key").read_text(), (where / "next.key").read_text())
-        self.run_well(PROGRAM, "event", "begin")
+        self.run_well(PROGRAM, "event", "begin", "")
         self.run_well(*self.inside(systemd), "systemctl", "stop", "peerkit-node")
         self.assertLessEqual({"finished", "node.rec"}, {one.name for one in state.iterdir()})
 

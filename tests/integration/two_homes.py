@@ -67,7 +67,7 @@ class TwoHomes(LabTest):
         peers = ",".join(f"{server.address(INTERNET)}:{PORT}" for server in self.servers)
         for machine in self.machines:
             self.addCleanup(machine.close)
-            words = ["--peers", peers, "--on-query", f"who=/bin/echo {machine.name}-answers", "--map", "shared"]
+            words = ["--peers", peers, "--on-query", f"who=/bin/echo {machine.name}-answers", "--map", "shared", "--store", "memory"]
             machine.start(self.key, *words, *(of_servers if machine in self.servers else ()))
         self.until(lambda: all(len(m.members()) == len(self.machines) for m in self.machines), "they all meet")
 
@@ -79,7 +79,7 @@ class TwoHomes(LabTest):
         self.until(lambda: path(one, two) == path(two, one) == kind, f"the paths between the homes are {kind}")
 
     def check_answers(self, asker, members):
-        for payload in ([], [LARGE]):
+        for payload in ([""], [LARGE]):
             answers = command(asker, "query", "who", *payload)
             for member in members:
                 self.assertIn(f"{member.name}-answers", answers.stdout, (asker.name, len(payload), answers.stderr))

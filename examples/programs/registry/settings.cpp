@@ -97,9 +97,9 @@ void read_secrets(settings& s, program_settings::reader const& given) {
         flag = "--token-file";
         s.secret_file = s.token_file;
         if (given.where(flag) == old_variable)
-            s.warnings.push_back(std::string{old_variable} +
-                                 " is read as the secret that registries share; use PEERKIT_REGISTRY_SECRET_FILE, "
-                                 "because peerkit-node reads its client token from the old variable");
+            program_settings::refuse_mistake(
+                std::string{old_variable} +
+                " would make the nodes' token the secret that registries share; use PEERKIT_REGISTRY_SECRET_FILE");
     } else if (!s.token_file.empty() && given.where("--token-file") != old_variable) { // the variable may be for a node
         refuse(given.where("--secret-file") + " and " + given.where("--token-file") +
                ": are the same setting; give only one");
@@ -112,8 +112,8 @@ void read_secrets(settings& s, program_settings::reader const& given) {
                "--token-file)");
     for (auto const& [name, file] : {std::pair<std::string, std::string const&>{flag, s.secret_file},
                                      {"--client-token-file", s.client_token_file}}) {
-        if (std::string const found = warn_of_readers(file); !found.empty())
-            s.warnings.push_back(given.where(name) + ": " + found);
+        if (std::string const found = program_settings::check_readers(file, given.where(name)); !found.empty())
+            s.warnings.push_back(found);
     }
     if (s.client_token_file.empty()) return;
     s.options.client_token = program_settings::read_secret(s.client_token_file, given.where("--client-token-file"));
@@ -181,7 +181,9 @@ program_settings::command_line declare_settings(settings& s) {
     all.yes_no("--quiet", s.quiet, "Print warnings and errors only");
     all.config_and_check(s.check_only);
     add_limits(all, s);
-    for (char const* const flag : {"--bind", "--client-token-file"}) all.find(flag)->protects = true;
+    for (char const* const flag :
+         {"--bind", "--client-token-file", "--network", "--ca-file", "--db", "--snapshots", "--restore"})
+        all.find(flag)->protects = true;
     return made;
 }
 

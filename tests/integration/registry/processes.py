@@ -213,6 +213,7 @@ class Case(unittest.TestCase):
         self.scratch = pathlib.Path(scratch.name)
         self.token = self.scratch / "token"
         self.token.write_text("0123456789abcdef\n")
+        self.token.chmod(0o600)
         self.signer = Signer()
         self.addCleanup(self.signer.close)
 

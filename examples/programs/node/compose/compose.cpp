@@ -64,14 +64,15 @@ std::string checked_service_in_file(std::string const& text) {
 }
 
 /// A node without an address announces that of its container, which only its own machine reaches.
-std::vector<std::string> address_warnings(network_file const& network, std::string const& file) {
+void check_addresses(network_file const& network, std::string const& file) {
     std::vector<std::string> without;
     for (network_node const& node : network.nodes) {
         if (!node.address) without.push_back(node.name);
     }
-    if (without.empty() || without.size() == network.nodes.size()) return {};
-    return {file + ": other machines cannot reach " + program_settings::joined(without, ", ", " and ") +
-            "; give every node the \"address\" of its machine"};
+    if (without.empty() || without.size() == network.nodes.size()) return;
+    program_settings::refuse_mistake(file + ": other machines cannot reach " +
+                                     program_settings::joined(without, ", ", " and ") +
+                                     "; give every node the \"address\" of its machine");
 }
 
 } // namespace
@@ -86,9 +87,7 @@ int make_network(compose_settings const& settings, program_settings::reader cons
     std::string const file = folder + "/" + name_of_compose_file;
     check_compose_file(file);
 
-    std::vector<std::string> const warnings = address_warnings(*network, settings.file);
-    given.refuse_if_strict(warnings);
-    program_settings::print_warnings(warnings);
+    check_addresses(*network, settings.file);
     char const* const strict = given.is_strict() ? "strict = yes\n" : "";
 
     file_owner const owner = file_owner::of_containers();

@@ -11,6 +11,7 @@
 #include <peerkit/net/detail/node/key_keeper.hpp>
 #include <peerkit/net/detail/node/node_context.hpp>
 #include <peerkit/net/detail/node/node_logger.hpp>
+#include <peerkit/net/detail/node/recipient_check.hpp>
 
 #include <asio/awaitable.hpp>
 
@@ -45,10 +46,14 @@ public:
         if (!files_.empty() || keys_.has_file()) context_.spawn(watch(context_.share(*this)));
     }
     /// Handles a member's request to list or change the network keys. The caller keeps the node alive.
-    [[nodiscard]] asio::awaitable<std::vector<std::byte>> answer_key_request(node_id const& from,
+    [[nodiscard]] asio::awaitable<std::vector<std::byte>> answer_key_request(node_id from,
                                                                              std::vector<std::byte> request) {
-        return keys_.handle_request(context_.executor(), context_.stopping(), from, std::move(request),
-                                    logger_.as_handler());
+        auto handling =
+            keys_.handle_request(context_.executor(), context_.stopping(), from, request, logger_.as_handler());
+        std::vector<std::byte> response = co_await std::move(handling);
+        recipient_check::append_objection(request, response,
+                                          [this](node_id const& id) { return context_.logic().engine().admitted(id); });
+        co_return response;
     }
     [[nodiscard]] key_keeper& keys() noexcept { return keys_; }
 
