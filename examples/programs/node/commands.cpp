@@ -20,7 +20,6 @@
 #include <node/daemon/run.hpp>
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -84,16 +83,6 @@ void add_format(reader& all, bool& json, std::string help) {
 void add_filter(reader& all, std::string& filter) {
     all.text("--filter", filter, "LABELS", "Only members with these labels, such as 'zone=a,!gpu'").doubt =
         doubt_about_filter;
-}
-
-void add_keep(reader& all, std::optional<bool>& keeps, std::string help) {
-    // Binds no plain `bool`, because leaving the flag out differs from both yes and no.
-    auto const value = std::make_shared<bool>();
-    program_settings::setting& flag = all.yes_no("--keep", *value, std::move(help));
-    flag.assign = [&keeps, value, read = flag.assign](program_settings::setting const& given) {
-        read(given);
-        keeps = *value;
-    };
 }
 
 void add_member(reader& all, member_choice& which) {
@@ -211,9 +200,9 @@ void add_new_services(reader& all, service_request& to) {
     all.free_text("--check", to.check, "CHECK",
                   "Health check as in --check-service, except that commands are not allowed; none removes it (default: "
                   "unchanged)");
-    add_keep(all, to.keeps,
-             "With no, the next reload or restart undoes the change; with yes, fail unless the node can save it "
-             "(default: saved if the node has a --state-dir)");
+    all.yes_no("--keep", to.keeps,
+               "With no, the next reload or restart undoes the change; with yes, fail unless the node can save it "
+               "(default: saved if the node has a --state-dir)");
     add_api_and_token(all, to.api);
 }
 
@@ -231,9 +220,9 @@ void add_maintenance(reader& all, maintenance_request& to) {
              "Only this service (default: all of the node's services, including any added later)")
         .standard = "";
     all.text("--reason", to.reason, "TEXT", "Reason shown to other operators; up to 100 bytes");
-    add_keep(all, to.keeps,
-             "With no, the next restart ends the maintenance; with yes, fail unless the node can save it (default: "
-             "saved if the node has a --state-dir)");
+    all.yes_no("--keep", to.keeps,
+               "With no, the next restart ends the maintenance; with yes, fail unless the node can save it (default: "
+               "saved if the node has a --state-dir)");
     add_api_and_token(all, to.api);
 }
 

@@ -367,6 +367,13 @@ setting& reader::yes_no(std::string flag, bool& into, std::string help) {
     return made;
 }
 
+setting& reader::yes_no(std::string flag, std::optional<bool>& into, std::string help) {
+    setting& made = declare(kind::yes_no, std::move(flag), {}, std::move(help),
+                            [&into](setting const& s) { into = read_yes_no(s); });
+    made.accepts = "yes or no";
+    return made;
+}
+
 setting& reader::declare_list(std::string flag, list_of items, std::string type, std::string help,
                               std::function<void(setting const&)> assign) {
     setting& made = declare(kind::list, std::move(flag), std::move(type), std::move(help), std::move(assign));

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -116,6 +117,8 @@ public:
     /// Stores it without a slash at the end.
     setting& url(std::string flag, std::string& into, std::string help);
     setting& yes_no(std::string flag, bool& into, std::string help);
+    /// For a flag whose absence differs from both yes and no.
+    setting& yes_no(std::string flag, std::optional<bool>& into, std::string help);
     setting& list(std::string flag, std::vector<std::string>& into, list_of items, std::string type, std::string help);
     /// Stores the values as one text, as strategies have it: "a,b"; paths as "\"/a\" \"/b\"".
     setting& list(std::string flag, std::string& into, list_of items, std::string type, std::string help);

@@ -113,7 +113,7 @@ private:
 
     void leave() {
         if (std::exchange(leaving_, true)) return;
-        asio::co_spawn(loop_, node_.leave(), [this](std::exception_ptr) {
+        node_.leave([this](result<void> const&) {
             asio::error_code ignored;
             signals_.cancel(ignored);
         });

@@ -48,6 +48,7 @@ peerkit::node::dial_rule dial_only(std::vector<peerkit::ip_prefix> networks) {
 peerkit::net::node_config make_config(asio::any_io_executor const& executor, run_settings& settings) {
     peerkit::net::node_config config;
     config.discovery = make_strategy(settings);
+    config.new_cluster = settings.new_cluster;
     config.link = make_link(settings);
     config.resolver = make_resolver(executor, settings);
     config.http = make_http(executor, settings);

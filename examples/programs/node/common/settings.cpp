@@ -208,12 +208,16 @@ void add_maps(reader& all, run_settings& s) {
         return "for a replication factor, use NAME=" + std::string{name} + "; if it is the name of a map, quote it";
     };
     all.number("--map-size", s.map_size, unit::mebibytes, "Size limit per map on this node", 1, 1'048'576);
-    all.yes_no("--map-evict", s.map_evict, "Evict old values from a full map instead of rejecting writes");
+    all.yes_no("--map-evict", s.map_evict,
+               "Treat the maps as caches: evict old values when they are full, and continue after a loss");
     all.time("--map-wait-for-return", s.map_wait_for_return,
              "How long to wait for an absent replica that has a --state-dir before re-replicating its keys");
     all.yes_no("--map-fail-on-loss", s.map_fail_on_loss,
-               "Keep partitions that have lost all their replicas unavailable until `accept-loss`, instead of "
-               "continuing without their keys");
+               "Keep partitions that have lost all their replicas unavailable until `accept-loss`; with no, continue "
+               "without their keys (default: yes, unless --map-evict is set)");
+    all.yes_no("--new-cluster", s.new_cluster,
+               "Create the maps even if no seed responds; only for the first start of a cluster whose first node has "
+               "to work alone");
     all.yes_no("--map-keep-on-stop", s.map_keep_on_stop,
                "On stopping, keep this node's partitions in --state-dir for its restart instead of handing them off");
 }

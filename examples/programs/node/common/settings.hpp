@@ -173,7 +173,8 @@ struct run_settings {
     std::vector<held_map> maps{};
     std::uint32_t map_size = 512; ///< memory of each map in MiB
     bool map_evict = false;
-    bool map_fail_on_loss = false;
+    std::optional<bool> map_fail_on_loss{}; ///< none: unless `map_evict`
+    bool new_cluster = false;
     bool map_keep_on_stop = false;
     std::chrono::seconds map_wait_for_return{60};
 

@@ -3,7 +3,10 @@
 #include "held_data.hpp"
 
 #include <node/common/exit_codes.hpp>
+#include <process/system.hpp>
 
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 namespace node_program {
@@ -60,18 +63,11 @@ bool held_data::report_sole_copies(reporter& log) const {
     bool has_sole_copies = false;
     auto const report = [&](std::string const& name, auto const& map, std::string const& left_behind) {
         data::map_overview const now = map.overview();
-        if (!now.has_sole_copy) return;
-        if (now.successors != 0) {
-            has_sole_copies = true;
-            log.log(log_level::error, "stopped before handing off " + left_behind + "the map " + name +
-                                          ", which may have no other copy" +
-                                          (has_directory_ ? "; start this node again and drain it" : ""));
-        } else if (!has_directory_) { // the whole cluster is shutting down
-            log.log(log_level::warning, "no node is left to take over the map " + name +
-                                            ", so this node's keys are discarded (" +
-                                            std::to_string(map.status().keys) +
-                                            " in all) along with its counters; use --state-dir to keep them");
-        }
+        if (!now.has_sole_copy || now.successors == 0) return;
+        has_sole_copies = true;
+        log.log(log_level::error, "stopped before handing off " + left_behind + "the map " + name +
+                                      ", which may have no other copy" +
+                                      (has_directory_ ? "; start this node again and drain it" : ""));
     };
     for (auto const& [name, map] : replicated_) report(name, map, "");
     for (auto const& [name, map] : partitioned_) {
@@ -81,6 +77,20 @@ bool held_data::report_sole_copies(reporter& log) const {
             log.log(log_level::warning, "stopped before the map " + name + " was fully re-replicated");
     }
     return has_sole_copies;
+}
+
+void check_map_files(run_settings const& settings) {
+    if (settings.state_directory.empty()) return;
+    for (held_map const& map : settings.maps) {
+        auto const has_file = [&](bool is_replicated) {
+            std::error_code unreadable; // reported when the node opens the map
+            std::string const name = map.name + (is_replicated ? ".map" : ".shards");
+            return std::filesystem::exists(process::path_of(settings.state_directory) / name, unreadable);
+        };
+        if (!has_file(map.copies == 0) && has_file(map.copies != 0))
+            throw refusal{exit_failed,
+                          "--map " + map.name + ": " + error{data::data_error::other_kind_stored}.message()};
+    }
 }
 
 } // namespace node_program

@@ -25,7 +25,7 @@ public:
     void attach_to(peerkit::net::node_api& api);
     /// Applies --map-keep-on-stop.
     void before_leaving(reporter& log);
-    /// Names the maps whose data stops with this node. Returns true if other nodes should have taken it over.
+    /// Names the maps whose data stops with this node although others should have taken it over. Returns true if any.
     [[nodiscard]] bool report_sole_copies(reporter& log) const;
 
 private:
@@ -34,6 +34,9 @@ private:
     std::map<std::string, peerkit::net::replicated_map> replicated_;
     std::map<std::string, peerkit::net::partitioned_map> partitioned_;
 };
+
+/// Refuses a map that --state-dir has as the other kind, without opening any file. @throws refusal
+void check_map_files(run_settings const& settings);
 
 } // namespace node_program
 

@@ -306,7 +306,11 @@ private:
         manager_.notify("STOPPING=1");
         reporter_.log(log_level::info, "leaving the cluster; send the signal again to stop immediately");
         data_->before_leaving(reporter_);
-        asio::co_spawn(loop_, node_.leave(), [this](std::exception_ptr) { end(); });
+        node_.leave([this](peerkit::result<void> const& left) {
+            if (!left && left.error() == peerkit::data::data_error::sole_copy_discarded && code_ == exit_ok)
+                code_ = exit_sole_copy;
+            end();
+        });
     }
     /// Another node has given up the identity of this one.
     void end_revoked() {
@@ -403,6 +407,7 @@ int run(run_settings& settings, reader const& given) {
     if (!settings.check_only) return program{settings, given}.run();
     program_settings::print_warnings(settings.warnings);
     check_state(settings);
+    check_map_files(settings);
     // A node that runs with these settings has its ports, its memory and its registry.
     settings.store = store_kind::none;
     settings.port = 0;
