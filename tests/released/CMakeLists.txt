@@ -1,53 +1,55 @@
 # Part of peerkit. Distributed under the Boost Software License 1.0 (see LICENSE).
-# What was released keeps working: its state is opened whole, its programs compile unchanged and do what they did. This folder
-# has what commit 2489ad5 left. Each folder named after a commit or version has what was new in that release.
+# The stored data of every release still opens, and what the manual of release 0.4 shows still works. See README.md.
 
-file(GLOB header_lists CONFIGURE_DEPENDS public-headers.txt */public-headers.txt)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${header_lists})
-foreach(header_list IN LISTS header_lists)
-    cmake_path(GET header_list PARENT_PATH folder)
-    cmake_path(GET folder FILENAME release)
-    if(folder STREQUAL CMAKE_CURRENT_SOURCE_DIR)
-        set(release 2489ad5)
-    endif()
+set(documented "${CMAKE_CURRENT_SOURCE_DIR}/b810400f")
 
-    file(STRINGS "${header_list}" headers)
-    foreach(header IN LISTS headers)
-        if(NOT EXISTS "${PROJECT_SOURCE_DIR}/include/${header}")
-            message(SEND_ERROR "peerkit: ${header} is missing, and programs of release ${release} may include it")
-        endif()
+# add_script(<name> <script> <argument>...): a script that runs the programs of this build.
+function(add_script name script)
+    peerkit_add_test(released.${name} LABELS released NEEDS peerkit_examples
+        COMMAND ${python} "${script}" "${PROJECT_BINARY_DIR}/examples" ${ARGN})
+    set_tests_properties(released.${name} PROPERTIES RESOURCE_LOCK loopback)
+endfunction()
+
+if(PEERKIT_BUILD_EXAMPLES)
+    add_script(2489ad5.state "${CMAKE_CURRENT_SOURCE_DIR}/tell.py" --check)
+    file(GLOB readers CONFIGURE_DEPENDS */tell.py)
+    foreach(reader IN LISTS readers)
+        cmake_path(GET reader PARENT_PATH folder)
+        cmake_path(GET folder FILENAME release)
+        add_script(${release}.state "${reader}" --check)
     endforeach()
+    add_script(b810400f.state "${documented}/stored.py")
+    add_script(b810400f.settings "${documented}/cli.py")
+endif()
 
-    # State of nodes and registries; flags, variables, settings files, commands and HTTP routes.
-    if(PEERKIT_BUILD_EXAMPLES)
-        peerkit_add_test(released.${release}.state LABELS released NEEDS peerkit_examples
-            COMMAND ${python} "${folder}/tell.py" "${PROJECT_BINARY_DIR}/examples" --check)
-        set_tests_properties(released.${release}.state PROPERTIES RESOURCE_LOCK loopback)
-        if(NOT release STREQUAL 2489ad5)
-            peerkit_add_test(released.${release}.settings LABELS released NEEDS peerkit_examples
-                COMMAND ${python} "${folder}/cli.py" "${PROJECT_BINARY_DIR}/examples")
-            set_tests_properties(released.${release}.settings PROPERTIES RESOURCE_LOCK loopback)
-        endif()
-    endif()
+file(GLOB sources CONFIGURE_DEPENDS library/*.cpp)
+peerkit_add_doctest(peerkit_released LABELS released COMPONENTS peerkit SOURCES ${sources})
+if(PEERKIT_TEST_BATCHES) # see PEERKIT_TEST_DATA
+    file(CREATE_LINK "${PROJECT_SOURCE_DIR}/tests/data" "${CMAKE_CURRENT_BINARY_DIR}/data" SYMBOLIC)
+endif()
 
-    # Programs, as a user of the CMake targets builds them, and without CMake.
-    file(GLOB programs CONFIGURE_DEPENDS "${folder}/programs/*.cpp")
-    if(PEERKIT_TESTS)
-        list(FILTER programs INCLUDE REGEX "${PEERKIT_TESTS}")
-    endif()
-    file(GLOB inputs "${folder}/*.rec" "${folder}/maps*")
-    foreach(source IN LISTS programs)
-        cmake_path(GET source STEM name)
-        set(target released_${release}_${name})
-        peerkit_add_program(${target} COMPONENTS peerkit api http sqlite simnet SOURCES "${source}")
-        target_compile_options(${target} PRIVATE -w) # a new warning does not break a program
-        peerkit_add_test(released.${release}.programs.${name} LABELS released NEEDS ${target}
-            COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/in_new_folder.sh" $<TARGET_FILE:${target}> ${inputs})
-    endforeach()
-    peerkit_add_test(released.${release}.without_cmake LONG LABELS without_cmake COMMAND sh "${folder}/programs/run.sh")
+# Two of the documented programs need no network, so they are linked and run.
+foreach(name IN ITEMS bare_engine simulate_cache)
+    peerkit_add_program(released_${name} COMPONENTS peerkit simnet SOURCES "${documented}/programs/examples/${name}.cpp")
+    target_compile_options(released_${name} PRIVATE -w) # a new warning does not break a program
+    peerkit_add_test(released.b810400f.${name} LABELS released NEEDS released_${name}
+        COMMAND ${python} "${documented}/programs/run.py" ${name} $<TARGET_FILE:released_${name}>)
 endforeach()
 
-peerkit_add_test(released.d8fd2c26.host_warnings LABELS released
-    COMMAND "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/d8fd2c26/host_warnings"
+# The others are only compiled, which g++'s sanitizers do not affect.
+if(PEERKIT_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    return()
+endif()
+set(compile ${python} "${documented}/programs/compile.py" --folder "${CMAKE_CURRENT_BINARY_DIR}/batches"
+    --compiler "${CMAKE_CXX_COMPILER}" "--launcher=${CMAKE_CXX_COMPILER_LAUNCHER}" "${PROJECT_SOURCE_DIR}/include")
+peerkit_add_test(released.b810400f.names LABELS released COMMAND ${compile} names)
+peerkit_add_test(released.b810400f.programs LABELS released COMMAND ${compile} programs)
+peerkit_add_test(released.b810400f.without_cmake LONG LABELS without_cmake COMMAND ${compile} modes)
+
+peerkit_add_test(released.b810400f.targets LABELS released
+    COMMAND "${CMAKE_COMMAND}" --fresh -S "${documented}/programs/cmake" -B "${CMAKE_CURRENT_BINARY_DIR}/targets"
+        -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCHECKOUT=${PROJECT_SOURCE_DIR}")
+peerkit_add_test(released.b810400f.host_warnings LABELS released
+    COMMAND "${CMAKE_CTEST_COMMAND}" --build-and-test "${documented}/programs/host_warnings"
         "${CMAKE_CURRENT_BINARY_DIR}/host_warnings" --build-generator "${CMAKE_GENERATOR}"
         --build-target peerkit_keys_bodies --build-options "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}")

@@ -47,7 +47,7 @@ job_programs() { # the programs and examples as real processes, the manual's com
     compile_each_file examples/programs # as a default build does
 }
 
-job_released() { # programs, settings and stored state of earlier releases
+job_released() { # the stored data of every release, and what the manual of release 0.4 shows
     install_basics git iproute2 util-linux
     configure test-gcc
     build_and_test released versions
@@ -191,13 +191,13 @@ job_asan_simulations() { # the simulator's scenarios with the same sanitizers
     build_and_test determinism simulations
 }
 
-job_asan_programs() { # integration tests and programs of earlier releases with the same sanitizers
+job_asan_programs() { # integration tests and compatibility tests with the same sanitizers
     install_for_integration
     configure test-asan
     build_and_test program_parts integration released
 }
 
-job_clang_programs() { # clang with its sanitizers: programs of earlier releases, all headers, and compiler messages
+job_clang_programs() { # clang with its sanitizers: the C++ of release 0.4, all headers, and compiler messages
     configure_clang
     build_and_test released all_headers compiler
 }
@@ -209,8 +209,8 @@ job_headers() { # each file compiles by itself, all headers link together, and t
     compile_each_file include tests examples
 }
 
-job_without_cmake() { # the library and the programs of earlier releases, compiled by hand
-    install_basics pkg-config libcpp-httplib-dev
+job_without_cmake() { # the library and an example of release 0.4, compiled by hand
+    install_basics
     configure test-gcc
     tests_per_core=1 run_tests without_cmake
 }

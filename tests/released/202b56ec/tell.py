@@ -4,7 +4,7 @@
 """./tell.py DIRECTORY_OF_PROGRAMS            prints it
 ./tell.py DIRECTORY_OF_PROGRAMS --check    compares it with expected.txt; exit status 1 and a diff if it differs
 
-Needs peerkit-node and the program replay. Only copies are opened. programs/threads.cpp reads the counters of the maps."""
+Needs peerkit-node and the program replay. Only copies are opened. ../library/stored.cpp reads the counters of the maps."""
 
 import json
 import pathlib
