@@ -65,6 +65,10 @@ enum class discovery_error : std::uint16_t {
     certificate_refused, ///< The server does not accept the certificate of the client.
     not_tls,             ///< The server does not speak TLS at this port.
     tls_failed,          ///< Client and server do not agree on TLS for another reason.
+
+    // Options that cannot work together.
+    token_without_server, ///< A registry client has a token or password, but no named server to send it to.
+    not_shared_by_mdns,   ///< A filter needs a name or label that multicast DNS does not publish.
 };
 
 } // namespace discovery
@@ -119,6 +123,10 @@ struct domain_of<discovery::discovery_error> : detail::domain_functions<discover
          "the server rejected the client certificate; use a valid one from a CA that the server trusts"},
         {not_tls, "the server does not speak TLS on this port; use http://, or the HTTPS port"},
         {tls_failed, "the TLS connection failed; the server needs TLS 1.2 or later, and a certificate for this name"},
+        {token_without_server, "a token or password is sent only to the servers that you name, and none is named; "
+                               "see upgrade step \"Token recipients\""},
+        {not_shared_by_mdns, "mdns publishes a node's name and labels only if its option share lists them; "
+                             "see upgrade step \"Multicast DNS\""},
     };
     static constexpr error_domain domain = detail::domain_of_rows<rows>("discovery");
     static constexpr error_domain const& get() noexcept { return domain; }

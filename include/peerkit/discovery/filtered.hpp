@@ -70,7 +70,8 @@ struct by_provenance {
 };
 
 /// Runs a strategy and keeps only the candidates that a filter accepts. A notice reports the number of dropped
-/// candidates when it changes.
+/// candidates when it changes. It is a warning if no candidate is left and some came from multicast DNS, which
+/// publishes names and labels only on request.
 ///
 /// @par Example
 /// @code
@@ -130,12 +131,18 @@ private:
     }
     [[nodiscard]] step filter(step next) {
         if (!next.ended() || !next.answer()) return next;
+        bool const has_mdns = std::ranges::count(*next.answer(), provenance::mdns, &candidate::source) != 0;
         std::size_t const dropped = drop_rejected(*next.answer());
         std::size_t const kept = next.answer()->size();
         if (dropped != std::exchange(dropped_, dropped) && dropped != 0) {
-            next.notices().push_back({notice::severity::info, error{discovery_error::filtered_out, dropped},
-                                      std::string{name()} + ": " + std::to_string(kept) + " of " +
-                                          std::to_string(kept + dropped) + " candidates kept"});
+            notice report{notice::severity::info, error{discovery_error::filtered_out, dropped},
+                          std::string{name()} + ": " + std::to_string(kept) + " of " + std::to_string(kept + dropped) +
+                              " candidates kept"};
+            if (has_mdns && kept == 0) {
+                report.level = notice::severity::warning;
+                report.text.append("; ").append(error{discovery_error::not_shared_by_mdns}.sentence());
+            }
+            next.notices().push_back(std::move(report));
         }
         return next;
     }

@@ -67,7 +67,8 @@ struct mdns_options {
 
 /// Finds the nodes that publish themselves on the local network by multicast DNS (RFC 6762, 6763). No server is needed.
 ///
-/// A node's link-local addresses are listed after its other ones.
+/// A node's link-local addresses are listed after its other ones. A candidate has its node's name and labels only if
+/// that node lists them in `net::mdns_presence::share`.
 ///
 /// @par Example
 /// @code

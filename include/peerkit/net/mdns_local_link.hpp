@@ -31,11 +31,13 @@ namespace net {
 
 /// What a node does on the local link.
 struct mdns_presence {
-    /// Publish the node. All machines on the link can then read its id, name, ports, version and labels.
+    /// Publish the node. All machines on the link can then read its id, addresses and gossip port.
     bool publish = true;
     std::string service{discovery::mdns_default_service}; ///< the type of service that the node is published as
     std::string network{}; ///< published, so that nodes of other networks do not contact this one; empty: not published
     mdns_link_options link{}; ///< ports and interfaces
+    /// What else to publish, unencrypted: "name", "version", "api" (the API port), or the keys of labels.
+    std::vector<std::string> share{};
 };
 
 /// A `local_link` that uses multicast DNS (RFC 6762 and 6763). Programs call `mdns_on_link`.

@@ -42,8 +42,8 @@ namespace registry {
 ///
 /// Each run reads the list of nodes, and registers this node or renews its registration when that is due. The next run
 /// begins early when the list or this node's announcement changes. If a registry does not answer, the client asks the
-/// next one: first the one that worked last, then one on this machine, the addresses of `tnr.DOMAIN`, the configured
-/// ones, and those that members use.
+/// next one: first the one that worked last, then one on this machine if none is configured, the addresses of
+/// `tnr.DOMAIN`, the configured ones, and those that members use. Only the configured ones receive the token.
 ///
 /// If no registry answers, the run returns the last good list and reports a notice. A list that has lost more than half
 /// of its nodes is used only if a second request confirms it.
@@ -65,7 +65,8 @@ public:
     /// Makes the strategy.
     ///
     /// @par Errors
-    /// Those of `check(client_options const&)`; `bad_option` for an invalid address in `registries` or `remembered`.
+    /// Those of `check(client_options const&)`; `bad_option` for an invalid address in `registries` or `remembered`;
+    /// `token_without_server` if no registry may receive the token, or the protocol's own credentials.
     [[nodiscard]] static result<client> create(client_options options, Protocol protocol = Protocol{}) {
         // An error needs a name with static lifetime, which that of a custom protocol may lack.
         char const* const scope = protocol.name() == "etcd"     ? "etcd"
@@ -78,6 +79,11 @@ public:
         if constexpr (HasProtocolTlsPort<Protocol>) tls_port = protocol.default_tls_port();
         auto search = server_search::make(options, protocol.name(), protocol.default_port(), tls_port);
         if (!search) return fail(search.error().within(scope));
+        bool has_credentials = !options.token.empty() || !options.token_file.empty();
+        if constexpr (HasProtocolCredentials<Protocol>) has_credentials = has_credentials || protocol.has_credentials();
+        if (has_credentials && !search->can_trust_any())
+            return discovery::detail::refuse(scope,
+                                             {discovery::discovery_error::token_without_server, 0, "registries"});
         return client{std::move(options), std::move(protocol), std::move(*search)};
     }
     /// An older name of `create`.
@@ -205,10 +211,8 @@ private:
         made.record = record_;
         made.network = network_;
         made.proof = proof_;
-        // Any member can announce a registry, so the token must not go to announced ones.
-        if (options_.token_for_found ? which.source < server_source::remembered
-                                     : search_.servers().has(which, server_source::configured))
-            made.token = options_.token_file.empty() ? options_.token : token_;
+        made.is_trusted = search_.is_trusted(which);
+        if (made.is_trusted) made.token = options_.token_file.empty() ? options_.token : token_;
         made.domain = options_.domain;
         registry_text_ = which.where.to_string();
         made.registry = registry_text_;

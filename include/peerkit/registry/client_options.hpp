@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,11 +26,12 @@ struct client_options {
     /// domain.
     std::string domain{};
     std::vector<std::string> registries{}; ///< each "host", "host:port" or "https://host:port/path"
-    bool integrated = true;                ///< first tries a registry on this machine, at the usual port
-    bool announced = true;                 ///< at last tries the registries that other members use
+    /// Whether to try a registry on this machine first, at the usual port. Unset: only if `registries` is empty.
+    std::optional<bool> integrated{};
+    bool announced = true;    ///< at last tries the registries that other members use
     std::string remembered{}; ///< registry that worked before the restart, which is tried first; empty: none
 
-    std::string token{}; ///< secret that registries require; it is not sent to registries that only members announce
+    std::string token{};      ///< secret that registries require; sent only to those in `registries`
     std::string token_file{}; ///< file with the token, read again in each run; `token` must be empty then
     bool tls = false;         ///< uses HTTPS for all registries not written with "http://"
     std::string ca_file{};    ///< PEM file of trusted certificates; empty: those of the system
@@ -56,8 +58,8 @@ struct client_options {
     std::size_t max_candidates = 4096;             ///< a longer list is cut
     discovery::own_identity self{};                ///< left out by `drop_self`; a node needs none
     std::uint64_t seed = 0;                        ///< for random delays; use a different one on each node
-    /// Also sends the token to registries on this machine and at `tnr.DOMAIN`. False: only to those in `registries`.
-    bool token_for_found = true;
+    /// Also sends the token to whatever listens at `tnr.DOMAIN` or, unless `tls` is set, on this machine.
+    bool token_for_found = false;
 };
 
 /// Checks that the options are valid.

@@ -64,6 +64,7 @@ public:
     /// @{
     [[nodiscard]] std::string_view name() const noexcept { return "etcd"; }
     [[nodiscard]] std::uint16_t default_port() const noexcept { return 2379; }
+    [[nodiscard]] bool has_credentials() const noexcept { return !options_.user.empty() || !options_.password.empty(); }
 
     [[nodiscard]] PEERKIT_DECL std::optional<discovery::http_request> request(client_task task, registrant const& who);
 
@@ -76,6 +77,8 @@ public:
 private:
     static constexpr std::size_t longest_token = 4096;
 
+    /// Whether requests to this registry need a login with a name and a password.
+    [[nodiscard]] PEERKIT_DECL bool logs_in_at(registrant const& who) const noexcept;
     [[nodiscard]] PEERKIT_DECL std::string prefix_of(registrant const& who) const;
     /// Every key that begins with the prefix: up to the same with its last byte one higher.
     PEERKIT_DECL void write_range(json_writer& body, registrant const& who) const;
@@ -95,7 +98,7 @@ private:
     etcd_options options_;
     std::unique_ptr<json_reply> json_; // so that this header does not need simdjson
     std::string token_;                ///< fetched for the user
-    bool logs_in_ = false;             ///< with a name and a password
+    bool logs_in_ = false;             ///< `logs_in_at` of the present request or answer
     bool renewed_token_ = false;       ///< in this task
     std::string lease_;                ///< digits; empty: none
     duration life_{};                  ///< of the lease

@@ -56,6 +56,9 @@ struct registrant {
     duration time_to_live = std::chrono::seconds{45}; ///< wanted time until a registration that is not renewed ends
     bool begins = true; ///< this is the first request of the task, not one after `more` or `challenged`
     bool anew = false;  ///< for `list`: read the whole list, not only changes
+    /// False for a registry that the user did not name. `token` is then empty, and a protocol that has credentials of
+    /// its own must not send them.
+    bool is_trusted = true;
 };
 
 // ---- What an answer means ------------------------------------------------------------------------------------------
@@ -179,6 +182,12 @@ concept HasProtocolPort = requires(P const& protocol) {
 template <typename P>
 concept HasProtocolTlsPort = requires(P const& protocol) {
     { protocol.default_tls_port() } noexcept -> std::same_as<std::uint16_t>;
+};
+
+/// `p.has_credentials()`, which is optional, returns whether the protocol has credentials besides the client's token.
+template <typename P>
+concept HasProtocolCredentials = requires(P const& protocol) {
+    { protocol.has_credentials() } -> std::same_as<bool>;
 };
 
 /// `p.request(task, who)` returns the next request of a task, without URL and TLS files, which the client adds. None if

@@ -2,6 +2,8 @@
 // Tests of the multicast DNS strategy: instances on the link become candidates.
 #include <peerkit/discovery/mdns.hpp>
 
+#include <peerkit/discovery/filtered.hpp>
+
 #include <doctest/doctest.h>
 
 #include "support/run_strategy.hpp"
@@ -170,6 +172,15 @@ TEST_CASE("what a node publishes of itself is what others read") {
     CHECK(found[0].id == facts.id);
     CHECK(found[0].name.view() == "db1");
     CHECK(found[0].labels.back() == label{"zone", "a"});
+}
+
+TEST_CASE("a filter that drops every node on the link warns that labels must be shared") {
+    discovery::filtered strategy{mdns::create(), discovery::by_label{.key = "zone"}};
+    auto const begun = strategy.begin({});
+    auto ended = strategy.resume(begun.requests().front().id, discovery::service_instances{{instance("a")}}, {});
+    REQUIRE(ended.notices().size() == 1);
+    CHECK(ended.notices()[0].level == discovery::notice::severity::warning);
+    CHECK(ended.notices()[0].text.ends_with("see upgrade step \"Multicast DNS\""));
 }
 
 TEST_CASE("labels that do not fit are left out, so that there is always something to publish") {

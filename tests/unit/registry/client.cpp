@@ -476,6 +476,7 @@ TEST_CASE("registries are this machine, the addresses of tnr in the domain, thos
     client_options o;
     o.domain = "example.test";
     o.registries = {"https://r.example.org", "10.0.0.7:8100"};
+    o.integrated = true;
     client how = made(o);
     life.run_once(how);
     words urls;
@@ -576,7 +577,7 @@ TEST_CASE("a token is shown to registries that the user named, not to those that
     }
 }
 
-TEST_CASE("a token for named registries only is not shown to those that were found") {
+TEST_CASE("a token is not shown to registries that were only found") {
     registry_life life;
     plain_server server;
     for (char const* const url : {"http://127.0.0.1:8000", "http://10.0.0.5:8000", first_url})
@@ -586,11 +587,9 @@ TEST_CASE("a token for named registries only is not shown to those that were fou
     o.domain = "example.test";
     o.integrated = true;
     o.token = "secret";
-    o.token_for_found = false;
-    SUBCASE("none is named") {}
     SUBCASE("another is named") { o.registries = {"10.0.0.1"}; }
     SUBCASE("one of those that were found is named, too") { o.registries = {"10.0.0.5"}; }
-    std::string const named = o.registries.empty() ? "" : "http://" + o.registries[0] + ":8000";
+    std::string const named = "http://" + o.registries[0] + ":8000";
     client how = made(o);
     life.run_once(how);
     life.servers.erase("http://127.0.0.1:8000");

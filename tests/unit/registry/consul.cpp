@@ -137,7 +137,8 @@ private:
 constexpr char const* url = "http://127.0.0.1:8500";
 
 registry::client<consul> made(std::string domain = {}, std::string token = {}) {
-    auto one = registry::client<consul>::make({.domain = std::move(domain), .token = std::move(token)});
+    auto one = registry::client<consul>::make(
+        {.domain = std::move(domain), .registries = {"127.0.0.1"}, .token = std::move(token)});
     REQUIRE(one);
     return std::move(*one);
 }

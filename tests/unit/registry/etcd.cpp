@@ -374,6 +374,19 @@ TEST_CASE("with a user a token is fetched, and again when it has expired") {
     }
 }
 
+TEST_CASE("the session token of a login is neither sent to a server that was not named, nor taken from one") {
+    etcd protocol{{.user = "peerkit", .password = "secret"}};
+    registry::registrant const named{}, other{.is_trusted = false};
+    auto const is_login = [](auto const& request) { return request->target == "/v3/auth/authenticate"; };
+    CHECK_FALSE(is_login(protocol.request(client_task::list, other)));
+    CHECK(is_login(protocol.request(client_task::list, named))); // hedged: both are in flight
+    static_cast<void>(protocol.answer(client_task::list, {200, R"({"token":"planted"})", {}}, other));
+    CHECK(is_login(protocol.request(client_task::list, named)));
+    static_cast<void>(protocol.answer(client_task::list, {200, R"({"token":"session"})", {}}, named));
+    CHECK(protocol.request(client_task::list, named)->headers.back().value == "session");
+    CHECK(protocol.request(client_task::list, other)->headers.size() == 1);
+}
+
 TEST_CASE("a token that is of an old revision again and again is fetched once in a task, and then told") {
     etcd protocol{{.user = "peerkit", .password = "secret"}};
     registry::registrant who;

@@ -96,6 +96,76 @@ TEST_CASE("requests carry what the text says") {
     CHECK(life.sent.back().second.body == R"({"name":"me","password":"secret"})");
 }
 
+TEST_CASE("credentials go to the named servers and nowhere else, whatever the other options are") {
+    std::vector<std::pair<std::string, std::string>> const sources{
+        {"registry", " token=s3cret"},    {"registry", " token_file=/token"}, {"consul", " token=s3cret"},
+        {"etcd", " token_file=/token"},   {"etcd", " token=me:s3cret"},       {"etcd", " user=me password=s3cret"},
+        {"etcd", " user=me token=s3cret"}};
+    for (auto const& [protocol, credentials] : sources) {
+        std::string const scheme = protocol == "registry" ? "" : protocol + "://";
+        words const options{" servers=10.0.0.1:81",
+                            " token_for_found=yes",
+                            " domain=example.test",
+                            " integrated=yes",
+                            " tls=yes",
+                            " remembered=" + scheme + "10.0.0.8:81"};
+        for (unsigned chosen = 0; chosen < 1U << options.size(); ++chosen) {
+            std::string text = protocol + credentials;
+            for (std::size_t i = 0; i < options.size(); ++i) text += (chosen >> i & 1U) != 0 ? options[i] : "";
+            CAPTURE(text);
+            auto const has = [&text](char const* option) { return text.find(option) != std::string::npos; };
+            bool const trusts_domain = has("token_for_found") && has("domain");
+            bool const trusts_local = has("token_for_found") && !has("tls") && (has("integrated") || !has("servers"));
+            auto strategy = registry::make_strategy(text, {.seed = 3});
+            REQUIRE(strategy.has_value() == (has("servers") || trusts_domain || trusts_local));
+            if (!strategy) {
+                CHECK(strategy.error() == discovery_error::token_without_server);
+                continue;
+            }
+            registry_life life;
+            life.files["/token"] = "s3cret\n";
+            life.names["tnr.example.test."] = {peerkit::ip_address::v4(10, 0, 0, 5)};
+            life.announced = {scheme + "10.0.0.9:81", protocol + "+tls://10.0.0.9:81"};
+            life.run_once(*strategy);
+            CHECK(life.sent.size() >= 3);
+            for (auto const& [at, request] : life.sent) {
+                CAPTURE(request.url);
+                auto const goes_to = [&url = request.url](char const* host) { return url.find(host) != url.npos; };
+                std::string sent = request.target + request.body;
+                for (auto const& header : request.headers) sent += header.value;
+                bool const is_trusted = goes_to("//10.0.0.1:") || (trusts_local && goes_to("//127.0.0.1:")) ||
+                                        (trusts_domain && (goes_to("//10.0.0.5:") || goes_to("//tnr.")));
+                CHECK((sent.find("s3cret") != std::string::npos) == is_trusted);
+            }
+        }
+    }
+}
+
+TEST_CASE("in C++, too, this machine is tried only if no server is named") {
+    registry_life life;
+    auto client = registry::client<registry::etcd>::create({.registries = {"https://10.0.0.1"}, .token = "s3cret"});
+    REQUIRE(client);
+    life.run_once(*client);
+    REQUIRE(life.sent.size() == 1);
+    CHECK(life.sent[0].second.url == "https://10.0.0.1:2379");
+}
+
+TEST_CASE("a filter on mdns may test only what the nodes share") {
+    for (char const* const text :
+         {"mdns where=zone=a", "mdns where=!gpu", "mdns filter=db*", "mdns share=zone filter=db*",
+          "mdns share=name where=zone", "mdns share=zone where=zone=a,rack=1", "mdns share=zone where=zone='a,b',rack",
+          "first_of(static peers=a, all_of(mdns)) where=zone=a", "all_of(mdns share=zone, mdns) where=zone=a"}) {
+        CAPTURE(text);
+        auto const strategy = registry::make_strategy(text, {});
+        REQUIRE_FALSE(strategy);
+        CHECK(strategy.error() == discovery_error::not_shared_by_mdns);
+    }
+    for (char const* const text :
+         {"mdns share=name,zone filter=db* where=zone=a|b", "mdns share=zone where=zone:a", "mdns where=net=lab",
+          "mdns share=zone,gpu where=\"zone='a,b', !gpu\"", "first_of(mdns, static peers=a where=zone=a)"})
+        made(text);
+}
+
 TEST_CASE("a registry is told with what the node looks for others") {
     auto const told = [](std::string_view text) {
         registry_life life;

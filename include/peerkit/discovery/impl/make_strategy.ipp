@@ -305,6 +305,9 @@ template <typename S>
              .help = "nodes on the local link",
              .keys = {{.name = "service", .help = "DNS-SD service type (default: _peerkit._udp)"},
                       {.name = "network", .help = "only nodes with this network name"},
+                      {.name = "share",
+                       .kind = option_kind::list,
+                       .help = "also publish these, unencrypted: name, version, api, or label keys (default: none)"},
                       time_key("listen", "how long to wait for answers (default: 2s)")}},
             [](provider_values const& options, strategy_context const& context) -> result<any_strategy> {
                 mdns_options made;

@@ -45,6 +45,41 @@ PEERKIT_DECL provider const* provider_table::find(std::string_view name) const n
     return at != providers_.end() ? &*at : nullptr;
 }
 
+namespace detail {
+
+/// Returns whether a valid label filter tests only keys in this list.
+[[nodiscard]] inline bool tests_only(std::string_view filter, std::vector<std::string> const& keys) {
+    std::size_t at = 0;
+    while ((at = filter.find_first_not_of("!, ", at)) != filter.npos) {
+        std::string_view const key = filter.substr(at, filter.find_first_of("=!, ", at) - at);
+        // "zone:a" also tests the label zone.
+        if (std::ranges::count(keys, key) + std::ranges::count(keys, key.substr(0, key.find(':'))) == 0) return false;
+        for (; at < filter.size() && filter[at] != ','; ++at) {
+            bool const is_quote = filter[at] == '"' || filter[at] == '\'';
+            if (std::size_t const end = filter.find(filter[at], at + 1); is_quote && end != filter.npos) at = end;
+        }
+    }
+    return true;
+}
+
+/// Refuses a `filter` or `where` that tests something which an `mdns` in `source` does not publish.
+[[nodiscard]] inline result<void> check_shared(provider_values const& filters, provider_text const& source,
+                                               provider_table const& table) {
+    for (provider_text const& part : source.parts) {
+        if (auto const ok = check_shared(filters, part, table); !ok) return ok;
+    }
+    if (source.name != "mdns") return {};
+    std::vector<std::string> shared = provider_values{source, table.find(source.name)->schema}.list("share");
+    shared.insert(shared.end(), {"gossip", "net"}); // always published
+    if (filters.has("filter") && std::ranges::count(shared, "name") == 0)
+        return fail(filters.place(discovery_error::not_shared_by_mdns, "filter", false));
+    if (filters.has("where") && !tests_only(filters.text("where"), shared))
+        return fail(filters.place(discovery_error::not_shared_by_mdns, "where", false));
+    return {};
+}
+
+} // namespace detail
+
 PEERKIT_DECL result<void> provider_table::check(provider_text const& strategy) const {
     provider const* const known = find(strategy.name);
     if (known == nullptr) return fail(discovery_error::unknown_provider, strategy.offset, "strategy");
@@ -125,6 +160,8 @@ PEERKIT_DECL std::string provider_table::advise_syntax(std::string_view text, er
 }
 
 PEERKIT_DECL std::string provider_table::advise(provider_text const& strategy, error const& why) const {
+    if (why == discovery_error::token_without_server || why == discovery_error::not_shared_by_mdns)
+        return std::string{why.sentence()};
     for (provider_text const& part : strategy.parts) {
         if (std::string said = advise(part, why); !said.empty()) return said;
     }
@@ -185,7 +222,9 @@ PEERKIT_DECL result<any_strategy> provider_table::make_checked(provider_text con
     auto made = known.schema.is_list ? make_list(strategy, context, rng) : known.make(options, context);
     if (!made) return made;
     if (!known.schema.is_list && context.around) *made = context.around(std::move(*made), strategy);
-    return wrap(std::move(*made), options, rng);
+    made = wrap(std::move(*made), options, rng);
+    if (auto const ok = detail::check_shared(options, strategy, *this); made && !ok) return fail(ok.error());
+    return made;
 }
 
 PEERKIT_DECL result<any_strategy> provider_table::make_list(provider_text const& strategy,

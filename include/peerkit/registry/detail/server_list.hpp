@@ -24,7 +24,7 @@ enum class server_source : std::uint8_t {
     integrated, ///< on this machine
     domain,     ///< an address of `tnr.<domain>`
     configured, ///< written by the user
-    remembered, ///< used in an earlier run; this one and those below get no token
+    remembered, ///< used in an earlier run
     announced,  ///< used by other members
 };
 

@@ -63,6 +63,12 @@ public:
     /// No registry has answered, so the name is looked up again soon.
     PEERKIT_DECL void look_again() noexcept;
 
+    /// Returns whether a registry may receive the client's credentials. One that is only remembered or announced never
+    /// may, because any member can announce a registry.
+    [[nodiscard]] PEERKIT_DECL bool is_trusted(server_address const& which) const noexcept;
+    /// Returns whether `is_trusted` can hold for any registry.
+    [[nodiscard]] PEERKIT_DECL bool can_trust_any() const noexcept;
+
     /// Takes the registries that members announce, from `discovery::read_announcement`.
     PEERKIT_DECL void take_announced(std::vector<std::string> const& texts);
     /// Returns whether nodes on other machines can use the address, too.
@@ -79,7 +85,7 @@ private:
 
     std::string protocol_;
     std::uint16_t port_, tls_port_;
-    bool tls_, announced_;
+    bool tls_, announced_, trusts_found_;
     std::string name_;
     server_list servers_;
     time_point look_up_at_ = time_point::min();

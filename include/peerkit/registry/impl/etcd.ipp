@@ -19,9 +19,7 @@ PEERKIT_DECL etcd::~etcd() = default;
 PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task task, registrant const& who) {
     if (who.begins) renewed_token_ = granted_ = put_ = false;
     if (task == client_task::renew && is_missing_) task = client_task::enroll;
-    std::size_t const colon = who.token.find(':'); // tokens of etcd have none
-    bool const in_token = options_.user.empty() && colon != who.token.npos;
-    logs_in_ = in_token || !options_.user.empty();
+    logs_in_ = logs_in_at(who);
     std::string_view const token = logs_in_ ? std::string_view{token_} : who.token;
     json_writer body;
     body.open('{');
@@ -35,7 +33,8 @@ PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task ta
     if (logs_in_ && token_.empty()) {
         std::string_view user = options_.user, password = options_.password;
         if (password.empty()) password = who.token;
-        if (in_token) {
+        if (user.empty()) {
+            std::size_t const colon = who.token.find(':');
             user = who.token.substr(0, colon);
             password = who.token.substr(colon + 1);
         }
@@ -78,6 +77,7 @@ PEERKIT_DECL std::optional<discovery::http_request> etcd::request(client_task ta
 
 PEERKIT_DECL client_answer etcd::answer(client_task task, discovery::http_reply const& reply, registrant const& who) {
     if (task == client_task::renew && is_missing_) task = client_task::enroll;
+    logs_in_ = logs_in_at(who); // a hedged request may have gone to another registry since
     if (reply.status != 200) return refusal(task, reply);
     if (logs_in_ && token_.empty()) return take_token(reply.body);
     switch (task) {
@@ -96,6 +96,11 @@ PEERKIT_DECL client_answer etcd::answer(client_task task, discovery::http_reply 
     case client_task::watch: break;
     }
     return refused{};
+}
+
+PEERKIT_DECL bool etcd::logs_in_at(registrant const& who) const noexcept {
+    // The tokens that etcd issues have no colon.
+    return who.is_trusted && (!options_.user.empty() || who.token.find(':') != who.token.npos);
 }
 
 PEERKIT_DECL std::string etcd::prefix_of(registrant const& who) const {

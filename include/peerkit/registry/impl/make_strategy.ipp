@@ -17,7 +17,7 @@ template <typename Protocol>
     client_options made;
     made.registries = options.list("servers");
     made.domain = options.text("domain");
-    made.integrated = options.flag("integrated", made.integrated && made.registries.empty());
+    if (options.has("integrated")) made.integrated = options.flag("integrated", false);
     made.announced = options.flag("announced", made.announced);
     made.remembered = options.text("remembered");
     made.enroll = options.flag("enroll", made.enroll);
@@ -60,11 +60,11 @@ template <typename Protocol>
          .help = "registration TTL; a node that fails to renew is removed (default: 45s)",
          .min = 3000,
          .max = 24 * hour},
-        {.name = "token", .help = "access token"},
+        {.name = "token", .help = "access token; sent only to servers"},
         {.name = "token_file", .help = "file containing the token"},
         {.name = "token_for_found",
          .kind = option_kind::flag,
-         .help = "also send the token to registries not listed in servers (default: yes)"},
+         .help = "also send the token to this machine and to tnr.DOMAIN (default: no)"},
         {.name = "tls", .kind = option_kind::flag, .help = "use HTTPS for servers given without a scheme"},
         {.name = "ca_file", .help = "PEM file of trusted CA certificates"},
         {.name = "cert_file", .help = "PEM file of the client certificate"},

@@ -20,7 +20,7 @@ PEERKIT_DECL result<server_search> server_search::make(client_options const& o, 
         configured.push_back(*one);
     }
     made.servers_.replace(server_source::configured, std::move(configured));
-    if (o.integrated) {
+    if (o.integrated.value_or(o.registries.empty())) {
         std::vector<server_address> here;
         for (std::uint16_t i = 0; i < (protocol == "registry" ? integrated_ports : 1); ++i) {
             auto const port = static_cast<std::uint16_t>(default_port + i);
@@ -72,6 +72,16 @@ PEERKIT_DECL void server_search::look_again() noexcept {
     if (looked_up_at_) look_up_at_ = std::min(look_up_at_, saturating_add(*looked_up_at_, after_failure));
 }
 
+PEERKIT_DECL bool server_search::is_trusted(server_address const& which) const noexcept {
+    if (servers_.has(which, server_source::configured)) return true;
+    return trusts_found_ && which.source < server_source::configured && which.tls == tls_;
+}
+
+PEERKIT_DECL bool server_search::can_trust_any() const noexcept {
+    if (trusts_found_ && !name_.empty()) return true;
+    return std::ranges::any_of(servers_.order({}), [this](server_address const& one) { return is_trusted(one); });
+}
+
 PEERKIT_DECL void server_search::take_announced(std::vector<std::string> const& texts) {
     if (!announced_) return;
     std::vector<server_address> found;
@@ -105,7 +115,8 @@ PEERKIT_DECL std::optional<server_address> server_search::from_text(std::string_
 
 PEERKIT_DECL server_search::server_search(client_options const& o, std::string_view protocol, std::uint16_t port,
                                           std::uint16_t tls_port)
-    : protocol_{protocol}, port_{port}, tls_port_{tls_port}, tls_{o.tls}, announced_{o.announced} {
+    : protocol_{protocol}, port_{port}, tls_port_{tls_port}, tls_{o.tls}, announced_{o.announced},
+      trusts_found_{o.token_for_found} {
     if (!o.domain.empty()) name_ = "tnr." + o.domain;
 }
 

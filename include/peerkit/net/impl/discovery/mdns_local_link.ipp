@@ -6,6 +6,10 @@
 #include <peerkit/net/detail/io/file_read.hpp>
 #include <peerkit/net/mdns_local_link.hpp>
 
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+
 PEERKIT_BEGIN_NAMESPACE
 namespace net {
 
@@ -29,8 +33,13 @@ PEERKIT_DECL result<void> mdns_local_link::publish(node_id const& id, descriptio
     discovery::mdns_publication what;
     what.service = how_.service;
     what.port = self.gossip_port;
-    what.text =
-        discovery::mdns_text({id, self.gossip_port, self.api_port, self.name, self.version, how_.network, self.labels});
+    auto const is_shared = [this](std::string_view key) { return std::ranges::count(how_.share, key) != 0; };
+    discovery::mdns_facts facts{.id = id, .gossip_port = self.gossip_port, .network = how_.network};
+    if (is_shared("api")) facts.api_port = self.api_port;
+    if (is_shared("name")) facts.name = self.name;
+    if (is_shared("version")) facts.version = self.version;
+    std::ranges::copy_if(self.labels, std::back_inserter(facts.labels), is_shared, &label::key);
+    what.text = discovery::mdns_text(facts);
     if (published_ && port_ == what.port) {
         if (text_ == what.text) return {};
         // The same instance says something else: it keeps its name.
