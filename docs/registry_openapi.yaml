@@ -72,6 +72,7 @@ paths:
         - $ref: "#/components/parameters/Role"
       security:
         - {}
+        - nodes: []
         - registries: []
       requestBody:
         required: true
@@ -105,6 +106,7 @@ paths:
         - $ref: "#/components/parameters/Role"
       security:
         - {}
+        - nodes: []
         - registries: []
       requestBody:
         required: true
@@ -218,6 +220,7 @@ paths:
         - $ref: "#/components/parameters/Role"
       security:
         - {}
+        - nodes: []
         - registries: []
       responses:
         "200":
@@ -245,6 +248,7 @@ paths:
         - $ref: "#/components/parameters/Role"
       security:
         - {}
+        - nodes: []
         - registries: []
       responses:
         "200":
@@ -272,6 +276,7 @@ paths:
         - $ref: "#/components/parameters/Role"
       security:
         - {}
+        - nodes: []
         - registries: []
       responses:
         "200":
@@ -290,11 +295,13 @@ paths:
     get:
       operationId: health
       summary: Get the registry's health and role
+      description: If the registry has a client token and the request lacks it, the response has only `status`.
       parameters:
         - $ref: "#/components/parameters/Replica"
         - $ref: "#/components/parameters/Role"
       security:
         - {}
+        - nodes: []
         - registries: []
       responses:
         "200":
@@ -316,6 +323,7 @@ paths:
         - $ref: "#/components/parameters/Role"
       security:
         - {}
+        - nodes: []
         - registries: []
       responses:
         "200":
@@ -333,7 +341,7 @@ components:
     nodes:
       type: http
       scheme: bearer
-      description: The client token, if the registry requires one for registration.
+      description: The client token. If the registry has one, every route except /health requires it or the shared secret.
     registries:
       type: http
       scheme: bearer
@@ -663,7 +671,7 @@ components:
             removed: {type: array, items: {$ref: "#/components/schemas/Removal"}}
     Health:
       type: object
-      required: [status, role, epoch, version]
+      required: [status]
       properties:
         status: {type: string, enum: [ok, stale]}
         role: {type: string, enum: [root, secondary, integrated]}

@@ -236,8 +236,9 @@ class Limits(Case):
         self.assertRefused(node.register(one.port), 403, "unauthorized")
         self.assertRefused(node.register(one.port, Authorization="Bearer 0123456789abcdef"), 403, "unauthorized")
         self.assertEqual(node.register(one.port, Authorization="Bearer " + file.read_text()).status, 200)
-        self.assertEqual(node.beat(one.port).status, 200)
-        self.assertEqual(set(one.nodes()), {"n1"})
+        self.assertRefused(node.beat(one.port), 403, "unauthorized")
+        listed = one.get("/api/nodes", Authorization="Bearer " + file.read_text()).json["nodes"]
+        self.assertEqual([row["name"] for row in listed], ["n1"])
 
 
 class Abuse(Case):

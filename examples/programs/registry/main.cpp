@@ -44,6 +44,7 @@ public:
         print("registry " + logic.options().name + " (" + std::string{to_string(logic.options().role)} +
               ") listens on " + server->local().to_string() + ", " + std::to_string(logic.table().size()) +
               " nodes, version " + std::to_string(logic.state().version));
+        if (!settings_.http.address && !settings_.quiet) print(loopback_note);
         signals_.async_wait([&](asio::error_code ec, int) {
             if (ec) return;
             server->stop();
@@ -106,6 +107,7 @@ private:
 
 int run(settings& s, program_settings::reader const& given) {
     check(s, given);
+    if (s.check_only && !s.http.address) s.warnings.emplace_back(loopback_note); // a valid choice, even with --strict
     program_settings::print_warnings(s.warnings);
     return s.check_only ? program_settings::print(given.describe()) : program{s}.run();
 }

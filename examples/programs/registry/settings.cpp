@@ -36,8 +36,9 @@ constexpr char const* notes = R"(One root and any number of replicas:
   peerkit-registry --role secondary --root http://root.example.org:8000 --secret-file secret --db replica.db
   curl http://localhost:8000/api/nodes
 
-Nodes find registries at the addresses of tnr.DOMAIN, port 8000, and register there. A registry receives what nodes
-announce, but never the network key.
+A registry serves only this machine unless --bind names another address. With --client-token-file, every client needs
+the token. Nodes find registries at the addresses of tnr.DOMAIN, port 8000, and register there. A registry receives
+what nodes announce, but never the network key.
 
 Every flag can also be set as a `flag = value` line (without the dashes) in the --config file, and most through the
 environment variable shown beside them. Flags override variables, which override the file.
@@ -165,7 +166,7 @@ program_settings::command_line declare_settings(settings& s) {
                "Run as the authoritative root, a public replica, or a private replica");
     all.url("--root", s.root, "URL of the root registry, for a replica");
     all.text("--name", s.options.name, "NAME", "Name that identifies this replica to its root (default: host:port)");
-    all.address("--bind", s.http.address, "Address to listen on (default: all interfaces)");
+    all.address("--bind", s.http.address, "Address to listen on; :: means all interfaces (default: 127.0.0.1)");
     all.number("--port", s.http.port, unit::port, "Port to listen on; falls back to the next free port");
     all.list("--public-name", s.options.names, list_of::words, "HOST[:PORT],...",
              "Additional names by which nodes reach this registry, such as through a proxy or NAT",
@@ -175,7 +176,7 @@ program_settings::command_line declare_settings(settings& s) {
     all.secret_file("--secret-file", s.secret_file, "File containing the secret shared by a root and its replicas");
     all.secret_file("--token-file", s.token_file, "Former name of --secret-file");
     all.secret_file("--client-token-file", s.client_token_file,
-                    "File containing the token that nodes need to register (default: none)");
+                    "File containing the token that every client must send (default: none)");
     all.path("--ca-file", s.ca_file, "FILE", "PEM file of CA certificates that a replica uses to verify its root");
     add_state(all, s);
     all.yes_no("--quiet", s.quiet, "Print warnings and errors only");
@@ -204,6 +205,12 @@ void check(settings& s, program_settings::reader const& given) {
     if (s.promote && (replica || s.database.empty()))
         refuse(given.where("--promote") +
                ": needs --db FILE and --role root: it turns a replica's database into the root's");
+    bool const has_remote_proxy = std::ranges::any_of(s.http.proxies, [](ip_prefix const& proxy) {
+        return !proxy.contains(ip_address::v4(127, 0, 0, 1)) && !proxy.address.is_loopback();
+    });
+    if (!s.http.address && has_remote_proxy)
+        refuse(given.where("--trusted-proxy") + ": a proxy on another machine cannot connect, because " +
+               loopback_note);
     given.refuse_if_strict(s.warnings);
     check_system(s, given);
     s.options.beat_interval = std::min(s.options.beat_interval, s.options.heartbeat_interval);

@@ -19,6 +19,10 @@ using program_settings::exit_failed;
 using program_settings::exit_ok;
 using program_settings::refusal;
 
+/// What a registry without --bind reports when it starts or checks its settings.
+inline constexpr char const* loopback_note = "without --bind, the registry serves only this machine; "
+                                             "see upgrade step \"Registry address\"";
+
 struct settings {
     peerkit::net::http_server_options http;
     bool port_given = false;

@@ -75,6 +75,8 @@ using api_answer = std::variant<api_response, write_ticket, parked_request>;
 /// response, then calls `registry_logic::poll`. Errors are JSON with a stable code; see `registry_error`. Not
 /// thread-safe.
 ///
+/// If there is a `registry_options::client_token`, a client without it learns only that the registry is running.
+///
 /// `net::registry_server` does all this with sockets. Use this class to serve a registry with another HTTP server.
 ///
 /// @par Example
@@ -98,6 +100,7 @@ public:
     /// Handles a request. For HEAD the response has a body, too: send only its length.
     [[nodiscard]] api_answer handle(api_request const& request, moment const& at, registry_outbox& out) {
         auto const target = request_target::parse(request.target);
+        if (!is_authorised(request)) return answer_stranger(request, target ? target->bare_path() : "", at);
         if (!target) return refuse_query({"target", explain("the query", request.target, target.error())}, at);
         auto const route = find_route(target->bare_path());
         if (!route) return refuse_here(error{registry_error::not_found, 0, "path"}, at, "unknown path; " + paths());
@@ -137,14 +140,20 @@ public:
         }
     }
 
+    /// Returns true if the request has the client token or the secret of the registries, or needs neither.
+    [[nodiscard]] bool is_authorised(api_request const& request) const noexcept {
+        return logic_->accepts(token_of(request));
+    }
+
     /// Returns the response to a write whose answer came later.
     [[nodiscard]] api_response respond(result<write_answer> const& late, moment const& at) {
         if (!late) return refused(late.error(), at);
         return written(*late, at);
     }
     /// Returns an error response for a request that the HTTP server refuses itself, for example because the body is too
-    /// large.
+    /// large. If there is a client token, the response omits the registry's state.
     [[nodiscard]] api_response refuse(registry_error why, std::uint64_t position, char const* field, moment const& at) {
+        hides_state_ = !logic_->accepts({});
         return refuse_here(error{why, position, field}, at);
     }
     /// Returns the number of responses by route and status.
@@ -162,14 +171,30 @@ private:
         for (api_route const& one : api_routes) (all += all.empty() ? "the paths are " : ", ") += one.path;
         return all;
     }
+    [[nodiscard]] static std::string_view token_of(api_request const& request) noexcept {
+        return peerkit::detail::bearer_token(request.header("authorization")).value_or(std::string_view{});
+    }
+    /// Answers a client that lacks the client token: only the liveness probe succeeds.
+    [[nodiscard]] api_response answer_stranger(api_request const& request, std::string_view path, moment const& at) {
+        hides_state_ = true;
+        route_ = find_route(path).value_or(api_routes.size());
+        if (auto const ok = logic_->admit({.source = request.source}, at.now); !ok) return refused(ok.error(), at);
+        if (path == "/health" && (request.method == "GET" || request.method == "HEAD"))
+            return answered({200, "application/json", {}, R"({"status":"ok"})"}, at);
+        return refuse_here(error{registry_error::unauthorized, 0, "authorization"}, at,
+                           "every request to this registry needs its client token, as Authorization: Bearer TOKEN; "
+                           "see upgrade step \"Registry token\"");
+    }
     /// A replica names itself and shows the token. A token alone does not make a replica: a proxy may have added it.
     [[nodiscard]] result<caller> caller_of(api_request const& request) const {
-        auto const token = peerkit::detail::bearer_token(request.header("authorization"));
-        caller from{.source = request.source, .called = request.called, .token = token.value_or(std::string_view{})};
+        caller from{.source = request.source, .called = request.called, .token = token_of(request)};
         std::string_view const name = request.header("peerkit-replica");
         if (name.empty()) return from;
         if (!logic_->is_token(from.token)) return fail(registry_error::unauthorized, 0, "authorization");
         if (!check_text(name, 63, "peerkit-replica")) return fail(registry_error::malformed, 0, "peerkit-replica");
+        // Such a replica would list and register nodes for everyone.
+        if (!request.header("peerkit-open").empty() && !logic_->accepts({}))
+            return fail(registry_error::unauthorized, 0, "peerkit-open");
         from.replica = name;
         if (std::string_view const text = request.header("peerkit-role"); !text.empty()) {
             auto const role = parse_role(text);
@@ -182,6 +207,7 @@ private:
     // ---- Answers -----------------------------------------------------------------------------------------------
 
     [[nodiscard]] state_mark mark(moment const& at) const noexcept {
+        if (hides_state_) return {};
         auto const state = logic_->state();
         auto const condition = logic_->condition(at.now);
         return {state.epoch, state.version, condition.stale, static_cast<std::uint64_t>(condition.behind_s),
@@ -191,9 +217,10 @@ private:
     [[nodiscard]] api_response answered(api_response&& response, moment const& at) {
         counts_.add(route_, response.status);
         route_ = api_routes.size();
-        auto const condition = logic_->condition(at.now);
         // In a header as well, for answers without a body.
-        if (condition.stale) response.headers.emplace_back("peerkit-stale", std::to_string(condition.behind_s));
+        if (auto const now = mark(at); now.stale)
+            response.headers.emplace_back("peerkit-stale", std::to_string(now.behind_s));
+        hides_state_ = false;
         response.headers.emplace_back("cache-control", "no-cache");
         return std::move(response);
     }
@@ -424,6 +451,7 @@ private:
     request_reader reader_{};
     response_counts counts_{};
     std::size_t route_ = api_routes.size(); ///< of the request being handled
+    bool hides_state_ = false;              ///< from the sender of that request
 };
 
 } // namespace registry

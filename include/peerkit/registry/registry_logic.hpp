@@ -155,6 +155,11 @@ public:
     [[nodiscard]] bool is_token(std::string_view given) const noexcept {
         return !options_.token.empty() && same_secret(given, options_.token);
     }
+    /// Returns true if a client with this token may use the registry: it is the client token or the secret that
+    /// registries share, or there is no client token.
+    [[nodiscard]] bool accepts(std::string_view given) const noexcept {
+        return options_.client_token.empty() || same_secret(given, options_.client_token) || is_token(given);
+    }
 
     /// Returns a challenge for a node that registers. It can be used once, within 30 seconds.
     [[nodiscard]] challenge_bytes challenge_for(node_id const& id, time_point now) { return challenges_.make(id, now); }

@@ -62,8 +62,8 @@ struct registry_options {
     /// proxy. Port 0 stands for all ports. A node that uses another address is refused.
     std::vector<endpoint> names{};
     std::string token{}; ///< secret that all registries of the network share; empty: replicas cannot write
-    /// Secret that nodes need to register; empty: none. It must differ from `token`, because nodes send it to each
-    /// registry that they find.
+    /// Token that every client needs, even on this machine; empty: none. It must differ from `token`. A root that has
+    /// one refuses replicas that have none.
     std::string client_token{};
     node_table::options table{}; ///< limits for the number of nodes
 

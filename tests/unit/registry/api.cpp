@@ -508,6 +508,38 @@ TEST_CASE("who says it is a replica shows the token, and only replicas hand on h
     CHECK(d.read(forwarded).lease == asked.lease);
 }
 
+TEST_CASE("without the client token, a client learns only that the registry is running") {
+    auto options = options_of();
+    options.client_token = "for nodes";
+    desk d{options};
+    registry::registration asked = asked_of(5);
+    asked.lease.bytes[0] = std::byte{5};
+    REQUIRE(d.post("/api/register", to_json(asked), replica_headers()).status == 200);
+    using headers = std::vector<registry::header_field>;
+    for (headers const& sent :
+         {headers{}, headers{{"authorization", "Bearer for node"}}, headers{{"authorization", "Bearer "}},
+          headers{{"authorization", "for nodes"}}, replica_headers("wrong")}) {
+        for (registry::api_route const& route : registry::api_routes) {
+            auto const response = d.ask({.method = route.method,
+                                         .target = route.path,
+                                         .headers = sent,
+                                         .body = "{}",
+                                         .source = peerkit::ip_address::v4(127, 0, 0, 1)});
+            if (route.path == "/health") {
+                CHECK(response.body == R"({"status":"ok"})");
+            } else {
+                CHECK(d.code(response, 403) == "unauthorized");
+                CHECK(d.said.mark == registry::state_mark{});
+            }
+        }
+    }
+    CHECK(d.read(d.api.refuse(registry::registry_error::too_large, 1, "request", d.at)).mark == registry::state_mark{});
+    for (char const* const token : {"Bearer for nodes", "Bearer between registries"}) {
+        CHECK(d.names(d.get("/api/nodes", {{"authorization", token}})).size() == 1);
+        CHECK(d.read(d.get("/health", {{"authorization", token}})).mark.version != 0);
+    }
+}
+
 TEST_CASE("a replica may leave out its role, but not name one that replicas do not have") {
     desk d;
     auto const answer = [&d](std::string role) {

@@ -15,11 +15,13 @@
 #    include <peerkit/net/cares_resolver.hpp>
 #endif
 
+#include <settings/file.hpp>
 #include <settings/strategy.hpp>
 #include <settings/text.hpp>
 
 #include <algorithm>
 #include <cstdlib>
+#include <iterator>
 #include <random>
 #include <string_view>
 #include <utility>
@@ -56,6 +58,15 @@ bool uses(discovery::provider_text const& strategy, std::string_view provider) {
                                                     [&](auto const& part) { return uses(part, provider); });
 }
 
+/// Calls `visit` with the options of every strategy from this provider.
+template <typename Visit>
+void visit_options(discovery::provider_text const& strategy, std::string_view provider, Visit const& visit) {
+    for (discovery::provider_text const& part : strategy.parts) visit_options(part, provider, visit);
+    if (strategy.name != provider) return;
+    discovery::provider_table const providers = registry::standard_providers();
+    visit(discovery::provider_values{strategy, providers.find(provider)->schema});
+}
+
 void check_modes(std::vector<std::string> const& modes, discovery::provider_table const& providers,
                  std::string const& where) {
     for (std::string const& mode : modes) {
@@ -73,13 +84,16 @@ void check_modes(std::vector<std::string> const& modes, discovery::provider_tabl
 }
 
 /// A setting without any effect is a mistake that the user wants to know of.
-/// @param reads_variable whether a strategy reads PEERKIT_PEERS by itself
-void check_effects(run_settings const& s, std::vector<std::string> const& modes, bool reads_variable,
-                   reader const& given) {
+/// @param written the strategy of --strategy, if there is one
+void check_effects(run_settings const& s, std::vector<std::string> const& modes,
+                   discovery::provider_text const& written, reader const& given) {
+    bool const reads_variable = one_of("environment", modes) || uses(written, "environment");
     bool const by_variable = reads_variable && given.where("--peers") == "PEERKIT_PEERS";
+    bool const guards_own_registry = s.registry.role && !uses(written, "registry");
     for (source_flag const& one : s.discovery.sources) {
         if (one.value.empty() || (one.flag == "--peers" && by_variable) ||
             (one.flag == "--prefix" && s.number != 0) /* names this node */ ||
+            (one.flag == "--registry-token-file" && guards_own_registry) ||
             std::any_of(modes.begin(), modes.end(), [&](auto const& mode) { return one_of(mode, one.modes); }))
             continue;
         refuse(given.where(one.flag) + ": applies only to --discover " + std::string{one.modes.front()});
@@ -93,6 +107,8 @@ void check_effects(run_settings const& s, std::vector<std::string> const& modes,
         return std::find_if(d.sources.begin(), d.sources.end(),
                             [&](source_flag const& one) { return one_of(part.name, one.modes) && fits(one); });
     };
+    if (why == discovery::discovery_error::token_without_server)
+        refuse(given.where("--registry-token-file") + ": needs --registry, because " + std::string{why.sentence()});
     std::string const where = given.where("--discover") + " " + part.name;
     std::string_view const field = why.field() == "pattern" ? "prefix" : why.field(); // --prefix is both
     auto const named = find([&](source_flag const& one) { return one.option == field; });
@@ -116,23 +132,18 @@ void check_effects(run_settings const& s, std::vector<std::string> const& modes,
 }
 
 /// The provider of a mode, with the options that flags give.
-discovery::provider_text describe_mode(discovery_settings const& d, std::string const& mode) {
+discovery::provider_text describe_mode(run_settings const& s, std::string const& mode) {
+    discovery_settings const& d = s.discovery;
     discovery::provider_text made;
     made.name = mode;
     for (source_flag const& one : d.sources) {
         if (!one.value.empty() && one_of(mode, one.modes)) made.options.push_back({one.option, one.value});
     }
     if (mode == "static" && d.value_of("--peers").empty()) made.name = "none";
-    bool const meets = mode == "registry" || mode == "etcd" || mode == "consul";
-    if (meets && !d.value_of("--registry-token-file").empty()) {
-        // Registries that the user did not name must not receive the token. A server of etcd or Consul on this
-        // machine counts as named with its protocol.
-        made.options.push_back({"token_for_found", "no"});
-        if (mode != "registry" && d.value_of("--registry").empty()) {
-            made.options.push_back({"servers", "127.0.0.1"});
-            made.options.push_back({"integrated", "yes"});
-        }
-    }
+    // The only recipient of the token is the embedded registry. `look_first_at` adds both once its port is known.
+    if (mode == "registry" && s.registry.role && d.value_of("--registry").empty())
+        std::erase_if(made.options,
+                      [](discovery::provider_option const& option) { return option.key == "token_file"; });
     // "node*.example.org" is a whole pattern.
     if (mode == "dns_pattern" && d.value_of("--dns-domain").empty() &&
         d.value_of("--prefix").find('*') != std::string::npos) {
@@ -161,7 +172,7 @@ discovery::provider_text describe_strategy(run_settings const& s, reader const& 
         if (!d.modes.empty())
             refuse(given.where("--discover") + ": cannot be combined with " + given.where("--strategy"));
         discovery::provider_text written = program_settings::read_strategy(d.text, given.where("--strategy"));
-        check_effects(s, {}, uses(written, "environment"), given);
+        check_effects(s, {}, written, given);
         return written;
     }
     std::vector<std::string> modes = d.modes;
@@ -173,11 +184,11 @@ discovery::provider_text describe_strategy(run_settings const& s, reader const& 
     std::replace(modes.begin(), modes.end(), std::string{"registry"}, d.registry_protocol);
     auto const providers = registry::standard_providers();
     check_modes(modes, providers, given.where("--discover"));
-    check_effects(s, modes, one_of("environment", modes), given);
+    check_effects(s, modes, {}, given);
 
     discovery::provider_text made;
     for (std::string const& mode : modes) {
-        discovery::provider_text part = describe_mode(d, mode);
+        discovery::provider_text part = describe_mode(s, mode);
         if (mode == "static") check_peers(d, given);
         if (auto const ready = providers.make(part, {.port = d.port}); !ready)
             refuse_mode(d, part, ready.error(), given);
@@ -187,6 +198,22 @@ discovery::provider_text describe_strategy(run_settings const& s, reader const& 
     if (made.parts.size() == 1) return std::move(made.parts.front());
     made.name = "first_of";
     return made;
+}
+
+std::string embedded_registry_token(run_settings const& s, reader const& given) {
+    discovery_settings const& d = s.discovery;
+    if (std::string const& file = d.value_of("--registry-token-file"); !file.empty()) {
+        bool const is_foreign = d.text.empty() && (uses(d.strategy, "etcd") || uses(d.strategy, "consul"));
+        return is_foreign ? "" : program_settings::read_secret(file, given.where("--registry-token-file"));
+    }
+    std::string token;
+    visit_options(d.strategy, "registry", [&](discovery::provider_values const& options) {
+        if (token.empty()) token = options.text("token");
+        if (token.empty() && options.has("token_file"))
+            token =
+                program_settings::read_secret(options.text("token_file"), given.where("--strategy") + " token_file");
+    });
+    return token;
 }
 
 discovery::any_strategy make_strategy(run_settings const& settings) {
@@ -205,7 +232,11 @@ discovery::any_strategy make_strategy(run_settings const& settings) {
 
 net::local_link_maker make_link(run_settings const& settings) {
     if (!uses(settings.discovery.strategy, "mdns")) return {};
-    return net::mdns_on_link();
+    net::mdns_presence presence;
+    visit_options(settings.discovery.strategy, "mdns", [&presence](discovery::provider_values const& options) {
+        std::ranges::move(options.list("share"), std::back_inserter(presence.share));
+    });
+    return net::mdns_on_link(std::move(presence));
 }
 
 net::any_http_client make_http(asio::any_io_executor const& executor, run_settings const& settings) {

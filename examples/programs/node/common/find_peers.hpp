@@ -19,6 +19,11 @@ namespace node_program {
 peerkit::discovery::provider_text describe_strategy(run_settings const& settings,
                                                     program_settings::reader const& given);
 
+/// Returns the token that an embedded registry requires of its clients: the one that this node itself sends to
+/// peerkit's registries, or empty. Call it after `describe_strategy`.
+/// @throws refusal
+std::string embedded_registry_token(run_settings const& settings, program_settings::reader const& given);
+
 /// @throws refusal
 peerkit::discovery::any_strategy make_strategy(run_settings const& settings);
 

@@ -45,11 +45,29 @@ void open_database(std::string const& directory, net::registry_config& config) {
 #endif
 }
 
+/// Returns the value of an option, which is added with the fallback if it is missing.
+std::string& option_of(discovery::provider_text& strategy, char const* key, std::string const& fallback) {
+    auto const found = std::ranges::find(strategy.options, key, &discovery::provider_option::key);
+    if (found != strategy.options.end()) return found->value;
+    strategy.options.push_back({key, fallback});
+    return strategy.options.back().value;
+}
+
+void add_server(std::string const& server, std::string const& token_file, discovery::provider_text& strategy) {
+    for (discovery::provider_text& part : strategy.parts) add_server(server, token_file, part);
+    if (strategy.name != "registry") return;
+    option_of(strategy, "remembered", server);
+    std::string& servers = option_of(strategy, "servers", "");
+    servers = "http://" + server + (servers.empty() ? "" : ",") + servers;
+    if (!token_file.empty()) option_of(strategy, "token_file", token_file);
+}
+
 } // namespace
 
 struct hosted_registry::state {
     std::optional<net::registry_thread> registry;
     std::string role;
+    bool is_local_by_default = false;
 };
 
 hosted_registry::hosted_registry(run_settings const& settings, std::function<void(discovery::notice const&)> tell)
@@ -57,15 +75,16 @@ hosted_registry::hosted_registry(run_settings const& settings, std::function<voi
     registry_settings const& wanted = settings.registry;
     registry::registry_role const role = *wanted.role;
     state_->role = registry::to_string(role);
+    state_->is_local_by_default = wanted.is_local_by_default;
     auto made = net::registry_thread::start([&](asio::any_io_executor const& executor) {
         net::registry_config config;
         config.options.role = role;
         config.options.network = crypto::network_id_of(settings.network);
         config.options.token = wanted.token;
+        config.options.client_token = wanted.client_token;
         // Where this node is reached from outside, its registry is, too.
         for (typed_address const& a : settings.self.addresses) config.options.names.emplace_back(a.address, 0);
-        bool const integrated = role == registry::registry_role::integrated;
-        config.http.address = integrated ? ip_address::v4(127, 0, 0, 1) : settings.bind;
+        config.http.address = wanted.bind;
         if (wanted.port != 0) config.http.port = wanted.port;
         config.stays = wanted.port == 0;
         config.root = wanted.root;
@@ -83,14 +102,12 @@ hosted_registry::hosted_registry(run_settings const& settings, std::function<voi
 hosted_registry::~hosted_registry() = default;
 
 std::string hosted_registry::describe() const {
-    return state_->role + " registry on " + state_->registry->local().to_string();
+    return state_->role + " registry on " + state_->registry->local().to_string() +
+           (state_->is_local_by_default ? std::string{"; "} + registry_settings::loopback_note : "");
 }
 
-void look_first_at(ip_endpoint const& where, discovery::provider_text& strategy) {
-    for (discovery::provider_text& part : strategy.parts) look_first_at(where, part);
-    auto const said = [](discovery::provider_option const& one) { return one.key == "remembered"; };
-    if (strategy.name != "registry" || std::any_of(strategy.options.begin(), strategy.options.end(), said)) return;
-    strategy.options.push_back({"remembered", where.to_string()});
+void look_first_at(ip_endpoint const& where, discovery_settings& settings) {
+    add_server(where.to_string(), settings.value_of("--registry-token-file"), settings.strategy);
 }
 
 } // namespace node_program

@@ -34,8 +34,8 @@ private:
     peerkit::ip_endpoint where_;
 };
 
-/// Has every registry strategy of the text look there first.
-void look_first_at(peerkit::ip_endpoint const& where, peerkit::discovery::provider_text& strategy);
+/// Makes the embedded registry the first server of every registry strategy. As a named server, it gets the token.
+void look_first_at(peerkit::ip_endpoint const& where, discovery_settings& settings);
 
 } // namespace node_program
 

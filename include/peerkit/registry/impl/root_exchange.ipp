@@ -13,7 +13,9 @@ PEERKIT_DECL root_exchange::root_exchange(registry_options const& options)
     : headers_{{"authorization", "Bearer " + options.token},
                {"peerkit-replica", options.name},
                {"peerkit-role", std::string{to_string(options.role)}}},
-      reader_{std::make_unique<answer_reader>()} {}
+      reader_{std::make_unique<answer_reader>()} {
+    if (options.client_token.empty()) headers_.push_back({"peerkit-open", "yes"});
+}
 PEERKIT_DECL root_exchange::root_exchange(root_exchange&&) noexcept = default;
 PEERKIT_DECL root_exchange& root_exchange::operator=(root_exchange&&) noexcept = default;
 PEERKIT_DECL root_exchange::~root_exchange() = default;

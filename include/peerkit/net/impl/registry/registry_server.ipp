@@ -35,6 +35,7 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
     // ---- Begin and end ---------------------------------------------------------------------------------------------
 
     [[nodiscard]] result<void> listen() {
+        if (!config.http.address) config.http.address = ip_address::v4(127, 0, 0, 1);
         told_port = config.http.port;
         if (config.saved.port != 0 && told_port != 0 && config.stays) config.http.port = config.saved.port;
         config.http.request.body = registry::max_request_body;
@@ -103,7 +104,7 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
 
     void on_request(http_request request, ip_endpoint const& from, http_responder to) {
         moment_now = read_clocks();
-        if (failing && refused_while_failing(request)) {
+        if (failing && refused_while_failing(request) && api->is_authorised({.headers = request.headers})) {
             return send(std::move(to), refuse(error_code::not_durable, retry_seconds, "storage"));
         }
         answer(std::move(request), from, std::move(to), false);
@@ -335,7 +336,11 @@ struct registry_server::shared : std::enable_shared_from_this<shared> {
         std::string text = why.message();
         if (text == root_told) return;
         root_told = text;
-        warn(why, "cannot replicate from the root " + config.root);
+        bool const may_need_token = why == error_code::unauthorized && config.options.client_token.empty();
+        warn(why, "cannot replicate from the root " + config.root +
+                      (may_need_token ? ": either the secret is wrong, or the root has a client token and this replica "
+                                        "has none; see upgrade step \"Registry token\""
+                                      : ""));
     }
 
     /// Damage that the registry goes on without, each time there is more of it.
