@@ -56,7 +56,8 @@ def complaints(log, d):
 
 def tell_node(bin, d, name, ip, out, tmp):
     was = stored_incarnation(d); kind = "sqlite" if "sqlite" in name else "file"; log = tmp / (name + ".log")
-    p, h = running([bin/"peerkit-node", "--bind", ip, "--port", PORT, "--api-port", PORT + 1, "--network", "saved", "--peer-port", PORT,
+    # Upgrade step "API address": --api-bind.
+    p, h = running([bin/"peerkit-node", "--bind", ip, "--api-bind", ip, "--port", PORT, "--api-port", PORT + 1, "--network", "saved", "--peer-port", PORT,
                     "--network-key-file", tmp/"s"/"net.key", "--state-dir", d, "--store", kind], ip, PORT + 1, log)
     out.append(f"== {name}")
     if p is None: out.append(f"  does not start: {h}"); out += ["  " + l for l in log.read_text().splitlines()]; return

@@ -16,6 +16,7 @@ class Daemon:
         self.api = f"127.0.0.{number}:{API_PORT}"
         flags += f" --network-key-file net.key --name n{number} --state-dir node{number}"
         flags += f" --bind 127.0.0.{number} --port {PORT} --api-port {API_PORT} --peers 127.0.0.1,127.0.0.2 --peer-port {PORT}"
+        flags += f" --api-bind 127.0.0.{number}"  # upgrade step "API address"
         self.process = programs.start("peerkit-node", *flags.split())
 
     def request(self, method, path, body=None):
