@@ -99,7 +99,7 @@ class Registries(ReloadCase):
         super().setUp()
         self.first, self.second = self.host(8), self.host(9)
         for server in (self.first, self.second):
-            self.serve(server, PROGRAM.with_name("peerkit-registry"))
+            self.serve(server, PROGRAM.with_name("peerkit-registry"), "--bind", "::")
         self.settings = self.settings_for(self.first)
         self.start(self.settings)
         self.registers_at(self.first)

@@ -151,7 +151,7 @@ class Variables(Case):
         for program, words, wrong, right in (
             (NODE, ["--open-network"], "PEERKIT_DISCOVER", "PEERKIT_DISCOVERY_MODE"),
             (NODE, ["--open-network"], "PEERKIT_ALLOWED_FILE", "PEERKIT_ALLOW_FILE"),
-            (REGISTRY, [], "PEERKIT_REGISTRY_HEARTBET", "PEERKIT_REGISTRY_HEARTBEAT"),
+            (REGISTRY, ["--bind", "127.0.0.1"], "PEERKIT_REGISTRY_HEARTBET", "PEERKIT_REGISTRY_HEARTBEAT"),
             (DISCOVER, ["none"], "PEERKIT_DISCOVER_TIMOUT", "PEERKIT_DISCOVER_TIMEOUT"),
         ):
             self.assertRefused(self.check(program, *words, **{wrong: "1"}), f"the variable {wrong} is unknown", right)
@@ -160,7 +160,7 @@ class Variables(Case):
         names = {program: set(re.findall(r"variable: (\w+)", self.run_program(program, *words, "--help").stdout))
                  for program, words in ((NODE, ["run"]), (REGISTRY, []), (DISCOVER, []))}  # fmt: skip
         self.assertTrue(all(names.values()), names)
-        for program, words in ((NODE, ["--open-network"]), (REGISTRY, []), (DISCOVER, ["none"])):
+        for program, words in ((NODE, ["--open-network"]), (REGISTRY, ["--bind", "127.0.0.1"]), (DISCOVER, ["none"])):
             others = set.union(*names.values()) - names[program]
             ended = self.run_program(program, "--check", *words, **dict.fromkeys(others, "x"))
             self.assertEqual((ended.returncode, ended.stderr), (0, ""), program)
@@ -429,10 +429,10 @@ class Secrets(Case):
             self.addCleanup(mock.server_close)
             self.addCleanup(mock.shutdown)
         clean = {k: v for k, v in os.environ.items() if not k.startswith("PEERKIT_")}
-        for words in (["--discover", "registry"], ["--registry", "127.0.0.1:8050"]):
+        for words in (["--strategy", f"registry servers=127.0.0.1:8050 integrated=yes token_file={token}"],):
             node = subprocess.Popen(
                 [NODE, "--open-network", "--bind", "127.0.0.1", "--port", "0", "--api-port", "0", *words],
-                env={**clean, "PEERKIT_REGISTRY_TOKEN_FILE": str(token)}, stdout=subprocess.DEVNULL,
+                env=clean, stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,
             )  # fmt: skip
             self.addCleanup(node.wait)

@@ -11,6 +11,7 @@ from harness import skipping
 from namespaces import PATIENCE, PORT, PROGRAM, LabTest, Machine, ip, missing, until
 
 MDNS = ("--discover", "mdns")
+NAMED = ("--strategy", "mdns share=name")
 LAN, CABLE = "site1", "site2"
 
 
@@ -152,7 +153,7 @@ class SecondaryAddress(Networks):
 class BoundMdns(Networks):
     def test_nodes_bound_to_loopback_meet_and_are_invisible_on_the_lan(self):
         one, visitor = self.host().plug(LAN, "10.0.0.1/24", "fe80::1/64"), self.host().plug(LAN, "10.0.0.3/24")
-        self.start(one, "--bind", "127.0.0.1", *MDNS)
+        self.start(one, "--bind", "127.0.0.1", *NAMED)
         two = self.host()
         two.space = one.space
         two.start(self.key, "--bind", "127.0.0.2", "--api-bind", "127.0.0.2", *MDNS)
@@ -162,7 +163,7 @@ class BoundMdns(Networks):
     def test_only_the_bound_address_is_published_and_only_on_its_interface(self):
         server = self.host().plug(LAN, "10.0.0.1/24", "10.0.0.101/24", "fd00::1/64").plug(CABLE, "10.0.1.1/24")
         near, far = self.host().plug(LAN, "10.0.0.3/24"), self.host().plug(CABLE, "10.0.1.3/24")
-        self.start(server, "--bind", "10.0.0.101", *MDNS)
+        self.start(server, "--bind", "10.0.0.101", *NAMED)
         until(lambda: "10.0.0.101" in near.browse(), "it is published", server)
         self.assertNotRegex(near.browse(), r"10\.0\.0\.1\b|fd00")
         self.assertNotIn(server.name, far.browse())

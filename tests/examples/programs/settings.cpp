@@ -102,6 +102,7 @@ std::vector<row> const of_node{
     {"--serve-registry", kind::choice, "root", "king"},
     {"--registry-root", kind::url, "http://192.0.2.8:8000/", "192.0.2.8"},
     {"--registry-root-token-file", kind::secret_file, "secret", a_key},
+    {"--registry-bind", kind::address, "127.0.0.2", "nowhere"},
     {"--registry-port", kind::number, "8200", "x"},
     {"--state-dir", kind::path, "${HOME}/state", open_quote},
     {"--record", kind::path, "node.rec", open_quote},

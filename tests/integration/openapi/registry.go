@@ -59,6 +59,6 @@ func callRegistry(client *http.Client, url, token, signer string) {
 	expect(len(changes.Removed), 2)
 	expect(changes.Removed[0].GetIncarnation(), int64(1<<40))
 	expect(refusal(api.Heartbeat(ctx).Lease(first).Execute()).(registry.Error).Error.Code, registry.UNKNOWN_NODE)
-	expect(ok(api.Health(ctx).Execute()).Role, "root")
+	expect(ok(api.Health(ctx).Execute()).GetRole(), "root")
 	expect(strings.Contains(ok(api.Metrics(ctx).Execute()), "peerkit_registry_"), true)
 }

@@ -106,7 +106,7 @@ void check_ports(run_settings& s, reader const& given) {
         bool moves; ///< to the next port, if one of those before it has this one
     };
     std::array const in_their_order{
-        listener{"--registry-port", s.registry.role ? s.registry.port : std::uint16_t{0}, s.bind, true},
+        listener{"--registry-port", s.registry.role ? s.registry.port : std::uint16_t{0}, s.registry.bind, true},
         listener{"--dns-port", s.dns.port, s.dns.bind, false},
         listener{"--metrics-port", s.metrics_port, s.bind, false},
         listener{"--api-port", s.api_port, s.api_bind ? s.api_bind : s.bind, true},
@@ -229,11 +229,22 @@ void check_hosted_registry(run_settings& s, reader const& given) {
                ": applies only to a replica; did you mean --serve-registry secondary?");
     if (replica && r.token_file.empty())
         refuse(where + ": a replica needs its root's secret, --registry-root-token-file FILE");
+    if (*r.role == registry::registry_role::integrated) {
+        if (r.bind && !r.bind.is_loopback())
+            refuse(given.where("--registry-bind") + ": an integrated registry serves only this machine; did you mean "
+                                                    "--serve-registry secondary?");
+    } else if (!r.bind) {
+        r.is_local_by_default = true;
+        if (s.bind.is_loopback()) r.bind = s.bind;
+    }
+    if (!r.bind) r.bind = ip_address::v4(127, 0, 0, 1);
+    r.client_token = embedded_registry_token(s, given);
     if (r.token_file.empty()) return;
     std::string const of_secret = given.where("--registry-root-token-file");
     r.token = program_settings::read_secret(r.token_file, of_secret);
     std::string const& of_node = s.discovery.value_of("--registry-token-file");
-    if (std::filesystem::exists(process::path_of(of_node)) && program_settings::first_line(of_node, "") == r.token)
+    if (r.client_token == r.token ||
+        (std::filesystem::exists(process::path_of(of_node)) && program_settings::first_line(of_node, "") == r.token))
         refuse(of_secret + ": has the same content as " + given.where("--registry-token-file") +
                ", which this node sends to registries; use a different secret");
 }
@@ -285,17 +296,13 @@ void check(run_settings& s, reader const& given) {
     check_description(s, given);
     check_services(s, given);
     check_programs(s, given);
-    check_ports(s, given);
     check_maps(s, given);
     check_dns(s, given);
     s.discovery.strategy = describe_strategy(s, given);
     check_seeds(s, given);
     s.discovery.has_port = !given.find("--peer-port")->values.empty();
     check_hosted_registry(s, given);
-    if (!s.discovery.value_of("--registry-token-file").empty() && s.discovery.value_of("--registry").empty() &&
-        s.discovery.registry_protocol == "registry")
-        s.warnings.push_back(given.where("--registry-token-file") +
-                             ": no registry receives this token, because --registry is not set");
+    check_ports(s, given);
     if (!s.running) s.keys = load_network_keys(s.key_file, s.open_network, given); // takes its variable away
     if (!s.key_operators.empty() && s.open_network)
         refuse(given.where("--key-operators") + ": an open network has no key to rotate");
@@ -304,6 +311,8 @@ void check(run_settings& s, reader const& given) {
     check_revocations_last(s, given);
     check_secret_files(s, given);
     given.refuse_if_strict(s.warnings);
+    if (s.check_only && s.registry.is_local_by_default) // a valid choice, even with --strict
+        s.warnings.emplace_back(registry_settings::loopback_note);
     bool const makes_files = !s.check_only && !s.running;
     make_state_directory(s, given, makes_files);
     s.identity = find_identity(s, given, makes_files);

@@ -71,8 +71,8 @@ void add_registries(reader& all, run_settings& s) {
         {{"registry", "registry"}, {"etcd", "etcd"}, {"consul", "consul"}},
         "Registry protocol, which also sets the default port: 8000 for peerkit's own, 2379 for etcd, 8500 for Consul");
     all.secret_file("--registry-token-file", source(s, "--registry-token-file", "token_file", modes),
-                    "File containing the registry token, or USER:PASSWORD for etcd. Sent only to --registry servers, "
-                    "and to etcd or Consul on this machine");
+                    "File containing the registry token, or USER:PASSWORD for etcd. Sent only to --registry servers. "
+                    "An embedded registry requires it of every client");
     all.path("--registry-ca-file", source(s, "--registry-ca-file", "ca_file", modes), "FILE",
              "PEM file of trusted CA certificates (default: the system's)");
     all.path("--registry-cert-file", source(s, "--registry-cert-file", "cert_file", modes), "FILE",
@@ -244,6 +244,8 @@ void add_hosted_registry(reader& all, run_settings& s) {
     all.url("--registry-root", s.registry.root, "URL of the root registry, for a replica");
     all.secret_file("--registry-root-token-file", s.registry.token_file,
                     "File containing the secret shared by a root and its replicas; never sent to any other program");
+    all.address("--registry-bind", s.registry.bind,
+                "Address of the embedded registry; :: means all interfaces (default: loopback)");
     all.number("--registry-port", s.registry.port, unit::port,
                "Registry port; falls back to the next free port (default: the previous port, or 8000)");
 }

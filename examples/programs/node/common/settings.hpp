@@ -75,6 +75,12 @@ struct registry_settings {
     std::string token_file{};
     std::string token{};    ///< read from that file
     std::uint16_t port = 0; ///< 0: the usual one, or that of the last run
+    peerkit::ip_address bind{};
+    std::string client_token{};       ///< required of every client; empty: none
+    bool is_local_by_default = false; ///< it has a public role, but no --registry-bind
+
+    static constexpr char const* loopback_note = "without --registry-bind, the registry serves only this machine; "
+                                                 "see upgrade step \"Registry address\"";
 };
 
 /// The check of one service.

@@ -37,9 +37,11 @@ std::vector<std::string> defer_to_restart(run_settings const& running, run_setti
     if (fresh.number != 0 && given.find("--name")->values.empty() && fresh.self.name != running.self.name)
         names.emplace_back("prefix");
     if (!running.registry.root.empty()) names.emplace_back("registry-ca-file");
+    bool const changes_token = running.registry.role && fresh.registry.client_token != running.registry.client_token;
     // Without --discover, an embedded registry selects the mode, and is what the node registers at.
-    if (fresh.registry.role.has_value() != running.registry.role.has_value() && fresh.discovery.modes.empty() &&
-        fresh.discovery.text.empty()) {
+    bool const changes_mode = fresh.registry.role.has_value() != running.registry.role.has_value() &&
+                              fresh.discovery.modes.empty() && fresh.discovery.text.empty();
+    if (changes_token || changes_mode) {
         for (program_settings::setting const& one : given.all()) {
             if (one.group == given.find("--discover")->group) names.push_back(one.name);
         }

@@ -151,7 +151,7 @@ private:
         registry_.emplace(settings_, [this](peerkit::discovery::notice const& told) {
             asio::post(loop_, [this, told] { reporter_.notice(told); });
         });
-        look_first_at(registry_->where(), settings_.discovery.strategy);
+        look_first_at(registry_->where(), settings_.discovery);
         reporter_.log(log_level::info, registry_->describe());
     }
     void tell_memory() {
@@ -254,7 +254,7 @@ private:
         try {
             settings_again now{given_};
             run_settings& fresh = now.settings;
-            if (registry_) look_first_at(registry_->where(), fresh.discovery.strategy);
+            if (registry_) look_first_at(registry_->where(), fresh.discovery);
             std::vector<std::string> const deferred = defer_to_restart(settings_, fresh, *now.given);
             std::optional<peerkit::discovery::any_strategy> strategy;
             if (!is_same_strategy(settings_.discovery, fresh.discovery)) strategy = make_strategy(fresh);
