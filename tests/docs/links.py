@@ -16,10 +16,12 @@ RULES = {
     "file": "a link names a file of this repository, relative to the page, or a complete URL",
     "heading": "a link to #heading names a heading of that page: in lower case, hyphens for blanks, no punctuation",
     "page": "a comment or message names a page that exists",
+    "step": 'a message that says \'see upgrade step "Title"\' names a heading of the upgrade notes',
     "unreached": "every page can be reached from README.md by links",
 }
 LINK = re.compile(r"\]\(\s*<?([^)\s>]+)>?[^)]*\)|^ {0,3}\[[^\]]+\]:\s*(\S+)|\b(?:href|src)=\"([^\"]+)\"", re.MULTILINE)
 MENTION = re.compile(r"(?<![\w./-])docs/[\w./-]+\.md\b")
+STEP = re.compile(r'upgrade step \\"([^"\\]+)\\"')
 
 
 def pages(root: Path) -> list[Path]:
@@ -77,12 +79,16 @@ def check(root: Path) -> Iterator[tree.Finding]:
             ahead += leads.get(page, ())
     for path in texts.keys() - reached:
         yield tree.Finding("unreached", path.relative_to(root.resolve()).as_posix(), 1, "no page links to it")
+    notes = texts.get((root / "docs/reference/upgrade.md").resolve(), "")
+    steps = re.findall(r"^#+ (.+)$", notes, re.MULTILINE)
     for path in tree.committed(root):
         if path.resolve() not in texts and path.name != "selftest.py":
             for number, line in enumerate(path.read_text(encoding="utf-8", errors="replace").splitlines(), 1):
                 for name in MENTION.findall(line):
                     if not (root / name).exists():
                         yield tree.Finding("page", path.relative_to(root).as_posix(), number, f"{name} does not exist")
+                for step in set(STEP.findall(line)).difference(steps):
+                    yield tree.Finding("step", path.relative_to(root).as_posix(), number, f'there is no step "{step}"')
 
 
 if __name__ == "__main__":

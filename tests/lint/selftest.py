@@ -365,6 +365,7 @@ BAD = {
         "file": [{"README.md": PAGE + "[x](docs/b.md)\n"}, {"docs/a.md": '# A page\n<img src="a.png">\n'}],
         "heading": [{"README.md": PAGE.replace("#a-page", "#a_page")}, {"README.md": PAGE.replace("Two", "Three")}],
         "page": [core("// See docs/b.md."), {"tests/x.sh": "echo docs/b.md\n"}],
+        "step": [core('// see upgrade step \\"Other\\"')],
         "unreached": [{"docs/b.md": "[a](a.md)\n"}],
     },
     "words": {
