@@ -40,6 +40,7 @@ for scenario in "$@"; do
     case $scenario in
         SCALING | STANDBY) ;; # release 0.2 scales safely if every drain runs to completion, and has no standby nodes
         CREATION) expect holds "$scenario" BLANK_EVIDENCE=BEHIND && expect fails "$scenario" RULES_0_3 ;;
+        OVERLOAD) expect holds "$scenario" ACCEPT_LOSS && expect fails "$scenario" RULES_0_2 ;;
         OLD_FILES) expect fails "$scenario" RULES_0_3 ;;
         *) expect fails "$scenario" RULES_0_2 ;;
     esac

@@ -10,7 +10,8 @@
  *   SCALING    in memory; nodes join and drain concurrently
  *   STANDBY    as SCALING, and nodes may also step down for a failing disk and return, so that an earlier view recurs
  *   SHUTDOWN   on disk; three nodes stop and restart in any order, all within `wait_for_return`
- *   OVERLOAD   in memory; nodes crash at any time, so data may be lost, but not silently
+ *   OVERLOAD   in memory; nodes crash at any time, so data may be lost. The partition then stays unavailable, or with
+ *              ACCEPT_LOSS continues and reports it
  *   CREATION   on disk; nodes 0 and 1 crash, and node 3 starts blank and alone, so it creates the map again and then joins
  *   OLD_FILES  as SHUTDOWN, but every node starts from the files of release 0.2, which have neither roster nor evidence
  *
@@ -155,12 +156,20 @@ inline write(n, backup) {
     }
 }
 
+#define IS_LOST(n) (evidence[n] == NONE || (!IS_PROVEN(n) && ANY(MISSES_QUORUM)))
+/* The other scenarios assert that no loss is ever declared, so they must be able to declare one. */
+#if defined(OVERLOAD) && !defined(ACCEPT_LOSS)
+#define MAY_CONTINUE(n) (!IS_LOST(n))
+#else
+#define MAY_CONTINUE(n) true
+#endif
+
 #ifdef RULES_0_2
 #define MAY_COMPLETE(n) true
 #define MAY_RELEASE(n) true
 #define MAY_BE_READY(n) true
 #else
-#define MAY_COMPLETE(n) (IS_PROVEN(n) || (IS_SETTLED && !ANY(WAITS)))
+#define MAY_COMPLETE(n) (IS_PROVEN(n) || (IS_SETTLED && !ANY(WAITS) && MAY_CONTINUE(n)))
 #define MAY_RELEASE(n) (SEVERAL(OWNERS(view[n])) && !(HAS_DISKS && HAS(members >> 4, n)))
 #define MAY_BE_READY(n) IS_SYNCED
 #endif
@@ -190,7 +199,7 @@ end:
     :: d_step {
            HAS(running, n) && IS_OWNER(n) && !HAS(complete, n) && HAS_SURVEYED(n) && MAY_COMPLETE(n) ->
 #ifndef RULES_0_2
-           loss_reported = loss_reported || evidence[n] == NONE || (!IS_PROVEN(n) && ANY(MISSES_QUORUM));
+           loss_reported = loss_reported || IS_LOST(n);
 #endif
            evidence[n] = CURRENT;
            gets_writes = gets_writes | BIT(n);
@@ -208,7 +217,7 @@ end:
     /* A read. Only a node that agrees with the others on membership makes a promise. */
     :: d_step {
            AGREES(n) && HAS(complete, n) ->
-#ifdef OVERLOAD
+#ifdef ACCEPT_LOSS
            assert(data[n] == acknowledged || loss_reported)
 #else
            assert(data[n] == acknowledged && !loss_reported)

@@ -72,7 +72,8 @@ public:
     /// @param name 1 to 40 letters, digits and `-_.`
     /// @par Errors
     /// `core_error::empty`, `too_long` or `bad_character` for the name; `data_error::name_in_use`;
-    /// `data_error::bad_option`; `net_error::stopped`; with a directory, `data_error::other_kind_stored` and those of `store::store_error`
+    /// `data_error::bad_option`; `net_error::stopped`; with a directory, `data_error::other_kind_stored` and those of
+    /// `store::store_error`
     [[nodiscard]] PEERKIT_DECL static result<replicated_map> open(node_base& local_node, std::string_view name,
                                                                   data::map_options const& options = {});
     /// Watchers stay valid. The moved-from object may only be destroyed or assigned to.
@@ -86,8 +87,8 @@ public:
     /// Sets a key in the local replica's memory. Use `confirm` to wait for other replicas and the disk.
     /// @par Errors
     /// `data_error::key_too_long` above `data::most_key` bytes, `value_too_large` above `data::most_value` bytes,
-    /// `map_full`, `disk_behind`, `bad_option` for a negative TTL, `options_differ` if the other members have a partitioned map with this name; those of `node_base::check_accepting`. A failed call
-    /// has no effect.
+    /// `map_full`, `disk_behind`, `bad_option` for a negative TTL, `options_differ` if the other members have a
+    /// partitioned map with this name; those of `node_base::check_accepting`. A failed call has no effect.
     [[nodiscard]] PEERKIT_DECL result<void> set(std::string_view key, payload_view value,
                                                 data::value_options const& options = {});
     /// Sets a key with a TTL.
