@@ -43,9 +43,8 @@ public:
     // Manual (docs/reference/storage.md): "Each file holds what its node had stored when you began."
     // Manual (docs/reference/storage.md): "A partition that is in none of the files is unavailable after the restore."
     // That applies only if the nodes changed while their files were copied.
-    // Manual (docs/data.md): "Once every node of an in-memory map has stopped, nothing remembers it, and it starts
-    // again empty." If any participant survives, a partitioned map may lack a key only after the operator has accepted
-    // a loss.
+    // Manual (docs/data.md): "Once every node of an in-memory map has stopped, nothing remembers it"
+    // If any participant survives, a partitioned map may lack a key only after the operator has accepted a loss.
     [[nodiscard]] bool may_be_destroyed(call const& write, instant time) const;
 
     // Manual (docs/data.md): "If a partition loses all its replicas, calls for its keys fail with `unavailable` until a
